@@ -1,6 +1,7 @@
 # bench: side-by-side measurements. Built with -DMQB_BUILD_BENCH=ON; bench/run.sh runs them all.
 add_subdirectory(engine)
 add_subdirectory(expressions)
+add_subdirectory(order_by)
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/boundary/CMakeLists.txt)
     add_subdirectory(boundary)
 endif()

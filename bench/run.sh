@@ -8,6 +8,7 @@ build/bench/bin/bench_engine
 build/bench/bin/bench_boundary
 build/bench/bin/bench_expressions
 build/bench/bin/bench_templates
+build/bench/bin/bench_order_by "${1:-1000000}"
 python3 bench/ipc/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_b_ipc # MQB_BENCH_PEER: the peer beside it
 python3 bench/csv_to_jsonl/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_c_csv "${1:-1000000}"
 python3 bench/lines/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_c_lines "${1:-1000000}"

@@ -1,5 +1,5 @@
 # Installing: the program, and two CMake packages. mqbridge-sdk is for plugin authors (mqb::plugin_api, mqb::sdk, mqb_add_plugin());
-# mqbridge is for applications that embed routes (mqb::core, mqb::loading, mqb::state). mqb_add_plugin installs each plugin.
+# mqbridge is for applications that embed routes (mqb::embedding, mqb::core, mqb::loading, mqb::state). mqb_add_plugin installs each plugin.
 include_guard(GLOBAL)
 include(CMakePackageConfigHelpers)
 
@@ -46,8 +46,8 @@ if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
     mqb_install_package(mqbridge-sdk SameMajorVersion ARCH_INDEPENDENT)
 
     if(TARGET mqb_core AND TARGET mqb_loading)
-        mqb_export(mqbridge mqb_asio mqb_re2 mqb_yaml mqb_core mqb_loading mqb_state)
-        foreach(target IN ITEMS mqb_core mqb_loading mqb_state)
+        mqb_export(mqbridge mqb_asio mqb_re2 mqb_yaml mqb_core mqb_loading mqb_state mqb_config mqb_running mqb_embedding)
+        foreach(target IN ITEMS mqb_core mqb_loading mqb_state mqb_embedding)
             if(TARGET ${target})
                 target_include_directories(${target} INTERFACE "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/mqbridge>")
             endif()
@@ -55,6 +55,11 @@ if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
         mqb_install_headers(core)
         mqb_install_headers(host/loading)
         mqb_install_headers(host/state)
+        if(TARGET mqb_embedding)
+            get_target_property(mqb_embedding_headers mqb_embedding MQB_HEADERS)
+            list(TRANSFORM mqb_embedding_headers PREPEND "${PROJECT_SOURCE_DIR}/embedding/")
+            install(FILES ${mqb_embedding_headers} DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/mqbridge/embedding" COMPONENT development)
+        endif()
         mqb_install_package(mqbridge SameMinorVersion)
     endif()
 endif()

@@ -39,6 +39,16 @@ add_library(mqb_core STATIC
     expressions/repeated_keys.cpp
     expressions/text_case.cpp
     expressions/time_zones.cpp
+    handlers/function_errand.cpp
+    handlers/function_publisher.cpp
+    handlers/handled_send.cpp
+    handlers/handler_function.cpp
+    handlers/handler_stage.cpp
+    handlers/handling_publisher.cpp
+    handlers/json_place.cpp
+    handlers/kind_dispatch.cpp
+    handlers/typed_handlers.cpp
+    handlers/whole_answers.cpp
     leaf_gate.cpp
     ledger.cpp
     ledger_accept.cpp
@@ -48,11 +58,17 @@ add_library(mqb_core STATIC
     ledger_lanes.cpp
     ledger_settle.cpp
     mailbox.cpp
+    message_view.cpp
     near_match.cpp
+    owned_message.cpp
     middlewares/buffer.cpp
     middlewares/buffer_consumer.cpp
     middlewares/buffer_publisher.cpp
     middlewares/builtin.cpp
+    middlewares/cookie_jar.cpp
+    middlewares/cookie_stage.cpp
+    middlewares/cookie_store.cpp
+    middlewares/cookie_text.cpp
     middlewares/delay.cpp
     middlewares/dlq.cpp
     middlewares/dlq_publisher.cpp
@@ -111,6 +127,14 @@ add_library(mqb_core STATIC
     structural/fanout.cpp
     structural/fanout_publisher.cpp
     structural/partly_sent.cpp
+    structural/reader.cpp
+    structural/reader_publisher.cpp
+    structural/request.cpp
+    structural/request_publisher.cpp
+    structural/response.cpp
+    structural/phase_cursor.cpp
+    structural/sequence.cpp
+    structural/sequence_consumer.cpp
     structural/side_by_side.cpp
     structural/switch.cpp
     structural/switch_choice.cpp
@@ -133,13 +157,17 @@ mqb_add_test(core_expressions LABEL unit SOURCES near_match_test.cpp expressions
 mqb_add_test(core_templates LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_route_chain LABEL unit SOURCES nested_chain_test.cpp route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_structural LABEL unit SOURCES structural/branching_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/static_test.cpp
+mqb_add_test(core_structural LABEL unit SOURCES structural/branching_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
     structural/switch_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_middlewares LABEL unit
              SOURCES middlewares/dlq_test.cpp middlewares/filter_test.cpp middlewares/id_test.cpp middlewares/metadata_edit_test.cpp middlewares/ordered_retry_test.cpp
                      middlewares/retry_test.cpp middlewares/stage_test.cpp middlewares/stage_warning_test.cpp middlewares/transform_test.cpp
              LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_cookies LABEL unit SOURCES middlewares/cookie_jar_test.cpp middlewares/cookie_text_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_pacing LABEL unit SOURCES middlewares/pace_test.cpp middlewares/paced_consumer_test.cpp middlewares/paced_publisher_test.cpp
                      middlewares/random_panic_test.cpp middlewares/timeout_test.cpp
              LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_handlers LABEL unit SOURCES handlers/function_handlers_test.cpp handlers/handling_publisher_test.cpp
+                     handlers/json_binding_test.cpp handlers/typed_handlers_test.cpp owned_message_test.cpp
+             LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_buffer LABEL unit SOURCES middlewares/buffer_consumer_test.cpp middlewares/buffer_publisher_test.cpp LIBS mqb::core TIMEOUT 30)

@@ -20,11 +20,13 @@ protected:
     ~nested_link() = default;
 };
 
-// Something in a chain that waits before it tries again.
+// Something in a chain that waits, for a time or before it tries again.
 class pausing {
 public:
-    // Pauses end now, and there are no more: what waits goes back to the caller with the outcome that it has.
-    virtual void end_pauses() = 0;
+    // Nothing is held up any more that could go on at once; what failed still waits before it is tried again.
+    virtual void end_paces() {}
+    // Behind it: no pause is waited for any more. What waits goes back to the caller with the outcome that it has.
+    virtual void end_pauses() {}
 
 protected:
     ~pausing() = default;
@@ -42,11 +44,18 @@ public:
 
     void add(pausing& who) {
         pausing_.push_back(&who);
+        if (is_pace_over_) who.end_paces();
         if (hurries_) who.end_pauses();
     }
     void remove(pausing& who) { std::erase(pausing_, &who); }
+    // Also of those that come later. What is left of a source that is emptied goes on as fast as it can.
+    void end_paces() {
+        is_pace_over_ = true;
+        for (pausing* who : pausing_) who->end_paces();
+    }
     // Also of those that come later. A shutdown does not wait for a pause.
     void end_pauses() {
+        end_paces();
         hurries_ = true;
         for (pausing* who : pausing_) who->end_pauses();
     }
@@ -70,6 +79,7 @@ private:
     std::vector<nested_link*> all_;
     std::vector<pausing*> pausing_;
     bool stopped_ = false;
+    bool is_pace_over_ = false;
     bool hurries_ = false;
 };
 

@@ -24,6 +24,8 @@ public:
     // In the order of the configuration.
     [[nodiscard]] virtual std::vector<std::string> all() const = 0;
     [[nodiscard]] virtual result<promises> promise(std::string_view where, side which) const = 0;
+    // Its name without its middlewares: "file", "null"; empty: there is none.
+    [[nodiscard]] virtual std::string type(std::string_view where) const = 0;
 };
 
 // Makes them. What is made keeps itself connected and belongs to the caller, who connects, uses and closes it like a leaf.

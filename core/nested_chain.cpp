@@ -112,6 +112,10 @@ public:
     result<promises> promise(std::string_view where, side which) const override {
         return promise_of_nested(all_, path_, where, which, parts_.endpoints, parts_.middlewares);
     }
+    std::string type(std::string_view where) const override {
+        const nested_definition* n = find(where);
+        return n ? n->endpoint.type : std::string{};
+    }
     std::string path(std::string_view where) const override {
         const nested_definition* n = find(where);
         return n ? n->endpoint.path : std::string{};
@@ -191,6 +195,11 @@ boost::asio::awaitable<void> close_and_wait(mailbox& box, std::unique_ptr<Stage>
 std::shared_ptr<nested_endpoints> nested_of(const chain_parts& parts, const std::string& path, const std::vector<nested_definition>& all) {
     if (all.empty()) return nullptr;
     return std::make_shared<nested_chain>(parts, path, all);
+}
+
+std::unique_ptr<publisher> keep_connected(const instance_context& context, std::unique_ptr<publisher> leaf) {
+    auto link = std::make_unique<reconnecting_publisher>(std::move(leaf), context.box, context.clock, context.longest_pause_ns);
+    return std::make_unique<nested_output>(context.path, std::move(link), context.links);
 }
 
 boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<publisher> what) {

@@ -19,6 +19,9 @@ namespace mqb::core {
 [[nodiscard]] std::shared_ptr<nested_endpoints> nested_of(const chain_parts& parts, const std::string& path,
                                                           const std::vector<nested_definition>& all);
 
+// A leaf that somebody made for himself, as a nested output without middlewares: it keeps itself connected.
+[[nodiscard]] std::unique_ptr<publisher> keep_connected(const instance_context& context, std::unique_ptr<publisher> leaf);
+
 // For whoever gives up half-way through making: closes what is not in use and waits for it, delivering mail meanwhile.
 boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<publisher> what);
 boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<consumer> what);

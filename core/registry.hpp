@@ -29,9 +29,10 @@ struct instance_context {
     std::uint32_t concurrency = 1;
     std::uint32_t batch_messages = 512;
     std::uint64_t byte_budget = 0;
-    promises inner = {};                            // of a middleware: what its inner side promises
-    std::shared_ptr<nested_endpoints> nested = {};  // the endpoints inside its configuration; null: there are none
-    class chain_links* links = nullptr;             // of its chain: who pauses adds itself; null: nobody asks
+    std::uint64_t longest_pause_ns = 5'000'000'000;  // between two tries to connect
+    promises inner = {};                             // of a middleware: what its inner side promises
+    std::shared_ptr<nested_endpoints> nested = {};   // the endpoints inside its configuration; null: there are none
+    class chain_links* links = nullptr;              // of its chain: who pauses adds itself; null: nobody asks
 };
 
 // Makes the consumers and publishers of one endpoint name. Configurations are JSON texts that are valid against the schema.
@@ -49,6 +50,8 @@ public:
     [[nodiscard]] virtual std::vector<failure> mistakes(std::string_view config, side which) const {
         return (void)config, (void)which, std::vector<failure>{};
     }
+    // As an output it does nothing but answer: without somebody who reads the answers it discards.
+    [[nodiscard]] virtual bool only_responds() const noexcept { return false; }
     virtual boost::asio::awaitable<result<std::unique_ptr<consumer>>> make_consumer(instance_context context, std::string config) = 0;
     virtual boost::asio::awaitable<result<std::unique_ptr<publisher>>> make_publisher(instance_context context, std::string config) = 0;
 };

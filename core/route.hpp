@@ -26,6 +26,7 @@ struct middleware_definition {
     std::string config;  // JSON, valid against the factory's schema, defaults filled in
     std::string path;    // "output.middlewares[0]"
     std::vector<nested_definition> nested;
+    std::shared_ptr<middleware_factory> made_by = {};  // none: by the factory of that name
 };
 
 struct endpoint_definition {

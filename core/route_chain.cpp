@@ -20,6 +20,10 @@ failure no_such_side(const std::string& type, const std::string& path, side whic
     return {status::bad_config, path + ": \"" + type + "\" cannot be used as an " + (which == consumer_side ? "input" : "output")};
 }
 
+std::shared_ptr<middleware_factory> factory_of(const middleware_definition& m, const CustomMiddlewareFactory& in) {
+    return m.made_by ? m.made_by : in.find(m.type);
+}
+
 failure at(const std::string& path, failure f) {
     f.text = path + ": " + f.text;
     return f;
@@ -33,6 +37,10 @@ std::vector<const middleware_definition*> innermost_first(const endpoint_definit
     return out;
 }
 
+std::uint64_t nanoseconds(std::chrono::milliseconds time) {
+    return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
+}
+
 instance_context context_for(const chain_parts& parts, const std::string& path, const std::string& type,
                              const std::vector<nested_definition>& nested, const promises& inner = {}) {
     static std::atomic<std::uint64_t> instances{0};
@@ -43,6 +51,7 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.concurrency = d.concurrency;
     out.batch_messages = d.batch_size;
     out.byte_budget = d.max_in_flight_bytes;
+    out.longest_pause_ns = nanoseconds(d.reconnect_interval);
     out.inner = inner;
     out.nested = nested_of(parts, path, nested);
     // What workers have of their own has a folder of its own too.
@@ -60,10 +69,6 @@ promises promise_above_ledger(promises leaf) {
     return leaf;
 }
 
-std::uint64_t nanoseconds(std::chrono::milliseconds time) {
-    return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
-}
-
 // Worked out when somebody asks.
 class defined_promises final : public nested_promises {
 public:
@@ -76,6 +81,10 @@ public:
     }
     result<promises> promise(std::string_view where, side which) const override {
         return promise_of_nested(of_.nested, of_.path, where, which, endpoints_, middlewares_);
+    }
+    std::string type(std::string_view where) const override {
+        const auto found = std::ranges::find(of_.nested, where, &nested_definition::where);
+        return found == of_.nested.end() ? std::string{} : found->endpoint.type;
     }
 
 private:
@@ -96,7 +105,7 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
                                               std::vector<std::unique_ptr<Stage>>& into) {
     Stage* below = &base;
     for (const middleware_definition* next : innermost_first(e, which)) {
-        const auto middleware = parts.middlewares.find(next->type);
+        const auto middleware = factory_of(*next, parts.middlewares);
         if (!middleware) co_return no_such("middleware", next->type, next->path);
         if (which == consumer_side && below != &base && middleware->stands_next_to_source())
             co_return failure{status::bad_config, next->path + ": \"" + next->type + "\" has to stand next to the source"};
@@ -141,7 +150,7 @@ result<promised_chain> promise_of_chain(const endpoint_definition& e, side which
     std::uint64_t holds_messages = 0;
     std::uint64_t holds_batches = 0;
     for (const middleware_definition* next : innermost_first(e, which)) {
-        const auto middleware = middlewares.find(next->type);
+        const auto middleware = factory_of(*next, middlewares);
         if (!middleware) return no_such("middleware", next->type, next->path);
         if (!(middleware->sides() & which)) return no_such_side(next->type, next->path, which);
         now.holds_messages = now.holds_batches = 0;

@@ -8,6 +8,8 @@ namespace mqb::core {
 
 // Waits for the outcome of everything that is in flight. False: something did not come back in time.
 boost::asio::awaitable<bool> running_route::come_to_rest() {
+    if (empties_ && !input_ended_ && is_late_ && !failing_)
+        fail(definition_.input.path + ": was not empty within the shutdown timeout; what is left in it is lost when this process ends");
     set_deadline();
     stopping_ = true;
     input_->book->stop_presenting();

@@ -249,6 +249,9 @@ void running_route::stop_links() {
 bool running_route::begins_emptying() {
     if (paused_ || is_late_ || failing_ || !input_->leaf.has(promises::emptied_at_stop)) return false;
     if (std::exchange(empties_, true)) return true;
+    links_.end_paces();
+    for (route_slot& s : slots_)
+        if (s.worker) s.worker->end_paces();
     if (receive_.pending) input_->top().cancel(receive_);
     if (poll_.pending) clock_.cancel(poll_);
     set_deadline();

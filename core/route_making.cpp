@@ -142,6 +142,10 @@ void running_route::set_up() {
     if (one_by_one_) window_ = 1;
     keeps_order_ = slots == 1 && window_ > 1 && top.has(promises::ordered_retry);
     in_place_ = top.has(promises::ordered_retry) || definition_.keep_order || definition_.order_by != nullptr;
+    // A key's share of a batch is small: on an output that takes long for each send, however large, the next ones go together. Not where
+    // what comes behind a failure has to wait for it.
+    joins_ = slots > 1 && !definition_.has_workers() && !one_by_one_ && !top.has(promises::ordered_retry);
+    if (joins_) window_ = 2 * slots;
     if (promised) {
         can_nack_ = (promised->input.dispositions & bit(disposition::nack)) != 0;
         can_reject_ = (promised->input.dispositions & bit(disposition::reject)) != 0;
@@ -151,6 +155,11 @@ void running_route::set_up() {
         route_slot& s = slots_.emplace_back();
         s.number = n;
         s.top = &output_->top();
+        if (joins_) {
+            const buffer_publisher::limits most{definition_.batch_size, 0, definition_.batch_bytes};
+            s.joined = std::make_unique<buffer_publisher>(output_->top(), most, false, box_, clock_);
+            s.top = s.joined.get();
+        }
         set_up_flush(s.flush, *s.top, definition_.output.path.c_str());
     }
     failure_policy policy;

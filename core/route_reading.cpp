@@ -18,7 +18,7 @@ bool running_route::may_read() const noexcept {
     if (receive_.pending || poll_.pending || stopping_ || paused_) return false;
     // One batch is read ahead of what can be sent at once.
     const std::size_t at_once = window_ * slots_.size();
-    if (ready_.size() + queued_ + under_way_ > (definition_.order_by ? 2 * at_once : at_once)) return false;
+    if (ready_.size() + queued_ + under_way_ > (definition_.order_by && !joins_ ? 2 * at_once : at_once)) return false;
     const bool has_due = input_->book->has_due();
     if (input_ended_) return has_due;
     if (waits_for_empty_) return has_due || has_nothing_unsettled();

@@ -47,7 +47,7 @@ bool running_route::send_next() {
         start_send(f);
     }
     for (route_slot& s : slots_)
-        while (s.busy < window_ && may_send()) {
+        while (s.busy < (joins_ && s.failed ? 1 : window_) && may_send()) {
             flight* f = next_for(s);
             if (!f) break;
             moved = true;
@@ -148,7 +148,10 @@ void running_route::sent(flight& f, status answer) {
         fail(path + ": " + (text.empty() ? "cannot be written: " + std::string{to_text(answer)} : std::string{text}));
     }
     if (is_in_trouble_ && !is_undone) set_trouble({});
-    if (failed && f.first_failed_at == 0) f.first_failed_at = clock_.now_wall();
+    if (failed && f.first_failed_at == 0) {
+        f.first_failed_at = clock_.now_wall();
+        ++f.slot->failed;
+    }
     if (failed) tell_comes_again(f, failed, "sent again");
     if (keeps_order_ && failed) gathers_ = true;
     if (has_progress) f.tries = 0;

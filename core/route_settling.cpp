@@ -70,6 +70,7 @@ void running_route::let_go(flight& f) {
     f.at = flight::stage::done;
     if (f.slot) {
         --f.slot->busy;
+        if (f.first_failed_at != 0) --f.slot->failed;
         if (gate_) gate_->end(f.slot->number);
     }
     if (!f.share || --f.share->flights == 0) input_->top().free_batch(f.batch);

@@ -11,7 +11,8 @@ namespace mqb::core {
 
 route_worker::route_worker(publisher& leaf, mailbox& home, boost::asio::any_io_executor executor)
     : home_(home), executor_(std::move(executor)), clock_(executor_, box_), to_leaf_(leaf, home, box_) {
-    stop_.self = has_ended_.self = end_pauses_.self = stop_links_.self = links_are_at_rest_.self = next_try_.self = this;
+    stop_.self = has_ended_.self = end_paces_.self = end_pauses_.self = stop_links_.self = links_are_at_rest_.self = next_try_.self = this;
+    end_paces_.deliver = [](mail& m) noexcept { static_cast<end_mail&>(m).self->links_.end_paces(); };
     end_pauses_.deliver = [](mail& m) noexcept { static_cast<end_mail&>(m).self->links_.end_pauses(); };
     stop_links_.deliver = [](mail& m) noexcept {
         route_worker& w = *static_cast<end_mail&>(m).self;
@@ -32,6 +33,11 @@ void route_worker::start(std::vector<std::unique_ptr<publisher>> middlewares, st
     stack_.emplace(std::move(middlewares));
     entry_.emplace(*stack_, box_, home_);
     boost::asio::co_spawn(executor_, run(shared_from_this(), std::move(route)), boost::asio::detached);
+}
+
+void route_worker::end_paces() {
+    if (!is_started() || std::exchange(is_pace_over_, true)) return;
+    box_.put(end_paces_);
 }
 
 void route_worker::end_pauses() {

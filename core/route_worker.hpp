@@ -33,6 +33,7 @@ public:
     // The whole, as the route uses it.
     [[nodiscard]] publisher& top() noexcept { return *entry_; }
     [[nodiscard]] bool is_started() const noexcept { return entry_.has_value(); }
+    void end_paces();
     void end_pauses();
     // When the first of its nested endpoints connects next, as in connection; `on_next_try` is called at `home` when that has changed.
     [[nodiscard]] std::uint64_t next_try_ns() const noexcept { return next_try_ns_.load(std::memory_order_relaxed); }
@@ -59,6 +60,7 @@ private:
     chain_links links_;  // before the middlewares, which leave it when they go
     std::optional<middleware_stack> stack_;
     std::optional<crossing_publisher> entry_;
+    end_mail end_paces_;          // to the worker
     end_mail end_pauses_;         // to the worker
     end_mail stop_links_;         // to the worker
     end_mail stop_;               // to the worker
@@ -70,6 +72,7 @@ private:
     std::function<void()> tell_next_try_;  // here
     bool links_stop_ = false;              // there: asked, and not at rest yet
     bool stops_ = false;                   // there
+    bool is_pace_over_ = false;            // here
     bool hurries_ = false;                 // here
     bool asked_links_ = false;             // here
     bool asked_stop_ = false;              // here

@@ -4,6 +4,7 @@
 #include "core/call_pool.hpp"
 #include "core/flight.hpp"
 #include "core/leaf_gate.hpp"
+#include "core/middlewares/buffer_publisher.hpp"
 #include "core/route_chain.hpp"
 #include "core/route_worker.hpp"
 
@@ -37,9 +38,11 @@ struct flushing : send_call {
 struct route_slot {
     std::size_t number = 0;
     publisher* top = nullptr;
-    std::shared_ptr<route_worker> worker;  // none: it is the output itself
-    std::deque<flight*> queue;             // with order_by: what only this one may send, in order
-    std::uint32_t busy = 0;                // flights in sending, pausing or settling
+    std::shared_ptr<route_worker> worker;      // none: it is the output itself
+    std::unique_ptr<buffer_publisher> joined;  // between this and the output: what waits goes as one send; none: flight by flight
+    std::deque<flight*> queue;                 // with order_by: what only this one may send, in order
+    std::uint32_t busy = 0;                    // flights in sending, pausing or settling
+    std::uint32_t failed = 0;                  // of those that are busy: something of them came back
     flushing flush;
 };
 
@@ -231,6 +234,7 @@ private:
     bool keeps_order_ = false;      // it does
     bool in_place_ = false;         // what fails for now is sent again from here, and not presented again
     bool one_by_one_ = false;       // a message is sent when the one before it has its outcome
+    bool joins_ = false;            // what waits for a slot goes in one send
     bool may_flush_ = false;        // an empty send may stand beside others
     std::uint64_t told_at_ns_ = 0;  // when the log was told last that messages come again
     bool can_nack_ = true;          // the input takes back what cannot be sent

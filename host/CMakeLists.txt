@@ -1,6 +1,7 @@
 # host: the program mqbridge. mqb_host is all of it but main(), so that tests reach its parts.
 mqb_add_room(host/loading)
 mqb_add_room(host/state)
+mqb_add_room(host/config)
 mqb_add_room(sdk/conformance)
 
 set(starter "${PROJECT_SOURCE_DIR}/sdk/template")
@@ -9,6 +10,15 @@ add_custom_command(OUTPUT starter_files.cpp
     COMMAND "${CMAKE_COMMAND}" "-DFOLDER=${starter}" "-DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp" -P "${CMAKE_CURRENT_SOURCE_DIR}/templates/embed.cmake"
     DEPENDS templates/embed.cmake ${starter_files}
     VERBATIM)
+
+# running: what the program and the applications that embed routes have in common: the threads of routes, the search for types, the
+# scrubber of secrets.
+add_library(mqb_running STATIC
+    logs/scrubber.cpp
+    plugins/type_lookup.cpp
+    routes/thread_pool.cpp)
+target_compile_features(mqb_running PUBLIC cxx_std_20)
+target_link_libraries(mqb_running PUBLIC mqb_config mqb_loading mqb_state mqb_core)
 
 add_library(mqb_host STATIC
     admin/address.cpp
@@ -49,43 +59,13 @@ add_library(mqb_host STATIC
     completion/man_page.cpp
     completion/markdown.cpp
     completion/zsh.cpp
-    config/document.cpp
-    config/dotenv.cpp
-    config/endpoint_planner.cpp
-    config/endpoint_shape.cpp
-    config/environment.cpp
-    config/exclusive.cpp
-    config/finding.cpp
-    config/guarantee.cpp
-    config/json_reader.cpp
-    config/json_schema.cpp
-    config/near_match.cpp
-    config/order_key.cpp
-    config/overrides.cpp
-    config/plan.cpp
-    config/references.cpp
-    config/route_file.cpp
-    config/route_options.cpp
-    config/route_set.cpp
-    config/route_sources.cpp
-    config/scalar.cpp
-    config/schema.cpp
-    config/secret_file.cpp
-    config/settings.cpp
-    config/tree_builder.cpp
-    config/validation.cpp
-    config/variables.cpp
-    config/yaml_reader.cpp
     logs/line_logger.cpp
     logs/patient_write.cpp
-    logs/scrubber.cpp
-    plugins/type_lookup.cpp
     routes/host_state.cpp
     routes/replay.cpp
     routes/report.cpp
     routes/supervisor.cpp
     routes/supervisor_requests.cpp
-    routes/thread_pool.cpp
     terminal.cpp
     tool_words.cpp
     uri/uri_reader.cpp
@@ -93,7 +73,7 @@ add_library(mqb_host STATIC
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
 target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")
-target_link_libraries(mqb_host PUBLIC mqb_loading mqb_state mqb_core PRIVATE mqb::yaml CLI11::CLI11 simdjson::simdjson Boost::json)
+target_link_libraries(mqb_host PUBLIC mqb_running mqb_config mqb_loading mqb_state mqb_core PRIVATE CLI11::CLI11 simdjson::simdjson Boost::json)
 if(TARGET mqb_conformance)
     target_compile_definitions(mqb_host PRIVATE MQB_HAS_CONFORMANCE)
     target_link_libraries(mqb_host PRIVATE mqb_conformance)

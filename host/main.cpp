@@ -1,6 +1,7 @@
 // mqbridge: the program.
 #include "host/command_line.hpp"
 #include "host/loading/exit_guard.hpp"
+#include "host/terminal.hpp"
 
 #include <cstdio>
 #include <cstdlib>
@@ -21,6 +22,7 @@ int run(int count, char** arguments) {
 }  // namespace
 
 int main(int count, char** arguments) {
+    mqb::host::keep_standard_streams();
     mqb::loading::install_exit_guard();
     int code = run(count, arguments);
     mqb::loading::expect_exit();

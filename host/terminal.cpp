@@ -1,10 +1,17 @@
 #include "host/terminal.hpp"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <cstdlib>
 
 namespace mqb::host {
+
+void keep_standard_streams() noexcept {
+    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
+        if (::fcntl(stream, F_GETFD) == -1)
+            (void)::open("/dev/null", stream == STDIN_FILENO ? O_WRONLY : O_RDONLY);  // the lowest that is free
+}
 
 bool is_terminal(int descriptor) noexcept { return ::isatty(descriptor) == 1; }
 

@@ -3,7 +3,8 @@
 through a socket between two processes, without and with confirmations, and through a channel of one process.
 
 Prints messages per CPU second of all processes together and peak memory of each, as medians, and the ratios to the floor and, where
-PEER (or the variable MQB_BENCH_PEER) names the program of mq-bridge, to that.
+PEER (or the variable MQB_BENCH_PEER) names the program of mq-bridge, to that. A ratio is the median of those of the rounds: what ran one
+after the other is compared, since a machine is not equally fast all the time.
 """
 import os
 import re
@@ -15,7 +16,7 @@ import tempfile
 import time
 import urllib.request
 
-ROUNDS = 5
+ROUNDS = 7
 BATCH = 128
 BODY = "x" * 200
 PATIENCE = 120
@@ -146,9 +147,9 @@ def free_port():
 
 
 def floor(program, messages):
-    """Messages per CPU second of each round of the floor that keeps what it reads."""
+    """Messages per CPU second of the floor that keeps what it reads: the median of its three runs."""
     text = subprocess.run([program, str(messages)], check=True, capture_output=True, text=True).stdout
-    return [float(n) for n in re.findall(r"ipc slab per read.* wall +(\d+) /cpu-s", text)]
+    return statistics.median(float(n) for n in re.findall(r"ipc slab per read.* wall +(\d+) /cpu-s", text))
 
 
 def main():
@@ -156,28 +157,32 @@ def main():
     messages = int(sys.argv[4]) if len(sys.argv) > 4 else 20_000_000
     peer_program = sys.argv[5] if len(sys.argv) > 5 else os.environ.get("MQB_BENCH_PEER")
     peer_program = peer_program and os.path.abspath(peer_program)
-    works = ["ipc", "ipc ack", "memory"]
     rates, peaks = {}, {}
 
     def note(name, result):
         rates.setdefault(name, []).append(result[0])
         peaks[name] = max(peaks.get(name, []), result[1])
     for _ in range(ROUNDS):
-        for work in works:
-            note(work, ours(mqbridge, plugins, messages, work))
-        rates.setdefault("floor", []).extend(floor(floor_program, messages // 10))
+        note("ipc ack", ours(mqbridge, plugins, messages, "ipc ack"))
+        note("ipc", ours(mqbridge, plugins, messages, "ipc"))
+        note("floor", (floor(floor_program, messages // 4), []))
         if peer_program:
-            for work in ("ipc", "memory"):
-                note("peer " + work, peer(peer_program, work))
+            note("peer ipc", peer(peer_program, "ipc"))
+        note("memory", ours(mqbridge, plugins, messages, "memory"))
+        if peer_program:
+            note("peer memory", peer(peer_program, "memory"))
     rate = {name: statistics.median(all_runs) for name, all_runs in rates.items()}
     print(f"200 bytes, batches of {BATCH}, {messages} messages, median of {ROUNDS}")
     for name in rate:
         memory = " + ".join(f"{one:.1f}" for one in peaks.get(name, []))
         print(f"  {name:12} {rate[name] / 1e6:6.2f} M messages per CPU second [{min(rates[name]) / 1e6:.2f}-{max(rates[name]) / 1e6:.2f}]"
               + (f"   peak {memory} MiB" if memory else ""))
-    print(f"  ipc of the floor {rate['ipc'] / rate['floor']:.0%}, with confirmations {rate['ipc ack'] / rate['ipc']:.0%} of without")
+
+    def ratio(of, to):
+        return statistics.median(a / b for a, b in zip(rates[of], rates[to]))
+    print(f"  ipc of the floor {ratio('ipc', 'floor'):.0%}, with confirmations {ratio('ipc ack', 'ipc'):.0%} of without")
     if peer_program:
-        print(f"  of the peer: ipc {rate['ipc'] / rate['peer ipc']:.2f} x, memory {rate['memory'] / rate['peer memory']:.2f} x")
+        print(f"  of the peer: ipc {ratio('ipc', 'peer ipc'):.2f} x, memory {ratio('memory', 'peer memory'):.2f} x")
 
 
 if __name__ == "__main__":

@@ -156,6 +156,10 @@ TEST_CASE("the caret stands under the place") {
           "there is no function \"lenn\" (did you mean \"len\"?)\n   lenn(b) +\n   ^^^^\n");
     const std::string far = std::string(1000, ' ') + "lenn(a)" + std::string(1000, ' ');
     CHECK(with_caret(far, mistake_of(far)).size() < 400);
+    // Later bytes of characters alone, which no cut may look behind for the beginning of one.
+    const std::string torn = std::string(200, '\x82') + "lenn(a)" + std::string(200, '\x82');
+    for (const std::uint32_t at : {0U, 59U, 61U, 100U, 200U, 406U})
+        CHECK(excerpt(torn, {.offset = at, .length = 1, .text = "torn"}).ends_with('^'));
 }
 
 TEST_CASE("a dollar sign is escaped in a template alone; a pattern in a plain text keeps its backslash") {

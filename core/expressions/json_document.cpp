@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstring>
 #include <vector>
 
@@ -71,6 +72,7 @@ std::string_view json_document::read(std::string_view text) {
         ends_size_ = 0;
         ends_.reset(new std::uint32_t[size]);
         top_keys_.reset(new std::uint32_t[size]);
+        top_letters_.reset(new std::uint64_t[size / 8 + 1]);
         ends_size_ = size;
     }
     const std::size_t first_escape = text.find('\\');
@@ -87,6 +89,7 @@ void json_document::shrink() noexcept {
     parser_.reset();
     ends_.reset();
     top_keys_.reset();
+    top_letters_.reset();
     capacity_ = ends_size_ = 0;
     count_ = top_count_ = 0;
 }
@@ -99,6 +102,7 @@ std::string_view json_document::check(std::size_t escape) noexcept {
     std::uint32_t *const ends = ends_.get(), *const top_keys = top_keys_.get();
     std::uint32_t depth = 0, top_count = 0;
     std::array<std::uint32_t, deepest> open;
+    std::uint64_t *const top_letters = top_letters_.get(), letters = 0;
     bool in_object = false;
     const auto place_of = [first](const std::uint32_t* p) { return static_cast<std::uint32_t>(p - first); };
     for (const std::uint32_t* at = first;;) {
@@ -110,7 +114,10 @@ std::string_view json_document::check(std::size_t escape) noexcept {
                 if (escape < at[1]) has_escaped_keys_ = true;
             }
             top_keys[top_count] = place_of(at);
-            top_count += depth == 1 ? 1 : 0;
+            if (depth == 1) {
+                letters = letters << 8 | static_cast<unsigned char>(text[at[0] + 1]);
+                if (++top_count % 8 == 0) top_letters[top_count / 8 - 1] = letters;
+            }
             at += 2;
         } else if (at == end) {
             return ends_early;
@@ -130,6 +137,7 @@ std::string_view json_document::check(std::size_t escape) noexcept {
         for (;;) {
             if (depth == 0) {
                 top_count_ = top_count;
+                if (top_count % 8 != 0) top_letters[top_count / 8] = letters;
                 return at == end ? std::string_view{} : "something follows it";
             }
             if (at == end) return ends_early;
@@ -178,16 +186,26 @@ bool json_document::is_escaped_key(std::uint32_t place, std::string_view key) co
     return longer == key;
 }
 
-std::uint32_t json_document::place_of_member(std::uint32_t object, std::string_view key) const noexcept {
-    if (object == 0) {
-        // Most keys begin with another letter; of an empty one the quote behind it stands there.
-        const char first = key.empty() ? '"' : key.front();
-        for (std::uint32_t i = top_count_; i-- > 0;) {
-            const std::uint32_t place = top_keys_[i];
-            if ((text_[places_[place] + 1] == first || has_escaped_keys_) && is_key(place, key)) return place + 2;
+// A word holds what stands before its own letters, too, where it has less than eight: a match there is a match.
+inline std::uint32_t json_document::place_at_top(std::string_view key) const noexcept {
+    // Most keys begin with another letter; of an empty one the quote behind it stands there. What is to be escaped begins none.
+    const auto first = static_cast<unsigned char>(key.empty() ? '"' : key.front());
+    if (first < ' ') return 0;
+    constexpr std::uint64_t ones = 0x0101'0101'0101'0101;
+    const std::uint64_t* word = top_letters_.get() + (top_count_ + 7) / 8;
+    for (std::uint32_t left = top_count_; left != 0; left = (left - 1) & ~7u) {
+        const std::uint64_t differ = *--word ^ ones * first;
+        // Of each byte that is 0 the highest bit, and of a byte above one perhaps, too.
+        for (std::uint64_t same = (differ - ones) & ~differ & ones << 7; same != 0; same &= same - 1) {
+            const std::uint32_t place = top_keys_[left - 1 - static_cast<std::uint32_t>(std::countr_zero(same)) / 8];
+            if (is_key(place, key)) return place + 2;
         }
-        return 0;
     }
+    return 0;
+}
+
+std::uint32_t json_document::place_of_member(std::uint32_t object, std::string_view key) const noexcept {
+    if (object == 0 && !has_escaped_keys_) return place_at_top(key);
     std::uint32_t found = 0;
     each(object, [&](std::uint32_t place) {
         if (is_key(place, key)) found = place + 2;
@@ -277,6 +295,12 @@ bool json_document::may_repeat_keys(std::uint32_t object) const noexcept {
         return !may;
     });
     return may;
+}
+
+std::string_view json_document::without_repeated_keys(std::uint32_t place, arena& memory) const {
+    std::string made;
+    append(made, at(place), memory);
+    return memory.copy(made);
 }
 
 void json_document::append(std::string& to, const value& v, arena& memory) const {

@@ -80,11 +80,10 @@ public:
     [[nodiscard]] bool has_repeated_keys(std::uint32_t place, arena& memory) const;
     // A value of this document as JSON: byte for byte as it stands there, unless a key repeats in it: what is read is what is written.
     void append(std::string& to, const value& v, arena& memory) const;
-    void append(std::string& to, std::uint32_t place, arena& memory) const {
-        if (is_object(place) || is_list(place))
-            append(to, at(place), memory);
-        else
-            to += scalar(place);
+    // The same for the value at a place; it stands in the text, or in the memory.
+    [[nodiscard]] std::string_view json(std::uint32_t place, arena& memory) const {
+        if (!is_object(place) && !is_list(place)) return scalar(place);
+        return has_repeated_keys(place, memory) ? without_repeated_keys(place, memory) : raw(place);
     }
 
 private:
@@ -107,6 +106,9 @@ private:
     }
     template <bool has_escapes>
     [[nodiscard]] std::string_view check(std::size_t escape) noexcept;
+    // A member of the whole value.
+    [[nodiscard]] std::uint32_t place_at_top(std::string_view key) const noexcept;
+    [[nodiscard]] std::string_view without_repeated_keys(std::uint32_t place, arena& memory) const;
     [[nodiscard]] bool may_repeat_keys(std::uint32_t object) const noexcept;
     // From where a scalar begins to the blanks before the next place.
     [[nodiscard]] std::string_view scalar(std::uint32_t place) const noexcept {
@@ -144,8 +146,10 @@ private:
     std::size_t capacity_ = 0;
     std::unique_ptr<std::uint32_t[]> ends_;      // of each opening bracket: the place of its closing one
     std::unique_ptr<std::uint32_t[]> top_keys_;  // places of the keys of the whole value, where that is an object
+    // Of these keys what stands behind the first quote, eight in a word, the last one lowest.
+    std::unique_ptr<std::uint64_t[]> top_letters_;
     std::uint32_t top_count_ = 0;
-    std::size_t ends_size_ = 0;  // of both
+    std::size_t ends_size_ = 0;  // of the three, the letters eight in one
     bool has_escapes_ = false;
     bool has_escaped_keys_ = false;
 };

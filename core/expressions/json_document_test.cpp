@@ -226,6 +226,34 @@ TEST_CASE("C097: of keys that repeat the last one counts, in what is judged and 
     CHECK(transformed("$root", many).starts_with(R"({"k0":50,"k1":51,)"));
 }
 
+TEST_CASE("a member is found by its whole key, among any number of keys that begin alike or nearly so") {
+    std::mt19937 random{7};
+    const auto any = [&](std::size_t below) { return random() % below; };
+    for (int round = 0; round < 2000; ++round) {
+        // Letters beside each other, and the sign that stands behind an empty key.
+        const std::string letters = round % 2 == 0 ? "bcq" : "!#`abcdefghijklmnopqrstuvwxyz\x7f";
+        std::vector<std::string> keys(any(40));
+        std::string text = "{";
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            for (std::size_t size = any(3); size != 0; --size) keys[i] += letters[any(letters.size())];
+            text += (i == 0 ? "\"" : ",\"") + keys[i] + "\":" + (any(4) == 0 ? R"({"b":{"q":0}})" : std::to_string(i));
+        }
+        text += '}';
+        json_document d;
+        REQUIRE(d.read(text).empty());
+        std::vector<std::uint32_t> places;
+        d.each_member(0, [&](std::uint32_t, std::uint32_t place) { places.push_back(place); });
+        REQUIRE(places.size() == keys.size());
+        keys.insert(keys.end(), {"b", "c", "", "\x01", std::string(1, '\0'), "\xff", "\"", "bb"});
+        for (const std::string& key : keys) {
+            std::uint32_t last = 0;
+            for (std::size_t i = 0; i < places.size(); ++i)
+                if (keys[i] == key) last = places[i];
+            if (d.place_of_member(0, key) != last) FAIL(text, " has no ", key, " at its last place");
+        }
+    }
+}
+
 TEST_CASE("an evaluation is bounded in steps and in memory") {
     std::string list = "{\"l\":[0";
     for (int i = 1; i < 5'000; ++i) list += "," + std::to_string(i);

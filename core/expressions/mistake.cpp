@@ -11,10 +11,10 @@ namespace {
 
 constexpr std::size_t widest = 120;
 
+bool is_later_byte(char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; }
+
 // What stands in one column of a terminal: not the later bytes of a character.
-std::size_t columns(std::string_view text) {
-    return static_cast<std::size_t>(std::ranges::count_if(text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));
-}
+std::size_t columns(std::string_view text) { return text.size() - static_cast<std::size_t>(std::ranges::count_if(text, is_later_byte)); }
 
 }  // namespace
 
@@ -28,13 +28,13 @@ std::string excerpt(std::string_view expression, const mistake& m) {
     std::size_t at = offset - first;
     if (at > widest / 2) {
         std::size_t cut = at - widest / 2;
-        while (cut < line.size() && (static_cast<unsigned char>(line[cut]) & 0xc0) == 0x80) ++cut;
+        while (cut < at && is_later_byte(line[cut])) ++cut;
         line.remove_prefix(cut);
         at -= cut;
     }
     if (line.size() > widest) {
         std::size_t end = widest;
-        while (end > 0 && (static_cast<unsigned char>(line[end]) & 0xc0) == 0x80) --end;
+        while (end > at && is_later_byte(line[end])) --end;
         line = line.substr(0, end);
     }
     std::string shown{line};

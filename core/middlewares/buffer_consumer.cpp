@@ -126,7 +126,7 @@ void buffer_consumer::lanes_ending(std::span<const std::uint64_t>, std::uint64_t
     if (below_.upper && gathered_) cut_short();
 }
 
-void buffer_consumer::end_pauses() {
+void buffer_consumer::end_paces() {
     hurries_ = true;
     if (below_.upper && gathered_) cut_short();
 }

@@ -58,7 +58,7 @@ private:
     void look_at_the_time();
     void finish(status answer);
     void cut_short();
-    void end_pauses() override;
+    void end_paces() override;
 
     consumer& inner_;
     const limits most_;

@@ -77,13 +77,18 @@ void buffer_publisher::gather() {
     below_.all.clear();
     below_.texts.clear();
     bool wants_answers = false;
+    std::uint64_t bytes = 0;
+    const auto fits = [&](const message& m) {
+        return below_.all.empty() || (below_.all.size() < most_.max_messages && bytes + m.payload.size <= most_.max_bytes);
+    };
     while (!held_.empty() && below_.all.size() < most_.max_messages) {
         held_send& h = *held_.front();
         const message_list& from = h.upper->messages;
         if (from.empty() && !below_.places.empty()) break;
         wants_answers = wants_answers || h.upper->answer;
         if (from.empty()) below_.places.push_back({&h, 0});
-        for (; h.begun < from.count && below_.all.size() < most_.max_messages; ++h.begun, --messages_) {
+        for (; h.begun < from.count && fits(from[h.begun]); ++h.begun, --messages_) {
+            bytes += from[h.begun].payload.size;
             below_.places.push_back({&h, h.begun});
             below_.all.push_back(from.copy(h.begun));
         }
@@ -185,7 +190,7 @@ void buffer_publisher::finish(held_send& h, status answer) {
     upper.done(upper, answer);
 }
 
-void buffer_publisher::end_pauses() {
+void buffer_publisher::end_paces() {
     hurries_ = true;
     if (!held_.empty()) go_on_soon();
 }

@@ -22,6 +22,7 @@ public:
     struct limits {
         std::uint32_t max_messages = 1;
         std::uint64_t max_delay_ns = 0;
+        std::uint64_t max_bytes = UINT64_MAX;  // of the payloads of one send; a larger message goes alone
     };
     // keeps_retry_order: the inner side promises ordered_retry. links: of the chain; may be null.
     buffer_publisher(publisher& inner, limits most, bool keeps_retry_order, mailbox& box, timers& clock, chain_links* links = nullptr);
@@ -75,7 +76,7 @@ private:
     void finish(held_send& h, status answer);
     void go_on_soon();
     void end_close();
-    void end_pauses() override;
+    void end_paces() override;
 
     publisher& inner_;
     const limits most_;

@@ -82,6 +82,20 @@ TEST_CASE("with no delay what is there goes at once, and what comes while it is 
     CHECK(d.answers == answers{status::ok});
 }
 
+TEST_CASE("what goes together has so many bytes at most, and a larger message goes alone") {
+    setting s{false, {100, 0, 2}};
+    named_send first{"x"}, abc{"abc"}, d{"d"}, large{"efg"}, h{"h"};
+    large.messages_[1].payload.size = 3;
+    const char three[] = "fff";
+    large.messages_[1].payload.data = reinterpret_cast<const std::uint8_t*>(three);
+    s.send({&first});
+    s.send({&abc, &d, &large, &h});
+    s.inner.answer("d");
+    for (const char* answer : {"dd", "dd", "d", "d", "dd"}) s.inner.answer(answer);
+    CHECK(s.inner.log == words{"x", "ab", "cd", "e", "fff", "gh"});
+    CHECK(abc.results() + d.results() + large.results() + h.results() == "dddddddd");
+}
+
 TEST_CASE("a send that is larger than the limit goes in parts, and ends with the last of them") {
     setting s;
     named_send large{"abcdefghi"}, j{"j"};

@@ -1,6 +1,7 @@
 #include "core/middlewares/builtin.hpp"
 
 #include "core/middlewares/buffer.hpp"
+#include "core/middlewares/cookie_jar.hpp"
 #include "core/middlewares/delay.hpp"
 #include "core/middlewares/dlq.hpp"
 #include "core/middlewares/filter.hpp"
@@ -25,6 +26,7 @@ void add_builtin(CustomMiddlewareFactory& middlewares) {
     middlewares.add("buffer", std::make_shared<buffer_factory>());
     middlewares.add("metrics", std::make_shared<metrics_factory>());
     middlewares.add("random_panic", std::make_shared<random_panic_factory>());
+    middlewares.add("cookie_jar", std::make_shared<cookie_jar_factory>());
     middlewares.add("timeout", std::make_shared<timeout_factory>());
 }
 

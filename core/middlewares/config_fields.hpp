@@ -7,8 +7,10 @@
 #include <boost/json/value.hpp>
 
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace mqb::core {
 
@@ -35,6 +37,27 @@ public:
     [[nodiscard]] bool truth(std::string_view name, bool standard) const {
         const boost::json::value* const v = find(name);
         return v && v->is_bool() ? v->get_bool() : standard;
+    }
+    [[nodiscard]] bool has(std::string_view name) const {
+        const boost::json::value* const v = find(name);
+        return v && !v->is_null();
+    }
+    // Of a list, and of a map in its order: what is a text.
+    [[nodiscard]] std::vector<std::string> texts(std::string_view name) const {
+        std::vector<std::string> out;
+        const boost::json::value* const v = find(name);
+        if (v && v->is_array())
+            for (const boost::json::value& one : v->get_array())
+                if (one.is_string()) out.emplace_back(one.get_string());
+        return out;
+    }
+    [[nodiscard]] std::vector<std::pair<std::string, std::string>> text_map(std::string_view name) const {
+        std::vector<std::pair<std::string, std::string>> out;
+        const boost::json::value* const v = find(name);
+        if (v && v->is_object())
+            for (const auto& one : v->get_object())
+                if (one.value().is_string()) out.emplace_back(std::string{one.key()}, std::string{one.value().get_string()});
+        return out;
     }
     // Valid as long as this.
     [[nodiscard]] std::string_view text(std::string_view name, std::string_view standard) const {

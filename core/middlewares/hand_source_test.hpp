@@ -70,7 +70,7 @@ struct hand_source final : consumer {
     void lanes_done(std::uint64_t token) override { tokens.push_back(token); }
     void cancel(call& c) override { cancelled.push_back(&c); }
     status close(call&) override { return status::ok; }
-    void listen(event_sink*) override {}
+    void listen(event_sink* sink) override { listener = sink; }
 
     struct batch {
         std::string text;
@@ -88,6 +88,7 @@ struct hand_source final : consumer {
     std::vector<std::string> settled, freed;
     std::vector<std::uint64_t> tokens;
     std::vector<call*> cancelled;
+    event_sink* listener = nullptr;
 };
 
 struct named_receive : receive_call {

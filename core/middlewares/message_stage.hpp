@@ -21,6 +21,12 @@ public:
     // `changed`: other buffers were put into `m`; what they point to is in `made`, in any order. `discarded` and `refused`: `why` says
     // what is wrong with the message, for people. `passes` and `changed`: a text in it is a warning that the log gets.
     virtual staged apply(message& m, std::vector<counted_block>& made, std::string& why) = 0;
+    // At an output: it wants the answers to what went on, also where the caller does not.
+    [[nodiscard]] virtual bool takes_answers() const noexcept { return false; }
+    // One of them, before the caller gets it. The same as with `apply`, but it goes on in any case.
+    virtual void apply_to_answer(message& response, std::vector<counted_block>& made, std::string& why) {
+        (void)response, (void)made, (void)why;
+    }
 };
 
 // The messages of one call behind a stage, and what became of the others. Used again and again.

@@ -96,6 +96,15 @@ std::string_view text_of(const buffer& block, std::string_view key) noexcept {
     return found.type == text_type ? found.value : std::string_view{};
 }
 
+std::vector<std::string_view> all_texts_of(const buffer& block, std::string_view key) {
+    std::vector<std::string_view> all;
+    std::string_view rest = block.text();
+    entry e;
+    while (next(rest, e))
+        if (e.type == text_type && e.key == key) all.push_back(e.value);
+    return all;
+}
+
 counted_block edited(const buffer& block, std::span<const text_edit> edits) {
     const auto is_edited = [&](std::string_view key) { return std::ranges::find(edits, key, &text_edit::key) != edits.end(); };
     std::size_t size = 0, entries = 0;

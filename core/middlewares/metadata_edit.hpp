@@ -11,6 +11,7 @@
 #include <span>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace mqb::core {
 
@@ -44,6 +45,8 @@ struct text_edit {
 [[nodiscard]] bool has_key(const buffer& block, std::string_view key) noexcept;
 // What `key` says, where it is a text entry; the last one counts.
 [[nodiscard]] std::string_view text_of(const buffer& block, std::string_view key) noexcept;
+// The same for all of its text entries, in their order. They point into the block.
+[[nodiscard]] std::vector<std::string_view> all_texts_of(const buffer& block, std::string_view key);
 // An entry as it stands in the block; type -1: there is none of that key.
 struct metadata_entry {
     int type = -1;

@@ -90,7 +90,7 @@ void paced_consumer::lanes_ending(std::span<const std::uint64_t>, std::uint64_t)
     if (wait_.pending && when_ == waits::after) clock_.cancel(wait_);
 }
 
-void paced_consumer::end_pauses() {
+void paced_consumer::end_paces() {
     hurries_ = true;
     if (wait_.pending) clock_.cancel(wait_);
 }

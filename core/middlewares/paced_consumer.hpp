@@ -45,7 +45,7 @@ private:
     status took(status answer);
     void go_on();
     void finish(status answer);
-    void end_pauses() override;
+    void end_paces() override;
 
     consumer& inner_;
     const waits when_;

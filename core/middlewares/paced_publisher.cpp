@@ -139,7 +139,7 @@ void paced_publisher::end_wait() {
     if (wait_.pending) clock_.cancel(wait_);
 }
 
-void paced_publisher::end_pauses() {
+void paced_publisher::end_paces() {
     hurries_ = true;
     if (wait_.pending) clock_.cancel(wait_);
 }

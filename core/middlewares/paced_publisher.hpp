@@ -53,7 +53,7 @@ private:
     // From number `first` on they come back, without having been sent.
     void give_back_from(std::size_t first);
     void end_wait();
-    void end_pauses() override;
+    void end_paces() override;
 
     publisher& inner_;
     const std::shared_ptr<pace> pace_;

@@ -12,7 +12,8 @@ status stage_publisher::send(send_call& c) {
     part_send& s = take();
     s.staged.apply(*stage_, log_.name(), c.messages);
     log_.tell_warning(s.staged);
-    if (s.staged.is_untouched()) {
+    const bool takes_answers = stage_->takes_answers();
+    if (s.staged.is_untouched() && !takes_answers) {
         give_back(s);
         return inner_.send(c);
     }
@@ -28,16 +29,25 @@ status stage_publisher::send(send_call& c) {
     s.outcomes = list<outcome>{s.came};
     s.texts.clear();
     s.answer = nullptr;
-    if (c.answer)
+    if (c.answer || takes_answers)
         s.answer = [](send_call& self, std::uint32_t k, const message& response) {
             auto& part = static_cast<part_send&>(self);
-            if (k < part.messages.count) part.upper->answer(*part.upper, part.staged.index_of(k), response);
+            if (k < part.messages.count) part.self->answered(part, k, response);
         };
     const status answer = inner_.send(s);
     if (answer == status::pending) return answer;
     collect(s);
     give_back(s);
     return answer;
+}
+
+void stage_publisher::answered(part_send& s, std::uint32_t k, const message& response) {
+    message given = response;
+    std::vector<counted_block> made;
+    std::string why;
+    stage_->apply_to_answer(given, made, why);
+    if (!why.empty()) log_.warn(why);
+    if (s.upper->answer) s.upper->answer(*s.upper, s.staged.index_of(k), given);
 }
 
 void stage_publisher::tell_removed(const staged_messages& all, send_call& upper) {

@@ -32,6 +32,7 @@ private:
     };
     part_send& take();
     void give_back(part_send& s);
+    void answered(part_send& s, std::uint32_t k, const message& response);
     void tell_removed(const staged_messages& all, send_call& upper);
     // Brings outcomes and texts to where the caller looks for them.
     static void collect(part_send& s);

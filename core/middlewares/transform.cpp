@@ -1,6 +1,7 @@
 #include "core/middlewares/transform.hpp"
 
 #include "core/expressions/evaluator.hpp"
+#include "core/middlewares/text_pieces.hpp"
 #include "core/middlewares/transform_failure.hpp"
 #include "core/middlewares/transform_mapping.hpp"
 #include "core/middlewares/transform_schema.hpp"
@@ -40,6 +41,13 @@ public:
 
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override {
         try {
+            if (config_.mapping) map(m);
+            if (config_.mapping && !config_.expression && !config_.schema) {
+                counted_block& block = made.emplace_back(mapped_.size());
+                mapped_.write(reinterpret_cast<char*>(block.bytes()));
+                m.payload = block.get();
+                return staged::changed;
+            }
             const std::string_view payload = m.payload.text();
             const std::string_view result = transformed(m);
             // Nothing that is configured has changed anything.
@@ -56,14 +64,21 @@ public:
     }
 
 private:
+    void map(const message& m) {
+        read(m.payload.text(), !m.payload.is_null());
+        mapped_.clear();
+        config_.mapping->write(document_, memory_, mapped_);
+    }
+
+    // What the expression and the schema make of it, behind the mapping.
     std::string_view transformed(const message& m) {
         std::string_view now = m.payload.text();
         bool is_there = !m.payload.is_null();
         if (config_.mapping) {
-            read(now, is_there);
-            begin(mapped_);
-            config_.mapping->write(document_, memory_, mapped_);
-            now = mapped_;
+            begin(joined_);
+            joined_.resize(mapped_.size());
+            mapped_.write(joined_.data());
+            now = joined_;
             is_there = true;
         }
         if (config_.expression) {
@@ -113,7 +128,8 @@ private:
     expressions::json_document document_;
     expressions::arena memory_{most_memory};
     expressions::evaluator evaluator_;
-    std::string mapped_, checked_;
+    text_pieces mapped_;  // of the payload
+    std::string joined_, checked_;
 };
 
 failure mistake(std::string text, std::string excerpt = {}) { return {status::bad_config, std::move(text), std::move(excerpt)}; }

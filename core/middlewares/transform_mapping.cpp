@@ -104,31 +104,33 @@ void transform_mapping::prepare(const branch& from, node& to) const {
         made.key = ',';
         expressions::append_json(made.key, name);
         made.key += ':';
+        made.first_key = '{' + made.key.substr(1);
         prepare(member, made);
     }
 }
 
-void transform_mapping::write(const json_document& from, expressions::arena& memory, std::string& to) const {
-    if (!write(top_, from, memory, to)) to += "{}";
+void transform_mapping::write(const json_document& from, expressions::arena& memory, text_pieces& to) const {
+    if (!write(top_, from, memory, to)) to.append("{}");
 }
 
 // False: nothing of it is there, and nothing was written.
-bool transform_mapping::write(const node& n, const json_document& from, expressions::arena& memory, std::string& to) const {
-    if (n.what) return write(*n.what, from, memory, to);
-    const std::size_t begin = to.size();
+bool transform_mapping::write(const node& n, const json_document& from, expressions::arena& memory, text_pieces& to) const {
+    bool is_first = true;
     for (const node& member : n.members) {
-        const std::size_t before = to.size();
-        to += member.key;
-        if (before == begin) to[begin] = '{';
-        if (!write(member, from, memory, to)) to.resize(before);
+        const text_pieces::mark before = to.here();
+        to.append(is_first ? member.first_key : member.key);
+        if (member.what ? write(*member.what, from, memory, to) : write(member, from, memory, to))
+            is_first = false;
+        else
+            to.back_to(before);
         if (to.size() > longest) throw transform_failure("$", "content", "the mapped document is longer than 64 MiB");
     }
-    if (to.size() == begin) return false;
-    to += '}';
+    if (is_first) return false;
+    to.append("}");
     return true;
 }
 
-bool transform_mapping::write(const field& f, const json_document& from, expressions::arena& memory, std::string& to) const {
+bool transform_mapping::write(const field& f, const json_document& from, expressions::arena& memory, text_pieces& to) const {
     std::uint32_t place = 0;
     for (const step& s : f.steps) {
         if (const auto* name = std::get_if<std::string>(&s))
@@ -137,8 +139,8 @@ bool transform_mapping::write(const field& f, const json_document& from, express
             place = from.is_list(place) ? from.place_of_element(place, std::get<std::uint64_t>(s)) : 0;
         if (place == 0) break;
     }
-    if (place != 0 || f.steps.empty()) return from.append(to, place, memory), true;
-    if (!f.standard.empty()) return to += f.standard, true;
+    if (place != 0 || f.steps.empty()) return to.append(from.json(place, memory)), true;
+    if (!f.standard.empty()) return to.append(f.standard), true;
     if (f.is_required) throw transform_failure(f.path, "missing_required", "the field is not there");
     return false;
 }

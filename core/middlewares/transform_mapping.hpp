@@ -3,6 +3,7 @@
 
 #include "core/expressions/json_document.hpp"
 #include "core/middlewares/json_view.hpp"
+#include "core/middlewares/text_pieces.hpp"
 #include "core/result.hpp"
 
 #include <cstdint>
@@ -21,8 +22,9 @@ public:
     // Output keys, with dots for nested objects, to a path or {path, default, required}. The failure is one of the configuration.
     [[nodiscard]] static result<transform_mapping> read(const json_view& fields);
 
-    // The document with the mapped fields alone, its keys sorted, behind `to`. Throws transform_failure.
-    void write(const expressions::json_document& from, expressions::arena& memory, std::string& to) const;
+    // The document with the mapped fields alone, its keys sorted, behind `to`; the pieces stand in what it is made of. Throws
+    // transform_failure.
+    void write(const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;
 
 private:
     transform_mapping() = default;
@@ -41,14 +43,15 @@ private:
     };
     // The same, ready to be written.
     struct node {
-        std::string key;  // as it stands behind another member, with comma, quotes and colon
+        std::string key;        // as it stands behind another member, with comma, quotes and colon
+        std::string first_key;  // the same behind the beginning of its object
         std::vector<node> members;
         const field* what = nullptr;
     };
     [[nodiscard]] static result<field> read_field(const json_view& what);
     void prepare(const branch& from, node& to) const;
-    bool write(const node& n, const expressions::json_document& from, expressions::arena& memory, std::string& to) const;
-    bool write(const field& f, const expressions::json_document& from, expressions::arena& memory, std::string& to) const;
+    bool write(const node& n, const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;
+    bool write(const field& f, const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;
 
     std::vector<field> fields_;  // complete before a node points into it
     node top_;

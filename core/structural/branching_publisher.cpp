@@ -1,33 +1,10 @@
 #include "core/structural/branching_publisher.hpp"
 
+#include "core/structural/branch_answer.hpp"
+
 #include <utility>
 
 namespace mqb::core {
-
-namespace {
-
-// What counts most of several answers. To a flush: who could not finish may be asked again, as long as nobody can never.
-int weight(status answer, bool is_flush) noexcept {
-    switch (answer) {
-        case status::bad_config: return 5;
-        case status::rejected: return is_flush ? 1 : 4;
-        case status::unsupported: return is_flush ? 0 : 4;
-        case status::cancelled: return is_flush ? 2 : 3;
-        case status::retry: return is_flush ? 3 : 2;
-        default: return 0;
-    }
-}
-
-std::string_view plainly(send_result r) noexcept {
-    switch (r) {
-        case send_result::refused: return "refused it";
-        case send_result::again: return "failed";
-        case send_result::uncertain: return "may have it or not";
-        default: return {};
-    }
-}
-
-}  // namespace
 
 void branching_publisher::part::take_all(const send_call& all, list<outcome> into) {
     messages = all.messages;
@@ -115,8 +92,8 @@ status branching_publisher::merged(const one_send& s) const {
     const bool is_flush = s.upper->messages.empty();
     const part* counts = nullptr;
     for (const part& p : s.parts)
-        if (!counts || weight(p.answered, is_flush) > weight(counts->answered, is_flush)) counts = &p;
-    if (!counts || weight(counts->answered, is_flush) == 0) return status::ok;
+        if (!counts || weight_of(p.answered, is_flush) > weight_of(counts->answered, is_flush)) counts = &p;
+    if (!counts || weight_of(counts->answered, is_flush) == 0) return status::ok;
     const auto text = counts->texts.best(whole_call);
     if (!text.empty()) s.upper->texts.set(whole_call, branches_[counts->number].placed(text));
     return counts->answered;

@@ -33,6 +33,7 @@ struct fixed_promises final : nested_promises {
         out.flags = one;
         return out;
     }
+    [[nodiscard]] std::string type(std::string_view) const override { return "sink"; }
     std::vector<std::uint32_t> flags;
 };
 

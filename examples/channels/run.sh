@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# From route to route: through a channel, to all subscribers of a name, and through a socket to another process.
+# From route to route: through a channel, as questions and answers, to all subscribers of a name, and through a socket to another process.
 #   examples/channels/run.sh [mqbridge | BUILD_FOLDER]    unset: build/release
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -17,6 +17,10 @@ cd "$SCRATCH"
 echo "== one process: mqbridge run channel.yaml"
 "$program" run channel.yaml --state-dir state
 cat bills.jsonl
+echo "== questions and answers: mqbridge run questions.yaml"
+"$program" run questions.yaml --state-dir state
+head -n 2 answers.jsonl
+[[ $(wc -l <answers.jsonl) -eq $(wc -l <bills.jsonl) ]]
 echo "== all subscribers: mqbridge run subscribers.yaml"
 "$program" run subscribers.yaml --state-dir state
 cmp billed.jsonl bills.jsonl

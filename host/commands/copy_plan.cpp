@@ -25,9 +25,9 @@ std::string built_in_hint(const std::string& type, bool is_middleware, const con
 // Opens what a name needs, and answers its schema.
 core::result<std::shared_ptr<const config::schema>> schema_of(const std::string& type, bool is_middleware,
                                                               loading::plugin_catalogue& catalogue, config::known_types& types) {
-    const std::set<std::string> wanted{type};
-    const std::set<std::string> none;
-    look_up(is_middleware ? none : wanted, is_middleware ? wanted : none, catalogue, types);
+    config::type_names wanted;
+    (is_middleware ? wanted.middlewares : wanted.endpoints).insert(type);
+    look_up(wanted, catalogue, types);
     std::string_view text;
     if (const auto endpoint = types.endpoints.find(type); endpoint && !is_middleware) {
         text = endpoint->schema();
@@ -115,10 +115,9 @@ loaded_routes plan_copy(const copy_options& options) {
     set.files.push_back(config::read_route_tree(name, *expanded, "", set.names, out.found, out.secrets));
     for (config::route_shape& route : set.files.front().routes) route.definition.name = name;
     while (true) {
-        std::set<std::string> endpoints, middlewares;
-        set.collect_names(out.types, endpoints, middlewares);
-        if (endpoints.empty() && middlewares.empty()) break;
-        look_up(endpoints, middlewares, catalogue, out.types);
+        const config::type_names unknown = set.unknown_names(out.types);
+        if (unknown.empty()) break;
+        look_up(unknown, catalogue, out.types);
     }
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
     return out;

@@ -38,7 +38,7 @@ struct subject {
     std::string file;  // empty: built in
     std::string schema;
     std::uint32_t sides = 0;
-    std::shared_ptr<core::endpoint_factory> endpoint;  // null for a middleware
+    std::shared_ptr<core::endpoint_factory> endpoint;  // null for a middleware or handler
 };
 
 void print_fields(const config::schema& of, const std::string& prefix) {
@@ -82,7 +82,11 @@ constexpr side_name side_names[] = {{core::consumer_side, "consumer"}, {core::pu
 void print(const std::string& name, const subject& of, const config::schema& schema) {
     std::cout << name << ": " << of.kind << ", " << (of.file.empty() ? "built in" : of.file) << '\n';
     if (!schema.description.empty()) std::cout << schema.description << '\n';
-    std::cout << "stands at: " << (of.sides == 3 ? "input and output" : of.sides == core::consumer_side ? "input" : "output") << '\n';
+    const char* const place = of.sides == 0                     ? "\"handler\" of a route"
+                              : of.sides == 3                   ? "input and output"
+                              : of.sides == core::consumer_side ? "input"
+                                                                : "output";
+    std::cout << "stands at: " << place << '\n';
     for (const auto& [side, side_text] : side_names) {
         const auto promised = default_promises(of, schema, side);
         if (!promised) continue;
@@ -118,7 +122,7 @@ int describe(const describe_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     config::known_types types;
     add_built_in(types);
-    look_up({options.name}, {options.name}, catalogue, types);
+    look_up({{options.name}, {options.name}, {options.name}}, catalogue, types);
     subject found;
     std::string file;
     if (const auto endpoint = types.endpoints.find(options.name)) {
@@ -128,6 +132,9 @@ int describe(const describe_options& options) {
         const auto* plugin = dynamic_cast<const loading::plugin_factory*>(middleware.get());
         found = {"middleware", plugin ? plugin->from().file().string() : "", std::string{middleware->schema()}, middleware->sides(),
                  nullptr};
+    } else if (const auto handler = types.handlers.find(options.name)) {
+        const auto* plugin = dynamic_cast<const loading::plugin_factory*>(handler.get());
+        found = {"handler", plugin ? plugin->from().file().string() : "", std::string{handler->schema()}, 0, nullptr};
     } else {
         const bool is_broken = types.broken_endpoints.contains(options.name);
         std::cerr << (is_broken ? types.broken_endpoints : types.missing_endpoints).begin()->second << '\n';

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <iostream>
-#include <set>
 
 namespace mqb::host {
 
@@ -33,10 +32,9 @@ loaded_routes load_routes(const std::vector<std::string>& names, plugin_options 
     loading::plugin_catalogue catalogue = open_catalogue(plugins);
     // Each round knows the types of one more level of endpoints in endpoints.
     while (true) {
-        std::set<std::string> endpoints, middlewares;
-        set.collect_names(out.types, endpoints, middlewares);
-        if (endpoints.empty() && middlewares.empty()) break;
-        look_up(endpoints, middlewares, catalogue, out.types);
+        const config::type_names unknown = set.unknown_names(out.types);
+        if (unknown.empty()) break;
+        look_up(unknown, catalogue, out.types);
     }
     out.warnings = catalogue.warnings();
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);

@@ -15,16 +15,16 @@ config::known_types all_types(const plugin_options& options) {
     config::known_types out;
     add_built_in(out);
     loading::plugin_catalogue catalogue = open_catalogue(options);
-    std::set<std::string> endpoints, middlewares;
+    config::type_names names;
     for (const loading::catalogue_entry& e : catalogue.list(false)) {
         if (e.state == loading::file_state::unusable) std::cerr << "warning: " << e.file.string() << " is left out: " << e.why << '\n';
         if (e.state != loading::file_state::ok) continue;
         for (const loading::offer& o : e.offers) {
-            if (o.kind == loading::offer_kind::endpoint) endpoints.insert(o.name);
-            if (o.kind == loading::offer_kind::middleware) middlewares.insert(o.name);
+            if (o.kind == loading::offer_kind::endpoint) names.endpoints.insert(o.name);
+            if (o.kind == loading::offer_kind::middleware) names.middlewares.insert(o.name);
         }
     }
-    look_up(endpoints, middlewares, catalogue, out);
+    look_up(names, catalogue, out);
     for (const std::string& text : catalogue.warnings()) std::cerr << "warning: " << text << '\n';
     for (const auto* broken : {&out.broken_endpoints, &out.broken_middlewares})
         for (const auto& [name, why] : *broken) std::cerr << "warning: \"" << name << "\" is left out: " << why << '\n';

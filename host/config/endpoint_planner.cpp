@@ -1,6 +1,7 @@
 #include "host/config/endpoint_planner.hpp"
 
 #include "core/call.hpp"
+#include "core/handlers/handler_stage.hpp"
 #include "host/config/near_match.hpp"
 
 #include <algorithm>
@@ -69,17 +70,21 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     out_ = {};
     answered input = plan(route.input, core::consumer_side, {}, 0);
     answered output = plan(route.output, core::publisher_side, {}, 0);
+    if (route.options.handler) plan_handler(*route.options.handler, output);
     out_.input = std::move(input.definition);
     out_.output = std::move(output.definition);
     out_.has_one_stack = output.middlewares_write_alone || output.one_for_all_workers;
     if (route.dead_letters) {
         endpoint_shape shape = *route.dead_letters;
         shape.has_to_be_said = true;
-        out_.dead_letters = plan(std::move(shape), core::publisher_side, {}, 0).definition;
+        answered one = plan(std::move(shape), core::publisher_side, {}, 0);
+        refuse_responses(one.responses);
+        out_.dead_letters = std::move(one.definition);
     }
     if (out_.is_complete) {
         out_.input_chain = std::move(input.chain);
         out_.output_chain = std::move(output.chain);
+        out_.responses = std::move(output.responses);
     }
     return std::move(out_);
 }
@@ -123,7 +128,8 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
     if (shape.is_empty && shape.has_to_be_said && which == core::publisher_side) refuse_empty(shape);
     const typed_config& what = shape.what;
     out.definition.type = what.type;
-    const auto factory = find(types_.endpoints, what, types_.broken_endpoints, types_.missing_endpoints, "endpoint", wanted_endpoints_);
+    const auto factory =
+        find(types_.endpoints, what, types_.broken_endpoints, types_.missing_endpoints, "endpoint", &type_names::endpoints);
     if (factory) {
         const std::size_t before = to_.error_count();
         out.definition.config = config(what, shape.referrer, factory->schema(), factory->sides(), which);
@@ -133,6 +139,11 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
         inside nested = plan_nested(checks_.take_nested(), which, open, depth);
         if (may_ask(before)) add_link(what, path + '.' + what.type, factory->promise_over(out.definition.config, which, nested), out.chain);
         out.definition.nested = std::move(nested.definitions);
+        // Who promises no answers keeps those of its endpoints to itself.
+        if (factory->only_responds())
+            out.responses.push_back({what.at, what.path});
+        else if (!out.chain.empty() && out.chain.back().has.has(core::promises::responds))
+            out.responses = std::move(nested.responses);
     }
     const auto uses = static_cast<std::ptrdiff_t>(uses_.size());
     plan_middlewares(shape, which, open, depth, out);
@@ -153,7 +164,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         made.type = what.type;
         made.path = inside_route(what.place);
         const auto factory =
-            find(types_.middlewares, what, types_.broken_middlewares, types_.missing_middlewares, "middleware", wanted_middlewares_);
+            find(types_.middlewares, what, types_.broken_middlewares, types_.missing_middlewares, "middleware", &type_names::middlewares);
         if (!factory) continue;
         const std::size_t before = to_.error_count();
         if (depth > 0 && which == core::consumer_side && factory->needs_ledger()) {
@@ -177,6 +188,22 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
     }
 }
 
+void endpoint_planner::plan_handler(const typed_config& what, answered& output) {
+    const auto factory = find(types_.handlers, what, types_.broken_handlers, types_.missing_handlers, "handler", &type_names::handlers);
+    if (!factory) return;
+    const std::size_t before = to_.error_count();
+    const auto uses = uses_.size();
+    core::middleware_definition made = core::handler_entry(factory, what.type);
+    made.config = config(what, "", factory->schema(), core::publisher_side, core::publisher_side);
+    note_uses(what, core::publisher_side);
+    output.middlewares_write_alone |= uses_.size() != uses;
+    made.nested = plan_nested(checks_.take_nested(), core::publisher_side, {}, 0, true).definitions;
+    const core::promises inner = output.chain.empty() ? everything() : output.chain.back().has;
+    if (may_ask(before))
+        add_link(what, "handler." + what.type, made.made_by->promise(made.config, core::publisher_side, inner), output.chain);
+    output.definition.middlewares.push_back(std::move(made));
+}
+
 endpoint_planner::inside endpoint_planner::plan_nested(std::vector<nested_value> values, core::side around,
                                                        const std::vector<std::string>& open, std::size_t depth, bool is_of_middleware) {
     inside out;
@@ -187,6 +214,10 @@ endpoint_planner::inside endpoint_planner::plan_nested(std::vector<nested_value>
         const core::side which = n.side == 0 ? around : static_cast<core::side>(n.side);
         answered one = plan(std::move(shape), which, open, depth + 1);
         out.definitions.push_back({n.where, std::move(one.definition)});
+        if (is_of_middleware)
+            refuse_responses(one.responses);
+        else
+            out.responses.insert(out.responses.end(), one.responses.begin(), one.responses.end());
         out.has.push_back(one.chain.empty() ? everything() : one.chain.back().has);
     }
     return out;
@@ -204,6 +235,11 @@ core::result<core::promises> endpoint_planner::inside::promise(std::string_view 
     return core::failure{core::status::bad_config, "has no endpoint at " + std::string{where}};
 }
 
+std::string endpoint_planner::inside::type(std::string_view where) const {
+    const auto found = std::ranges::find(definitions, where, &core::nested_definition::where);
+    return found == definitions.end() ? std::string{} : found->endpoint.type;
+}
+
 void endpoint_planner::refuse_empty(const endpoint_shape& shape) {
     std::string text = "is empty, which would discard what goes there: name an endpoint, or say \"null: {}\" to discard";
     if (!shape.referrer.empty()) text += " (" + shape.referrer + " refers to it)";
@@ -211,9 +247,15 @@ void endpoint_planner::refuse_empty(const endpoint_shape& shape) {
     out_.is_complete = false;
 }
 
+void endpoint_planner::refuse_responses(const std::vector<response_place>& all) {
+    for (const response_place& one : all)
+        to_.error(one.at, one.path, "nobody waits for an answer here: what goes there would be discarded");
+    if (!all.empty()) out_.is_complete = false;
+}
+
 template <class Factory>
 std::shared_ptr<Factory> endpoint_planner::find(const core::factory_registry<Factory>& in, const typed_config& what, const reasons& broken,
-                                                const reasons& missing, const char* kind, std::set<std::string>* wanted) {
+                                                const reasons& missing, const char* kind, std::set<std::string> type_names::*wanted) {
     std::shared_ptr<Factory> found = what.type.empty() ? nullptr : in.find(what.type);
     if (found) return found;
     out_.is_complete = false;
@@ -223,7 +265,7 @@ std::shared_ptr<Factory> endpoint_planner::find(const core::factory_registry<Fac
         return nullptr;
     }
     const auto where = missing.find(what.type);
-    if (wanted && where == missing.end()) wanted->insert(what.type);
+    if (wanted_ && where == missing.end()) (wanted_->*wanted).insert(what.type);
     std::string text = where != missing.end() ? where->second : std::string{"no plugin offers the "} + kind + " \"" + what.type + '"';
     if (text.find("did you mean") == std::string::npos) text += did_you_mean(what.type, in.names());  // those of the host itself
     if (is_enabled_) {
@@ -270,7 +312,7 @@ void endpoint_planner::note_uses(const typed_config& what, core::side which) {
 }
 
 // Whether a plugin may be asked about a configuration: nothing was wrong with it since there were `errors`.
-bool endpoint_planner::may_ask(std::size_t errors) const { return !wanted_endpoints_ && to_.error_count() == errors; }
+bool endpoint_planner::may_ask(std::size_t errors) const { return !wanted_ && to_.error_count() == errors; }
 
 // Only bad_config speaks of the file; anything else says that the plugin is not able to answer.
 void endpoint_planner::add_link(const typed_config& what, std::string name, const core::result<core::promises>& answer,

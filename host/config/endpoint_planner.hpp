@@ -18,6 +18,12 @@ namespace mqb::config {
 inline constexpr std::size_t deepest_endpoints = 16;   // nested in each other
 inline constexpr std::size_t most_endpoints = 10'000;  // of one route, each reference counted as a copy
 
+// Where an endpoint stands that does nothing but answer.
+struct response_place {
+    position at;
+    std::string path;
+};
+
 // The ends of one route.
 struct planned_ends {
     core::endpoint_definition input;
@@ -26,9 +32,10 @@ struct planned_ends {
     // Empty where something is wrong or broken.
     chain_promises input_chain;
     chain_promises output_chain;
-    std::string broken;          // a plugin that is needed cannot be used, and why
-    bool has_one_stack = false;  // as in the definition of a route
-    bool is_complete = true;     // everything that the chains of promises need is there
+    std::vector<response_place> responses;  // what they answer goes to the input
+    std::string broken;                     // a plugin that is needed cannot be used, and why
+    bool has_one_stack = false;             // as in the definition of a route
+    bool is_complete = true;                // everything that the chains of promises need is there
 };
 
 class endpoint_planner {
@@ -37,10 +44,7 @@ public:
         : types_(types), names_(names), to_(to), checks_(to, secrets) {}
 
     // Asks no factory for promises; types that nothing is known about are added to these.
-    void only_collect(std::set<std::string>& endpoints, std::set<std::string>& middlewares) {
-        wanted_endpoints_ = &endpoints;
-        wanted_middlewares_ = &middlewares;
-    }
+    void only_collect(type_names& into) { wanted_ = &into; }
     [[nodiscard]] planned_ends plan_ends(const route_shape& route);
     // The named endpoints that nothing has referred to until now: their mistakes are mistakes too.
     void plan_unused();
@@ -52,26 +56,33 @@ private:
     struct answered {
         core::endpoint_definition definition;
         chain_promises chain;
-        bool middlewares_write_alone = false;  // some of them, to what only one may
-        bool one_for_all_workers = false;      // some of its own middlewares wants that
+        std::vector<response_place> responses;  // in it, for its caller
+        bool middlewares_write_alone = false;   // some of them, to what only one may
+        bool one_for_all_workers = false;       // some of its own middlewares wants that
     };
     answered plan(endpoint_shape shape, core::side which, std::vector<std::string> open, std::size_t depth);
     void plan_middlewares(const endpoint_shape& shape, core::side which, const std::vector<std::string>& open, std::size_t depth,
                           answered& into);
+    // The outermost of the output.
+    void plan_handler(const typed_config& what, answered& output);
     // What stands inside one configuration, and what each of it promises.
     struct inside final : core::nested_promises {
         std::vector<std::string> all() const override;
         core::result<core::promises> promise(std::string_view where, core::side which) const override;
+        std::string type(std::string_view where) const override;
         std::vector<core::nested_definition> definitions;
-        std::vector<core::promises> has;  // of each
+        std::vector<core::promises> has;        // of each
+        std::vector<response_place> responses;  // of all
     };
     inside plan_nested(std::vector<nested_value> values, core::side around, const std::vector<std::string>& open, std::size_t depth,
                        bool is_of_middleware = false);
     // A dead letter, or what else a middleware puts aside, would be gone without a word.
     void refuse_empty(const endpoint_shape& shape);
+    // The same of an answer that nobody waits for.
+    void refuse_responses(const std::vector<response_place>& all);
     template <class Factory>
     std::shared_ptr<Factory> find(const core::factory_registry<Factory>& in, const typed_config& what, const reasons& broken,
-                                  const reasons& missing, const char* kind, std::set<std::string>* wanted);
+                                  const reasons& missing, const char* kind, std::set<std::string> type_names::*wanted);
     std::string config(const typed_config& what, const std::string& referrer, std::string_view schema_text, std::uint32_t sides,
                        core::side which);
     core::result<std::shared_ptr<const schema>> schema_of(std::string_view text);
@@ -88,8 +99,7 @@ private:
     const references& names_;
     findings& to_;
     validation checks_;
-    std::set<std::string>* wanted_endpoints_ = nullptr;
-    std::set<std::string>* wanted_middlewares_ = nullptr;
+    type_names* wanted_ = nullptr;
     std::map<std::string, core::result<std::shared_ptr<const schema>>, std::less<>> schemas_;
     std::vector<exclusive_use> uses_;
 

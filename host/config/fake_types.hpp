@@ -62,8 +62,21 @@ private:
     std::uint32_t takes_;  // promises that do not survive it
 };
 
+class handler final : public core::handler_factory {
+public:
+    explicit handler(std::string schema) : schema_(std::move(schema)) {}
+    [[nodiscard]] std::string_view schema() const noexcept override { return schema_; }
+    [[nodiscard]] core::result<core::promises> promise(std::string_view) const override { return core::promises{}; }
+    boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> make(core::instance_context, std::string) override {
+        co_return core::failure{core::status::unsupported, "a fake"};
+    }
+
+private:
+    std::string schema_;
+};
+
 // `file` both ways, `queue` in only, `sink` out only, `again` as a middleware of outputs; `cut` is broken. `spread`,
-// `choose` and `pull` have endpoints in their configurations, and so has the middleware `aside`; `shuffle` takes away the order.
+// `choose` and `pull` have endpoints in their configurations, and so has the middleware `aside`; `shuffle` takes away the order. `work` is a handler.
 inline known_types make_types() {
     using core::promises;
     known_types out;
@@ -102,8 +115,11 @@ inline known_types make_types() {
                             R"({"type":"object","properties":{"endpoint":{"x-mqb-endpoint":"publisher"}},"required":["endpoint"]})", 2));
     out.middlewares.add("shuffle", std::make_shared<middleware>(R"({"type":"object"})", 3,
                                                                 promises::ordered | promises::ordered_retry | promises::stable_identity));
+    out.handlers.add("work", std::make_shared<handler>(R"({"type":"object","properties":{"pace":{"type":"integer","default":1},
+        "aside":{"x-mqb-endpoint":"publisher"}},"additionalProperties":false})"));
     out.broken_endpoints.emplace("cut", "/x/libmqb_cut.so: file too short");
     out.missing_endpoints.emplace("fiel", "no plugin offers the endpoint \"fiel\" (did you mean \"file\"?); looked in /x");
+    out.missing_middlewares.emplace("agian", "no plugin offers the middleware \"agian\" (did you mean \"again\"?); looked in /x");
     return out;
 }
 

@@ -1,9 +1,11 @@
-// known_types: what the endpoint and middleware names of route files stand for in this process.
+// known_types: what the names of endpoints, middlewares and handlers in route files stand for in this process.
 #pragma once
 
+#include "core/handlers/handler_factory.hpp"
 #include "core/registry.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,12 +15,23 @@ namespace mqb::config {
 struct known_types {
     core::CustomEndpointFactory endpoints;
     core::CustomMiddlewareFactory middlewares;
+    core::CustomHandlerFactory handlers;
     // Offered by something that cannot be used: the routes that need it fail, the others run.
     std::map<std::string, std::string> broken_endpoints;  // name, why
     std::map<std::string, std::string> broken_middlewares;
+    std::map<std::string, std::string> broken_handlers;
     // Offered by nothing: an error of the file.
     std::map<std::string, std::string> missing_endpoints;  // name, where was looked and near matches
     std::map<std::string, std::string> missing_middlewares;
+    std::map<std::string, std::string> missing_handlers;
+};
+
+// Names that something is to be found for.
+struct type_names {
+    std::set<std::string> endpoints;
+    std::set<std::string> middlewares;
+    std::set<std::string> handlers;
+    [[nodiscard]] bool empty() const noexcept { return endpoints.empty() && middlewares.empty() && handlers.empty(); }
 };
 
 }  // namespace mqb::config

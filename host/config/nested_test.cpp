@@ -1,3 +1,5 @@
+#include "core/structural/fanout.hpp"
+#include "core/structural/response.hpp"
 #include "core/structural/switch.hpp"
 #include "host/config/planned_text.hpp"
 
@@ -148,6 +150,39 @@ TEST_CASE("what is wrong inside a configuration is told at its place, all of it,
           lines{"f.yaml:1:43: r.output.switch.cases: cases need the metadata_key that they are values of"});
 }
 
+TEST_CASE("answers that nobody gets are told where they are made, and refused where nobody could") {
+    known_types types = fakes::make_types();
+    types.endpoints.add("response", std::make_shared<mqb::core::response_factory>());
+    types.endpoints.add("fanout", std::make_shared<mqb::core::fanout_factory>());
+    types.endpoints.add("door", std::make_shared<fakes::endpoint>(
+                                    R"({"type":"object"})", 1, mqb::core::promises::acknowledges,
+                                    mqb::core::bit(mqb::core::disposition::ack) | mqb::core::bit(mqb::core::disposition::reply)));
+    const auto told = [&](const std::string& text) {
+        findings found;
+        std::vector<std::string> secrets;
+        const route_set set = read_route_texts({{"f.yaml", text}}, {}, found, secrets);
+        (void)plan_routes(set, types, found, secrets);
+        lines out;
+        for (const finding& f : found.sorted()) out.push_back(f.line());
+        return out;
+    };
+    const std::string lost = "nobody gets the answers, and what goes there is discarded: input.queue takes no replies";
+    CHECK(told("r: {input: {queue: {}}, output: {response: {}}}") == lines{"f.yaml:1:34: warning: r.output.response: " + lost});
+    CHECK(told("r: {input: {queue: {}}, output: {fanout: [{response: }, {sink: {}}]}}") ==
+          lines{"f.yaml:1:44: warning: r.output.fanout[0].response: " + lost});
+    CHECK(told("r: {input: {door: {}}, output: {fanout: [{response: {}}, {sink: {}}]}}").empty());
+    CHECK(told("r: {input: {queue: {}}, output: {spread: [{response: {}}]}}").empty());  // who promises no answers reads them itself
+    CHECK(told("r: {input: {door: {}}, output: {response: {x: 1}}}") ==
+          lines{"f.yaml:1:44: r.output.response.x: unknown key; none is known here"});
+    CHECK(told("r: {input: {response: {}}, output: {sink: {}}}") ==
+          lines{"f.yaml:1:13: r.input.response: \"response\" cannot stand at an input: it is for outputs"});
+    const std::string text = ".response: nobody waits for an answer here: what goes there would be discarded";
+    CHECK(told("r: {input: {door: {}}, output: {sink: {}, middlewares: [{aside: {endpoint: {response: {}}}}]}}") ==
+          lines{"f.yaml:1:77: r.output.middlewares[0].aside.endpoint" + text});
+    CHECK(told("r: {input: {door: {}}, output: {sink: {}}, dead_letters: {endpoint: {response: {}}}}") ==
+          lines{"f.yaml:1:70: r.dead_letters.endpoint" + text});
+}
+
 TEST_CASE("promises of an endpoint that stands on those inside it are asked for with these") {
     known_types types = fakes::make_types();
     types.endpoints.add("switch", std::make_shared<mqb::core::switch_factory>());
@@ -175,18 +210,15 @@ TEST_CASE("a nested plugin that cannot be used breaks the route") {
 TEST_CASE("the names of nested types are collected level by level") {
     findings found;
     std::vector<std::string> secrets;
-    const route_set set = read_route_texts({{"f.yaml",
-                                             "endpoints: {x: {deep: {}}}\nr: {input: {queue: {}}, output: {spread: [{ref: x}, {outer: "
-                                             "{sink: {}}}], middlewares: [{mid: {}}]}}\n"}},
-                                           {}, found, secrets);
-    std::set<std::string> endpoints, middlewares;
-    known_types types;
-    set.collect_names(types, endpoints, middlewares);
-    CHECK(endpoints == std::set<std::string>{"deep", "queue", "spread"});
-    CHECK(middlewares == std::set<std::string>{"mid"});
-    const known_types more = fakes::make_types();
-    endpoints.clear();
-    set.collect_names(more, endpoints, middlewares);
-    CHECK(endpoints == std::set<std::string>{"deep", "outer"});
+    const route_set set =
+        read_route_texts({{"f.yaml",
+                           "endpoints: {x: {deep: {}}}\nr: {handler: {name: work}, input: {queue: {}}, output: {spread: [{ref: x}, {outer: "
+                           "{sink: {}}}], middlewares: [{mid: {}}]}}\n"}},
+                         {}, found, secrets);
+    const type_names all = set.unknown_names({});
+    CHECK(all.endpoints == std::set<std::string>{"deep", "queue", "spread"});
+    CHECK(all.middlewares == std::set<std::string>{"mid"});
+    CHECK(all.handlers == std::set<std::string>{"work"});
+    CHECK(set.unknown_names(fakes::make_types()).endpoints == std::set<std::string>{"deep", "outer"});
     CHECK_FALSE(found.has_errors());
 }

@@ -29,6 +29,14 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
                  "reject needs an input that takes messages back for good; " + ends.input_chain.back().name + " does not");
 }
 
+// Their messages are read, acknowledged and discarded.
+void warn_of_responses(const planned_ends& ends, findings& to) {
+    const chain_link& source = ends.input_chain.front();
+    if ((source.has.dispositions & core::bit(core::disposition::reply)) != 0) return;
+    for (const response_place& one : ends.responses)
+        to.warning(one.at, one.path, "nobody gets the answers, and what goes there is discarded: " + source.name + " takes no replies");
+}
+
 planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to) {
     planned_route out;
     out.definition = from.definition;
@@ -39,7 +47,10 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.definition.dead_letters.endpoint = std::move(ends.dead_letters);
     out.definition.has_one_stack = ends.has_one_stack;
     out.broken = std::move(ends.broken);
-    if (!ends.input_chain.empty() && !ends.output_chain.empty()) check_promises(from, ends, types, out, to);
+    if (!ends.input_chain.empty() && !ends.output_chain.empty()) {
+        check_promises(from, ends, types, out, to);
+        warn_of_responses(ends, to);
+    }
     return out;
 }
 

@@ -141,6 +141,36 @@ TEST_CASE("custom spells the same, and a middleware keeps its place") {
     CHECK(d.output.middlewares[1].path == "output.middlewares[1]");
 }
 
+TEST_CASE("custom spells the same in a list of middlewares, on both sides and inside endpoints") {
+    const planned out = plan(R"(r:
+  input: {file: {path: x}, middlewares: [custom: {name: shuffle}]}
+  output:
+    spread: [{sink: {}, middlewares: [custom: {name: again, config: {max_attempts: 7}}]}]
+    middlewares:
+      - custom: {name: again, config: {max_attempts: 5}}
+      - again: {}
+      - custom: {name: aside, config: {endpoint: {sink: {}, middlewares: [custom: {name: again}]}}}
+)");
+    CHECK(out.lines.empty());
+    const mqb::core::route_definition& d = out.routes.at(0).definition;
+    REQUIRE(d.input.middlewares.size() == 1);
+    CHECK(d.input.middlewares[0].type == "shuffle");
+    CHECK(d.input.middlewares[0].path == "input.middlewares[0]");
+    REQUIRE(d.output.middlewares.size() == 3);
+    CHECK(d.output.middlewares[0].type == "again");
+    CHECK(d.output.middlewares[0].config == R"({"max_attempts":5})");
+    CHECK(d.output.middlewares[0].path == "output.middlewares[0]");
+    CHECK(d.output.middlewares[1].config == R"({"max_attempts":3})");
+    CHECK(d.output.middlewares[2].type == "aside");
+    REQUIRE(d.output.middlewares[2].nested.size() == 1);
+    const auto& inside = d.output.middlewares[2].nested[0].endpoint;
+    REQUIRE(inside.middlewares.size() == 1);
+    CHECK(inside.middlewares[0].config == R"({"max_attempts":3})");
+    REQUIRE(d.output.nested.size() == 1);
+    REQUIRE(d.output.nested[0].endpoint.middlewares.size() == 1);
+    CHECK(d.output.nested[0].endpoint.middlewares[0].config == R"({"max_attempts":7})");
+}
+
 TEST_CASE("what is wrong in a route") {
     CHECK(complaints("r:\n  concurency: 2\n  input: { file: { path: x } }\n") ==
           lines{"f.yaml:2:3: r.concurency: unknown key (did you mean \"concurrency\"?)"});
@@ -206,6 +236,25 @@ TEST_CASE("what is wrong in a middleware") {
           lines{"f.yaml:2:29: r.input.middlewares: has to be a list"});
 }
 
+TEST_CASE("what is wrong in a middleware that is spelled custom") {
+    const auto said = [](const std::string& input, const std::string& output) {
+        return complaints("r:\n  input: {file: {path: x}, middlewares: [" + input + "]}\n  output: {sink: {}, middlewares: [" + output +
+                          "]}\n");
+    };
+    CHECK(said("", "custom: {name: agian}") == lines{"f.yaml:3:36: r.output.middlewares[0].custom: no plugin offers the middleware "
+                                                     "\"agian\" (did you mean \"again\"?); looked in /x"});
+    CHECK(said("custom: {name: again}", "") ==
+          lines{"f.yaml:2:42: r.input.middlewares[0].custom: \"again\" cannot stand at an input: it is for outputs"});
+    CHECK(said("", "custom: {name: again, config: {max_attempts: 0, backoff: 2}}") ==
+          lines{"f.yaml:3:81: r.output.middlewares[0].custom.config.max_attempts: has to be at least 1",
+                "f.yaml:3:84: r.output.middlewares[0].custom.config.backoff: unknown key; known are max_attempts"});
+    CHECK(said("", "custom: {nam: again}") ==
+          lines{"f.yaml:3:36: r.output.middlewares[0].custom.name: missing",
+                "f.yaml:3:45: r.output.middlewares[0].custom.nam: unknown key (did you mean \"name\"?)"});
+    CHECK(said("", "custom: again") == lines{"f.yaml:3:36: r.output.middlewares[0].custom: takes a map with name and config"});
+    CHECK(said("custom: {config: 3}", "") == lines{"f.yaml:2:42: r.input.middlewares[0].custom.name: missing"});
+}
+
 TEST_CASE("an unknown type is an error, in a disabled route a warning, a broken plugin neither") {
     CHECK(complaints("r: {input: {fiel: {path: x}}}") ==
           lines{"f.yaml:1:13: r.input.fiel: no plugin offers the endpoint \"fiel\" (did you mean \"file\"?); looked in /x"});
@@ -237,7 +286,7 @@ TEST_CASE("numbers that would not fit are refused") {
     CHECK(complaints("r:\n  batch_bytes: 0\n  input: {file: {path: x}}\n") == lines{"f.yaml:2:16: r.batch_bytes: has to be at least 1"});
 }
 
-TEST_CASE("an order that is no key, a handler and an input that cannot reject are refused") {
+TEST_CASE("an order that is no key and an input that cannot reject are refused") {
     for (const char* text : {"${payload:id}", "${metadata:a}${message:id}", "${metadata:a | raw}", "${message:payload}", "${lane}"}) {
         CAPTURE(text);
         CHECK(complaints("r:\n  order_by: '" + std::string{text} + "'\n  input: {file: {path: x}}\n").empty());
@@ -248,12 +297,36 @@ TEST_CASE("an order that is no key, a handler and an input that cannot reject ar
             "f.yaml:2:13: r.order_by: is the same for all messages: it wants ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}"});
     CHECK(complaints("r:\n  order_by: '${payload:a|up}'\n  input: {file: {path: x}}\n") ==
           lines{"f.yaml:2:13: r.order_by: unknown filter: known are raw and base64\n  ${payload:a|up}\n              ^^"});
-    CHECK(complaints("r:\n  handler: {name: h}\n  input: {file: {path: x}}\n") ==
-          lines{"f.yaml:2:3: r.handler: handlers are not supported by this version"});
     CHECK(complaints("r:\n  on_error: reject\n  input: {file: {path: x}}\n") ==
           lines{"f.yaml:2:13: r.on_error: reject needs an input that takes messages back for good; input.file does not"});
     CHECK(complaints("r:\n  on_error: ignore\n  input: {file: {path: x}}\n") ==
           lines{"f.yaml:2:13: r.on_error: \"ignore\" is not known here; known are dead_letter, reject or stop"});
+}
+
+TEST_CASE("a handler is the outermost of the output, with what stands in its configuration, and weakens the guarantee") {
+    const planned out = plan({{"f.yaml",
+                               "r:\n  handler: {name: work, config: {pace: 3, aside: {sink: {}}}}\n  input: {file: {path: x}}\n"
+                               "  output: {sink: {}, middlewares: [{again: {}}]}\n"}});
+    CHECK(out.lines.empty());
+    const auto& entries = out.routes.at(0).definition.output.middlewares;
+    REQUIRE(entries.size() == 2);
+    CHECK(entries[0].type == "again");
+    CHECK(entries[1].type == "work");
+    CHECK(entries[1].path == "handler");
+    CHECK(entries[1].config == R"({"pace":3,"aside":null})");
+    CHECK(entries[1].made_by);
+    REQUIRE(entries[1].nested.size() == 1);
+    CHECK(entries[1].nested[0].where == "/aside");
+    CHECK(entries[1].nested[0].endpoint.type == "sink");
+    CHECK(complaints("r:\n  handler: {name: work}\n  require: [effectively_once]\n  input: {queue: {}}\n  output: {sink: {}}\n")
+              .at(0)
+              .find("handler.work") != std::string::npos);
+
+    CHECK(complaints("r:\n  handler: {name: worc}\n  input: {file: {path: x}}\n") ==
+          lines{"f.yaml:2:3: r.handler: no plugin offers the handler \"worc\" (did you mean \"work\"?)"});
+    CHECK(complaints("r:\n  handler: {name: work, config: {pace: x}}\n  input: {file: {path: x}}\n") ==
+          lines{"f.yaml:2:40: r.handler.config.pace: \"x\" where integer is wanted"});
+    CHECK(complaints("r:\n  handler: {config: {}}\n  input: {file: {path: x}}\n") == lines{"f.yaml:2:3: r.handler.name: missing"});
 }
 
 TEST_CASE("C092: each unknown or misplaced key is told with its place, its path and what was probably meant") {

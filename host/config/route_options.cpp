@@ -45,7 +45,10 @@ constexpr std::string_view schema_text = R"({
     "shutdown_timeout_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 10000, "description": "time to finish what is in flight"},
     "exit_on_empty": {"type": "boolean", "default": false, "description": "end at the end of the input"},
     "allow_fault_injection": {"type": "boolean", "default": false, "description": "lets middlewares that inject faults run"},
-    "handler": {"type": "object", "description": "a handler plugin; not supported by this version"}
+    "handler": {"type": "object", "additionalProperties": false, "required": ["name"], "properties": {
+      "name": {"type": "string", "minLength": 1, "description": "of a handler that a plugin offers"},
+      "config": {"description": "its configuration"}
+    }, "description": "sees each message before the output and its middlewares, and says what is published"}
   },
   "required": ["input"],
   "additionalProperties": false
@@ -116,6 +119,17 @@ void read_order(const node& value, const place& where, core::route_definition& d
     definition.order_by_is_lane = given->value->text == "${lane}";
 }
 
+// What is wrong with it was told by its schema.
+void read_handler(const entry& given, const std::string& path, route_options& out) {
+    const entry* name = given.value->what == shape::map ? given.value->find("name") : nullptr;
+    if (!name || name->value->what != shape::scalar || name->value->text.empty()) return;
+    out.handler = typed_config{name->value->text, given.at, nullptr, path};
+    const entry* config = given.value->find("config");
+    if (!config || config->value->what == shape::null) return;
+    out.handler->config = config->value;
+    out.handler->path = joined(path, config->key);
+}
+
 }  // namespace
 
 route_options read_route_options(const node& value, const place& where, core::route_definition& definition, validation& checks,
@@ -125,8 +139,7 @@ route_options read_route_options(const node& value, const place& where, core::ro
     route_options out;
     out.endpoints = checks.take_nested();
     if (failed || !parsed.is_object()) return out;
-    if (const entry* e = value.find("handler"); e && e->value->what != shape::null)
-        to.error(e->at, joined(where.path, "handler"), "handlers are not supported by this version");
+    if (const entry* e = value.find("handler")) read_handler(*e, joined(where.path, e->key), out);
 
     const reader from{parsed.get_object()};
     from.into("enabled", out.enabled);

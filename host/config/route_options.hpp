@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/route.hpp"
+#include "host/config/endpoint_shape.hpp"
 #include "host/config/validation.hpp"
 
 #include <optional>
@@ -21,7 +22,8 @@ struct route_options {
     bool enabled = true;
     std::string description;
     std::vector<requirement> require;
-    std::optional<requirement> reject;    // `on_error: reject`, which needs an input that can
+    std::optional<requirement> reject;  // `on_error: reject`, which needs an input that can
+    std::optional<typed_config> handler;
     std::vector<nested_value> endpoints;  // at "/input", "/output" and "/dead_letters/endpoint"
     bool has_shutdown_timeout = false;
 };

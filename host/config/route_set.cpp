@@ -58,14 +58,16 @@ settings route_set::all_settings() const {
     return out;
 }
 
-void route_set::collect_names(const known_types& known, std::set<std::string>& endpoints, std::set<std::string>& middlewares) const {
+type_names route_set::unknown_names(const known_types& known) const {
+    type_names out;
     findings ignored;
     std::vector<std::string> no_secrets;
     endpoint_planner each{known, names, ignored, no_secrets};
-    each.only_collect(endpoints, middlewares);
+    each.only_collect(out);
     for (const route_file& file : files)
         for (const route_shape& r : file.routes) (void)each.plan_ends(r);
     each.plan_unused();
+    return out;
 }
 
 route_set read_route_set(const std::vector<std::string>& names, const environment& from, findings& to, std::vector<std::string>& secrets) {

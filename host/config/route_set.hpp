@@ -5,7 +5,6 @@
 #include "host/config/known_types.hpp"
 #include "host/config/route_file.hpp"
 
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,9 +17,9 @@ struct route_set {
 
     // Of all files; the last one that says something wins.
     [[nodiscard]] settings all_settings() const;
-    // Adds the names of types that are used and that `known` has nothing about. Endpoints inside configurations show only once the
-    // types around them are known: to be asked again until nothing is added.
-    void collect_names(const known_types& known, std::set<std::string>& endpoints, std::set<std::string>& middlewares) const;
+    // The names of types that are used and that `known` has nothing about. Endpoints inside configurations show only once the types around
+    // them are known: to be asked again until there are none.
+    [[nodiscard]] type_names unknown_names(const known_types& known) const;
 };
 
 // Files and directories. What cannot be read is told; the others are read all the same.

@@ -172,16 +172,22 @@ lookup_result<core::middleware_factory> plugin_catalogue::find_middleware(std::s
     return std::shared_ptr<core::middleware_factory>{std::make_shared<plugin_middleware_factory>(*what, services_)};
 }
 
-lookup_result<handler_factory> plugin_catalogue::find_handler(std::string_view name) {
+lookup_result<core::handler_factory> plugin_catalogue::find_handler(std::string_view name) {
     auto what = find(offer_kind::handler, name);
     if (!what) return what.error();
-    return std::make_shared<handler_factory>(*what, services_);
+    return std::shared_ptr<core::handler_factory>{std::make_shared<plugin_handler_factory>(*what, services_)};
 }
 
 lookup_result<store_factory> plugin_catalogue::find_store(std::string_view name) {
     auto what = find(offer_kind::store, name);
     if (!what) return what.error();
     return std::make_shared<store_factory>(*what, services_);
+}
+
+std::vector<std::filesystem::path> plugin_catalogue::files_that_offer(offer_kind kind, std::string_view name) {
+    std::vector<std::filesystem::path> out;
+    for (const candidate* c : claimants(kind, name)) out.push_back(c->found.file);
+    return out;
 }
 
 std::vector<std::string> plugin_catalogue::near_matches(offer_kind kind, std::string_view name) const {
@@ -196,23 +202,20 @@ std::vector<std::string> plugin_catalogue::near_matches(offer_kind kind, std::st
 }
 
 core::result<void> plugin_catalogue::register_into(core::CustomEndpointFactory& endpoints, core::CustomMiddlewareFactory& middlewares,
-                                                   const needed_names& names) {
+                                                   core::CustomHandlerFactory& handlers, const needed_names& names) {
     std::string faults;
-    auto note = [&](const lookup_failure& f) { faults += (faults.empty() ? "" : "\n") + f.text; };
-    for (const std::string& name : names.endpoints) {
-        if (endpoints.find(name)) continue;
-        if (auto found = find_endpoint(name))
-            endpoints.add(name, *found);
-        else
-            note(found.error());
-    }
-    for (const std::string& name : names.middlewares) {
-        if (middlewares.find(name)) continue;
-        if (auto found = find_middleware(name))
-            middlewares.add(name, *found);
-        else
-            note(found.error());
-    }
+    const auto add = [&](const std::vector<std::string>& wanted, auto& to, auto find) {
+        for (const std::string& name : wanted) {
+            if (to.find(name)) continue;
+            if (auto found = find(name))
+                to.add(name, *found);
+            else
+                faults += (faults.empty() ? "" : "\n") + found.error().text;
+        }
+    };
+    add(names.endpoints, endpoints, [this](const std::string& name) { return find_endpoint(name); });
+    add(names.middlewares, middlewares, [this](const std::string& name) { return find_middleware(name); });
+    add(names.handlers, handlers, [this](const std::string& name) { return find_handler(name); });
     if (!faults.empty()) return core::failure{core::status::bad_config, std::move(faults)};
     return {};
 }

@@ -39,10 +39,11 @@ struct catalogue_entry {
     std::vector<offer> offers;
 };
 
-// What a route file needs: the keys of its endpoints and middlewares.
+// What routes need: the names of their endpoints, middlewares and handlers.
 struct needed_names {
     std::vector<std::string> endpoints;
     std::vector<std::string> middlewares;
+    std::vector<std::string> handlers = {};
 };
 
 // Why a name cannot be had.
@@ -78,8 +79,11 @@ public:
     // Opens the library that offers the name. The text of a failure names every file that was looked at and near matches.
     [[nodiscard]] lookup_result<core::endpoint_factory> find_endpoint(std::string_view name);
     [[nodiscard]] lookup_result<core::middleware_factory> find_middleware(std::string_view name);
-    [[nodiscard]] lookup_result<handler_factory> find_handler(std::string_view name);
+    [[nodiscard]] lookup_result<core::handler_factory> find_handler(std::string_view name);
     [[nodiscard]] lookup_result<store_factory> find_store(std::string_view name);
+
+    // The files that offer the name, broken ones left out. Opens none of them.
+    [[nodiscard]] std::vector<std::filesystem::path> files_that_offer(offer_kind kind, std::string_view name);
 
     // Known names that resemble `name`, the nearest first, at most three.
     [[nodiscard]] std::vector<std::string> near_matches(offer_kind kind, std::string_view name) const;
@@ -87,7 +91,7 @@ public:
     // Opens what the names need and puts it into the registries; names that are registered already stay as they are. All failures
     // in one text, one a line; what was found is registered all the same.
     [[nodiscard]] core::result<void> register_into(core::CustomEndpointFactory& endpoints, core::CustomMiddlewareFactory& middlewares,
-                                                   const needed_names& names);
+                                                   core::CustomHandlerFactory& handlers, const needed_names& names);
 
 private:
     struct candidate;

@@ -94,7 +94,7 @@ awaitable<publisher_result> plugin_middleware_factory::wrap(core::instance_conte
     return make_publisher_of(std::move(c), &inner, false);
 }
 
-awaitable<publisher_result> handler_factory::make(core::instance_context context, std::string config) {
+awaitable<publisher_result> plugin_handler_factory::make(core::instance_context context, std::string config) {
     return make_publisher_of(std::make_shared<creation>(what_, services_, std::move(context), std::move(config), 0), nullptr, true);
 }
 

@@ -1,6 +1,7 @@
-// factories: core's endpoint and middleware factories over the factory tables of a plugin.
+// factories: core's factories of endpoints, middlewares and handlers over the factory tables of a plugin.
 #pragma once
 
+#include "core/handlers/handler_factory.hpp"
 #include "core/registry.hpp"
 #include "host/loading/library.hpp"
 #include "host/loading/services.hpp"
@@ -58,13 +59,13 @@ public:
                                                                                 core::publisher& inner) override;
 };
 
-// A handler is a publisher whose answers are the messages to publish.
-class handler_factory final : public plugin_factory {
+class plugin_handler_factory final : public core::handler_factory, public plugin_factory {
 public:
     using plugin_factory::plugin_factory;
-    [[nodiscard]] std::string_view schema() const noexcept { return what_.factory->schema; }
-    [[nodiscard]] core::result<core::promises> promise(std::string_view config) const { return ask(config, 0, {}); }
-    boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> make(core::instance_context context, std::string config);
+    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema; }
+    [[nodiscard]] core::result<core::promises> promise(std::string_view config) const override { return ask(config, 0, {}); }
+    boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> make(core::instance_context context,
+                                                                                std::string config) override;
 };
 
 class store_factory final : public plugin_factory {

@@ -1,5 +1,6 @@
 #include "host/loading/nested_fields.hpp"
 
+#include "core/json_pointer.hpp"
 #include "core/registry.hpp"
 
 #include <boost/json/parse.hpp>
@@ -11,20 +12,6 @@ namespace mqb::loading {
 namespace {
 
 namespace json = boost::json;
-
-// One step of a JSON pointer.
-std::string step(std::string_view name) {
-    std::string out = "/";
-    for (const char c : name) {
-        if (c == '~')
-            out += "~0";
-        else if (c == '/')
-            out += "~1";
-        else
-            out += c;
-    }
-    return out;
-}
 
 bool is_set(const json::object& schema, const char* key) {
     const json::value* v = schema.if_contains(key);
@@ -51,7 +38,7 @@ void look(const json::value& schema, const json::value& value, const std::string
     for (const auto& [name, member] : value.get_object()) {
         const json::value* known = properties && properties->is_object() ? properties->get_object().if_contains(name) : nullptr;
         if (!known) known = others;
-        if (known) look(*known, member, path + step({name.data(), name.size()}), found);
+        if (known) look(*known, member, path + core::pointer_step({name.data(), name.size()}), found);
     }
 }
 

@@ -3,8 +3,13 @@
 #include "core/middlewares/builtin.hpp"
 #include "core/structural/fanout.hpp"
 #include "core/structural/null.hpp"
+#include "core/structural/reader.hpp"
+#include "core/structural/request.hpp"
+#include "core/structural/response.hpp"
+#include "core/structural/sequence.hpp"
 #include "core/structural/static.hpp"
 #include "core/structural/switch.hpp"
+#include "host/state/phase_mark_files.hpp"
 
 #include <filesystem>
 
@@ -12,10 +17,18 @@ namespace mqb::host {
 
 namespace {
 
+using reasons = std::map<std::string, std::string>;
+
 // A name that nothing offers is an error of the file; one that something offers and cannot give fails its routes alone.
-void note(const std::string& name, const loading::lookup_failure& failed, std::map<std::string, std::string>& missing,
-          std::map<std::string, std::string>& broken) {
-    (failed.why == loading::lookup_failure::reason::not_offered ? missing : broken).emplace(name, failed.text);
+template <class Factory, class Find>
+void look_up_one(const std::string& name, core::factory_registry<Factory>& known, reasons& missing, reasons& broken, Find find) {
+    if (known.find(name)) return;
+    if (auto found = find()) {
+        known.add(name, *found);
+    } else {
+        const loading::lookup_failure& failed = found.error();
+        (failed.why == loading::lookup_failure::reason::not_offered ? missing : broken).emplace(name, failed.text);
+    }
 }
 
 }  // namespace
@@ -34,28 +47,21 @@ void add_built_in(config::known_types& to) {
     to.endpoints.add("null", std::make_shared<core::null_factory>());
     to.endpoints.add("static", std::make_shared<core::static_factory>());
     to.endpoints.add("fanout", std::make_shared<core::fanout_factory>());
+    to.endpoints.add("reader", std::make_shared<core::reader_factory>());
+    to.endpoints.add("request", std::make_shared<core::request_factory>());
+    to.endpoints.add("response", std::make_shared<core::response_factory>());
+    to.endpoints.add("sequence", std::make_shared<core::sequence_factory>(std::make_shared<state::phase_mark_files>()));
     to.endpoints.add("switch", std::make_shared<core::switch_factory>());
     core::add_builtin(to.middlewares);
 }
 
-void look_up(const std::set<std::string>& endpoints, const std::set<std::string>& middlewares, loading::plugin_catalogue& in,
-             config::known_types& to) {
-    for (const std::string& name : endpoints) {
-        if (to.endpoints.find(name)) continue;
-        if (auto found = in.find_endpoint(name)) {
-            to.endpoints.add(name, *found);
-        } else {
-            note(name, found.error(), to.missing_endpoints, to.broken_endpoints);
-        }
-    }
-    for (const std::string& name : middlewares) {
-        if (to.middlewares.find(name)) continue;
-        if (auto found = in.find_middleware(name)) {
-            to.middlewares.add(name, *found);
-        } else {
-            note(name, found.error(), to.missing_middlewares, to.broken_middlewares);
-        }
-    }
+void look_up(const config::type_names& names, loading::plugin_catalogue& in, config::known_types& to) {
+    for (const std::string& name : names.endpoints)
+        look_up_one(name, to.endpoints, to.missing_endpoints, to.broken_endpoints, [&] { return in.find_endpoint(name); });
+    for (const std::string& name : names.middlewares)
+        look_up_one(name, to.middlewares, to.missing_middlewares, to.broken_middlewares, [&] { return in.find_middleware(name); });
+    for (const std::string& name : names.handlers)
+        look_up_one(name, to.handlers, to.missing_handlers, to.broken_handlers, [&] { return in.find_handler(name); });
 }
 
 }  // namespace mqb::host

@@ -4,7 +4,6 @@
 #include "host/config/known_types.hpp"
 #include "host/loading/catalogue.hpp"
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -20,7 +19,6 @@ struct plugin_options {
 // The endpoints that need no plugin.
 void add_built_in(config::known_types& to);
 // Looks every name up; what is missing or broken is noted there.
-void look_up(const std::set<std::string>& endpoints, const std::set<std::string>& middlewares, loading::plugin_catalogue& in,
-             config::known_types& to);
+void look_up(const config::type_names& names, loading::plugin_catalogue& in, config::known_types& to);
 
 }  // namespace mqb::host

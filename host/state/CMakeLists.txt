@@ -9,6 +9,7 @@ add_library(mqb_state STATIC
     letter_tables.cpp
     letter_writer.cpp
     metadata_entry.cpp
+    phase_mark_files.cpp
     sqlite_dead_letters.cpp
     state_directory.cpp
     task_thread.cpp
@@ -23,6 +24,7 @@ mqb_add_test(state_test LABEL unit LIBS mqb::state SOURCES
     letter_damage_test.cpp
     letter_fault_test.cpp
     letter_json_test.cpp
+    phase_mark_files_test.cpp
     sqlite_dead_letters_test.cpp
     state_directory_test.cpp
     state_test.cpp)

@@ -87,7 +87,8 @@ core::result<uri_endpoint> read_endpoint(std::string_view text) {
         if (colon == std::string_view::npos)
             return bad(quoted(head) + " has no scheme: a URI begins with SCHEME:, such as file:" + std::string{head} + ", or is -");
         out.scheme = head.substr(0, colon);
-        if (!is_word(out.scheme)) return bad("the scheme " + quoted(out.scheme) + " is none: letters, digits, +, - and . are wanted");
+        if (!is_word(out.scheme) || out.scheme == "-")
+            return bad("the scheme " + quoted(out.scheme) + " is none: letters, digits, +, - and . are wanted");
         rest = head.substr(colon + 1);
     }
     if (rest.starts_with("//")) {

@@ -7,7 +7,7 @@ foreach(library IN ITEMS zstd lz4 sodium)
 endforeach()
 
 add_library(mqb_codec STATIC
-    aead.cpp base64_key.cpp compression.cpp envelope.cpp gzip.cpp lz4.cpp member_reader.cpp opener.cpp sealer.cpp zstd.cpp)
+    aead.cpp base64_key.cpp compression.cpp envelope.cpp gzip.cpp key_texts.cpp lz4.cpp member_reader.cpp opener.cpp sealer.cpp zstd.cpp)
 add_library(mqb::codec ALIAS mqb_codec)
 target_compile_features(mqb_codec PUBLIC cxx_std_20)
 target_include_directories(mqb_codec PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")

@@ -114,7 +114,7 @@ TEST_CASE("metadata that are bound have to be the same, and there") {
         as_plain[0] = 1;
         CHECK_THROWS_AS(opened(opens, as_plain, "a=1"), broken);
         CHECK_THROWS_AS(opened(opens, as_plain), broken);
-        CHECK_THROWS_AS(opened(opens, sealed(seals, "text"), "a=1"), broken);
+        CHECK(refused(opens, sealed(seals, "text"), "a=1") == "the envelope has no metadata bound to it");
     }
 }
 

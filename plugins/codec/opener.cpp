@@ -20,6 +20,8 @@ std::size_t opener::open(std::string_view bytes, char* to, std::optional<std::st
     if (sealed.version == bound_version) {
         if (!bound) throw broken("the envelope has metadata bound to it, which are not here");
         associated.append(sealed.head);
+    } else if (bound) {
+        throw broken("the envelope has no metadata bound to it");
     }
     if (bound) associated.append(*bound);
     auto& with = sealed.cipher == cipher::aes256gcm ? found->second.aes : found->second.xchacha;

@@ -1,6 +1,6 @@
 # compression: payloads compressed on outputs and decompressed on inputs.
 add_library(compression_parts OBJECT consumer.cpp publisher.cpp unpacker.cpp)
-target_link_libraries(compression_parts PUBLIC mqb::sdk mqb::codec)
+target_link_libraries(compression_parts PUBLIC mqb::payload mqb::codec)
 set_target_properties(compression_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(compression SOURCES plugin.cpp LIBS compression_parts CONFORMANCE conformance.json)

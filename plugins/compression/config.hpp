@@ -2,12 +2,13 @@
 #pragma once
 
 #include "codec/compression.hpp"
+#include "payload/part_consumer.hpp"
 
 #include <mqb/sdk/option.hpp>
 
 namespace mqb::compressing {
 
-enum class on_error { fail, drop };
+using payload::on_error;
 
 struct config {
     codec::compression algorithm = codec::compression::zstd;

@@ -1,48 +1,23 @@
 #include "consumer.hpp"
 
-#include "inner_side_test.hpp"
 #include "packed_bytes_test.hpp"
+#include "payload/inner_side_test.hpp"
 #include "publisher.hpp"
 
 using namespace mqb::compressing;
+using namespace mqb::payload::testing;
 namespace sdk = mqb::sdk;
-namespace testing = mqb::sdk::testing;
 namespace codec = mqb::codec;
 
 namespace {
 
-const mqb_factory& endpoint() { return sdk::offer_endpoint<"fake", sdk::no_config, inner_consumer, inner_publisher>::factory; }
 const mqb_factory& middleware() { return sdk::offer_middleware<"compression", config, consumer, publisher>::factory; }
 
 std::string zstd(std::string_view text) { return packed(codec::compression::zstd, text); }
 
-struct setting {
-    explicit setting(std::string_view with = R"({"max_decompressed_bytes": 1000})") : with_(with) { now = &inner; }
-    ~setting() {
-        above.reset();
-        now = nullptr;
-    }
-    mqb_list lend() {
-        child_ = {MQB_SIDE_CONSUMER, 0, {nullptr, 0}, below.raw()};
-        return mqb_list_of(&child_, 1, sizeof child_);
-    }
-    std::vector<std::string> payloads(testing::receiving& got) {
-        std::vector<std::string> out;
-        for (std::uint32_t i = 0; i < got.size(); ++i) out.push_back(got.payload(i));
-        return out;
-    }
-    std::string_view with_;
-    inner_side inner;
-    testing::consumer below{endpoint(), "{}"};
-    mqb_child child_{};
-    testing::consumer& up() {
-        if (!above) above = std::make_unique<testing::consumer>(middleware(), with_, lend());
-        return *above;
-    }
-    std::unique_ptr<testing::consumer> above;
+struct setting : over_consumer {
+    explicit setting(std::string_view with = R"({"max_decompressed_bytes": 1000})") : over_consumer(middleware(), with) {}
 };
-
-using words = std::vector<std::string>;
 
 }  // namespace
 

@@ -1,33 +1,21 @@
 #include "publisher.hpp"
 
 #include "consumer.hpp"
-#include "inner_side_test.hpp"
+#include "payload/inner_side_test.hpp"
 #include "unpacker.hpp"
 
 using namespace mqb::compressing;
+using namespace mqb::payload::testing;
 namespace sdk = mqb::sdk;
 namespace testing = mqb::sdk::testing;
 namespace codec = mqb::codec;
 
 namespace {
 
-const mqb_factory& endpoint() { return sdk::offer_endpoint<"fake", sdk::no_config, inner_consumer, inner_publisher>::factory; }
 const mqb_factory& middleware() { return sdk::offer_middleware<"compression", config, consumer, publisher>::factory; }
 
-struct setting {
-    explicit setting(std::string_view with) {
-        now = &inner;
-        child = {MQB_SIDE_PUBLISHER, 0, {nullptr, 0}, below.raw()};
-        above = std::make_unique<testing::publisher>(middleware(), with, MQB_SIDE_PUBLISHER, mqb_list_of(&child, 1, sizeof child));
-    }
-    ~setting() {
-        above.reset();
-        now = nullptr;
-    }
-    inner_side inner;
-    testing::publisher below{endpoint(), "{}"};
-    mqb_child child{};
-    std::unique_ptr<testing::publisher> above;
+struct setting : over_publisher {
+    explicit setting(std::string_view with) : over_publisher(middleware(), with) {}
 };
 
 std::string unpacked(codec::compression kind, std::string_view bytes) {

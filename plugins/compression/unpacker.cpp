@@ -14,8 +14,8 @@ constexpr std::uint64_t usual_ratio = 4;
 unpacker::unpacker(codec::compression kind, std::uint64_t most)
     : name_(codec::name_of(kind)), most_(std::min<std::uint64_t>(most, SIZE_MAX - 1)), decompressor_(codec::make_decompressor(kind)) {}
 
-std::optional<byte_block> unpacker::unpack(std::string_view packed, std::string& why) {
-    byte_block out;
+std::optional<payload::byte_block> unpacker::unpack(std::string_view packed, std::string& why) {
+    payload::byte_block out;
     std::uint64_t room = std::clamp<std::uint64_t>(packed.size() * usual_ratio, first_room, 1u << 20);
     const auto fail = [&why](std::string text) {
         why = std::move(text);

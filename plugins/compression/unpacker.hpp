@@ -1,8 +1,8 @@
 // Unpacker: one payload out of its compressed form, as far as a limit allows.
 #pragma once
 
-#include "byte_block.hpp"
 #include "codec/decompressor.hpp"
+#include "payload/byte_block.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -19,7 +19,7 @@ public:
     unpacker(codec::compression kind, std::uint64_t most);
 
     // A payload is one member, whole, with nothing behind it. None: `why` says what is wrong. No more than most + 1 bytes are made of it.
-    std::optional<byte_block> unpack(std::string_view packed, std::string& why);
+    std::optional<payload::byte_block> unpack(std::string_view packed, std::string& why);
 
 private:
     const std::string_view name_;

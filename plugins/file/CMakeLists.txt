@@ -14,7 +14,8 @@ set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VIS
 
 mqb_add_plugin(file SOURCES plugin.cpp LIBS file_parts CONFORMANCE conformance.json)
 if(COMMAND mqb_add_test)
-    mqb_add_test(file_test LABEL unit LIBS file_parts SOURCES plugin.cpp
+    # Hundreds of real files, under sanitizers, beside other tests.
+    mqb_add_test(file_test LABEL unit LIBS file_parts TIMEOUT 400 SOURCES plugin.cpp
         base64_test.cpp batch_packer_test.cpp block_test.cpp config_test.cpp consumer_test.cpp csv_dialect_test.cpp csv_file_header_test.cpp
         csv_header_test.cpp csv_reader_test.cpp csv_round_trip_test.cpp csv_row_end_test.cpp csv_type_test.cpp csv_writer_test.cpp
         cut_moment_test.cpp encryption_config_test.cpp envelope_reader_test.cpp envelope_writer_test.cpp file_name_test.cpp

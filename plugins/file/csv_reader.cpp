@@ -140,7 +140,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
         }
     }
     char* const begin = std::exchange(out.at, keys_.finish(o));
-    if (seen.high() != 0) repair(begin, out);
+    if (seen.high() != 0 && !repair(begin, out)) return {step::full, from};
     return {step::whole, p};
 }
 
@@ -153,15 +153,18 @@ csv_reader::progress csv_reader::convert(std::string_view row, bool at_end, outp
                    stops_with_one(dialect_.quote.value_or('"')));
 }
 
-// JSON is UTF-8: what is not becomes U+FFFD. A bad byte grows to three bytes at most, for which there is room.
-void csv_reader::repair(char* begin, output_room& out) {
+// JSON is UTF-8: what is not becomes U+FFFD. A bad byte grows to three bytes, for which there is room where the slab has as much as a row can
+// need; behind other rows there may be less. False: it does not fit, and nothing is written.
+bool csv_reader::repair(char* begin, output_room& out) {
     const std::string_view text(begin, static_cast<std::size_t>(out.at - begin));
-    if (is_utf8(text)) return;
-    oddities_ |= not_utf8;
+    if (is_utf8(text)) return true;
     std::string repaired;
     append_as_utf8(text, repaired);
+    if (repaired.size() > static_cast<std::size_t>(out.end - begin)) return out.at = begin, false;
+    oddities_ |= not_utf8;
     std::memcpy(begin, repaired.data(), repaired.size());
     out.at = begin + repaired.size();
+    return true;
 }
 
 std::string csv_reader::why_wrong() const {
@@ -182,6 +185,13 @@ void csv_reader::take_header(std::string_view row) {
     if (!dialect_.separator) dialect_.separator = guess_separator(row, dialect_.quote);
     if (dialect_.columns.empty()) {
         dialect_.columns = csv_fields(row, dialect_);
+        // Two names that differ in bytes that are not UTF-8 would be one key otherwise.
+        for (std::string& name : dialect_.columns) {
+            if (is_utf8(name)) continue;
+            std::string repaired;
+            append_as_utf8(name, repaired);
+            name = std::move(repaired);
+        }
         if (make_unique(dialect_.columns)) oddities_ |= repeated_column;
     }
     if (!unknown_column().empty()) oddities_ |= unknown_type;

@@ -63,7 +63,7 @@ private:
     progress convert(std::string_view row, bool at_end, output_room& out);
     look next_by_its_end(std::string_view unread, std::size_t begin, bool at_end, output_room& out);
     void take_header(std::string_view row);
-    void repair(char* begin, output_room& out);
+    bool repair(char* begin, output_room& out);
     csv_row_end row_end() const noexcept;
     char separator() const noexcept { return dialect_.separator.value_or(','); }
 

@@ -44,6 +44,7 @@ result read(csv_dialect dialect, std::string_view text, std::size_t piece = 1 <<
         std::vector<char> slab(room + chunk_padding, '?');
         output_room out{slab.data(), slab.data() + room};
         const look seen = reader.next(block.text(), last, out);
+        REQUIRE(out.at <= out.end);
         const std::string written(slab.data(), static_cast<std::size_t>(out.at - slab.data()));
         if (seen.what == found::record) {
             all.records.push_back(written);
@@ -161,6 +162,21 @@ TEST_CASE("a column with a type holds values of it, null where it is empty; a ce
     typed.types = {{"b", csv_type::number}, {"none", csv_type::number}};
     CHECK(read(typed, "a,b\nx,2\n").records == rows{R"({"a":"x","b":2})"});
     CHECK(read(typed, "a,b\nx,2\n").oddities == unknown_type);
+}
+
+TEST_CASE("bytes that are not UTF-8 grow only where there is room for them") {
+    const std::string bad(200, '\xff');
+    std::string good;
+    for (int i = 0; i < 200; ++i) good += "\xef\xbf\xbd";
+    const rows expected{R"({"a":"1","b":"x"})", R"({"a":")" + good + R"(","b":"y"})", R"({"a":"2","b":"z"})"};
+    for (std::size_t room = 1; room < 2000; room += 7)
+        for (const std::size_t piece : {13, 1000}) CHECK(read({}, "a,b\n1,x\n" + bad + ",y\n2,z\n", piece, room).records == expected);
+}
+
+TEST_CASE("names of columns that are the same once they are UTF-8 stay apart") {
+    const result all = read({}, "\xb0,\xff,a\n1,2,3\n");
+    CHECK(all.records == rows{"{\"\xef\xbf\xbd\":\"1\",\"\xef\xbf\xbd_2\":\"2\",\"a\":\"3\"}"});
+    CHECK(all.oddities == repeated_column);
 }
 
 TEST_CASE("bytes that are not UTF-8 are replaced, and said once") {

@@ -1,28 +1,13 @@
 // Encryption config: the block `encryption`.
 #pragma once
 
-#include <map>
-#include <string>
-
 #include <mqb/sdk/option.hpp>
 
-#include "codec/opener.hpp"
-#include "codec/sealer.hpp"
+#include "codec/key_texts.hpp"
 
 namespace mqb::file {
 
-struct encryption_config {
-    std::string key, key_id;
-    codec::cipher cipher{};
-    std::map<std::string, std::string> decrypt_keys;
-
-    encryption_config() = default;
-    encryption_config(const encryption_config&) = default;
-    encryption_config(encryption_config&&) = default;
-    encryption_config& operator=(const encryption_config&) = default;
-    encryption_config& operator=(encryption_config&&) = default;
-    ~encryption_config();
-
+struct encryption_config : codec::key_texts {
     static constexpr auto options() {
         return sdk::options(sdk::option("key", &encryption_config::key)
                                 .required()
@@ -44,10 +29,6 @@ struct encryption_config {
     }
     // Throws bad_config, without a word of a key.
     void check() const;
-
-    // Of a configuration that was checked.
-    codec::sealer sealer() const;
-    codec::opener opener() const;
 };
 
 }  // namespace mqb::file

@@ -25,6 +25,8 @@ std::string reason(int error) { return std::generic_category().message(error); }
 void input_file::open(bool missing_is_final) {
     close();
     cut_ = false;
+    if (path_ == standard_input && (::fcntl(STDIN_FILENO, F_GETFL) & O_ACCMODE) == O_WRONLY)
+        throw sdk::bad_config("standard input is closed, or not for reading");
     // Without waiting: a FIFO would wait for its writer before we could see that it is one.
     descriptor_ =
         path_ == standard_input ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0) : ::open(path_.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);

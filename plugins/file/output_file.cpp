@@ -25,6 +25,8 @@ output_file::opened output_file::open(char delimiter, bool durable, const std::o
     close();
     durable_ = durable;
     if (path_ == standard_output) {
+        if ((::fcntl(STDOUT_FILENO, F_GETFL) & O_ACCMODE) == O_RDONLY)
+            throw sdk::bad_config("standard output is closed, or not for writing");
         descriptor_ = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
     } else {
         constexpr int flags = O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK;

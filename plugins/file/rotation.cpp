@@ -90,9 +90,11 @@ void sort_by_age(std::vector<rotated_file>& files, const std::string& of) {
 bool is_rotated_name(std::string_view name, std::string_view of) { return !added_to(name, of).text.empty(); }
 
 std::vector<rotated_file> rotated_files(const std::string& path) {
-    // A folder that is read while files in it are renamed may show one of them twice or not at all.
+    // A folder that is read while files in it are renamed may show one of them twice or not at all. To rename dozens of numbered files takes
+    // longer than to read their names a few times; who renames without an end is not waited for.
+    constexpr int most_attempts = 500;
     std::vector<rotated_file> all = list(path);
-    for (int attempt = 0; attempt < 8; ++attempt) {
+    for (int attempt = 0; attempt < most_attempts; ++attempt) {
         std::vector<rotated_file> again = list(path);
         if (again == all) break;
         all = std::move(again);

@@ -4,6 +4,9 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <thread>
 
 #include "test_host.hpp"
 
@@ -85,4 +88,26 @@ TEST_CASE("only regular files count, and a folder that is not there has none") {
     REQUIRE(all.size() == 1);
     CHECK(all[0].path == dir / "app.log.3");
     CHECK(rotated_files("/nowhere/app.log").empty());
+}
+
+TEST_CASE("no file is missed while a rotation gives them all other names") {
+    constexpr int files = 40;
+    const scratch dir;
+    const auto name = [&](int number) { return dir / ("app.log." + std::to_string(number)).c_str(); };
+    for (int number = 1; number <= files; ++number) make(dir, "app.log." + std::to_string(number), number);
+    std::atomic<bool> is_over{false};
+    std::thread rotator([&] {
+        for (int first = 1; first <= 10; ++first) {
+            for (int number = first + files - 1; number >= first; --number) {
+                std::filesystem::rename(name(number), name(number + 1));
+                std::this_thread::sleep_for(std::chrono::microseconds(20));
+            }
+            std::this_thread::sleep_for(std::chrono::milliseconds(5));
+        }
+        is_over = true;
+    });
+    std::size_t least = files;
+    while (!is_over) least = std::min(least, rotated_files(dir / "app.log").size());
+    rotator.join();
+    CHECK(least == files);
 }

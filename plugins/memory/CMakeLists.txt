@@ -1,14 +1,15 @@
 # memory: channels between routes of one process, and sockets between processes.
 add_library(memory_parts OBJECT
     address.cpp config.cpp consumer.cpp publisher.cpp
-    channel/admission.cpp channel/broadcast.cpp channel/channel.cpp channel/channel_sink.cpp channel/channel_source.cpp channel/delivery.cpp channel/parcel.cpp channel/ticket.cpp
+    channel/admission.cpp channel/broadcast.cpp channel/channel.cpp channel/channel_reading.cpp channel/channel_sink.cpp channel/channel_source.cpp channel/delivery.cpp channel/parcel.cpp channel/ticket.cpp
     ipc/connection.cpp ipc/frame_reader.cpp ipc/frame_writer.cpp ipc/ipc_sink.cpp ipc/ipc_source.cpp ipc/listener.cpp
-    ipc/outbox.cpp ipc/outgoing.cpp ipc/socket_place.cpp)
+    ipc/outbox.cpp ipc/outgoing.cpp ipc/socket_place.cpp
+    stream/config.cpp stream/stream.cpp stream/stream_sink.cpp stream/stream_source.cpp)
 target_link_libraries(memory_parts PUBLIC mqb::sdk)
 target_include_directories(memory_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(memory_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(memory SOURCES plugin.cpp LIBS memory_parts CONFORMANCE conformance.json)
 if(COMMAND mqb_add_test)
-    mqb_add_test(memory_unit LABEL unit LIBS memory_parts SOURCES config_test.cpp channel/broadcast_test.cpp channel/channel_test.cpp ipc/frame_reader_test.cpp ipc/outbox_test.cpp ipc/socket_place_test.cpp)
+    mqb_add_test(memory_unit LABEL unit LIBS memory_parts SOURCES config_test.cpp channel/broadcast_test.cpp channel/channel_test.cpp channel/request_test.cpp ipc/frame_reader_test.cpp ipc/outbox_test.cpp ipc/socket_place_test.cpp stream/stream_test.cpp)
 endif()

@@ -129,8 +129,7 @@ std::vector<batch> consumer::collect(std::size_t n, std::chrono::milliseconds pa
 }
 
 void consumer::free_batch(batch& b) {
-    std::unique_lock<std::recursive_mutex> turn;
-    if (serial()) turn = std::unique_lock(*serial());
+    const auto turn = its_turn();
     live_.erase(b.token);
     enter(name("free_batch"), [&] { return slots_.free_batch(self_, b.token), 0; });
     b.token = nullptr;

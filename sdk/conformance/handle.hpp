@@ -52,6 +52,11 @@ public:
     const quirks& q() const { return *recipe_.q; }
     std::recursive_mutex* serial() { return recipe_.factory && is_middleware() ? &serial_ : nullptr; }
 
+    // Held while a middleware is called: everything of it comes one at a time.
+    std::unique_lock<std::recursive_mutex> its_turn() {
+        return serial() ? std::unique_lock(*serial()) : std::unique_lock<std::recursive_mutex>();
+    }
+
     operation& start_connect() {
         operation& op = operation::make<mqb_call>(name("connect"));
         if (slots_.connect)
@@ -69,8 +74,7 @@ public:
     }
     // [any] for an endpoint.
     void cancel(std::uint64_t id) {
-        std::unique_lock<std::recursive_mutex> turn;
-        if (serial()) turn = std::unique_lock(*serial());
+        const auto turn = its_turn();
         inside_now().cancel = true;
         try {
             enter(name("cancel"), [&] { return slots_.cancel(self_, id), 0; });
@@ -85,9 +89,14 @@ public:
         if (!self_) return;
         land();
         host_.end_timers();
-        host_.enter_state(fake_host::state::freeing);
-        enter(name("free"), [&] { return slots_.free(self_), 0; });
-        host_.enter_state(fake_host::state::freed);
+        {
+            // A middleware is freed in its turn, too: an inner side that has just answered may still be on its way out of it, and out of
+            // the turn, which ends with this handle.
+            const auto turn = its_turn();
+            host_.enter_state(fake_host::state::freeing);
+            enter(name("free"), [&] { return slots_.free(self_), 0; });
+            host_.enter_state(fake_host::state::freed);
+        }
         self_ = nullptr;
     }
     bool closed() const { return !self_; }

@@ -37,6 +37,8 @@ const std::vector<one>& table() {
         {"keeps_repeated", "true", "repeated metadata keys arrive, in order", into<bool>(&quirks::keeps_repeated)},
         {"keeps_order", "true", "one publisher to one consumer keeps the order", into<bool>(&quirks::keeps_order)},
         {"payload", "\"message-${N}\"", "the payload that the kit sends, ${N} a number", into<std::string>(&quirks::payload)},
+        {"correlation_id", "\"\"", "the metadata `correlation_id` of what the kit sends; empty: none",
+         into<std::string>(&quirks::correlation_id)},
         {"json_payload", "false", "a payload must be a JSON text", into<bool>(&quirks::json_payload)},
         {"passes", "true", "a middleware, or an endpoint that nests others, gives on every message, one for one",
          into<bool>(&quirks::passes)},

@@ -21,6 +21,7 @@ struct quirks {
     std::uint64_t max_payload = 1 << 20;
     bool keeps_order = true;               // one publisher, one consumer
     std::string payload = "message-${N}";  // what the kit sends
+    std::string correlation_id;            // that its messages have in their metadata; empty: none
     bool json_payload = false;             // payloads must be JSON texts
     bool passes = true;                    // a middleware, or an endpoint that nests others, gives on every message, one for one
     // How it behaves.

@@ -66,8 +66,10 @@ letter stage::next_letter() {
     char number[32];
     std::snprintf(number, sizeof number, q().json_payload ? "%llu" : "%06llu", static_cast<unsigned long long>(++number_));
     if (const std::size_t at = text.find("${N}"); at != std::string::npos) text.replace(at, 4, number);
-    return {text, q().keeps_metadata ? meta_text("kit_number", std::to_string(number_)) : "", uuid_of(number_)};
+    return {text, common_metadata() + (q().keeps_metadata ? meta_text("kit_number", std::to_string(number_)) : ""), uuid_of(number_)};
 }
+
+std::string stage::common_metadata() const { return q().correlation_id.empty() ? "" : meta_text("correlation_id", q().correlation_id); }
 
 void stage::prepare_once() {
     if (prepared_ || !about.prepare || about.prepare->command.empty()) return;

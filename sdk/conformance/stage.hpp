@@ -36,6 +36,7 @@ public:
     bool can_feed() const { return round_trips() || (about.prepare && !about.prepare->file.empty()); }
     std::vector<std::string> fed;
     letter next_letter();
+    std::string common_metadata() const;  // that every letter has
     // Frees the publisher through which the kit feeds the source; where its sends wait for the consumer, when they have been settled.
     void close_feeder();
 

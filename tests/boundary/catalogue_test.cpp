@@ -54,7 +54,8 @@ TEST_CASE("an unused file is neither opened nor described, whatever it would do"
     plugin_catalogue catalogue = folder.catalogue(folder.search(), folder.counting_describer());
     core::CustomEndpointFactory endpoints;
     core::CustomMiddlewareFactory middlewares;
-    CHECK(catalogue.register_into(endpoints, middlewares, {{"small", "other"}, {}}).has_value());
+    core::CustomHandlerFactory handlers;
+    CHECK(catalogue.register_into(endpoints, middlewares, handlers, {{"small", "other"}, {}}).has_value());
     CHECK(endpoints.names() == std::vector<std::string>{"other", "small"});
     CHECK(folder.children() == "libmqb_small.so\n");
 }
@@ -65,9 +66,10 @@ TEST_CASE("what a route file needs is registered; every missing name has a line;
     plugin_catalogue catalogue = folder.catalogue();
     core::CustomEndpointFactory endpoints;
     core::CustomMiddlewareFactory middlewares;
+    core::CustomHandlerFactory handlers;
     auto own = *catalogue.find_endpoint("small");
     endpoints.add("mine", own);
-    auto registered = catalogue.register_into(endpoints, middlewares, {{"mine", "small", "smal"}, {"compress"}});
+    auto registered = catalogue.register_into(endpoints, middlewares, handlers, {{"mine", "small", "smal"}, {"compress"}});
     CHECK(endpoints.names() == std::vector<std::string>{"mine", "small"});
     CHECK(endpoints.find("mine") == own);
     REQUIRE_FALSE(registered.has_value());

@@ -207,7 +207,7 @@ TEST_CASE_FIXTURE(factory_fixture, "a middleware gets its inner side as child 0;
         return MQB_OK;
     };
     publisher.send = [](mqb_send*) { return MQB_OK; };
-    auto handler = run(loading::handler_factory{made_by.offered(loading::offer_kind::handler), services}.make(side.context(), "{}"));
+    auto handler = run(loading::plugin_handler_factory{made_by.offered(loading::offer_kind::handler), services}.make(side.context(), "{}"));
     REQUIRE(handler.has_value());
     CHECK(close(side, **handler) == status::ok);
 

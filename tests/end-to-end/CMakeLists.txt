@@ -13,6 +13,7 @@ foreach(name IN ITEMS
         command_line_check
         command_line_manual
         compression
+        cookie_jar
         config_docs
         config_files
         config_golden
@@ -22,6 +23,7 @@ foreach(name IN ITEMS
         dead_letters_replay
         dead_letters_store
         dir_spool
+        encryption
         eval
         fanout
         file_cases
@@ -33,14 +35,20 @@ foreach(name IN ITEMS
         file_rolling
         file_templates
         filter_transform
+        handler
         ipc
         ipc_flow
         ipc_peer
         nested_endpoint
         new_plugin
+        order_by
         pace
+        pack
         random_panic
+        reader
+        request
         schema
+        sequence
         shape_faults
         shape_routes
         shape_scripted
@@ -48,6 +56,7 @@ foreach(name IN ITEMS
         signals
         state_directory
         state_docs
+        stream_buffer
         switch
         templates
         timeout

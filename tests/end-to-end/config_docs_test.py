@@ -44,7 +44,8 @@ class Docs(bridge.Case):
                 done = subprocess.run([bridge.BINARY, "check", "routes.yaml"], cwd=self.folder, env=bridge.environment() | extra,
                                       stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=bridge.PATIENCE)
                 self.assertEqual(done.stderr, found)
-                self.assertEqual(done.returncode, 2 if found else 0)
+                is_wrong = any(": warning: " not in line for line in found.splitlines() if not line.startswith(" "))
+                self.assertEqual(done.returncode, 2 if is_wrong else 0)
 
     def test_examples_of_route_files(self):
         self.check("routes.md", 11)
@@ -58,11 +59,11 @@ class Docs(bridge.Case):
         self.check_text(text, 1)
 
     def test_examples_of_endpoints_made_of_endpoints(self):
-        self.check("structural.md", 4)
+        self.check("structural.md", 12)
 
     def test_each_endpoint_made_of_endpoints_has_its_table(self):
         text = (DOCS / "structural.md").read_text()
-        for name in ("switch", "fanout"):
+        for name in ("switch", "fanout", "request", "response", "reader", "sequence", "stream_buffer"):
             with self.subTest(name):
                 section = re.search(rf"(?m)^## {name}\n(.*?)(?=^## |\Z)", text, flags=re.S | re.M)[1]
                 said = json.loads(self.bridge("describe", name, "--json").stdout)

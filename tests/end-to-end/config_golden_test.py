@@ -24,10 +24,13 @@ LOADS = {
     "14-memory-forms.yaml": [],
     "15-ipc.yaml": [],
     "16-fanout-switch.yaml": [],
+    "17-request-static.yaml": [],
     "18-static-source.yaml": [],
+    "19-sequence.yaml": [],
     "20-transform-all.yaml": [],
     "21-filter-forms.yaml": [],
     "22-retry-dlq.yaml": [],
+    "25-pack-stack.yaml": [],
 }
 REFUSED = {
     "05-entities-form.yaml": [
@@ -107,7 +110,7 @@ class Golden(bridge.Case):
                 if code != 0:
                     self.assertEqual(code, 2)
                     self.assertNotEqual([line for line in lines if ": warning: " not in line], [])
-        self.assertEqual(count, 19)
+        self.assertEqual(count, 16)
 
     def test_bad_files_are_refused_at_the_right_place(self):
         names = sorted(p.name for p in GOLDEN.glob("bad/*.yaml"))

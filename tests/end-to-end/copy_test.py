@@ -250,5 +250,30 @@ class Copy(bridge.Case):
         self.assertNotIn(b"\x1b", self.copy(*words).stderr)
 
 
+class ClosedStreams(bridge.Case):
+    """No file of the host gets the number of a standard stream that was closed, so nothing is written into it by mistake."""
+    def copy_with(self, closed, *arguments):
+        return subprocess.run(["sh", "-c", f'exec "$0" "$@" {closed}', bridge.BINARY, "copy", *arguments, "--drain"], cwd=self.folder,
+                              env=bridge.environment(), capture_output=True, text=True, timeout=bridge.PATIENCE)
+
+    def test_an_output_that_is_closed_takes_nothing_from_the_source(self):
+        self.write("in.txt", "1234567\n")
+        done = self.copy_with(">&-", "file:in.txt?format=raw&delete=true", "-?format=raw")
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertIn("standard output is closed, or not for writing", done.stderr)
+        self.assertEqual((self.folder / "in.txt").read_text(), "1234567\n")
+
+    def test_an_input_that_is_closed_is_told(self):
+        done = self.copy_with("<&-", "-?format=raw", "file:out.txt?format=raw")
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertIn("standard input is closed, or not for reading", done.stderr)
+
+    def test_without_the_others_a_file_is_copied_all_the_same(self):
+        self.write("in.txt", "".join(f"{n}\n" for n in range(1000)))
+        done = self.copy_with("<&- 2>&-", "file:in.txt?format=raw", "file:out.txt?format=raw")
+        self.assertEqual(done.returncode, 0)
+        self.assertEqual((self.folder / "out.txt").read_text(), (self.folder / "in.txt").read_text())
+
+
 if __name__ == "__main__":
     bridge.main()

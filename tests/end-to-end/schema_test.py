@@ -59,6 +59,25 @@ class Schema(bridge.Case):
                 self.write("bad.json", json.dumps(bad))
                 self.assertEqual(self.bridge("check", "bad.json").returncode, 2)
 
+    def test_custom_is_the_long_spelling_of_endpoints_and_middlewares(self):
+        good = {"r": {"input": {"custom": {"name": "file", "config": {"path": "x"}}, "middlewares": [{"custom": {"name": "metrics"}}]},
+                      "output": {"file": {"path": "y"}, "middlewares": [{"custom": {"name": "retry", "config": {"max_attempts": 2}}}]}}}
+        self.assertEqual(self.mistakes(good), [])
+        self.write("good.json", json.dumps(good))
+        done = self.bridge("check", "good.json")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        for side in ("input", "output"):
+            with self.subTest(side):
+                bad = json.loads(json.dumps(good))
+                bad["r"][side]["middlewares"] = [{"custom": {"nam": "metrics"}}]
+                self.assertNotEqual(self.mistakes(bad), [])
+                bad["r"][side]["middlewares"] = [{"custom": {"name": "metrcis"}}]
+                self.write("bad.json", json.dumps(bad))
+                done = self.bridge("check", "bad.json")
+                self.assertEqual(done.returncode, 2)
+                self.assertRegex(done.stderr, rf'r\.{side}\.middlewares\[0\]\.custom: no plugin offers the middleware "metrcis"; looked in .*'
+                                              r'\(did you mean "metrics"\?\)')
+
     def test_every_plugin_and_every_built_in_is_there(self):
         defs = self.schema["$defs"]
         offered = [o["name"] for p in json.loads(self.bridge("plugins", "--json").stdout) if p["state"] == "ok" for o in p["offers"]

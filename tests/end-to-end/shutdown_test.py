@@ -116,5 +116,52 @@ class Shutdown(bridge.Case):
         self.assertLess(best, 1)
 
 
+class WhatOnlyThisProcessHas(bridge.Case):
+    """A channel of the process is emptied at the stop; what cannot be read any more is told of."""
+    FILL = "fill: {shutdown_timeout_ms: 1500, input: {file: {path: in.txt, format: raw}}, output: {memory: {topic: t}}}\n"
+
+    def run_to_the_stop(self, reader):
+        self.write("in.txt", "".join(f"{n}\n" for n in range(400)))
+        self.write("routes.yaml", self.FILL + reader)
+        running = self.start("run", "routes.yaml")
+        self.until(lambda: self.delivered_by("fill") == 400)
+        running.process.send_signal(signal.SIGTERM)
+        return running, running.end()
+
+    def delivered_by(self, route):
+        answer = self.bridge("status", "--json")
+        return json.loads(answer.stdout)["routes"][route]["delivered"] if answer.returncode == 0 else 0
+
+    def test_it_waits_for_no_pace(self):
+        delay, limiter = "{delay: {delay_ms: 600000}}", "{limiter: {messages_per_second: 0.001}}"
+        for reader, before, behind in (("", delay, ""), ("", "", delay), ("", "", limiter), ("concurrency: 2, order_by: \"${payload:}\", ", "", delay)):
+            slow = (f"{{{reader}batch_size: 1, input: {{memory: {{topic: t}}, middlewares: [{before}]}}, "
+                    f"output: {{file: {{path: out.txt, format: raw}}, middlewares: [{behind}]}}}}")
+            with self.subTest(slow):
+                (self.folder / "out.txt").unlink(missing_ok=True)
+                running, code = self.run_to_the_stop(f"drain: {slow}\n")
+                self.assertEqual(code, 0, running.text)
+                self.assertEqual(sorted(map(int, (self.folder / "out.txt").read_text().split())), list(range(400)))
+                self.assertNotIn("left in it", running.text)
+                self.assert_delivered(running.ledgers()["drain"], 400, "stopped")
+
+    def test_what_cannot_be_read_in_time_is_counted_and_the_exit_code_says_so(self):
+        running, code = self.run_to_the_stop("drain: {shutdown_timeout_ms: 500, batch_size: 1, allow_fault_injection: true, input: {memory: {topic: t}}, "
+                                             "output: {file: {path: out.txt, format: raw}, middlewares: [{random_panic: {mode: nack}}]}}\n")
+        self.assertEqual(code, 1, running.text)
+        self.assertIn('topic "t": 400 messages are left in it', running.text)
+        self.assertIn("drain: failed: input: was not empty within the shutdown timeout", running.text)
+        self.assert_exact(running.ledgers()["drain"])
+
+    def test_a_channel_that_nobody_reads(self):
+        self.write("in.txt", "".join(f"{n}\n" for n in range(40)))
+        for output in ("memory: {topic: t}", "memory: {topic: t, subscribe_mode: true}"):
+            with self.subTest(output):
+                self.write("routes.yaml", f"fill: {{input: {{file: {{path: in.txt, format: raw}}}}, output: {{{output}}}}}")
+                running = self.start("run", "routes.yaml", "--drain")
+                self.assertEqual(running.end(), 0, running.text)
+                self.assertEqual(running.text.count('topic "t": 40 messages are left in it, and nothing has it open now'), 1, running.text)
+
+
 if __name__ == "__main__":
     bridge.main()

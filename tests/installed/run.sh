@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # run.sh [BUILD_DIR]: what a stranger does. Installs the product from a build tree, makes plugins outside of the tree against the
 # installed package with GCC, with Clang and in plain C, drops them into a directory, and runs them in routes with no rebuild of the
-# host. Then breaks two of them, and the other routes still run.
+# host. Builds an application with a route in it. Then breaks two plugins, and the other routes still run.
 set -euo pipefail
 tree=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 build=${1:-$tree/build/release}
@@ -57,6 +57,14 @@ for plugin in made_by_gcc made_by_clang tiny; do
     fail "the kit on $plugin" "$work/kit.log"
 done
 ok "the kit passes all three"
+
+cp -r "$tree/examples/embed-route" "$work/embed-route"
+cmake -S "$work/embed-route" -B "$work/embed-route/build" -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$work/prefix" >"$work/embed.log" 2>&1 &&
+  cmake --build "$work/embed-route/build" >>"$work/embed.log" 2>&1 || fail "an application does not build against the installed package" "$work/embed.log"
+MQB_PLUGIN_PATH=$work/prefix/lib/mqbridge/plugins "$work/embed-route/build/embed_route" >"$work/embed.txt" 2>>"$work/embed.log" ||
+  fail "the application with a route in it" "$work/embed.log"
+grep -q "orders stopped: received 3, delivered 2, filtered 1" "$work/embed.txt" || fail "what the application says" "$work/embed.txt"
+ok "an application outside of the tree builds a route in code and runs it"
 
 seq 1 1000 | tee "$work/lines_for_gcc" >"$work/lines_for_clang"
 cat >"$work/routes.yaml" <<EOT

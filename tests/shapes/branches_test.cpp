@@ -1,6 +1,7 @@
-// Outputs made of outputs: a fanout and a switch over two fake sinks that fail, lose their connections and are stopped at any moment.
+// Outputs made of outputs: a fanout, a switch and a request over two fake sinks that fail, lose their connections and are stopped at any moment.
 #include "core/middlewares/stage_factory.hpp"
 #include "core/structural/fanout.hpp"
+#include "core/structural/request.hpp"
 #include "core/structural/switch.hpp"
 #include "tests/shapes/decorators.hpp"
 #include "tests/shapes/rig.hpp"
@@ -109,6 +110,22 @@ branching make_switch(const source_shape& from, const sink_shape& to, std::uint6
         "output",
         {{"marking", "{}", "output.middlewares[0]", {}}},
         {{"/cases/first", branch_at("fake", "output.switch.cases.first")}, {"/default", branch_at("second", "output.switch.default")}}};
+    return out;
+}
+
+// The second sink is asked, and the one of the rig gets its answers.
+branching make_request(const source_shape& from, const sink_shape& to, std::uint64_t seed) {
+    sink_shape asked = to;
+    asked.flags |= core::promises::responds;
+    branching out{std::make_unique<rig>(from, to, messages, seed), std::make_shared<second_sink>(asked, seed, nullptr)};
+    out.r->endpoints.add("second", out.second);
+    out.r->endpoints.add("request", std::make_shared<core::request_factory>());
+    out.r->definition.output = {
+        "request",
+        R"({"to":null,"forward_to":null})",
+        "output",
+        {},
+        {{"/to", branch_at("second", "output.request.to")}, {"/forward_to", branch_at("fake", "output.request.forward_to")}}};
     return out;
 }
 
@@ -287,4 +304,61 @@ TEST_CASE("fanout: one answer for each request, also where it was sent again") {
             CHECK(compare(b.r->from, b.r->to).repeated == 0);
         }
     }
+}
+
+TEST_CASE("request: each message goes on once, its answer or itself, whichever question fails and however it is answered") {
+    for (answers how : all_answers)
+        for (const auto& to : all_sinks(how))
+            for (const send_result wrong : {send_result::again, send_result::refused, send_result::uncertain, send_result::unsent}) {
+                if (to.has(core::promises::responds)) continue;  // the caller would get the error
+                std::vector<branching> all;
+                for (std::uint32_t n = 1; n <= 5; ++n)
+                    for (const auto& from : all_sources(how)) {
+                        if (from.expires != 0) continue;
+                        branching& b = all.emplace_back(make_request(from, to, n));
+                        b.r->definition.concurrency = n % 2 ? 1 : 3;
+                        b.second->script.fail(verb::send, n, of_two(wrong));
+                        b.second->script.fail(verb::send, n + 1, of_two(wrong));
+                        b.r->sink_script.fail(verb::send, n + 1, of_two(send_result::again));
+                    }
+                run_all(all);
+                for (branching& b : all) {
+                    const auto end = b.r->end();
+                    check_rules(b);
+                    INFO(b.r->describe());
+                    CHECK(end.state == core::route_state::completed);
+                    CHECK(b.r->from.count(item::place::settled) == messages);
+                    const verdict next = compare(b.r->from, b.r->to);
+                    CHECK(next.missing + next.repeated == 0);
+                }
+            }
+}
+
+TEST_CASE("request: connections that are lost at any moment, and a stop at any moment, lose nothing and make nothing count as failed") {
+    boost::asio::thread_pool pool{2};
+    for (answers how : all_answers)
+        for (const auto& from : all_sources(how)) {
+            std::vector<branching> all;
+            for (std::size_t n = 1; n <= 20; ++n) {
+                branching& b = all.emplace_back(make_request(from, sink_named("idempotent", how), 70'000 + n));
+                add_decorators(b.r->middlewares);
+                b.r->definition.output.middlewares.push_back({"holding-back", "{}", "output.middlewares[9]", {}});
+                b.r->definition.drain = n % 2 == 0;
+                b.r->stop_at = n % 3 == 0 ? 10 + 2 * n : 0;
+                if (b.r->stop_at == 0) b.r->definition.drain = true;
+                b.r->on_event = [n, second = b.second.get()](rig&, std::size_t now) {
+                    if ((now == n || now == n + 3) && second->now) second->now->drop_connection();
+                };
+            }
+            run_all(all);
+            for (branching& b : all) {
+                check_rules(b);
+                INFO(b.r->describe());
+                b.r->check_that_a_drain_completes_it(pool.get_executor());
+                b.second->elsewhere.wait_until_idle();
+                CHECK(compare(b.r->from, b.r->to).missing == 0);
+                CHECK(compare(b.r->from, b.second->own).missing == 0);
+            }
+        }
+    pool.join();
 }

@@ -87,6 +87,25 @@ TEST_CASE("order_by: the messages of one key stay in order though the workers ru
             }
 }
 
+TEST_CASE("order_by: what fails for now is sent again, and nothing is missing or sent without need") {
+    for (answers how : all_answers)
+        for (std::uint32_t nth = 1; nth < 40; nth += 3) {
+            auto r = make(source_named("prefix", how), sink_named("pipelined", how), nth, 8, false);
+            r->definition.order_by = partition_of;
+            for (std::uint32_t k = 0; k < 3; ++k)
+                r->sink_script.fail(verb::send, nth + k,
+                                    {.result = static_cast<std::int32_t>(core::send_result::again), .first = 0, .count = 1});
+            run(*r);
+            INFO(r->describe());
+            const auto end = r->end();
+            r->check_end();
+            CHECK(end.state == core::route_state::completed);
+            CHECK(r->from.count(item::place::settled) == messages);
+            CHECK(compare(r->from, r->to).missing == 0);
+            CHECK(compare(r->from, r->to).repeated == 0);
+        }
+}
+
 TEST_CASE(
     "require ordered, with a publisher that does not keep the order of what is sent again: one message at a time, failed ones in their "
     "place") {

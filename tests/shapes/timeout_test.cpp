@@ -20,13 +20,13 @@ namespace {
 constexpr std::uint32_t messages = 60;
 constexpr answers all_answers[] = {answers::at_once, answers::by_mail, answers::from_thread, answers::mixed};
 
-// Every third answer comes 6 ms late, also when the send is cancelled meanwhile.
+// The first answer and every third one behind it come 6 ms late, also when the send is cancelled meanwhile.
 class dawdling final : public core::publisher {
 public:
     dawdling(core::publisher& inner, core::timers& clock) : inner_(inner), clock_(clock) {}
     core::status connect(core::call&) override { return core::status::ok; }
     core::status send(core::send_call& c) override {
-        if (c.messages.empty() || ++sends_ % 3 != 0) return inner_.send(c);
+        if (c.messages.empty() || sends_++ % 3 != 0) return inner_.send(c);
         late_send& s = all_.take([this](late_send& made) {
             made.self = made.wait.of = &made;
             made.in = this;

@@ -12,7 +12,7 @@ sdk::status admission::start(sdk::send_call& call) {
         is_over_ = true;
         if (open_ != 0) return sdk::status::cancelled;
     }
-    call.all_done();
+    tell_entered(call);
     return sdk::status::done;
 }
 
@@ -35,7 +35,7 @@ void admission::entered() {
         if (is_over_ || --open_ != 0 || !call_ || is_ending_) return;
         is_over_ = true;
     }
-    call_->all_done();
+    tell_entered(*call_);
     call_.complete(sdk::status::done);
 }
 
@@ -45,11 +45,11 @@ void admission::end(const std::vector<bool>& unread, std::string_view text) {
         if (is_over_) return;
         is_over_ = true;
     }
-    tell(*call_, unread, text);
+    tell_ended(*call_, unread, text);
     call_.complete(text.empty() ? sdk::status::cancelled : sdk::status::done);
 }
 
-void admission::tell(const sdk::send_call& call, const std::vector<bool>& unread, std::string_view text) {
+void admission::tell_ended(const sdk::send_call& call, const std::vector<bool>& unread, std::string_view text) const {
     for (std::uint32_t i = 0; i < call.size(); ++i)
         if (!unread[i]) call.uncertain(i, text);
 }

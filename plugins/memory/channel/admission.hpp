@@ -10,7 +10,7 @@
 namespace mqb::memory {
 
 // States: open -> ending -> over, or open -> over. Threads: [any], but start once, by the call itself.
-class admission final : public waiting_send {
+class admission : public waiting_send {
 public:
     admission(const sdk::send_call& call, std::uint32_t channels) : id_(call.id()), size_(call.size()), open_(channels) {}
 
@@ -25,7 +25,9 @@ public:
     void entered() override;
     void acknowledged(std::uint32_t) override {}
     void end(const std::vector<bool>& unread, std::string_view text) override;
-    static void tell(const sdk::send_call& call, const std::vector<bool>& unread, std::string_view text);
+    // The outcomes: all channels have it; it ends before.
+    virtual void tell_entered(const sdk::send_call& call) const { call.all_done(); }
+    virtual void tell_ended(const sdk::send_call& call, const std::vector<bool>& unread, std::string_view text) const;
 
 private:
     mutable std::mutex mutex_;

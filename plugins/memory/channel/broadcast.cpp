@@ -22,16 +22,18 @@ std::shared_ptr<broadcast> broadcast::open(const std::string& name, std::uint32_
     return found;
 }
 
-void broadcast::close(std::shared_ptr<broadcast>& share) {
+std::uint64_t broadcast::close(std::shared_ptr<broadcast>& share) {
     const std::shared_ptr<broadcast> last = std::move(share);  // goes after the locks
-    if (!last) return;
+    if (!last) return 0;
     names& all = names::of_this_process();
     std::lock_guard lock(all.mutex);
     std::lock_guard inner(last->mutex_);
     // Two counts: this one and the list's. Nobody gets another while the list is locked.
     const auto listed = all.broadcasts.find(last->name_);
-    if (listed != all.broadcasts.end() && listed->second == last && last.use_count() == 2 && last->unread_ && last->unread_->is_empty())
-        all.broadcasts.erase(listed);
+    if (listed == all.broadcasts.end() || listed->second != last || last.use_count() != 2 || !last->unread_) return 0;
+    const std::uint64_t left = last->unread_->messages();
+    if (left == 0) all.broadcasts.erase(listed);
+    return left;
 }
 
 broadcast::broadcast(std::string name, std::uint32_t capacity, std::uint64_t capacity_bytes)

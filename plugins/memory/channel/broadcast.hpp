@@ -12,8 +12,9 @@ public:
     // That of this name in this process; whoever comes first decides how much its channels hold. Throws bad_config where the name is
     // one of a queue.
     static std::shared_ptr<broadcast> open(const std::string& name, std::uint32_t capacity, std::uint64_t capacity_bytes);
-    // Gives the handle's share up. One with nobody and nothing unread in it is forgotten.
-    static void close(std::shared_ptr<broadcast>& share);
+    // Gives the handle's share up. One with nobody and nothing unread in it is forgotten. How many messages are left unread, if the share was
+    // the last one.
+    static std::uint64_t close(std::shared_ptr<broadcast>& share);
 
     broadcast(std::string name, std::uint32_t capacity, std::uint64_t capacity_bytes);
     broadcast(const broadcast&) = delete;

@@ -33,8 +33,9 @@ public:
     // The channel of this name in this process; whoever comes first decides how much it holds. Throws bad_config where the name is one of
     // a broadcast.
     static std::shared_ptr<channel> open(const std::string& name, std::uint32_t capacity, std::uint64_t capacity_bytes);
-    // Gives the handle's share up. A channel with nobody and nothing in it is forgotten.
-    static void close(std::shared_ptr<channel>& share);
+    // Gives the handle's share up. A channel with nobody and nothing in it is forgotten. How many messages are left in it, if the share was
+    // the last one.
+    static std::uint64_t close(std::shared_ptr<channel>& share);
 
     channel(std::string name, std::uint32_t capacity, std::uint64_t capacity_bytes);
     channel(const channel&) = delete;
@@ -56,6 +57,8 @@ public:
     // Also gives back what the same sender started later: order is kept when it is sent again.
     void cancel_send(const void* from, std::uint64_t operation);
 
+    // Drops what is in it, and gives senders who wait the room; how many messages that were.
+    std::uint64_t discard();
     // Its reader has gone and none will come: what is in it, and what comes, counts as settled.
     void abandon();
     // Readers get nothing until it is opened.
@@ -65,6 +68,9 @@ public:
     // ---- readers ----
     bool is_empty() const;
     bool is_full() const;
+    std::uint64_t messages() const;
+    // Nothing is in it or with a reader, and nobody waits.
+    bool is_unused() const;
     bool has_waiting_reader() const;
     // Done: with is filled. Pending: it waits in the line. End: it drains, and nothing can come any more.
     sdk::status receive(reader& who, sdk::receive_call& call);

@@ -1,14 +1,15 @@
 #include "channel_sink.hpp"
 
 #include "admission.hpp"
+#include "names.hpp"
 
 namespace mqb::memory {
 
 channel_sink::~channel_sink() {
     if (channel_) channel_->detach_sender();
-    channel::close(channel_);
     if (broadcast_) broadcast_->detach_sender();
-    broadcast::close(broadcast_);
+    const std::uint64_t left = channel::close(channel_) + broadcast::close(broadcast_);
+    names::tell_of_rest(host_, config_.where().name, left);
 }
 
 void channel_sink::connect() {
@@ -47,7 +48,7 @@ void channel_sink::make_room() {
 sdk::status channel_sink::send_and_wait(sdk::send_call& call) {
     counted_parcel one(parcel::make(call.raw().messages, config_.request_reply));
     make_room();
-    const auto waits = std::make_shared<ticket>(call);
+    const auto waits = std::make_shared<ticket>(call, config_.request_reply);
     remember(waits);
     if (config_.request_reply) waits->end_after(config_.request_timeout_ms * 1'000'000, [this](ticket& late) { end(late, this->late()); });
     one->told = waits;
@@ -63,7 +64,7 @@ sdk::status channel_sink::send_to_all(sdk::send_call& call) {
     std::shared_ptr<admission> enters;
     std::shared_ptr<waiting_send> waits;
     if (config_.ack)
-        waits = std::make_shared<ticket>(call, count);
+        waits = std::make_shared<ticket>(call, false, count);
     else
         waits = enters = std::make_shared<admission>(call, count);
     waits->number = begun.number;
@@ -73,7 +74,7 @@ sdk::status channel_sink::send_to_all(sdk::send_call& call) {
         copy.to->send(copy.of.release());
     }
     const sdk::status answer = enters ? enters->start(call) : sdk::status::pending;
-    if (answer == sdk::status::cancelled) admission::tell(call, broadcast_->withdraw(*enters), {});
+    if (answer == sdk::status::cancelled) enters->tell_ended(call, broadcast_->withdraw(*enters), {});
     return answer;
 }
 

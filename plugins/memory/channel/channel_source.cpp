@@ -1,5 +1,7 @@
 #include "channel_source.hpp"
 
+#include "names.hpp"
+
 namespace mqb::memory {
 
 namespace {
@@ -20,6 +22,16 @@ struct delayed_return {
     }
 };
 
+// In the order of answer_fate.
+struct lost_answer {
+    std::string_view name, text, all;
+};
+constexpr lost_answer lost_answers[] = {
+    {"answers_late", "an answer came when its request had been given up on, and is dropped", " answers came too late"},
+    {"answers_repeated", "a request was answered again, and the second answer is dropped", " answers were repeated"},
+    {"answers_unwanted", "an answer is dropped: its sender has no \"request_reply: true\"", " answers had nobody who wanted them"},
+};
+
 }  // namespace
 
 channel_source::channel_source(const sdk::host_ref& host, const config& with) : host_(host), config_(with) {
@@ -35,11 +47,13 @@ channel_source::channel_source(const sdk::host_ref& host, const config& with) : 
 }
 
 channel_source::~channel_source() {
+    for (std::size_t i = 0; i < std::size(lost_answers); ++i)
+        if (lost_answers_[i] > 1) host().warning("topic \"", config_.where().name, "\": ", lost_answers_[i], lost_answers[i].all);
     delete reader_.with;
     while (idle_) delete std::exchange(idle_, idle_->next);
     if (broadcast_) broadcast_->unsubscribe(channel_), channel_.reset();
-    channel::close(channel_);
-    broadcast::close(broadcast_);
+    const std::uint64_t left = channel::close(channel_) + broadcast::close(broadcast_);
+    names::tell_of_rest(host(), config_.where().name, left);
 }
 
 void channel_source::connect() {
@@ -53,7 +67,11 @@ void channel_source::connect() {
 
 void channel_source::open(const std::string& name) {
     if (channel_) return;
-    channel_ = channel::open(name, config_.capacity, config_.capacity_bytes);
+    use(channel::open(name, config_.capacity, config_.capacity_bytes));
+}
+
+void channel_source::use(std::shared_ptr<channel> from) {
+    channel_ = std::move(from);
     connected_ = channel_.get();
 }
 
@@ -79,7 +97,7 @@ void channel_source::settle(sdk::settle_call& call) {
     std::uint64_t settled = 0;
     for (const sdk::settle_entry entry : call) {
         if (!entry.is_final()) {
-            if (batch.tells()) tell(batch, entry);
+            if (batch.tells() || entry.reply()) tell(batch, entry);
             entry.ok();
             continue;
         }
@@ -90,7 +108,7 @@ void channel_source::settle(sdk::settle_call& call) {
         if (entry.disposition() == MQB_NACK) {
             nack(batch, entry);
         } else {
-            if (batch.tells()) tell(batch, entry);
+            if (batch.tells() || entry.reply()) tell(batch, entry);
             ++settled;
         }
         entry.ok();
@@ -114,9 +132,21 @@ bool channel_source::settle_all(delivery& batch, sdk::settle_call& call) {
 // An answer and then, of a final entry, the acknowledgement, to whoever waits for them.
 void channel_source::tell(delivery& batch, const sdk::settle_entry& entry) {
     const run message = batch.run_of(entry.index());
-    if (!message.of || !message.of->told) return;
-    if (entry.reply()) message.of->told->answered(message.of->told_index(message.from), *entry.reply());
-    if (entry.is_final()) message.of->told->acknowledged(message.of->told_index(message.from));
+    if (!message.of) return;
+    settlement* const told = message.of->told.get();
+    if (entry.reply())
+        count(told ? told->answered(message.of->told_index(message.from), message.of->message(message.from), *entry.reply())
+                   : answer_fate::unwanted);
+    if (told && entry.is_final()) told->acknowledged(message.of->told_index(message.from));
+}
+
+// An answer that reaches nobody is told of once, and counted.
+void channel_source::count(answer_fate what) {
+    if (what == answer_fate::taken) return;
+    const lost_answer& kind = lost_answers[static_cast<std::size_t>(what) - 1];
+    host().count(kind.name, 1);
+    if (lost_answers_[static_cast<std::size_t>(what) - 1]++ == 0)
+        host().warn(sdk::join("topic \"", config_.where().name, "\": ", kind.text, "; others will only be counted"));
 }
 
 void channel_source::nack(delivery& batch, const sdk::settle_entry& entry) {

@@ -26,13 +26,16 @@ protected:
     const config& with() const noexcept { return config_; }
     // The channel of this name in this process.
     void open(const std::string& name);
+    // Another one; once.
+    void use(std::shared_ptr<channel> from);
     const std::shared_ptr<channel>& from() const noexcept { return channel_; }
     // How long a reader that drains waits for the first sender. Routes of one process start in any order.
     std::uint64_t first_sender_ns = 500'000'000;
 
 private:
     bool settle_all(delivery& batch, sdk::settle_call& call);
-    static void tell(delivery& batch, const sdk::settle_entry& entry);
+    void tell(delivery& batch, const sdk::settle_entry& entry);
+    void count(answer_fate what);
     void nack(delivery& batch, const sdk::settle_entry& entry);
     bool has_waited_for_senders() const;
     void look_again_later();
@@ -49,6 +52,7 @@ private:
     std::uint64_t drains_since_ = 0;  // ns of host().now(); 0: was never asked to
     std::atomic<bool> looks_again_{false};
     sdk::timer timer_, begins_;
+    std::uint64_t lost_answers_[3] = {};  // late, repeated, unwanted
 };
 
 }  // namespace mqb::memory

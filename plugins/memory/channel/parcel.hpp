@@ -38,6 +38,7 @@ public:
 
     // Told of every message that is settled; null: nobody is. Set before it is in the queue.
     std::shared_ptr<settlement> told;
+    void set_told_first(std::uint32_t first) noexcept { told_first_ = first; }
     std::uint32_t told_index(std::uint32_t i) const noexcept { return told_first_ + i; }
     void set_payload_bytes(std::uint64_t bytes) noexcept { payload_bytes_ = bytes; }
 

@@ -7,6 +7,9 @@
 
 namespace mqb::memory {
 
+// What became of an answer. late: its send had ended; repeated: there was one before; unwanted: its sender takes none.
+enum class answer_fate { taken, late, repeated, unwanted };
+
 // Threads: the calls of the consumer that settles, one at a time for each message. Counted by the parcels that name it.
 class settlement {
 public:
@@ -21,8 +24,10 @@ public:
     virtual void all_acknowledged(std::uint32_t first, std::uint32_t count) {
         for (std::uint32_t i = 0; i < count; ++i) acknowledged(first + i);
     }
-    // The answer to a message, before acknowledged. Borrowed.
-    virtual void answered(std::uint32_t, const mqb_message&) {}
+    // The answer to a message, before acknowledged; `asked`: the message as it was read. Borrowed.
+    virtual answer_fate answered(std::uint32_t index, const mqb_message& asked, const mqb_message& answer) {
+        return (void)index, (void)asked, (void)answer, answer_fate::unwanted;
+    }
 };
 
 }  // namespace mqb::memory

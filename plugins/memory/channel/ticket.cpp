@@ -1,9 +1,28 @@
 #include "ticket.hpp"
 
+#include <mqb/sdk/metadata_writer.hpp>
+
 namespace mqb::memory {
 
-ticket::ticket(sdk::send_call& call, std::uint32_t copies)
-    : id_(call.id()), host_(call.owner()->host()), left_(call.size(), copies), is_answered_(call.size()), open_(call.size()) {
+namespace {
+
+constexpr std::string_view correlation = "correlation_id";
+
+// The metadata of an answer with the `correlation_id` of its question; empty: it has one, or there is none, or no room for it.
+sdk::metadata_block correlated(const mqb_buffer& answer, const mqb_buffer& question) {
+    sdk::metadata_block out;
+    if (sdk::metadata_view(answer).get(correlation)) return out;
+    const auto found = sdk::metadata_view(question).get(correlation);
+    if (!found) return out;
+    out.append(sdk::metadata_view(answer)).entry(*found);
+    if (out.buffer().size > MQB_META_MAX_SIZE) out.clear();
+    return out;
+}
+
+}  // namespace
+
+ticket::ticket(sdk::send_call& call, bool asks, std::uint32_t copies)
+    : id_(call.id()), asks_(asks), host_(call.owner()->host()), left_(call.size(), copies), is_answered_(call.size()), open_(call.size()) {
     call_ = call.later();
 }
 
@@ -46,15 +65,20 @@ void ticket::all_acknowledged(std::uint32_t first, std::uint32_t count) {
     finish(sdk::status::done);
 }
 
-void ticket::answered(std::uint32_t index, const mqb_message& reply) {
-    std::lock_guard lock(mutex_);
-    if (is_over_ || left_[index] == 0 || is_answered_[index]) return;  // too late, or a second one
-    is_answered_[index] = true;
+answer_fate ticket::answered(std::uint32_t index, const mqb_message& asked, const mqb_message& reply) {
+    if (!asks_) return answer_fate::unwanted;
     mqb_message answer{};
     const std::size_t known = reply.struct_size ? reply.struct_size : 80;
     std::memcpy(static_cast<void*>(&answer), &reply, known < sizeof answer ? known : sizeof answer);
-    std::memcpy(answer.id, (*call_)[index].raw().id, sizeof answer.id);
+    std::memcpy(answer.id, asked.id, sizeof answer.id);
+    const sdk::metadata_block block = correlated(answer.metadata, asked.metadata);
+    if (!block.empty()) answer.metadata = block.buffer();
+    std::lock_guard lock(mutex_);
+    if (is_over_) return answer_fate::late;
+    if (left_[index] == 0 || is_answered_[index]) return answer_fate::repeated;
+    is_answered_[index] = true;
     call_->answer(index, answer);
+    return answer_fate::taken;
 }
 
 void ticket::end(const std::vector<bool>& unread, std::string_view text) {

@@ -16,8 +16,8 @@ namespace mqb::memory {
 // States: open -> over. Threads: [any]; whoever makes it over completes the call, with no lock held.
 class ticket final : public waiting_send, public std::enable_shared_from_this<ticket> {
 public:
-    // Takes the end of the call. A message is done when it is settled `copies` times.
-    explicit ticket(sdk::send_call& call, std::uint32_t copies = 1);
+    // Takes the end of the call. A message is done when it is settled `copies` times; `asks`: its sender wants answers.
+    ticket(sdk::send_call& call, bool asks, std::uint32_t copies = 1);
 
     std::uint64_t id() const noexcept override { return id_; }
     std::uint32_t size() const noexcept override { return static_cast<std::uint32_t>(left_.size()); }
@@ -27,7 +27,7 @@ public:
 
     void acknowledged(std::uint32_t index) override { all_acknowledged(index, 1); }
     void all_acknowledged(std::uint32_t first, std::uint32_t count) override;
-    void answered(std::uint32_t index, const mqb_message& reply) override;
+    answer_fate answered(std::uint32_t index, const mqb_message& asked, const mqb_message& reply) override;
     void end(const std::vector<bool>& unread, std::string_view text) override;
 
 private:
@@ -37,6 +37,7 @@ private:
     mutable std::mutex mutex_;
     sdk::operation<sdk::send_call> call_;
     const std::uint64_t id_;
+    const bool asks_;
     sdk::host_ref host_;
     std::vector<std::uint32_t> left_;  // of each message: settlements to come
     std::vector<bool> is_answered_;

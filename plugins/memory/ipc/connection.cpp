@@ -156,6 +156,7 @@ bool connection::read(channel& to, bool must_confirm) {
     }
     if (static_cast<std::size_t>(got) == room && next_capacity_ < usual_capacity) next_capacity_ *= 2;
     end_ += static_cast<std::size_t>(got);
+    bytes_read_ += static_cast<std::uint64_t>(got);
     return take_frames(to, must_confirm);
 }
 

@@ -48,6 +48,8 @@ public:
 
     // Reads once and puts the frames that are whole into the channel. False: it is over, `why()` says how.
     bool read(channel& to, bool must_confirm);
+    // By all reads so far.
+    std::uint64_t bytes_read() const noexcept { return bytes_read_; }
     const std::string& why() const noexcept { return why_; }  // empty: the publisher has closed it between two frames
     // Sends confirmations, and what was left of them. False: it is over.
     bool confirm(const std::vector<std::uint64_t>& frames);
@@ -81,6 +83,7 @@ private:
     block* block_ = nullptr;
     std::size_t begin_ = 0, end_ = 0;  // what is read and not yet cut
     std::size_t next_capacity_;
+    std::uint64_t bytes_read_ = 0;
     std::vector<block*> spare_;
 
     bool confirms_ = false;

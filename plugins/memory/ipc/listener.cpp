@@ -18,6 +18,8 @@ constexpr std::size_t most_connections = 1024;
 constexpr std::uint64_t pause_ns = 100'000'000;  // before an accept is tried again for which there was no descriptor
 
 constexpr timespec moment{0, 100'000};
+constexpr timespec gathering{0, 20'000};
+constexpr std::uint64_t bulk = 16 << 10;  // bytes of one turn: below it somebody may wait for an answer to what he has sent
 
 descriptor checked(int fd, const char* what) {
     if (fd < 0) throw sdk::retry_later(what, ": ", error_text(errno));
@@ -76,6 +78,7 @@ bool listener::waits_for_anything() {
 void listener::arm() { control(outer_.get(), EPOLL_CTL_MOD, inner_.get(), EPOLLIN | EPOLLONESHOT, 1); }
 
 bool listener::wait() {
+    if (came_ >= bulk) ::nanosleep(&gathering, nullptr);
     pollfd inner{inner_.get(), POLLIN, 0};
     return ::ppoll(&inner, 1, &moment, nullptr) > 0;
 }
@@ -93,6 +96,7 @@ void listener::read_all() {
     }
     epoll_event events[most_events];
     const int count = ::epoll_wait(inner_.get(), events, most_events, 0);
+    if (count > 0) came_ = 0;
     for (int i = 0; i < count; ++i) {
         if (events[i].data.u64 == 0) {
             accept_all();
@@ -139,7 +143,11 @@ void listener::accept_one(descriptor socket) {
 void listener::serve(connection& one, std::uint32_t events) {
     bool goes_on = true;
     if (events & EPOLLOUT) goes_on = one.flush();
-    if (goes_on && (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) && !to_->is_full()) goes_on = one.read(*to_, must_confirm_);
+    if (goes_on && (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) && !to_->is_full()) {
+        const std::uint64_t before = one.bytes_read();
+        goes_on = one.read(*to_, must_confirm_);
+        came_ += one.bytes_read() - before;
+    }
     if (one.left_out() && !has_left_out_) {
         has_left_out_ = true;
         host_.warn(

@@ -23,7 +23,8 @@ public:
 
     // Reads once from those publishers who have sent something, as long as the channel has room.
     void pump();
-    // Waits a moment for something to read. False: there is nothing.
+    // Waits a moment for something to read. False: there is nothing. Where much came the last time it lets some more come together, so
+    // that neither side wakes the other for each frame.
     bool wait();
     // Lets the thread read when something comes.
     void arm();
@@ -56,6 +57,7 @@ private:
     std::uint64_t last_number_ = 0;
     std::atomic<std::uint64_t> accepts_again_at_{0};  // ns; 0: it does. After an accept that failed for want of descriptors
     bool has_left_out_ = false;
+    std::atomic<std::uint64_t> came_{0};  // bytes of the last turn that brought any
     std::thread thread_;
 };
 

@@ -180,6 +180,9 @@ descriptor connect_to(const std::string& path) {
             throw sdk::retry_later("nobody listens at ", path, " (", error_text(error), "): start the consumer");
         throw sdk::retry_later("cannot connect to ", path, ": ", error_text(error));
     }
+    // Some frames more than by default: a writer that is not held up by each hiccup of the reader wakes nobody. The kernel cuts it to its limit.
+    constexpr int room = 1 << 20;
+    ::setsockopt(made.get(), SOL_SOCKET, SO_SNDBUF, &room, sizeof room);
     const peer other = peer_of(made.get());
     if (other.user != ::geteuid())
         throw sdk::retry_later("the listener at ", path, " belongs to user ", other.user, ", not to ", ::geteuid());

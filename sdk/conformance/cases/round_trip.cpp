@@ -50,8 +50,8 @@ void round_trip(stage& s) {
     std::vector<letter> letters = {s.next_letter(), s.next_letter()};
     std::string all;
     for (int i = 0; i < 256; ++i) all += static_cast<char>(i);
-    if (s.q().keeps_binary && !s.q().json_payload) letters.push_back({all, "", uuid_of(77)});
-    if (!s.q().json_payload) letters.push_back({"Zoë, \"quoted\"; ü", "", uuid_of(78)});
+    if (s.q().keeps_binary && !s.q().json_payload) letters.push_back({all, s.common_metadata(), uuid_of(77)});
+    if (!s.q().json_payload) letters.push_back({"Zoë, \"quoted\"; ü", s.common_metadata(), uuid_of(78)});
     const auto got = sent_and_received(s, letters);
     std::map<std::string, const received*> by_payload;
     for (const received& m : got) by_payload[m.what.payload.value_or("(null)")] = &m;
@@ -92,7 +92,7 @@ void round_trip_large(stage& s) {
     for (std::uint32_t i = 0; large.size() < std::min<std::uint64_t>(s.q().max_payload, 1 << 20) - 1; ++i)
         large += s.q().keeps_binary && !s.q().json_payload ? static_cast<char>(i * 2654435761u >> 24) : static_cast<char>('a' + i % 26);
     large += s.q().json_payload ? '"' : 'z';
-    const letter l{large, "", uuid_of(1)};
+    const letter l{large, s.common_metadata(), uuid_of(1)};
     const auto got = sent_and_received(s, {l});
     same_payload(l, got[0], "the large payload");
 }

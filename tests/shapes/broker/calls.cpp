@@ -196,8 +196,10 @@ void server::cancel(session& s, std::uint64_t tag) {
 void server::revoke(queue& of, std::uint32_t lanes, std::uint32_t deadline_ms) {
     for (const queue::ending& e : of.begin_to_end(lanes)) {
         session& s = *sessions_.at(e.holder);
+        const auto deadline = timers::clock::now() + std::chrono::milliseconds(deadline_ms);
+        const auto deadline_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(deadline.time_since_epoch()).count());
         wire::writer out(wire::verb::lanes_ending, 0);
-        out.u64(e.token).u32(deadline_ms).u32(static_cast<std::uint32_t>(e.lanes.size()));
+        out.u64(e.token).u64(deadline_ns).u32(static_cast<std::uint32_t>(e.lanes.size()));
         for (const std::uint64_t lane : e.lanes) out.u64(lane);
         s.answer(out);
         later(std::chrono::milliseconds(deadline_ms), s, [this, &of, token = e.token](session&) { end_lanes(of, token); });

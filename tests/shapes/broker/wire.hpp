@@ -25,7 +25,7 @@ enum class verb : std::uint8_t {
     lanes_given_up,  // token:u64                                                 no answer of its own
     admin,           // command:text                                              answer: class:u8 text
     // notices
-    lanes_ending,  // token:u64 deadline_ms:u32 count:u32 lane:u64*
+    lanes_ending,  // token:u64 deadline_ns:u64 count:u32 lane:u64*     the deadline by the steady clock, which host and broker share
     lanes_ended,   // token:u64
     something_new  // a receive that did not wait found nothing; now there is something
 };

@@ -71,7 +71,7 @@ void consumer::noticed(wire::reader& in) {
     if (in.what() != wire::verb::lanes_ending && in.what() != wire::verb::lanes_ended) return;
     const auto token = static_cast<std::int64_t>(in.u64());
     if (in.what() == wire::verb::lanes_ended) return host().lanes_ended(token);
-    const std::uint64_t deadline = host().now() + std::uint64_t{in.u32()} * 1'000'000;
+    const std::uint64_t deadline = in.u64();
     std::vector<std::uint64_t> lanes(in.u32());
     for (std::uint64_t& lane : lanes) lane = in.u64();
     host().lanes_ending(token, lanes, deadline);

@@ -19,7 +19,8 @@ public:
     explicit publisher(const context& made) : instance(made.raw().host) { table = nullptr; }
 };
 
-// Answers messages with messages: call.answer(index, …) any number of times, then done, refused or give_back for each.
+// Answers messages with messages: call.answer(index, …) any number of times, then done, refused or give_back for each. What send throws
+// has failed for now: the first message without an outcome.
 class handler : public publisher {
 public:
     using publisher::publisher;
@@ -35,7 +36,24 @@ struct publisher_edge : common_edge<T, publisher, mqb_publisher> {
     static mqb_status send(mqb_publisher* handle, mqb_send* raw) noexcept {
         T& self = common::self_of(handle);
         send_call call(*raw, self);
-        return start(call, MQB_DISCONNECTED, [&] { return self.send(call); });
+        if constexpr (std::derived_from<T, handler>)
+            return start(call, MQB_RETRY, [&] { return blaming(call, [&] { return self.send(call); }); });
+        else
+            return start(call, MQB_DISCONNECTED, [&] { return self.send(call); });
+    }
+    // A handler has no connection that an exception could have ended. Where another thread has the call already nothing is written.
+    template <class Work>
+    static auto blaming(send_call& call, Work&& work) {
+        try {
+            return work();
+        } catch (...) {
+            for (std::uint32_t i = 0; i < call.size() && !call.owner()->is_starting(&call.raw().call); ++i) {
+                if (call.outcome(i).result != MQB_UNSENT) continue;
+                call.again(i, {});
+                break;
+            }
+            throw;
+        }
     }
     static constexpr mqb_publisher_table make() {
         mqb_publisher_table slots{};

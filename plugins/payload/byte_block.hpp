@@ -8,7 +8,7 @@
 #include <span>
 #include <string_view>
 
-namespace mqb::compressing {
+namespace mqb::payload {
 
 class byte_block {
 public:
@@ -50,4 +50,4 @@ private:
     std::size_t capacity_ = 0;
 };
 
-}  // namespace mqb::compressing
+}  // namespace mqb::payload

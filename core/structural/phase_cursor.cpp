@@ -1,0 +1,30 @@
+#include "core/structural/phase_cursor.hpp"
+
+#include <charconv>
+
+namespace mqb::core {
+
+result<std::size_t> phase_cursor::load(std::size_t count) const {
+    if (!in) return std::size_t{0};
+    const auto found = in->load(store, key());
+    if (!found) return failure{found.error().what, "checkpoint_store: " + found.error().text};
+    if (!*found) return std::size_t{0};
+    const std::string& mark = **found;
+    std::size_t phase = 0;
+    const auto read = std::from_chars(mark.data(), mark.data() + mark.size(), phase);
+    const std::string name = "\"" + key() + "\" in " + store;
+    if (read.ec != std::errc{} || read.ptr == mark.data() + mark.size() || *read.ptr != ' ')
+        return failure{status::bad_config, name + " is no mark of a sequence: \"" + mark + '"'};
+    const std::string was{read.ptr + 1, mark.data() + mark.size()};
+    if (was != types || phase >= count)
+        return failure{status::bad_config, name + " is of a sequence of " + was + ", and this one is of " + types +
+                                               ": give it a cursor_id of its own, or remove that mark to begin anew"};
+    return phase;
+}
+
+result<void> phase_cursor::save(std::size_t phase) const {
+    if (!in) return {};
+    return in->save(store, key(), std::to_string(phase) + ' ' + types);
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,49 @@
+#include "core/structural/reader.hpp"
+
+#include "core/structural/reader_publisher.hpp"
+
+#include <utility>
+
+namespace mqb::core {
+
+namespace {
+constexpr std::string_view wrapped{};  // the configuration is the endpoint
+}
+
+std::string_view reader_factory::schema() const noexcept {
+    return R"({"x-mqb-endpoint": "consumer", "description": "an input: each message that comes here is answered with the next one that is read from it"})";
+}
+
+result<promises> reader_factory::promise(std::string_view, side) const {
+    promises out;
+    out.flags = promises::responds | promises::ordered | promises::concurrent;
+    return out;
+}
+
+result<promises> reader_factory::promise_over(std::string_view config, side which, const nested_promises& inside) const {
+    const auto input = inside.promise(wrapped, consumer_side);
+    if (!input) return input.error();
+    return promise(config, which);
+}
+
+boost::asio::awaitable<result<std::unique_ptr<consumer>>> reader_factory::make_consumer(instance_context, std::string) {
+    co_return failure{status::unsupported, "\"reader\" cannot stand at an input"};
+}
+
+boost::asio::awaitable<result<std::unique_ptr<publisher>>> reader_factory::make_publisher(instance_context context, std::string) {
+    if (!context.nested) co_return failure{status::bad_config, "has no input"};
+    const auto promised = context.nested->promise(wrapped, consumer_side);
+    if (!promised) co_return promised.error();
+    auto making = context.nested->make_consumer(std::string{wrapped});
+    auto made = co_await std::move(making);
+    if (!made) co_return made.error();
+    reader_publisher::settings how;
+    how.path = context.nested->path(wrapped);
+    how.can_reject = (promised->dispositions & bit(disposition::reject)) != 0;
+    if (context.byte_budget != 0) how.most_bytes = context.byte_budget;
+    stage_log log{context.log, "reader", std::move(context.route), std::move(context.path)};
+    co_return std::unique_ptr<publisher>{
+        std::make_unique<reader_publisher>(std::move(*made), std::move(how), context.box, context.clock, std::move(log), context.links)};
+}
+
+}  // namespace mqb::core

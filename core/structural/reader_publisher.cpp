@@ -1,0 +1,269 @@
+#include "core/structural/reader_publisher.hpp"
+
+#include "core/broken_record.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace mqb::core {
+
+namespace {
+
+constexpr std::uint64_t pause_ns = 10'000'000;  // until an input that has nothing now is asked again
+
+// 8-4-4-4-12 hex digits.
+std::string uuid_text(const std::array<std::uint8_t, 16>& id) {
+    constexpr char digits[] = "0123456789abcdef";
+    std::string out;
+    for (std::size_t i = 0; i < id.size(); ++i) {
+        if (i == 4 || i == 6 || i == 8 || i == 10) out += '-';
+        out += digits[id[i] >> 4];
+        out += digits[id[i] & 15];
+    }
+    return out;
+}
+
+}  // namespace
+
+reader_publisher::reader_publisher(std::unique_ptr<consumer> input, settings how, mailbox& box, timers& clock, stage_log log,
+                                   chain_links* links)
+    : input_(std::move(input)), how_(std::move(how)), box_(box), clock_(clock), log_(std::move(log)), links_(links) {
+    read_.self = pause_.self = turn_.self = this;
+    read_.done = [](call& c, status answer) noexcept {
+        reader_publisher& self = *static_cast<reading&>(c).self;
+        const status now = self.came(answer);
+        if (now == status::pending) return;
+        self.end_first(now);
+        self.serve();
+    };
+    pause_.deliver = [](mail& m) noexcept {
+        auto& t = static_cast<pause_timer&>(m);
+        t.is_pending = false;
+        t.self->serve();
+        t.self->end_close();
+    };
+    turn_.deliver = [](mail& m) noexcept {
+        auto& now = static_cast<turn&>(m);
+        now.is_posted = false;
+        now.self->take_out_cancelled();
+        now.self->serve();
+        now.self->end_close();
+    };
+    input_->listen(this);
+    if (links_) links_->add(*this);
+}
+
+reader_publisher::~reader_publisher() {
+    if (links_) links_->remove(*this);
+}
+
+status reader_publisher::send(send_call& c) {
+    if (c.messages.empty()) return status::ok;
+    if (!c.answer) {  // nothing is read that nobody would get
+        for (std::uint32_t i = 0; i < c.outcomes.count; ++i) {
+            c.outcomes[i].set(send_result::done);
+            c.outcomes[i].number = static_cast<std::uint64_t>(became::discarded);
+        }
+        return status::ok;
+    }
+    if (hurries_) return status::cancelled;
+    line_.push_back({&c, false});
+    if (line_.size() != 1 || is_busy()) return status::pending;
+    const status now = read();
+    if (now != status::pending) line_.pop_front();
+    return now;
+}
+
+status reader_publisher::read() {
+    if (has_ended_) return came(status::end);
+    read_.max_messages = line_.front().upper->messages.count;
+    read_.max_bytes = how_.most_bytes;
+    read_.messages = {};
+    read_.batch = nullptr;
+    read_.texts.clear();
+    read_.is_pending = true;
+    const status answer = input_->receive(read_);
+    return answer == status::pending ? answer : came(answer);
+}
+
+status reader_publisher::came(status answer) {
+    read_.is_pending = false;
+    const one_send first = line_.front();
+    const std::string_view text = read_.texts.best(whole_call);
+    has_ended_ = has_ended_ || answer == status::end;
+    if (first.is_cancelled) {
+        if (answer == status::ok && read_.batch) input_->free_batch(std::exchange(read_.batch, nullptr));
+        return status::cancelled;
+    }
+    switch (answer) {
+        case status::ok:
+            if (read_.batch) return give(*first.upper), status::ok;
+            pause_.is_pending = true;
+            clock_.wait_until(later(clock_.now_steady(), pause_ns), pause_);
+            return status::pending;
+        case status::end: return fail_all(*first.upper, send_result::refused, "the input has ended");
+        case status::retry:
+        case status::disconnected: return fail_all(*first.upper, send_result::again, text.empty() ? "cannot be read now" : text);
+        default: break;
+    }
+    if (!text.empty()) first.upper->texts.set(whole_call, placed(text));
+    return answer;
+}
+
+status reader_publisher::fail_all(send_call& to, send_result how, std::string_view why) const {
+    for (std::uint32_t i = 0; i < to.outcomes.count; ++i) to.outcomes[i].set(how);
+    to.texts.set(whole_call, placed(why));
+    return status::ok;
+}
+
+// Goes on with the line until somebody has to wait.
+void reader_publisher::serve() {
+    while (!line_.empty() && !is_busy()) {
+        const status now = line_.front().is_cancelled ? status::cancelled : read();
+        if (now == status::pending) return;
+        end_first(now);
+    }
+}
+
+void reader_publisher::end_first(status answer) {
+    send_call& upper = *line_.front().upper;
+    line_.pop_front();
+    upper.done(upper, answer);
+}
+
+// Of those that wait for others before them.
+void reader_publisher::take_out_cancelled() {
+    for (std::size_t i = is_busy() ? 1 : 0; i < line_.size();) {
+        if (!line_[i].is_cancelled) {
+            ++i;
+            continue;
+        }
+        send_call& upper = *line_[i].upper;
+        line_.erase(line_.begin() + static_cast<std::ptrdiff_t>(i));
+        upper.done(upper, status::cancelled);
+    }
+}
+
+void reader_publisher::give(send_call& to) {
+    settling& op = settles_.take([this](settling& made) {
+        made.self = this;
+        made.done = [](call& c, status answer) noexcept {
+            auto& ended = static_cast<settling&>(c);
+            ended.self->settled(ended, answer);
+        };
+    });
+    op.batch = std::exchange(read_.batch, nullptr);
+    op.all.clear();
+    const std::uint32_t n = std::min(read_.messages.count, to.messages.count);
+    for (std::uint32_t i = 0; i < n; ++i) op.all.push_back(give_one(to, i, read_.messages.copy(i)));
+    for (std::uint32_t i = n; i < to.messages.count; ++i) {
+        to.outcomes[i].set(send_result::again);
+        to.texts.set(i, placed("there was nothing more to read"));
+    }
+    settle(op);
+}
+
+// What becomes of the message that was read.
+settle_entry reader_publisher::give_one(send_call& to, std::uint32_t i, const message& m) {
+    settle_entry out;
+    out.index = i;
+    if (is_broken_record(m)) {
+        const std::string_view why = reason_of_broken_record(m);
+        to.outcomes[i].set(send_result::refused);
+        to.texts.set(i, placed(why));
+        log_.warn(placed("a broken record: " + std::string{why}));
+        if (how_.can_reject) out.what = disposition::reject;
+        out.reason = {why.data(), why.size()};
+        return out;
+    }
+    const std::string id = uuid_text(m.id);
+    const std::array edits{text_edit{"mqb.reader.message_id", id}};
+    const counted_block metadata = edited(m.metadata, edits);
+    message response = to.messages.copy(i);
+    response.payload = m.payload;
+    response.metadata = metadata.get().owner ? metadata.get() : m.metadata;  // no room for it: the message counts
+    to.answer(to, i, response);
+    to.outcomes[i].set(send_result::done);
+    return out;
+}
+
+void reader_publisher::settle(settling& op) {
+    op.came.assign(op.all.size(), outcome{});
+    op.entries = list<const settle_entry>{std::span<const settle_entry>{op.all}};
+    op.outcomes = list<outcome>{std::span<outcome>{op.came}};
+    op.texts.clear();
+    op.is_pending = true;
+    ++open_settles_;
+    const status answer = input_->settle(op);
+    if (answer != status::pending) settled(op, answer);
+}
+
+void reader_publisher::settled(settling& op, status answer) {
+    const bool is_recorded =
+        answer == status::unsupported || std::ranges::all_of(op.came, [](const outcome& o) { return o.settled() == settle_result::ok; });
+    if (!is_recorded && !std::exchange(has_told_, true)) {
+        const std::string_view text = op.texts.best(op.texts.first_index());
+        log_.warn(placed("what was read could not be acknowledged, and may come again") +
+                  (text.empty() ? std::string{} : ": " + std::string{text}));
+    }
+    op.is_pending = false;
+    --open_settles_;
+    input_->free_batch(std::exchange(op.batch, nullptr));
+    settles_.give_back(op);
+    if (open_settles_ == 0) tell_lanes_done();
+    end_close();
+}
+
+void reader_publisher::cancel(call& c) {
+    if (&c == closing_)
+        return settles_.each([this](settling& op) {
+            if (op.is_pending) input_->cancel(op);
+        });
+    const auto found = std::ranges::find_if(line_, [&](const one_send& s) { return s.upper == &c; });
+    if (found == line_.end()) return input_->cancel(c);
+    found->is_cancelled = true;
+    if (found != line_.begin()) return post_turn();
+    if (read_.is_pending) input_->cancel(read_);
+    if (pause_.is_pending) clock_.cancel(pause_);
+}
+
+void reader_publisher::post_turn() {
+    if (!std::exchange(turn_.is_posted, true)) box_.put(turn_);
+}
+
+// A shutdown does not wait for a message that may never come.
+void reader_publisher::end_pauses() {
+    hurries_ = true;
+    if (line_.empty()) return;
+    for (one_send& s : line_) s.is_cancelled = true;
+    if (read_.is_pending) input_->cancel(read_);
+    if (pause_.is_pending) clock_.cancel(pause_);
+    post_turn();
+}
+
+status reader_publisher::close(call& c) {
+    closing_ = &c;
+    if (pause_.is_pending) clock_.cancel(pause_);
+    if (open_settles_ != 0 || pause_.is_pending || turn_.is_posted) return status::pending;
+    closing_ = nullptr;
+    return input_->close(c);
+}
+
+void reader_publisher::end_close() {
+    if (!closing_ || open_settles_ != 0 || pause_.is_pending || turn_.is_posted) return;
+    call& c = *std::exchange(closing_, nullptr);
+    if (const status answer = input_->close(c); answer != status::pending) c.done(c, answer);
+}
+
+// Nothing of these lanes is here but what is being settled.
+void reader_publisher::on_lanes_ending(std::span<const std::uint64_t>, std::uint64_t, std::uint64_t token) {
+    endings_.push_back(token);
+    if (open_settles_ == 0) tell_lanes_done();
+}
+
+void reader_publisher::tell_lanes_done() {
+    for (const std::uint64_t token : std::exchange(endings_, {})) input_->lanes_done(token);
+}
+
+}  // namespace mqb::core

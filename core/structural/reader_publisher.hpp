@@ -1,0 +1,105 @@
+// reader_publisher: answers each message with one that it reads from an input.
+#pragma once
+
+#include "core/call_pool.hpp"
+#include "core/chain_links.hpp"
+#include "core/event_relay.hpp"
+#include "core/middlewares/metadata_edit.hpp"
+#include "core/middlewares/stage_log.hpp"
+#include "core/publisher.hpp"
+#include "core/timers.hpp"
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace mqb::core {
+
+// One read for one send, in the order of the sends: as many messages as the send has, at most. What was read is settled once its answers
+// are with the caller; what is read for a send that was cancelled is not settled at all, and comes again. Used by one route.
+class reader_publisher final : public publisher, private event_relay, private pausing {
+public:
+    struct settings {
+        std::string path;         // of the input
+        bool can_reject = false;  // it takes what is broken back for good
+        std::uint64_t most_bytes = 64u << 20;
+    };
+    // links: of the chain; may be null.
+    reader_publisher(std::unique_ptr<consumer> input, settings how, mailbox& box, timers& clock, stage_log log,
+                     chain_links* links = nullptr);
+    ~reader_publisher() override;
+
+    status connect(call& c) override { return input_->connect(c); }
+    status send(send_call& c) override;
+    void cancel(call& c) override;
+    // Pending while something is settled.
+    status close(call& c) override;
+    void listen(event_sink* sink) override { above_ = sink; }
+
+private:
+    struct one_send {
+        send_call* upper = nullptr;
+        bool is_cancelled = false;
+    };
+    struct reading : receive_call {
+        reader_publisher* self = nullptr;
+        bool is_pending = false;
+    };
+    struct settling : settle_call {
+        reader_publisher* self = nullptr;
+        bool is_pending = false;
+        std::vector<settle_entry> all;
+        std::vector<outcome> came;
+    };
+    struct pause_timer : timer {
+        reader_publisher* self = nullptr;
+        bool is_pending = false;
+    };
+    struct turn : mail {
+        reader_publisher* self = nullptr;
+        bool is_posted = false;
+    };
+
+    [[nodiscard]] bool is_busy() const noexcept { return read_.is_pending || pause_.is_pending; }
+    // For the first of the line. pending: it waits; else its answer.
+    status read();
+    status came(status answer);
+    void serve();
+    void take_out_cancelled();
+    void end_first(status answer);
+    void give(send_call& to);
+    settle_entry give_one(send_call& to, std::uint32_t i, const message& m);
+    void settle(settling& op);
+    void settled(settling& op, status answer);
+    status fail_all(send_call& to, send_result how, std::string_view why) const;
+    [[nodiscard]] std::string placed(std::string_view text) const { return how_.path + ": " + std::string{text}; }
+    void post_turn();
+    void end_close();
+
+    void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t token) override;
+    void on_lanes_ended(std::uint64_t token) override { std::erase(endings_, token); }
+    void tell_lanes_done();
+    void end_pauses() override;
+
+    const std::unique_ptr<consumer> input_;
+    const settings how_;
+    mailbox& box_;
+    timers& clock_;
+    stage_log log_;
+    chain_links* links_;
+    std::deque<one_send> line_;
+    reading read_;
+    pause_timer pause_;
+    turn turn_;
+    call_pool<settling> settles_;
+    std::uint32_t open_settles_ = 0;
+    std::vector<std::uint64_t> endings_;  // tokens of lanes that end while something is settled
+    call* closing_ = nullptr;
+    bool has_ended_ = false;
+    bool hurries_ = false;
+    bool has_told_ = false;  // that a settle went wrong
+};
+
+}  // namespace mqb::core

@@ -1,0 +1,147 @@
+#include "core/structural/sequence.hpp"
+
+#include "core/nested_chain.hpp"
+#include "core/structural/sequence_consumer.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace mqb::core {
+
+namespace {
+
+namespace json = boost::json;
+
+struct settings {
+    std::size_t endpoints = 0;
+    std::string cursor_id;  // empty: nothing is kept
+    std::string store;
+};
+
+std::string text_at(const json::object& from, const char* key) {
+    const json::value* value = from.if_contains(key);
+    if (!value || !value->is_string()) return {};
+    return {value->get_string().data(), value->get_string().size()};
+}
+
+settings read(std::string_view config) {
+    settings out;
+    boost::system::error_code failed;
+    const json::value value = json::parse({config.data(), config.size()}, failed);
+    if (failed || !value.is_object()) return out;
+    const json::object& all = value.get_object();
+    if (const json::value* list = all.if_contains("endpoints"); list && list->is_array()) out.endpoints = list->get_array().size();
+    out.cursor_id = text_at(all, "cursor_id");
+    out.store = text_at(all, "checkpoint_store");
+    return out;
+}
+
+std::uint32_t smaller_limit(std::uint32_t a, std::uint32_t b) noexcept { return a == 0 ? b : b == 0 ? a : std::min(a, b); }
+
+// One after the other, each with nothing of it left when the next one begins: what all of them keep to.
+result<promises> promise_of_phases(const nested_promises& all) {
+    constexpr std::uint32_t of_all = promises::acknowledges | promises::stable_identity | promises::ordered;
+    constexpr std::uint32_t of_any = promises::needs_polling | promises::emptied_at_stop;
+    promises out;
+    bool is_first = true;
+    for (const std::string& where : all.all()) {
+        const auto one = all.promise(where, consumer_side);
+        if (!one) return one.error();
+        const std::uint32_t last = one->flags & promises::finite;
+        if (is_first) {
+            out = *one;
+            is_first = false;
+            continue;
+        }
+        if (one->unit != out.unit && one->unit != settle_unit::message && out.unit != settle_unit::message)
+            return failure{status::bad_config,
+                           "one of its endpoints is acknowledged by whole batches and another one by position: they "
+                           "cannot stand in one sequence"};
+        out.unit = std::max(out.unit, one->unit);
+        out.flags = (out.flags & one->flags & of_all) | ((out.flags | one->flags) & of_any) | last;
+        out.dispositions &= one->dispositions;
+        out.max_unsettled_messages = smaller_limit(out.max_unsettled_messages, one->max_unsettled_messages);
+        out.max_unsettled_batches = smaller_limit(out.max_unsettled_batches, one->max_unsettled_batches);
+    }
+    if (out.unit != settle_unit::message) out.dispositions &= ~bit(disposition::nack);
+    out.holds_messages = out.holds_batches = 0;
+    return out;
+}
+
+}  // namespace
+
+std::string_view sequence_factory::schema() const noexcept {
+    return R"({
+  "type": "object",
+  "description": "reads one endpoint after the other: each to its end, the last one for as long as the route runs",
+  "properties": {
+    "endpoints": {"type": "array", "items": {"x-mqb-endpoint": "consumer"}, "description": "in the order in which they are read"},
+    "cursor_id": {"type": "string", "minLength": 1, "description": "the name under which is kept how far the sequence is, so that the next start goes on there"},
+    "checkpoint_store": {"type": "string", "minLength": 1, "description": "where that is kept: file:///PATH, a file that several sequences may share"}
+  },
+  "required": ["endpoints"],
+  "additionalProperties": false
+})";
+}
+
+std::vector<failure> sequence_factory::mistakes(std::string_view config, side) const {
+    const settings s = read(config);
+    std::vector<failure> out;
+    if (s.endpoints == 0) out.push_back({status::bad_config, "names no endpoints", {}, "/endpoints"});
+    if (!s.cursor_id.empty() && s.store.empty())
+        out.push_back({status::bad_config, "needs checkpoint_store beside it: the place where it is kept", {}, "/cursor_id"});
+    if (s.cursor_id.empty() && !s.store.empty())
+        out.push_back({status::bad_config, "needs cursor_id beside it: the name of what is kept there", {}, "/checkpoint_store"});
+    if (s.store.empty()) return out;
+    std::string fault = marks_ ? marks_->fault_of(s.store) : "nothing can be kept here";
+    if (!fault.empty()) out.push_back({status::bad_config, std::move(fault), {}, "/checkpoint_store"});
+    return out;
+}
+
+result<promises> sequence_factory::promise(std::string_view config, side which) const {
+    const auto wrong = mistakes(config, which);
+    if (!wrong.empty()) return wrong.front();
+    return promises{};
+}
+
+result<promises> sequence_factory::promise_over(std::string_view config, side which, const nested_promises& inside) const {
+    const auto wrong = mistakes(config, which);
+    if (!wrong.empty()) return wrong.front();
+    return promise_of_phases(inside);
+}
+
+boost::asio::awaitable<result<std::unique_ptr<publisher>>> sequence_factory::make_publisher(instance_context, std::string) {
+    co_return failure{status::unsupported, "\"sequence\" cannot stand at an output"};
+}
+
+boost::asio::awaitable<result<std::unique_ptr<consumer>>> sequence_factory::make_consumer(instance_context context, std::string config) {
+    const auto wrong = mistakes(config, consumer_side);
+    if (!wrong.empty()) co_return wrong.front();
+    if (!context.nested) co_return failure{status::bad_config, "names no endpoints"};
+    const settings s = read(config);
+    phase_cursor cursor{s.store.empty() ? nullptr : marks_, s.store, s.cursor_id, {}};
+    for (const std::string& where : context.nested->all()) cursor.types += (cursor.types.empty() ? "" : ",") + context.nested->type(where);
+    const auto reached = cursor.load(context.nested->all().size());
+    if (!reached) co_return reached.error();
+    std::vector<std::unique_ptr<consumer>> phases;
+    for (const std::string& where : context.nested->all()) {
+        auto making = context.nested->make_consumer(where);
+        auto made = co_await std::move(making);
+        if (made) {
+            phases.push_back(std::move(*made));
+            continue;
+        }
+        while (!phases.empty()) {
+            auto closing = close_unused(context.box, std::move(phases.back()));
+            phases.pop_back();
+            co_await std::move(closing);
+        }
+        co_return made.error();
+    }
+    co_return std::unique_ptr<consumer>{std::make_unique<sequence_consumer>(std::move(phases), *reached, std::move(cursor), context.box)};
+}
+
+}  // namespace mqb::core

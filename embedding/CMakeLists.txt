@@ -1,0 +1,36 @@
+# embedding: mqbridge inside an application: routes in code, endpoints of its own. Links what the program links, but for the program.
+# GCC 12 calls the operator delete of a coroutine's frame that of another one, once it has put one into the other.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+add_library(mqb_embedding STATIC
+    bridge.cpp
+    consumer.cpp
+    deployment.cpp
+    direct_endpoint.cpp
+    endpoint.cpp
+    engine.cpp
+    engine_checks.cpp
+    function_log.cpp
+    json_text.cpp
+    message.cpp
+    occupant.cpp
+    one_by_one.cpp
+    open_consumer.cpp
+    open_publisher.cpp
+    publisher.cpp
+    route.cpp
+    running_route.cpp
+    simple_endpoint.cpp)
+add_library(mqb::embedding ALIAS mqb_embedding)
+target_compile_features(mqb_embedding PUBLIC cxx_std_20)
+target_link_libraries(mqb_embedding PUBLIC mqb_core mqb_loading mqb_state PRIVATE mqb_running mqb_config Boost::json)
+set_target_properties(mqb_embedding PROPERTIES EXPORT_NAME embedding)
+# What applications include; the other headers are its own.
+set_target_properties(mqb_embedding PROPERTIES MQB_HEADERS "bridge.hpp;consumer.hpp;deployment.hpp;endpoint.hpp;message.hpp;one_by_one.hpp;publisher.hpp;route.hpp;simple_endpoint.hpp")
+
+if(TARGET plugin_memory AND TARGET plugin_file)
+    mqb_add_test(embedding_test LABEL unit LIBS mqb_embedding DEFINITIONS MQB_MEMORY="$<TARGET_FILE:plugin_memory>" MQB_FILE="$<TARGET_FILE:plugin_file>"
+        SOURCES bridge_test.cpp consumer_test.cpp publisher_test.cpp route_test.cpp simple_endpoint_test.cpp)
+    if(TARGET embedding_test)
+        add_dependencies(embedding_test plugin_memory plugin_file)
+    endif()
+endif()

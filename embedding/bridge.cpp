@@ -1,0 +1,164 @@
+#include "embedding/bridge.hpp"
+
+#include "embedding/engine.hpp"
+#include "embedding/open_consumer.hpp"
+#include "embedding/open_publisher.hpp"
+#include "embedding/running_route.hpp"
+
+#include <atomic>
+#include <utility>
+
+namespace mqb::embedding {
+
+namespace {
+
+core::result<std::vector<deployment>> start(const std::shared_ptr<engine>& in, checked_routes checked) {
+    std::vector<std::shared_ptr<running_route>> made;
+    std::vector<std::shared_ptr<occupant>> all;
+    std::vector<std::string> guarantees;
+    for (config::planned_route& r : checked.routes) {
+        const core::route_definition& d = r.definition;
+        guarantees.push_back(r.has ? d.input.type + " to " + d.output.type + ": " + r.has->text() : std::string{});
+        made.push_back(std::make_shared<running_route>(std::move(r.definition), checked.types, in));
+        all.push_back(made.back());
+    }
+    if (const auto admitted = in->admit(all); !admitted) return admitted.error();
+    std::vector<deployment> out;
+    for (std::size_t i = 0; i < made.size(); ++i) {
+        if (!guarantees[i].empty()) in->log().write(core::log_level::info, made[i]->name(), "", guarantees[i]);
+        made[i]->start();
+        out.emplace_back(made[i]);
+    }
+    return out;
+}
+
+// The route that an endpoint stands in for its checks.
+route around(const endpoint& what, const open_options& options) {
+    static std::atomic<std::uint64_t> opened{0};
+    route out{options.name.empty() ? what.type() + ' ' + std::to_string(++opened) : options.name};
+    return out.set("shutdown_timeout_ms", options.shutdown_timeout.count())
+        .set("reconnect_interval_ms", options.reconnect_interval.count())
+        .set("max_in_flight_bytes", static_cast<std::int64_t>(options.most_uncommitted_bytes))
+        .set("exit_on_empty", options.until_empty);
+}
+
+std::shared_ptr<running_route> route_of(const engine& in, std::string_view name) {
+    return std::dynamic_pointer_cast<running_route>(in.find(name));
+}
+
+}  // namespace
+
+bridge::bridge(std::shared_ptr<engine> made) noexcept : engine_(std::move(made)) {}
+bridge::bridge(bridge&&) noexcept = default;
+
+bridge& bridge::operator=(bridge&& other) noexcept {
+    if (this != &other) {
+        close();
+        engine_ = std::move(other.engine_);
+    }
+    return *this;
+}
+
+bridge::~bridge() { close(); }
+
+void bridge::close() noexcept {
+    if (const auto ending = std::exchange(engine_, nullptr)) ending->shut_down();
+}
+
+core::result<bridge> bridge::open(bridge_options options) {
+    auto made = engine::open(std::move(options));
+    if (!made) return made.error();
+    return bridge{std::move(*made)};
+}
+
+core::result<void> bridge::add_endpoint(const std::string& name, std::shared_ptr<core::endpoint_factory> factory) {
+    return engine_->add(&config::known_types::endpoints, loading::offer_kind::endpoint, name, std::move(factory));
+}
+
+core::result<void> bridge::add_middleware(const std::string& name, std::shared_ptr<core::middleware_factory> factory) {
+    return engine_->add(&config::known_types::middlewares, loading::offer_kind::middleware, name, std::move(factory));
+}
+
+core::result<void> bridge::add_handler(const std::string& name, std::shared_ptr<core::handler_factory> factory) {
+    return engine_->add(&config::known_types::handlers, loading::offer_kind::handler, name, std::move(factory));
+}
+
+core::result<void> bridge::check(const route& what) {
+    const auto checked = engine_->check(what);
+    if (!checked) return checked.error();
+    return {};
+}
+
+core::result<deployment> bridge::deploy(const route& what) {
+    auto checked = engine_->check(what);
+    if (!checked) return checked.error();
+    if (checked->routes.empty()) return core::failure{core::status::rejected, what.name() + ": is not enabled"};
+    auto started = start(engine_, std::move(*checked));
+    if (!started) return started.error();
+    return std::move(started->front());
+}
+
+core::result<std::vector<deployment>> bridge::deploy_text(const std::string& text, const std::string& file_name) {
+    auto checked = engine_->check_text(file_name, text);
+    if (!checked) return checked.error();
+    return start(engine_, std::move(*checked));
+}
+
+core::result<core::route_snapshot> bridge::run(const route& what) {
+    auto deployed = deploy(what);
+    if (!deployed) return deployed.error();
+    return deployed->join();
+}
+
+core::result<publisher> bridge::open_publisher(const endpoint& to, const open_options& options) {
+    auto checked = engine_->check(around(to, options).input(endpoint{"static", "\"\""}).output(to));
+    if (!checked) return checked.error();
+    const auto made = std::make_shared<embedding::open_publisher>(std::move(checked->routes.front().definition), checked->types, engine_);
+    if (const auto admitted = engine_->admit({made}); !admitted) return admitted.error();
+    made->start();
+    return publisher{made, options.timeout};
+}
+
+core::result<consumer> bridge::open_consumer(const endpoint& from, const open_options& options) {
+    if (options.most_uncommitted == 0) return core::failure{core::status::bad_config, "most_uncommitted: has to be at least 1"};
+    auto checked = engine_->check(around(from, options).input(from).output(endpoint{"null"}));
+    if (!checked) return checked.error();
+    const auto made = std::make_shared<embedding::open_consumer>(std::move(checked->routes.front().definition), checked->types, engine_,
+                                                                 options.most_uncommitted, options.timeout);
+    if (const auto admitted = engine_->admit({made}); !admitted) return admitted.error();
+    made->start();
+    return consumer{made, options.timeout};
+}
+
+std::vector<std::string> bridge::names() const {
+    std::vector<std::string> out;
+    for (const auto& one : engine_->all())
+        if (std::dynamic_pointer_cast<running_route>(one)) out.push_back(one->name());
+    return out;
+}
+
+std::optional<core::route_snapshot> bridge::snapshot(std::string_view name) const {
+    const auto found = route_of(*engine_, name);
+    if (!found) return std::nullopt;
+    return found->snapshot();
+}
+
+bool bridge::stop(std::string_view name) {
+    const auto found = route_of(*engine_, name);
+    if (found) found->stop();
+    return found != nullptr;
+}
+
+bool bridge::pause(std::string_view name) {
+    const auto found = route_of(*engine_, name);
+    if (found) found->pause();
+    return found != nullptr;
+}
+
+bool bridge::resume(std::string_view name) {
+    const auto found = route_of(*engine_, name);
+    if (found) found->resume();
+    return found != nullptr;
+}
+
+}  // namespace mqb::embedding

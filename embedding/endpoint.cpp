@@ -1,0 +1,56 @@
+#include "embedding/endpoint.hpp"
+
+#include "embedding/json_text.hpp"
+
+namespace mqb::embedding {
+
+std::string typed_options::value() const {
+    if (!items_.empty()) {
+        std::string out = options_.empty() ? "[" : opened(options_, ']');
+        for (const std::string& item : items_) append_item(out, item);
+        return out + ']';
+    }
+    if (entries_.empty()) return options_.empty() ? "null" : options_;
+    std::string out = options_.empty() ? "{" : opened(options_, '}');
+    for (const auto& [key, value] : entries_) append_item(out, quoted(key) + ": " + value);
+    return out + '}';
+}
+
+std::string typed_options::entry() const { return quoted(type_) + ": " + value(); }
+
+void typed_options::add_faults(const std::string& path, std::vector<std::string>& to) const {
+    const std::string place = path + '.' + type_;
+    if (type_.empty()) to.push_back(path + ": names no type");
+    if (const std::string why = fault_in_json(options_); !why.empty()) return to.push_back(place + ": the options are not JSON: " + why);
+    if (!options_.empty() && !items_.empty() && !is_list(options_))
+        to.push_back(place + ": the options are no list that something is added to");
+    if (!options_.empty() && !entries_.empty() && !is_map(options_))
+        to.push_back(place + ": the options are no map that something is set in");
+    if (!items_.empty() && !entries_.empty()) to.push_back(place + ": the options are a list and a map at once");
+}
+
+void typed_options::set_value(const std::string& key, std::string value) { entries_.emplace_back(key, std::move(value)); }
+void typed_options::add_value(std::string value) { items_.push_back(std::move(value)); }
+
+middleware& middleware::set(const std::string& key, const endpoint& inner) { return set_value(key, inner.json()), *this; }
+
+endpoint& endpoint::set(const std::string& key, const endpoint& inner) { return set_value(key, inner.json()), *this; }
+endpoint& endpoint::add(const endpoint& inner) { return add_value(inner.json()), *this; }
+endpoint& endpoint::with(middleware one) { return middlewares_.push_back(std::move(one)), *this; }
+
+std::string endpoint::json() const {
+    std::string out = '{' + entry();
+    if (!middlewares_.empty()) {
+        std::string list = "[";
+        for (const middleware& m : middlewares_) append_item(list, '{' + m.entry() + '}');
+        out += ", \"middlewares\": " + list + ']';
+    }
+    return out + '}';
+}
+
+void endpoint::add_faults(const std::string& path, std::vector<std::string>& to) const {
+    typed_options::add_faults(path, to);
+    for (std::size_t i = 0; i < middlewares_.size(); ++i) middlewares_[i].add_faults(path + ".middlewares[" + std::to_string(i) + ']', to);
+}
+
+}  // namespace mqb::embedding

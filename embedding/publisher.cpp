@@ -1,0 +1,61 @@
+#include "embedding/publisher.hpp"
+
+#include "embedding/awaiting.hpp"
+#include "embedding/open_publisher.hpp"
+
+#include <utility>
+
+namespace mqb::embedding {
+
+publisher::publisher(std::shared_ptr<open_publisher> what, std::chrono::milliseconds timeout) noexcept
+    : what_(std::move(what)), timeout_(timeout) {}
+publisher::publisher(publisher&&) noexcept = default;
+
+publisher& publisher::operator=(publisher&& other) noexcept {
+    if (this != &other) {
+        if (what_) close(), what_->let_go();
+        what_ = std::move(other.what_);
+        timeout_ = other.timeout_;
+    }
+    return *this;
+}
+
+publisher::~publisher() {
+    if (what_) close(), what_->let_go();
+}
+
+std::vector<sent> publisher::send_batch(std::vector<message> messages) { return send_batch(std::move(messages), timeout_); }
+
+std::vector<sent> publisher::send_batch(std::vector<message> messages, std::chrono::milliseconds timeout) {
+    const auto what = std::make_shared<send_request>(std::move(messages));
+    what_->submit(what);
+    if (!what->wait_for(timeout)) {
+        what_->cancel(*what);
+        // One that does not come back from its output even then.
+        if (!what->wait_for(occupant::grace)) what->fail("the output does not come back from it");
+    }
+    return std::move(what->result);
+}
+
+sent publisher::send(message one) {
+    std::vector<message> all;
+    all.push_back(std::move(one));
+    return std::move(send_batch(std::move(all)).front());
+}
+
+boost::asio::awaitable<std::vector<sent>> publisher::async_send_batch(std::vector<message> messages) {
+    const auto what = std::make_shared<send_request>(std::move(messages));
+    what_->submit(what);
+    auto waiting = until_done(what_, what);
+    co_await std::move(waiting);
+    co_return std::move(what->result);
+}
+
+bool publisher::is_connected() const { return what_->is_connected() && !what_->has_ended(); }
+
+void publisher::close() {
+    what_->stop();
+    what_->join();
+}
+
+}  // namespace mqb::embedding

@@ -1,0 +1,59 @@
+// route: a route as an application writes it down. Nothing is checked before it is deployed, and then as in a route file.
+#pragma once
+
+#include "core/handlers/handler_factory.hpp"
+#include "embedding/endpoint.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace mqb::embedding {
+
+// Not thread-safe.
+class route {
+public:
+    explicit route(std::string name) : name_(std::move(name)) {}
+
+    route& input(endpoint from) { return input_ = std::move(from), *this; }
+    // Without one, messages are discarded.
+    route& output(endpoint to) { return output_ = std::move(to), *this; }
+    // A handler that a plugin or the bridge offers, or one of the application's own. `config`: JSON.
+    route& handler(std::string name, std::string config = {});
+    route& handler(std::shared_ptr<core::handler_factory> made_by, std::string config = {});
+    // Any other key of a route, as in docs/routes.md: set("concurrency", 4), set("on_error", "reject"), set("exit_on_empty", true).
+    route& set(std::string key, std::int64_t number) { return put(std::move(key), std::to_string(number)); }
+    route& set(std::string key, int number) { return put(std::move(key), std::to_string(number)); }
+    route& set(std::string key, bool value) { return put(std::move(key), value ? "true" : "false"); }
+    route& set(std::string key, const char* text);
+    route& set(std::string key, const std::string& text);
+    // The same, in JSON: set_json("require", R"(["ordered"])").
+    route& set_json(std::string key, std::string json) { return put(std::move(key), std::move(json)); }
+
+    [[nodiscard]] const std::string& name() const noexcept { return name_; }
+    // As a route file: {"routes": {"NAME": {…}}}.
+    [[nodiscard]] std::string json() const;
+    // What is not even JSON, each with its path of keys.
+    [[nodiscard]] std::vector<std::string> faults() const;
+    [[nodiscard]] const std::shared_ptr<core::handler_factory>& own_handler() const noexcept { return own_handler_; }
+
+    // What stands in the route for a handler of its own.
+    static constexpr const char* own_handler_name = "(of the application)";
+
+private:
+    route& put(std::string key, std::string json);
+
+    std::string name_;
+    std::optional<endpoint> input_;
+    std::optional<endpoint> output_;
+    std::optional<std::string> handler_name_;
+    std::string handler_config_;
+    std::shared_ptr<core::handler_factory> own_handler_;
+    std::vector<std::pair<std::string, std::string>> keys_;
+};
+
+}  // namespace mqb::embedding

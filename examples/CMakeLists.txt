@@ -1,0 +1,33 @@
+# examples: the applications, which are built here as they are outside of the tree, and run with their output checked. The other
+# folders are run by tests/end-to-end.
+if(NOT MQB_BUILD_TESTS OR NOT TARGET mqb_embedding)
+    return()
+endif()
+# GCC 12 calls the operator delete of a coroutine's frame that of another one, once it has put one into the other.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/examples")
+
+# mqb_add_example(folder target EXPECT regular expression of the output)
+function(mqb_add_example folder target expect)
+    mqb_add_room(examples/${folder})
+    if(NOT TARGET ${target})
+        return()
+    endif()
+    add_test(NAME example.${target} COMMAND ${target})
+    set_tests_properties(example.${target} PROPERTIES LABELS e2e TIMEOUT 60 PASS_REGULAR_EXPRESSION "${expect}" ENVIRONMENT
+        "MQB_PLUGIN_PATH=${MQB_PLUGIN_OUTPUT_DIR}")
+endfunction()
+
+if(TARGET plugin_file)
+    mqb_add_example(embed-route embed_route
+        "orders.input.static.boddy: unknown key.*\n{\"id\": 1, \"amount\": 250}\n{\"id\": 3, \"amount\": 101}\norders stopped: received 3, delivered 2, filtered 1\n")
+endif()
+if(TARGET plugin_memory)
+    mqb_add_example(embed-direct embed_direct
+        "sent\nsent\nsent\norder 2 came again\norder: order 4\ncommitted\nit is closed\n")
+endif()
+mqb_add_example(embed-endpoint embed_endpoint "order 1\norder 2\norder 3\nbilling completed: delivered 3, left 0\n")
+
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME example.quoted COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/quoted_test.py" "${PROJECT_SOURCE_DIR}")
+set_tests_properties(example.quoted PROPERTIES LABELS unit TIMEOUT 30)

@@ -1,0 +1,15 @@
+# Each order is a question to another route; its answers are written in the order of the orders.
+orders:
+  exit_on_empty: true
+  input: { file: { path: orders.csv, format: csv } }
+  output:
+    request:
+      to: { memory: { topic: questions, request_reply: true } }
+      forward_to: { file: { path: answers.jsonl, format: raw } }
+answer:
+  exit_on_empty: true
+  input: { memory: { topic: questions } }
+  output:
+    response: {}
+    middlewares:
+      - transform: { mapping: { order: id, customer: customer } }

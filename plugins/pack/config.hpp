@@ -1,0 +1,62 @@
+// Config: what a route file may say of pack and of unpack.
+#pragma once
+
+#include "form.hpp"
+
+#include "payload/part_consumer.hpp"
+
+#include <mqb/sdk/option.hpp>
+
+#include <optional>
+
+namespace mqb::packing {
+
+using payload::on_error;
+
+struct pack_config {
+    form format = form::mqb;
+    std::uint64_t max_messages = 0, max_bytes = 0;
+    bool drop_message_id = false;
+
+    static constexpr auto options() {
+        return sdk::options(
+            sdk::option("format", &pack_config::format)
+                .by_default("mqb")
+                .value("mqb", form::mqb)
+                .value("benthos_binary", form::benthos_binary)
+                .doc("The form of the payload; `benthos_binary` has neither ids nor metadata."),
+            sdk::option("max_messages", &pack_config::max_messages).by_default(1000).at_least(1).doc("So many messages in one at most."),
+            sdk::option("max_bytes", &pack_config::max_bytes)
+                .by_default(4 << 20)
+                .size()
+                .at_least(1)
+                .doc("So many bytes of messages in one at most; a message that is larger goes alone."),
+            sdk::option("drop_message_id", &pack_config::drop_message_id).by_default(false).doc("Leaves the ids of the messages out."));
+    }
+};
+
+struct unpack_config {
+    form format = form::mqb;
+    std::optional<std::uint64_t> max_messages;
+    on_error policy = on_error::fail;
+
+    static constexpr auto options() {
+        return sdk::options(
+            sdk::option("format", &unpack_config::format)
+                .by_default("mqb")
+                .value("mqb", form::mqb)
+                .value("benthos_binary", form::benthos_binary)
+                .doc("The form of the payload."),
+            sdk::option("max_messages", &unpack_config::max_messages)
+                .at_least(1)
+                .doc("A payload of more messages is an error of the message that it is of."),
+            sdk::option("on_error", &unpack_config::policy)
+                .by_default("fail")
+                .value("fail", on_error::fail)
+                .value("drop", on_error::drop)
+                .doc("What becomes of a payload that holds no messages of this form, or is damaged: `fail`, it goes the way "
+                     "of failures; `drop`, it is discarded and counted."));
+    }
+};
+
+}  // namespace mqb::packing

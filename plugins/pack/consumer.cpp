@@ -1,0 +1,98 @@
+#include "consumer.hpp"
+
+#include <algorithm>
+
+namespace mqb::packing {
+
+using sdk::status;
+
+consumer::consumer(const sdk::context& made, const unpack_config& with)
+    : part_consumer(made, "unpack", with.policy), format_(with.format), most_(with.max_messages.value_or(UINT64_MAX)) {}
+
+std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_list& messages) {
+    return std::make_unique<packed_batch>(batch, messages);
+}
+
+// Whether there are messages in it.
+bool consumer::open_next(packed_batch& from, const mqb_message& whole, std::vector<payload::left_out>& out) const {
+    from.at.given = 0;
+    const std::string why =
+        whole.payload.data ? from.at.members.open(format_, sdk::view(whole.payload), most_) : "the payload is null, and holds no messages";
+    if (!why.empty()) return out.push_back(refused(from.next, why)), false;
+    const std::uint64_t count = from.at.members.left();
+    if (count == 0) return out.push_back({from.next, MQB_ACK, "filtered", {}}), false;
+    tally& begun = from.tallies[from.next];
+    begun.count = begun.left = count;
+    return true;
+}
+
+void consumer::add(packed_batch& from, const mqb_message& whole, payload::part& to) {
+    const member one = from.at.members.next();
+    mqb_message m = whole;
+    m.payload = {};
+    // Bytes of the packed message, which is there as long as this one.
+    if (!one.is_null()) m.payload = {reinterpret_cast<const std::uint8_t*>(one.payload.data()), one.payload.size(), whole.payload.owner};
+    m.metadata = {};
+    metadata_.clear();
+    one.add_metadata(metadata_);
+    if (!metadata_.empty()) {
+        payload::byte_block& kept = to.bytes.emplace_back();
+        kept.append(sdk::view(metadata_.buffer()));
+        m.metadata = sdk::borrowed(kept.text());
+    }
+    constexpr sdk::message_id none{};
+    sdk::message_id id = one.id.value_or(none);
+    if (id == none && !std::ranges::equal(whole.id, none)) id = member_id(whole.id, from.at.given);
+    std::ranges::copy(id, m.id);
+    to.messages.push_back(m);
+    to.index.push_back(from.next);
+    ++from.at.given;
+}
+
+void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch, payload::part& to, std::vector<payload::left_out>& out) {
+    auto& from = static_cast<packed_batch&>(batch);
+    std::uint64_t bytes = 0;
+    while (from.next < from.messages.count && to.messages.size() < call.max_messages()) {
+        mqb_message whole;
+        mqb_message_copy(&from.messages, from.next, &whole);
+        if (from.at.members.left() > 0 || open_next(from, whole, out)) {
+            const std::uint64_t size = from.at.members.peek().bytes();
+            if (!call.fits(static_cast<std::uint32_t>(to.messages.size()), bytes, size)) return;
+            bytes += size;
+            add(from, whole, to);
+        }
+        if (from.at.members.left() == 0) ++from.next;
+    }
+}
+
+status consumer::settle(sdk::settle_call& call) {
+    const payload::part* const settled = known(call.batch());
+    if (!settled) return status::rejected;
+    auto& of = static_cast<packed_batch&>(*settled->of);
+    std::vector<std::uint32_t> whole;  // those of which all messages are settled now
+    std::vector<mqb_entry> entries(call.size());
+    std::vector<mqb_outcome> outcomes(call.size());
+    whole.reserve(call.size());
+    for (const sdk::settle_entry entry : call) {
+        if (entry.index() >= settled->index.size()) continue;
+        const std::uint32_t index = settled->index[entry.index()];
+        tally& t = of.tallies[index];
+        entry.ok();
+        if (t.left == 0 || !entry.is_final()) continue;
+        t.add(entry);
+        if (t.left == 0) whole.push_back(index);
+    }
+    if (whole.empty()) return status::done;
+    for (std::size_t k = 0; k < whole.size(); ++k) {
+        const tally& t = of.tallies[whole[k]];
+        entries[k].index = whole[k];
+        entries[k].disposition = t.disposition;
+        entries[k].delay_ns = t.disposition == MQB_NACK ? t.delay_ns : 0;
+        entries[k].reason = sdk::text_of(t.reason);
+    }
+    const auto count = static_cast<std::uint32_t>(whole.size());
+    settle_inner(of.batch, mqb_list_of(entries.data(), count, sizeof(mqb_entry)), mqb_list_of(outcomes.data(), count, sizeof(mqb_outcome)));
+    return status::done;
+}
+
+}  // namespace mqb::packing

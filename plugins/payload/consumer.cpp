@@ -1,0 +1,44 @@
+#include "payload/consumer.hpp"
+
+namespace mqb::payload {
+
+using sdk::status;
+
+consumer::consumer(const sdk::context& made, const setting& with)
+    : part_consumer(made, with.name, with.policy), most_bytes_(with.most_bytes), passes_all_(with.passes_all) {}
+
+void consumer::fill(const sdk::receive_call& call, source_batch& from, part& to, std::vector<left_out>& out) {
+    std::uint64_t made = 0;
+    for (; from.next < from.messages.count && to.messages.size() < call.max_messages(); ++from.next) {
+        mqb_message m;
+        mqb_message_copy(&from.messages, from.next, &m);
+        if (!passes_all_ && m.payload.data) {
+            if (made >= most_bytes_) break;
+            std::string why;
+            auto payload = rewrite(m, why);
+            if (!payload) {
+                out.push_back(refused(from.next, why));
+                continue;
+            }
+            made += payload->size();
+            m.payload = sdk::borrowed(to.bytes.emplace_back(std::move(*payload)).text());
+        }
+        to.messages.push_back(m);
+        to.index.push_back(from.next);
+    }
+}
+
+status consumer::settle(sdk::settle_call& call) {
+    const part* const settled = known(call.batch());
+    if (!settled) return status::rejected;
+    std::vector<mqb_entry> entries(call.size());
+    for (std::uint32_t k = 0; k < call.size(); ++k) {
+        mqb_entry& e = entries[k];
+        e = *mqb_entry_at(&call.raw().entries, k);
+        e.index = e.index < settled->index.size() ? settled->index[e.index] : UINT32_MAX;
+    }
+    settle_inner(settled->of->batch, mqb_list_of(entries.data(), call.size(), sizeof(mqb_entry)), call.raw().outcomes);
+    return status::done;
+}
+
+}  // namespace mqb::payload

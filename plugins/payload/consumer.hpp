@@ -1,0 +1,32 @@
+// Consumer: a middleware on an input that changes each payload, or says why it cannot.
+#pragma once
+
+#include "payload/part_consumer.hpp"
+
+#include <optional>
+
+namespace mqb::payload {
+
+// A payload that is null stays null. A derived class has `rewrite`.
+class consumer : public part_consumer {
+public:
+    struct setting {
+        std::string_view name;
+        on_error policy = on_error::fail;
+        std::uint64_t most_bytes = UINT64_MAX;  // of what is made in a part before it is given; the last payload may go beyond
+        bool passes_all = false;                // as they are
+    };
+    consumer(const sdk::context& made, const setting& with);
+
+    sdk::status settle(sdk::settle_call& call);
+
+private:
+    // None: `why` says what is wrong, without a secret. May throw std::bad_alloc.
+    [[nodiscard]] virtual std::optional<byte_block> rewrite(const mqb_message& of, std::string& why) = 0;
+    void fill(const sdk::receive_call& call, source_batch& from, part& to, std::vector<left_out>& out) override;
+
+    const std::uint64_t most_bytes_;
+    const bool passes_all_;
+};
+
+}  // namespace mqb::payload

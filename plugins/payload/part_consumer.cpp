@@ -1,0 +1,162 @@
+#include "payload/part_consumer.hpp"
+
+#include <algorithm>
+#include <new>
+#include <utility>
+
+namespace mqb::payload {
+
+using sdk::status;
+
+namespace {
+constexpr int most_in_a_row = 16;  // batches of which nothing is left, before others run
+constexpr std::string_view no_memory = "out of memory";
+
+bool has_more(const std::unique_ptr<source_batch>& one) noexcept { return one->next < one->messages.count; }
+}  // namespace
+
+part_consumer::part_consumer(const sdk::context& made, std::string_view name, on_error policy)
+    : consumer_middleware(made), name_(name), policy_(policy) {}
+
+part_consumer::~part_consumer() {
+    for (const auto& one : sources_) free_inner(one->batch);
+}
+
+std::unique_ptr<source_batch> part_consumer::open(void* batch, const mqb_list& messages) {
+    return std::make_unique<source_batch>(batch, messages);
+}
+
+left_out part_consumer::refused(std::uint32_t index, std::string_view why) const {
+    std::string reason = sdk::join(name_, ": ", why);
+    if (policy_ == on_error::fail) return {index, MQB_REJECT, std::move(reason), {}};
+    return {index, MQB_ACK, "discarded", reason + "; the message is discarded, and others will only be counted"};
+}
+
+status part_consumer::receive(sdk::receive_call& call) {
+    is_cancelled_ = false;
+    // The rest of one batch comes before the next is read.
+    const auto rest = std::ranges::find_if(sources_, has_more);
+    status answer = rest == sources_.end() ? status::pending : give(call, **rest);
+    if (answer == status::pending) answer = read(call);
+    if (answer == status::pending) above_ = call.later();
+    return answer;
+}
+
+status part_consumer::read(const sdk::receive_call& call) {
+    for (int n = 0; n < most_in_a_row; ++n) {
+        below_.raw().max_messages = call.max_messages();
+        below_.raw().max_bytes = call.max_bytes();
+        below_.raw().drain = call.raw().drain;
+        below_.raw().messages = mqb_list_of(nullptr, 0, sizeof(mqb_message));
+        below_.raw().batch = nullptr;
+        const status answer = below_.run([this](mqb_receive* raw) { return inner()->table->receive(inner(), raw); }, came, *this);
+        if (answer == status::pending) return answer;
+        if (const status mine = took(call, answer); mine != status::pending) return mine;
+    }
+    is_waiting_ = turn_.start(
+        host(), host().now(), [](void* self, bool) { static_cast<part_consumer*>(self)->go_on(status::pending); }, this);
+    return is_waiting_ ? status::pending : call.fail(status::retry, "the host has no timers");
+}
+
+void part_consumer::came(part_consumer& self, status answer) { self.go_on(self.took(*self.above_, answer)); }
+
+void part_consumer::go_on(status answer) {
+    is_waiting_ = false;
+    if (answer == status::pending) answer = is_cancelled_ ? status::cancelled : read(*above_);
+    if (answer != status::pending) std::exchange(above_, {}).complete(answer);
+}
+
+// What the caller is answered; pending: nothing of it is left.
+status part_consumer::took(const sdk::receive_call& call, status answer) {
+    if (answer != status::done) {
+        below_.explain_to(call);
+        return answer;
+    }
+    if (!below_.raw().batch) return call.nothing_now();
+    try {
+        sources_.push_back(open(below_.raw().batch, below_.raw().messages));
+    } catch (const std::bad_alloc&) {
+        free_inner(below_.raw().batch);
+        return call.fail(status::retry, no_memory);
+    }
+    return give(call, *sources_.back());
+}
+
+// This may run where an inner receive ends, above which nobody catches anything.
+status part_consumer::give(const sdk::receive_call& call, source_batch& from) {
+    from.mark();
+    try {
+        parts_.reserve(parts_.size() + 1);
+        auto made = std::make_unique<part>();
+        made->of = &from;
+        std::vector<left_out> out;
+        fill(call, from, *made, out);
+        if (!out.empty()) settle_left_out(from, out);
+        if (made->messages.empty()) {
+            free_if_over(from);
+            return status::pending;
+        }
+        parts_.push_back(std::move(made));
+    } catch (const std::exception& thrown) {
+        from.go_back();
+        return call.fail(status::retry, dynamic_cast<const std::bad_alloc*>(&thrown) ? no_memory : std::string_view{thrown.what()});
+    }
+    ++from.parts;
+    part& given = *parts_.back();
+    call.give(mqb_list_of(given.messages.data(), static_cast<std::uint32_t>(given.messages.size()), sizeof(mqb_message)), &given);
+    return status::done;
+}
+
+void part_consumer::settle_left_out(source_batch& from, const std::vector<left_out>& out) {
+    std::vector<mqb_entry> entries(out.size());
+    std::vector<mqb_outcome> outcomes(out.size());
+    std::string told;
+    for (std::size_t k = 0; k < out.size(); ++k) {
+        entries[k].index = out[k].index;
+        entries[k].disposition = out[k].disposition;
+        entries[k].reason = sdk::text_of(out[k].reason);
+        if (told.empty()) told = out[k].told;
+    }
+    settle_inner(from.batch, mqb_list_of(entries.data(), static_cast<std::uint32_t>(entries.size()), sizeof(mqb_entry)),
+                 mqb_list_of(outcomes.data(), static_cast<std::uint32_t>(outcomes.size()), sizeof(mqb_outcome)));
+    if (!told.empty() && !std::exchange(has_told_, true)) host().log(MQB_LOG_WARNING, told);
+}
+
+part* part_consumer::known(const void* batch) const noexcept {
+    const auto at = std::ranges::find_if(parts_, [batch](const auto& p) { return p.get() == batch; });
+    return at == parts_.end() ? nullptr : at->get();
+}
+
+void part_consumer::free_batch(void* batch) {
+    const auto at = std::ranges::find_if(parts_, [batch](const auto& p) { return p.get() == batch; });
+    if (at == parts_.end()) return;
+    source_batch& of = *(*at)->of;
+    parts_.erase(at);
+    --of.parts;
+    free_if_over(of);
+}
+
+void part_consumer::free_if_over(source_batch& of) {
+    if (!of.is_over()) return;
+    free_inner(of.batch);
+    std::erase_if(sources_, [&of](const auto& one) { return one.get() == &of; });
+}
+
+// The rest comes again from where it goes on to be read.
+void part_consumer::lanes_ending(std::span<const std::uint64_t>, std::uint64_t) {
+    const auto rest = std::ranges::find_if(sources_, has_more);
+    if (rest == sources_.end()) return;
+    (*rest)->next = (*rest)->messages.count;
+    free_if_over(**rest);
+}
+
+void part_consumer::cancel(std::uint64_t operation) {
+    if (!above_ || above_.id() != operation) return;
+    is_cancelled_ = true;
+    if (is_waiting_)
+        turn_.cancel(host());
+    else
+        inner()->table->cancel(inner(), below_.id());
+}
+
+}  // namespace mqb::payload

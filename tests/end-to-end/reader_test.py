@@ -1,0 +1,95 @@
+"""reader in routes: each message is answered with one that is read from an input."""
+import json
+import signal
+import uuid
+
+import asking
+import bridge
+
+
+class Reader(asking.Asking):
+    ROUTES = """
+callers:
+  exit_on_empty: true
+  batch_size: 2
+  input: {{file: {{path: in.jsonl, format: raw}}}}
+  output:
+    request:
+      to: {{memory: {{topic: pulls, request_reply: true{more}}}}}
+      forward_to: {{file: {{path: out.jsonl}}}}
+pull:
+  exit_on_empty: true
+  input: {{memory: {{topic: pulls}}}}
+  output:
+    reader: {{file: {{path: stock.jsonl, mode: group_subscribe, group_id: g{format}}}}}
+{middlewares}"""
+
+    def pull(self, triggers, stock, more="", format="", middlewares=""):
+        text = self.ROUTES.format(more=more, format=format, middlewares=middlewares)
+        return self.run_routes(text, **{"in": [b"pull"] * triggers, "stock": stock})
+
+    def test_each_message_is_answered_with_one_that_is_read_in_order(self):
+        stock = [json.dumps({"message_id": str(uuid.UUID(int=(7 << 76) | (2 << 62) | n)), "payload": f"s{n}", "metadata": {"n": str(n)}}).encode() for n in range(7)]
+        ledgers = self.pull(5, stock)
+        self.assertEqual(self.counts(ledgers["callers"]), {"delivered": 5})
+        self.assertEqual(self.counts(ledgers["pull"]), {"replied": 5})
+        rows = self.rows()
+        self.assertEqual([row["payload"] for row in rows], [f"s{n}" for n in range(5)])
+        self.assertEqual([row["metadata"]["n"] for row in rows], [str(n) for n in range(5)])
+        read = [json.loads(line)["message_id"] for line in stock]
+        self.assertEqual([row["metadata"]["mqb.reader.message_id"] for row in rows], read[:5])
+        self.assertFalse({row["message_id"] for row in rows} & set(read))
+        # What was read is acknowledged, and nothing else.
+        (self.folder / "out.jsonl").unlink()
+        self.pull(2, stock)
+        self.assertEqual([row["payload"] for row in self.rows()], ["s5", "s6"])
+
+    def test_a_timeout_bounds_the_wait_and_loses_nothing(self):
+        ledgers = self.pull(1, [], middlewares="    middlewares: [{timeout: {timeout_ms: 100}}]\n  max_deliveries: 2\n")
+        self.assertEqual(self.counts(ledgers["callers"]), {"delivered": 1})
+        self.assertEqual(self.counts(ledgers["pull"]), {"dead_lettered": 1})
+        self.assertEqual(self.rows(), [])
+        self.assertIn("timeout: no answer within 100 ms", self.said)
+        (self.folder / "out.jsonl").unlink(missing_ok=True)
+        self.pull(1, [b'{"message_id":"%s","payload":"late","metadata":{}}' % str(uuid.uuid4()).encode()])
+        self.assertEqual([row["payload"] for row in self.rows()], ["late"])
+
+    def test_a_broken_record_refuses_its_message_and_is_passed_over(self):
+        ledgers = self.pull(3, [b"short", b"x" * 100, b"last"], format=", format: raw, max_record_bytes: 50")
+        self.assertEqual(self.counts(ledgers["pull"]), {"replied": 2, "dead_lettered": 1})
+        letters = self.dlq("list")
+        self.assertEqual(len(letters), 1)
+        self.assertRegex(letters[0]["error"], r"^output\.reader: file source 'stock\.jsonl': record 2, .* has 100 bytes, more than max_record_bytes \(50\)")
+        self.assertIn("short", [row["payload"] for row in self.rows()])
+        self.assertIn("last", [row["payload"] for row in self.rows()])
+
+    def test_an_input_that_has_ended_refuses_what_is_left(self):
+        ledgers = self.run_routes(self.ROUTES.format(more="", format="", middlewares="").replace(
+            "file: {path: stock.jsonl, mode: group_subscribe, group_id: g}", "static: {body: x, count: 3}"), **{"in": [b"pull"] * 4})
+        self.assertEqual(self.counts(ledgers["pull"]), {"replied": 3, "dead_lettered": 1})
+        self.assertEqual([letter["error"] for letter in self.dlq("list")], ["output.reader: the input has ended"])
+
+    def test_a_shutdown_does_not_wait_for_a_message_that_does_not_come(self):
+        self.write("stock.jsonl", "")
+        self.write("pulls.json", json.dumps([{"payload": "first"}]))
+        self.write("routes.yaml", """
+pull:
+  shutdown_timeout_ms: 60000
+  input: {scripted: {script: pulls.json, log: pulls.log}}
+  output: {reader: {file: {path: stock.jsonl, mode: group_subscribe, group_id: g}}}
+""")
+        running = self.start("run", "routes.yaml")
+        self.until(lambda: self.received("pull") == 1)
+        running.process.send_signal(signal.SIGTERM)
+        self.assertEqual(running.end(), 1, running.text)  # something came back
+        self.assertNotIn("the time was over", running.text)
+        self.assertEqual(self.counts(running.ledgers()["pull"]), {"returned": 1})
+
+    def received(self, route):
+        """How many messages a running route has received."""
+        done = self.bridge("status", "--json")
+        return json.loads(done.stdout)["routes"][route]["received"] if done.returncode == 0 else 0
+
+
+if __name__ == "__main__":
+    bridge.main()
