@@ -1,11 +1,13 @@
-// mutations: runs a fuzz function without a fuzzer: over each line of a file of seeds ("\0" there is a zero byte), and over mutations and
-// crossings of them, always the same ones.
+// mutations: runs a fuzz function without a fuzzer: over each file of its corpus, and over mutations and crossings of them, always the same ones.
 //
-//   NAME_mutations SEEDS [RUNS]
+//   NAME_mutations FOLDER…
+#include <algorithm>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <random>
 #include <string>
 #include <vector>
@@ -20,9 +22,18 @@ void run(const std::string& input) {
     (void)LLVMFuzzerTestOneInput(bytes.data(), bytes.size());
 }
 
-std::string seed_of(std::string line) {
-    for (std::size_t at = line.find("\\0"); at != std::string::npos; at = line.find("\\0", at + 1)) line.replace(at, 2, 1, '\0');
-    return line;
+// In the order of their names, whatever the file system says.
+std::vector<std::string> contents_of(const std::filesystem::path& folder) {
+    std::vector<std::filesystem::path> files;
+    for (const auto& one : std::filesystem::directory_iterator(folder))
+        if (one.is_regular_file()) files.push_back(one.path());
+    std::ranges::sort(files);
+    std::vector<std::string> out;
+    for (const auto& file : files) {
+        std::ifstream in{file, std::ios::binary};
+        out.emplace_back(std::istreambuf_iterator<char>{in}, std::istreambuf_iterator<char>{});
+    }
+    return out;
 }
 
 struct mutator {
@@ -54,14 +65,15 @@ struct mutator {
 int main(int count, char** arguments) {
     if (count < 2) return 2;
     std::vector<std::string> seeds;
-    std::ifstream file{arguments[1]};
-    for (std::string line; std::getline(file, line);) seeds.push_back(seed_of(line));
-    if (seeds.empty()) {
-        std::fprintf(stderr, "%s: no seeds\n", arguments[1]);
-        return 1;
+    for (int i = 1; i < count; ++i) {
+        const auto more = contents_of(arguments[i]);
+        if (more.empty()) return std::fprintf(stderr, "%s: nothing is in it\n", arguments[i]), 1;
+        seeds.insert(seeds.end(), more.begin(), more.end());
     }
     for (const std::string& s : seeds) run(s);
-    const long runs = count > 2 ? std::atol(arguments[2]) : std::getenv("MQB_LONG") ? 2'000'000 : 100'000;
+    const long runs = std::getenv("MQB_LONG")        ? 2'000'000
+                      : std::getenv("MQB_FUZZ_RUNS") ? std::atol(std::getenv("MQB_FUZZ_RUNS"))
+                                                     : 100'000;
     mutator m{.seeds = seeds};
     for (long i = 0; i < runs; ++i) run(m.made());
     std::printf("%zu seeds, %ld mutations\n", seeds.size(), runs);
