@@ -96,8 +96,9 @@ class KillSpool(bridge.Case):
         if running.process.poll() is not None:
             return False
         running.process.kill()
-        self.assertEqual(running.end(), -signal.SIGKILL)
-        return True
+        code = running.end()
+        self.assertIn(code, (0, -signal.SIGKILL))  # it may have ended since the look
+        return code != 0
 
     def finish(self):
         for side in ("fill", "empty"):
@@ -115,23 +116,20 @@ class KillSpool(bridge.Case):
         self.assertEqual([p.name for p in self.spool.iterdir()], ["DONE"])
 
     def check(self, kills):
-        seen, repeats, expected = bytearray(self.lines), [], 0
+        """A line is the next new one or a repeat. Repeats may jump ahead: a reader that begins again meets those of the writer once more."""
+        new = repeated = 0
         with open(self.folder / "out.txt", "rb") as file:
             for text in file:
                 self.assertRegex(text, rb"^\d{7} ")
                 number = int(text[:7])
                 self.assertEqual(text, line(number))
-                if number != expected:
-                    # Only ever back, to what had not been acknowledged.
-                    self.assertLess(number, expected)
-                    repeats.append(expected - number)
-                seen[number] = 1
-                expected = number + 1
-        self.assertEqual(seen.count(0), 0)
-        self.assertEqual(expected, self.lines)
-        self.assertLessEqual(len(repeats), kills)
-        self.assertLessEqual(max(repeats, default=0), 2 * BATCH * (WINDOW + 2))
-        print(f"{kills} kills, {self.lines} messages: 0 missing, 0 torn, {sum(repeats)} repeated, at most {max(repeats, default=0)} by one kill")
+                self.assertLessEqual(number, new)
+                self.assertLessEqual(new - number, 2 * BATCH * (WINDOW + 2))
+                repeated += number < new
+                new += number == new
+        self.assertEqual(new, self.lines)
+        self.assertLessEqual(repeated, kills * BATCH * (WINDOW + 2))
+        print(f"{kills} kills, {self.lines} messages: 0 missing, 0 torn, {repeated} repeated")
 
     def kill_both_sides(self, count):
         for side in ("fill", "empty"):

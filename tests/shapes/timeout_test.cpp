@@ -20,7 +20,8 @@ namespace {
 constexpr std::uint32_t messages = 60;
 constexpr answers all_answers[] = {answers::at_once, answers::by_mail, answers::from_thread, answers::mixed};
 
-// The first answer and every third one behind it come 6 ms late, also when the send is cancelled meanwhile.
+// The first answer and every third one behind it come 6 ms late, also when the send is cancelled meanwhile. The first one waits for
+// that: on a busy machine 6 ms pass before a timeout of 2 is set.
 class dawdling final : public core::publisher {
 public:
     dawdling(core::publisher& inner, core::timers& clock) : inner_(inner), clock_(clock) {}
@@ -48,6 +49,7 @@ public:
         });
         s.upper = &c;
         s.is_back = false;
+        s.awaits_cancel = sends_ == 1;
         s.identities.clear();
         s.payloads.clear();
         for (std::uint32_t i = 0; i < c.messages.count; ++i) {
@@ -63,6 +65,7 @@ public:
     }
     void cancel(core::call& c) override {
         late_send* const found = all_.find([&](const late_send& s) { return s.upper == &c; });
+        if (found && std::exchange(found->awaits_cancel, false) && found->is_back) return found->dawdle(found->came);
         if (!found || !found->is_back) inner_.cancel(found ? static_cast<core::call&>(*found) : c);
     }
     core::status close(core::call&) override { return core::status::ok; }
@@ -77,13 +80,13 @@ private:
         void dawdle(core::status with) {
             came = with;
             is_back = true;
-            in->clock_.wait_until(in->clock_.now_steady() + 6'000'000, wait);
+            if (!awaits_cancel) in->clock_.wait_until(in->clock_.now_steady() + 6'000'000, wait);
         }
         late_send* self = nullptr;
         dawdling* in = nullptr;
         core::send_call* upper = nullptr;
         core::status came = core::status::ok;
-        bool is_back = false;
+        bool is_back = false, awaits_cancel = false;
         std::vector<identity> identities;
         std::vector<std::string> payloads;
         pause wait;
