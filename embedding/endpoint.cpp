@@ -12,11 +12,11 @@ std::string typed_options::value() const {
     }
     if (entries_.empty()) return options_.empty() ? "null" : options_;
     std::string out = options_.empty() ? "{" : opened(options_, '}');
-    for (const auto& [key, value] : entries_) append_item(out, quoted(key) + ": " + value);
+    for (const auto& [key, value] : entries_) append_item(out, in_quotes(key) + ": " + value);
     return out + '}';
 }
 
-std::string typed_options::entry() const { return quoted(type_) + ": " + value(); }
+std::string typed_options::entry() const { return in_quotes(type_) + ": " + value(); }
 
 void typed_options::add_faults(const std::string& path, std::vector<std::string>& to) const {
     const std::string place = path + '.' + type_;

@@ -17,7 +17,7 @@ char first_of(std::string_view json) {
 
 }  // namespace
 
-std::string quoted(std::string_view text) { return boost::json::serialize(boost::json::string_view{text.data(), text.size()}); }
+std::string in_quotes(std::string_view text) { return boost::json::serialize(boost::json::string_view{text.data(), text.size()}); }
 
 std::string fault_in_json(std::string_view text) {
     if (text.empty()) return {};

@@ -6,7 +6,7 @@
 
 namespace mqb::embedding {
 
-[[nodiscard]] std::string quoted(std::string_view text);
+[[nodiscard]] std::string in_quotes(std::string_view text);
 // Why the text is no JSON value; empty: it is one, or there is none.
 [[nodiscard]] std::string fault_in_json(std::string_view text);
 [[nodiscard]] bool is_map(std::string_view json);

@@ -18,8 +18,8 @@ route& route::handler(std::shared_ptr<core::handler_factory> made_by, std::strin
     return *this;
 }
 
-route& route::set(std::string key, const char* text) { return put(std::move(key), quoted(text)); }
-route& route::set(std::string key, const std::string& text) { return put(std::move(key), quoted(text)); }
+route& route::set(std::string key, const char* text) { return put(std::move(key), in_quotes(text)); }
+route& route::set(std::string key, const std::string& text) { return put(std::move(key), in_quotes(text)); }
 route& route::put(std::string key, std::string json) { return keys_.emplace_back(std::move(key), std::move(json)), *this; }
 
 std::string route::json() const {
@@ -27,10 +27,10 @@ std::string route::json() const {
     if (input_) append_item(out, "\"input\": " + input_->json());
     if (output_) append_item(out, "\"output\": " + output_->json());
     if (handler_name_)
-        append_item(out, "\"handler\": {\"name\": " + quoted(*handler_name_) +
+        append_item(out, "\"handler\": {\"name\": " + in_quotes(*handler_name_) +
                              ", \"config\": " + (handler_config_.empty() ? "null" : handler_config_) + '}');
-    for (const auto& [key, value] : keys_) append_item(out, quoted(key) + ": " + value);
-    return "{\"routes\": {" + quoted(name_) + ": " + out + "}}}";
+    for (const auto& [key, value] : keys_) append_item(out, in_quotes(key) + ": " + value);
+    return "{\"routes\": {" + in_quotes(name_) + ": " + out + "}}}";
 }
 
 std::vector<std::string> route::faults() const {

@@ -159,7 +159,7 @@ value json_document::at(std::uint32_t place) const noexcept {
             v.at = place;
             return v;
         case '"': {
-            const std::string_view text = quoted(place);
+            const std::string_view text = in_quotes(place);
             return value::of(text, has_escapes_ && has_escape(text) ? kind::raw_text : kind::text);
         }
         case 't': return value::of(true);
@@ -175,7 +175,7 @@ std::string_view json_document::raw(std::uint32_t place) const noexcept {
 }
 
 bool json_document::is_escaped_key(std::uint32_t place, std::string_view key) const noexcept {
-    const std::string_view raw = quoted(place);
+    const std::string_view raw = in_quotes(place);
     if (!has_escape(raw)) return raw == key;
     // An escape is never shorter than its character.
     if (raw.size() < key.size() || raw.size() > key.size() * 6) return false;
@@ -234,7 +234,7 @@ std::span<const value> json_document::elements_of(std::uint32_t list, arena& mem
 }
 
 std::string_view json_document::key_text(std::uint32_t place, arena& memory) const {
-    const std::string_view raw = quoted(place);
+    const std::string_view raw = in_quotes(place);
     if (!has_escaped_keys_ || !has_escape(raw)) return raw;
     const std::span<char> to = memory.array<char>(raw.size());
     return {to.data(), unescape(raw, to.data())};
@@ -279,7 +279,7 @@ bool json_document::may_repeat_keys(std::uint32_t object) const noexcept {
     std::array<std::uint64_t, bits / 64> seen{};
     bool may = false;
     each(object, [&](std::uint32_t key) {
-        const std::string_view raw = quoted(key);
+        const std::string_view raw = in_quotes(key);
         std::uint64_t mixed = raw.size();
         if (raw.size() >= 8) {
             std::uint64_t first, last;

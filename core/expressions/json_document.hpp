@@ -117,7 +117,7 @@ private:
         while (is_blank(text_[to - 1])) --to;
         return text_.substr(from, to - from);
     }
-    [[nodiscard]] std::string_view quoted(std::uint32_t place) const noexcept {
+    [[nodiscard]] std::string_view in_quotes(std::uint32_t place) const noexcept {
         const std::string_view whole = scalar(place);
         return whole.substr(1, whole.size() - 2);
     }

@@ -104,7 +104,7 @@ token lexer::number() {
     return made(word::number, from);
 }
 
-token lexer::quoted(char quote) {
+token lexer::in_quotes(char quote) {
     const std::uint32_t from = at_;
     at_ = 1 + (quote == '`' ? end_of_template(source_, from, to_, 0) : end_of_text(source_, from, to_));
     return made(quote == '`' ? word::pattern : word::text, from);
@@ -137,7 +137,7 @@ token lexer::next() {
     if (at_ >= to_) return {word::end, to_, 0, {}};
     const char c = source_[at_];
     if (is_digit(c)) return number();
-    if (c == '\'' || c == '"' || c == '`') return quoted(c);
+    if (c == '\'' || c == '"' || c == '`') return in_quotes(c);
     if (!begins_name(c)) return sign();
     const std::uint32_t from = at_;
     while (begins_name(peek()) || is_digit(peek())) ++at_;

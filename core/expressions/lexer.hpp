@@ -38,7 +38,7 @@ private:
     [[nodiscard]] char peek(std::uint32_t ahead = 0) const noexcept { return at_ + ahead < to_ ? source_[at_ + ahead] : '\0'; }
     void skip_digits() noexcept;
     token number();
-    token quoted(char quote);
+    token in_quotes(char quote);
     token sign();
 
     std::string_view source_;

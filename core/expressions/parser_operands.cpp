@@ -9,7 +9,7 @@ namespace mqb::core::expressions {
 
 namespace {
 
-std::string quoted(std::string_view text) { return '"' + std::string{text} + '"'; }
+std::string in_quotes(std::string_view text) { return '"' + std::string{text} + '"'; }
 
 std::string_view between_quotes(const token& t) { return t.text.substr(1, t.text.size() - 2); }
 
@@ -53,7 +53,7 @@ std::uint32_t parser::name(const token& t) {
     if (t.is("meta")) return metadata(t);
     if (t.is("$root")) return add(op::root, t.offset, {});
     if (t.text.starts_with('$'))
-        throw mistake{t.offset, t.length, quoted(t.text) + " means nothing (did you mean \"$root\", the whole payload?)"};
+        throw mistake{t.offset, t.length, in_quotes(t.text) + " means nothing (did you mean \"$root\", the whole payload?)"};
     if (const auto known = std::ranges::find(code_.locals, t.text); known != code_.locals.end())
         return add(op::local, t.offset, {}, static_cast<std::uint32_t>(known - code_.locals.begin()));
     return field(t.offset, {{std::string{t.text}}});
@@ -146,12 +146,12 @@ std::optional<std::uint32_t> parser::longer(std::uint32_t of, std::uint32_t from
 std::vector<std::uint32_t> parser::arguments(std::string_view of) {
     std::vector<std::uint32_t> out;
     enter(words_->now.offset);
-    expect("(", quoted(of));
+    expect("(", in_quotes(of));
     while (!words_->now.is(")")) {
         out.push_back(expression(weakest));
         if (!takes(",")) break;
     }
-    expect(")", "the arguments of " + quoted(of));
+    expect(")", "the arguments of " + in_quotes(of));
     leave();
     return out;
 }
@@ -163,7 +163,7 @@ void parser::check_count(const function& f, std::size_t given, std::uint32_t fro
                                : f.most == UINT8_MAX ? "at least " + std::to_string(f.least)
                                                      : std::to_string(f.least) + " to " + most;
     throw mistake{from, end_ - from,
-                  quoted(f.name) + " takes " + wanted + (wanted == "1" ? " argument" : " arguments") + ", not " + std::to_string(given)};
+                  in_quotes(f.name) + " takes " + wanted + (wanted == "1" ? " argument" : " arguments") + ", not " + std::to_string(given)};
 }
 
 std::uint32_t parser::called(const token& t) {
@@ -171,7 +171,7 @@ std::uint32_t parser::called(const token& t) {
     if (t.is("matches") || t.is("extract")) return pattern_call(t);
     const auto all = all_functions();
     const auto found = std::ranges::find(all, t.text, &function::name);
-    if (found == all.end()) throw mistake{t.offset, t.length, "there is no function " + quoted(t.text) + near_function(t.text)};
+    if (found == all.end()) throw mistake{t.offset, t.length, "there is no function " + in_quotes(t.text) + near_function(t.text)};
     const auto given = arguments(t.text);
     check_count(*found, given.size(), t.offset);
     return add(op::call, t.offset, given, static_cast<std::uint32_t>(found - all.begin()));
@@ -179,13 +179,13 @@ std::uint32_t parser::called(const token& t) {
 
 std::uint32_t parser::closure_call(const token& t, closure c) {
     enter(t.offset);
-    expect("(", quoted(t.text));
+    expect("(", in_quotes(t.text));
     const std::uint32_t list = expression(weakest);
-    if (!takes(",")) unexpected("\",\" and an expression about \"#\" in " + quoted(t.text));
+    if (!takes(",")) unexpected("\",\" and an expression about \"#\" in " + in_quotes(t.text));
     ++closures_;
     const std::uint32_t body = expression(weakest);
     --closures_;
-    expect(")", "the arguments of " + quoted(t.text));
+    expect(")", "the arguments of " + in_quotes(t.text));
     leave();
     return add(op::closure, t.offset, {list, body}, static_cast<std::uint32_t>(c));
 }
@@ -193,7 +193,7 @@ std::uint32_t parser::closure_call(const token& t, closure c) {
 std::uint32_t parser::method(std::uint32_t of, const token& name, std::uint32_t from) {
     const auto all = date_methods();
     const auto found = std::ranges::find(all, name.text, &function::name);
-    if (found == all.end()) throw mistake{name.offset, name.length, "there is no method " + quoted(name.text) + near_method(name.text)};
+    if (found == all.end()) throw mistake{name.offset, name.length, "there is no method " + in_quotes(name.text) + near_method(name.text)};
     std::vector<std::uint32_t> kids = arguments(name.text);
     check_count(*found, kids.size(), name.offset);
     kids.insert(kids.begin(), of);
@@ -203,10 +203,10 @@ std::uint32_t parser::method(std::uint32_t of, const token& name, std::uint32_t 
 std::uint32_t parser::pattern_call(const token& t) {
     const auto given = arguments(t.text);
     if (given.size() != 2)
-        throw mistake{t.offset, end_ - t.offset, quoted(t.text) + " takes 2 arguments, not " + std::to_string(given.size())};
+        throw mistake{t.offset, end_ - t.offset, in_quotes(t.text) + " takes 2 arguments, not " + std::to_string(given.size())};
     const node& n = code_.nodes[given[1]];
     if (n.what != op::constant || code_.constants[n.data].what != kind::text)
-        throw mistake{n.offset, n.length, "the pattern of " + quoted(t.text) + " is a text that stands in the expression"};
+        throw mistake{n.offset, n.length, "the pattern of " + in_quotes(t.text) + " is a text that stands in the expression"};
     RE2::Options options{RE2::Quiet};
     options.set_max_mem(4 << 20);
     const std::string_view text = code_.constants[n.data].view();
@@ -264,7 +264,7 @@ std::uint32_t parser::object(const token& t) {
         (void)take();
         std::string text = key.what == word::name ? std::string{key.text} : unquoted(between_quotes(key), key.offset + 1);
         if (std::ranges::find(keys, text) != keys.end())
-            throw mistake{key.offset, key.length, "the key " + quoted(text) + " stands here twice"};
+            throw mistake{key.offset, key.length, "the key " + in_quotes(text) + " stands here twice"};
         keys.push_back(std::move(text));
         expect(":", "the key");
         kids.push_back(expression(weakest));

@@ -42,7 +42,7 @@ bool is_name(std::string_view text) noexcept {
     return true;
 }
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
     std::string out = "\"";
     for (const char c : text) {
         if (static_cast<unsigned char>(c) < 0x20) {
@@ -56,7 +56,7 @@ std::string quoted(std::string_view text) {
     return out + '"';
 }
 
-std::string key_text(std::string_view key) { return is_name(key) ? std::string{key} : quoted(key); }
+std::string key_text(std::string_view key) { return is_name(key) ? std::string{key} : in_quotes(key); }
 
 std::string constant_text(const value& v) {
     std::string out;
@@ -70,7 +70,7 @@ std::string constant_text(const value& v) {
             out.assign(text, write_decimal(plain, text));
             return v.number.is_negative ? "(-" + out + ")" : out;
         }
-        case kind::text: return quoted(v.view());
+        case kind::text: return in_quotes(v.view());
         case kind::list:
             for (const value& e : v.elements_view()) out += (out.empty() ? "" : ", ") + constant_text(e);
             return "[" + out + "]";
@@ -111,13 +111,13 @@ struct printer {
         switch (n.what) {
             case op::constant: return constant_text(c.constants[n.data]);
             case op::field: return c.fields[n.data].text();
-            case op::metadata: return "meta[" + quoted(c.metadata[n.data]) + "]";
+            case op::metadata: return "meta[" + in_quotes(c.metadata[n.data]) + "]";
             case op::root: return "$root";
             case op::element: return "#";
             case op::local: return c.locals[n.data];
             case op::assign: return c.locals[n.data] + " = " + kid(n, 0);
             case op::sequence: return all(n, 0, "; ");
-            case op::member: return kid(n, 0) + "[" + quoted(c.names[n.data]) + "]";
+            case op::member: return kid(n, 0) + "[" + in_quotes(c.names[n.data]) + "]";
             case op::index: return kid(n, 0) + "[" + kid(n, 1) + "]";
             case op::slice: return kid(n, 0) + "[" + kid(n, 1) + ":" + kid(n, 2) + "]";
             case op::list: return "[" + all(n, 0, ", ") + "]";
@@ -149,7 +149,7 @@ std::string path::text() const {
         if (is_name(key)) {
             out += (i == 0 ? "" : ".") + key;
         } else {
-            out += (i == 0 ? "$root[" : "[") + quoted(key) + "]";
+            out += (i == 0 ? "$root[" : "[") + in_quotes(key) + "]";
         }
     }
     return out;

@@ -6,7 +6,7 @@ namespace mqb::host {
 namespace {
 
 // In single quotes.
-std::string quoted(const std::string& text) {
+std::string in_quotes(const std::string& text) {
     std::string out = "'";
     for (const char c : text) {
         if (c == '\'' || c == '\\') out += '\\';
@@ -34,7 +34,7 @@ std::string value_of(const command_argument& of) {
         case argument_kind::choice: {
             std::string all;
             for (const std::string& choice : of.choices) all += (all.empty() ? "" : " ") + choice;
-            return " -x -a " + quoted(all);
+            return " -x -a " + in_quotes(all);
         }
         case argument_kind::file: return " -r -F";
         case argument_kind::directory: return " -x -a '(__fish_complete_directories)'";
@@ -44,13 +44,13 @@ std::string value_of(const command_argument& of) {
 }
 
 std::string one_command(const command_node& root, const command_node& c) {
-    const std::string head = "complete -c " + root.name + " -n " + quoted(condition(c));
+    const std::string head = "complete -c " + root.name + " -n " + in_quotes(condition(c));
     std::string out;
-    for (const command_node& sub : c.commands) out += head + " -f -a " + sub.name + " -d " + quoted(sub.description) + '\n';
+    for (const command_node& sub : c.commands) out += head + " -f -a " + sub.name + " -d " + in_quotes(sub.description) + '\n';
     for (const command_argument& o : c.options) {
         out += head;
         for (const std::string& name : o.names) out += name.starts_with("--") ? " -l " + name.substr(2) : " -s " + name.substr(1);
-        out += (o.value.empty() ? " -f" : value_of(o)) + " -d " + quoted(o.description) + '\n';
+        out += (o.value.empty() ? " -f" : value_of(o)) + " -d " + in_quotes(o.description) + '\n';
     }
     if (c.commands.empty() && !c.positionals.empty()) {
         const command_argument& first = c.positionals.front();

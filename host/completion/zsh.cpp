@@ -8,7 +8,7 @@ namespace mqb::host {
 namespace {
 
 // In single quotes.
-std::string quoted(const std::string& text) {
+std::string in_quotes(const std::string& text) {
     std::string out = "'";
     for (const char c : text) out += c == '\'' ? std::string{"'\\''"} : std::string(1, c);
     return out + '\'';
@@ -51,9 +51,9 @@ std::string arguments_of(const command_node& c) {
     std::string out;
     for (const command_argument& o : c.options)
         for (const std::string& name : o.names)
-            out += " \\\n        " + quoted((o.is_repeatable ? "*" : "") + name + '[' + escaped(o.description) + ']' + value_of(o));
+            out += " \\\n        " + in_quotes((o.is_repeatable ? "*" : "") + name + '[' + escaped(o.description) + ']' + value_of(o));
     for (const command_argument& p : c.positionals)
-        out += " \\\n        " + quoted((p.is_repeatable ? "*" : p.is_required ? "" : ":") + value_of(p));
+        out += " \\\n        " + in_quotes((p.is_repeatable ? "*" : p.is_required ? "" : ":") + value_of(p));
     return out;
 }
 
@@ -62,7 +62,7 @@ std::string one_command(const command_node& c) {
     if (c.commands.empty()) return out + "    _arguments -s" + arguments_of(c) + "\n}\n";
     out += "    local line state\n    _arguments -C" + arguments_of(c) + " \\\n        '1: :->command' '*::: :->rest'\n";
     out += "    case $state in\n        command)\n            local -a commands=(";
-    for (const command_node& sub : c.commands) out += "\n                " + quoted(sub.name + ':' + sub.description);
+    for (const command_node& sub : c.commands) out += "\n                " + in_quotes(sub.name + ':' + sub.description);
     out += ")\n            _describe command commands ;;\n        rest)\n            case $line[1] in\n";
     for (const command_node& sub : c.commands) out += "                " + sub.name + ") " + function_name(sub) + " ;;\n";
     return out + "            esac ;;\n    esac\n}\n";

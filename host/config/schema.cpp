@@ -21,12 +21,12 @@ struct type_name {
     std::uint32_t type;
     const char* text;
 };
-constexpr type_name type_names[] = {{"null", is_null, "null"},       {"boolean", is_bool, "boolean"}, {"integer", is_integer, "integer"},
-                                    {"number", is_number, "number"}, {"string", is_string, "text"},   {"array", is_array, "list"},
-                                    {"object", is_object, "map"}};
+constexpr type_name names_of_types[] = {
+    {"null", is_null, "null"},     {"boolean", is_bool, "boolean"}, {"integer", is_integer, "integer"}, {"number", is_number, "number"},
+    {"string", is_string, "text"}, {"array", is_array, "list"},     {"object", is_object, "map"}};
 
 std::uint32_t type_of(std::string_view name) {
-    for (const type_name& t : type_names)
+    for (const type_name& t : names_of_types)
         if (name == t.name) return t.type;
     throw std::runtime_error("unknown type \"" + std::string{name} + "\"");
 }
@@ -147,7 +147,7 @@ std::vector<std::string> schema::names() const {
 std::string schema::type_text() const {
     if (is_size) return "size";
     std::string out;
-    for (const type_name& t : type_names)
+    for (const type_name& t : names_of_types)
         if ((types & t.type) != 0 && t.type != is_null) out += (out.empty() ? "" : " or ") + std::string{t.text};
     return out.empty() ? "anything" : out;
 }

@@ -24,7 +24,7 @@ constexpr auto look_again = std::chrono::milliseconds{10};
 
 failure refusal(std::string text) { return {status::rejected, std::move(text)}; }
 
-std::string quoted(const std::string& name) { return "route \"" + name + '"'; }
+std::string in_quotes(const std::string& name) { return "route \"" + name + '"'; }
 
 }  // namespace
 
@@ -70,7 +70,7 @@ result<supervisor::watched*> supervisor::find(const std::string& route) const {
         if (w->plan.definition.name == route) return w.get();
         names.push_back(w->plan.definition.name);
     }
-    return refusal("no " + quoted(route) + " runs here" + config::did_you_mean(route, names));
+    return refusal("no " + in_quotes(route) + " runs here" + config::did_you_mean(route, names));
 }
 
 result<supervisor::watched*> supervisor::find_living(const std::string& route) const {
@@ -79,7 +79,7 @@ result<supervisor::watched*> supervisor::find_living(const std::string& route) c
     // What a status shows decides: `has_ended` follows a little later.
     const core::route_snapshot s = report_of(**found).snapshot;
     if (!(*found)->has_ended && !core::is_final(s.state)) return found;
-    return refusal(quoted(route) + " has ended: " + std::string{core::to_text(s.state)} + (s.cause.empty() ? "" : ": " + s.cause));
+    return refusal(in_quotes(route) + " has ended: " + std::string{core::to_text(s.state)} + (s.cause.empty() ? "" : ": " + s.cause));
 }
 
 supervisor::watched* supervisor::replay_that_runs(const watched& of) const {
@@ -113,10 +113,10 @@ result<void> supervisor::replay(const std::string& route, state::letter_filter w
     const auto found = find(route);
     if (!found) return found.error();
     watched& of = **found;
-    if (!of.plan.broken.empty()) return refusal(quoted(route) + " cannot run: " + of.plan.broken);
+    if (!of.plan.broken.empty()) return refusal(in_quotes(route) + " cannot run: " + of.plan.broken);
     const std::string name = replay_name(route);
     if (std::ranges::any_of(routes_, [&](const auto& w) { return w->plan.definition.name == name && !w->has_ended; }))
-        return refusal("a replay of " + quoted(route) + " is running");
+        return refusal("a replay of " + in_quotes(route) + " is running");
     watched& made = *routes_.emplace_back(std::make_unique<watched>());
     made.plan.definition = replay_of(of.plan.definition, std::move(which));
     made.replays = &of;
@@ -135,7 +135,7 @@ void supervisor::start_replay_when_quiet(watched& w) {
     const watched& of = *w.replays;
     if (!w.is_alone || of.has_ended || report_of(of).snapshot.is_quiet) return launch(w, replay_endpoints_);
     if (clock::now() - w.asked > most_quiet) {
-        w.plan.broken = quoted(of.plan.definition.name) +
+        w.plan.broken = in_quotes(of.plan.definition.name) +
                         " still has messages on the way to the output, which it has to itself; wait for "
                         "them, or stop the host and replay without one";
         w.has_ended = true;

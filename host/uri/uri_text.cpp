@@ -6,7 +6,7 @@ namespace {
 
 core::failure bad(std::string text) { return {core::status::bad_config, std::move(text)}; }
 
-std::string quoted(std::string_view text) { return '"' + std::string{text} + '"'; }
+std::string in_quotes(std::string_view text) { return '"' + std::string{text} + '"'; }
 
 // The length of the `${…}` that the text begins with; 0: it does not begin with one.
 std::size_t variable_length(std::string_view text) noexcept {
@@ -55,10 +55,10 @@ core::result<uri_parameters> read_parameters(std::string_view text) {
     for (const std::string_view one : split(text, '&')) {
         if (one.empty()) continue;
         const std::size_t equals = find_outside(one, '=');
-        if (equals == std::string_view::npos) return bad("the parameter " + quoted(one) + " has no value: FIELD=VALUE is wanted");
+        if (equals == std::string_view::npos) return bad("the parameter " + in_quotes(one) + " has no value: FIELD=VALUE is wanted");
         const auto name = percent_decoded(one.substr(0, equals));
         if (!name) return name.error();
-        if (name->empty()) return bad("the parameter " + quoted(one) + " has no name: FIELD=VALUE is wanted");
+        if (name->empty()) return bad("the parameter " + in_quotes(one) + " has no name: FIELD=VALUE is wanted");
         out.emplace_back(*name, one.substr(equals + 1));
     }
     return out;
@@ -85,10 +85,10 @@ core::result<uri_endpoint> read_endpoint(std::string_view text) {
         const std::size_t colon = head.find(':');
         if (head.empty()) return bad("the URI is empty");
         if (colon == std::string_view::npos)
-            return bad(quoted(head) + " has no scheme: a URI begins with SCHEME:, such as file:" + std::string{head} + ", or is -");
+            return bad(in_quotes(head) + " has no scheme: a URI begins with SCHEME:, such as file:" + std::string{head} + ", or is -");
         out.scheme = head.substr(0, colon);
         if (!is_word(out.scheme) || out.scheme == "-")
-            return bad("the scheme " + quoted(out.scheme) + " is none: letters, digits, +, - and . are wanted");
+            return bad("the scheme " + in_quotes(out.scheme) + " is none: letters, digits, +, - and . are wanted");
         rest = head.substr(colon + 1);
     }
     if (rest.starts_with("//")) {
@@ -118,7 +118,7 @@ core::result<std::string> resolved(std::string_view text, bool is_for_variables)
             const int high = i + 1 < text.size() ? hex(text[i + 1]) : -1;
             const int low = i + 2 < text.size() ? hex(text[i + 2]) : -1;
             if (high < 0 || low < 0)
-                return bad(quoted(text.substr(i, 3)) + " is no escape: % and two hexadecimal digits are wanted; a % is written %25");
+                return bad(in_quotes(text.substr(i, 3)) + " is no escape: % and two hexadecimal digits are wanted; a % is written %25");
             c = static_cast<char>(high * 16 + low);
             length = 3;
         }
@@ -145,7 +145,7 @@ core::result<uri_text> split_uri(std::string_view text) {
     for (std::size_t i = 1; i < parts.size(); ++i) {
         const auto [name, behind] = cut(parts[i]);
         if (!is_word(name))
-            return bad("the middleware " + quoted(name) + " behind | has no name: NAME?FIELD=VALUE is wanted; a | is written %7C");
+            return bad("the middleware " + in_quotes(name) + " behind | has no name: NAME?FIELD=VALUE is wanted; a | is written %7C");
         auto parameters = read_parameters(behind);
         if (!parameters) return parameters.error();
         out.middlewares.push_back({std::string{name}, std::move(*parameters)});

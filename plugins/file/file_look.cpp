@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::int64_t second = 1'000'000'000;
 
-std::optional<file_look> look(int folder, const char* path, int how) {
+std::optional<file_look> look_at(int folder, const char* path, int how) {
     struct statx is {};
     if (::statx(folder, path, how, STATX_BASIC_STATS | STATX_BTIME, &is) == 0)
         return file_look{
@@ -29,7 +29,7 @@ std::optional<file_look> look(int folder, const char* path, int how) {
 
 }  // namespace
 
-std::optional<file_look> look_at_path(const std::string& path) { return look(AT_FDCWD, path.c_str(), 0); }
-std::optional<file_look> look_at_open(int descriptor) { return look(descriptor, "", AT_EMPTY_PATH); }
+std::optional<file_look> look_at_path(const std::string& path) { return look_at(AT_FDCWD, path.c_str(), 0); }
+std::optional<file_look> look_at_open(int descriptor) { return look_at(descriptor, "", AT_EMPTY_PATH); }
 
 }  // namespace mqb::file
