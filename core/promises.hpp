@@ -21,7 +21,9 @@ struct promises {
         idempotent = 256,
         transactional = 512,
         emptied_at_stop = 1024,
-        all_flags = 2047,
+        keeps_position = 2048,
+        unconfirmed = 4096,
+        all_flags = 8191,
     };
     std::uint32_t struct_size = sizeof(promises);
     std::uint32_t flags = 0;

@@ -33,6 +33,7 @@ struct instance_context {
     promises inner = {};                             // of a middleware: what its inner side promises
     std::shared_ptr<nested_endpoints> nested = {};   // the endpoints inside its configuration; null: there are none
     class chain_links* links = nullptr;              // of its chain: who pauses adds itself; null: nobody asks
+    std::uint32_t input_flags = 0;                   // what the input of the route promises
 };
 
 // Makes the consumers and publishers of one endpoint name. Configurations are JSON texts that are valid against the schema.
@@ -64,6 +65,8 @@ public:
     [[nodiscard]] virtual std::string_view schema() const noexcept = 0;
     // In: what the inner side promises. Out: what remains of it.
     [[nodiscard]] virtual result<promises> promise(std::string_view config, side which, promises inner) const = 0;
+    // As of an endpoint.
+    [[nodiscard]] virtual std::vector<failure> mistakes(std::string_view) const { return {}; }
     // On an input it settles by itself, in any order and with any disposition: only the ledger takes that, which stands below the
     // middlewares of a route's input, and not below those of an input inside another endpoint.
     [[nodiscard]] virtual bool needs_ledger() const noexcept { return false; }

@@ -58,6 +58,7 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     if (parts.directories && *parts.directories)
         out.directory = (*parts.directories)(d.name, parts.worker == 0 ? path : path + '#' + std::to_string(parts.worker));
     out.links = parts.links;
+    if (const auto input = promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares)) out.input_flags = input->top.flags;
     return out;
 }
 

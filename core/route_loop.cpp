@@ -249,6 +249,10 @@ void running_route::stop_links() {
 bool running_route::begins_emptying() {
     if (paused_ || is_late_ || failing_ || !input_->leaf.has(promises::emptied_at_stop)) return false;
     if (std::exchange(empties_, true)) return true;
+    stop_word_.id = "input.stopping";
+    stop_word_.request = "{}";
+    stop_word_.done = [](call&, status) noexcept {};
+    (void)input_->book->control(stop_word_);  // whatever it answers, it is read to its end
     links_.end_paces();
     for (route_slot& s : slots_)
         if (s.worker) s.worker->end_paces();

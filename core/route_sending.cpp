@@ -135,7 +135,12 @@ void running_route::sent(flight& f, status answer) {
     }
     f.entries.clear();
     flight::remainder left;
-    for (std::uint32_t k = 0; k < n; ++k) decide(f, k, left);
+    std::string_view why_left;
+    for (std::uint32_t k = 0; k < n; ++k) {
+        const std::size_t before = left.index.size();
+        decide(f, k, left);
+        if (why_left.empty() && left.index.size() != before) why_left = f.send.texts.best(k);
+    }
     const std::size_t failed = left.index.size();
     const bool has_progress = failed == 0 || left.index.front() != f.batch_index(0);
     for (std::uint32_t k = n; k < f.index.size(); ++k) left.add(f.index[k], f.tries_of(k));
@@ -152,7 +157,7 @@ void running_route::sent(flight& f, status answer) {
         f.first_failed_at = clock_.now_wall();
         ++f.slot->failed;
     }
-    if (failed) tell_comes_again(f, failed, "sent again");
+    if (failed) tell_comes_again(why_left, failed, "sent again");
     if (keeps_order_ && failed) gathers_ = true;
     if (has_progress) f.tries = 0;
     f.again.clear();
@@ -213,7 +218,7 @@ void running_route::decide(flight& f, std::uint32_t k, flight::remainder& left) 
         if (o.sent() == send_result::again) left.not_before_ns = std::max(left.not_before_ns, o.number);
         return;
     }
-    if (was_tried) tell_comes_again(f, 1, "presented again");
+    if (was_tried) tell_comes_again(text, 1, "presented again");
     input_->book->note(f.messages[e.index], note_of(f, k));
     e.what = disposition::nack;
     e.delay_ns = o.sent() == send_result::again ? o.number : 0;
@@ -234,10 +239,9 @@ failure_note running_route::note_of(const flight& f, std::uint32_t k) const {
 }
 
 // Not for each message: an output that is down for an hour would fill the log.
-void running_route::tell_comes_again(const flight& f, std::size_t how_many, std::string_view what) {
+void running_route::tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what) {
     if (failing_ || is_late_) return;
     const std::uint64_t now = clock_.now_steady();
-    const auto text = f.send.texts.best(f.send.texts.first_index());
     set_trouble(definition_.output.path + ": " + (text.empty() ? "messages come back" : std::string{text}));
     if (told_at_ns_ != 0 && now - told_at_ns_ < quiet_ns) return;
     told_at_ns_ = now;

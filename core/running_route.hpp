@@ -161,7 +161,7 @@ private:
     void start_send(flight& f);
     void sent(flight& f, status answer);
     void decide(flight& f, std::uint32_t k, flight::remainder& left);
-    void tell_comes_again(const flight& f, std::size_t how_many, std::string_view what);
+    void tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what);
     [[nodiscard]] failure_note note_of(const flight& f, std::uint32_t k) const;
 
     // route_flush.cpp
@@ -267,7 +267,8 @@ private:
     std::atomic<bool> pause_requested_{false};
     std::atomic<bool> lag_requested_{false};
     lag_question lag_question_;
-    last_word last_word_;  // to the output
+    last_word last_word_;     // to the output
+    control_call stop_word_;  // to an input that is emptied
     bool paused_ = false;
     std::string pause_cause_;
     std::string lost_cause_;  // of a connection

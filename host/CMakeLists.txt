@@ -68,6 +68,7 @@ add_library(mqb_host STATIC
     routes/supervisor_requests.cpp
     terminal.cpp
     tool_words.cpp
+    uri/uri_branches.cpp
     uri/uri_reader.cpp
     uri/uri_text.cpp
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")

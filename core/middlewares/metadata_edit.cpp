@@ -74,6 +74,15 @@ counted_block::counted_block(std::size_t size) {
     value_ = {reinterpret_cast<std::uint8_t*>(owner + 1), size, owner};
 }
 
+std::uint64_t hash_without(const buffer& block, std::span<const std::string_view> left_out) noexcept {
+    constexpr std::hash<std::string_view> hash;
+    std::uint64_t out = 0;
+    std::string_view rest = block.text();
+    for (entry e; next(rest, e);)
+        if (std::ranges::none_of(left_out, [&](std::string_view begin) { return e.key.starts_with(begin); })) out = out * 31 + hash(e.all);
+    return out ^ hash(rest);
+}
+
 bool has_key(const buffer& block, std::string_view key) noexcept {
     std::string_view rest = block.text();
     entry e;

@@ -54,6 +54,8 @@ struct metadata_entry {
 };
 // The last one counts.
 [[nodiscard]] metadata_entry last_entry(const buffer& block, std::string_view key) noexcept;
+// Of all entries in their order, but those whose keys begin with one of `left_out`. For this process only.
+[[nodiscard]] std::uint64_t hash_without(const buffer& block, std::span<const std::string_view> left_out) noexcept;
 // All entries of these keys go, then the new ones stand at the end in the order given; all else is the same bytes in the same
 // order, also what cannot be read. A block that would pass the bounds of the ABI stays as it is: the answer is empty.
 [[nodiscard]] counted_block edited(const buffer& block, std::span<const text_edit> edits);

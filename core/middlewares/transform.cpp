@@ -164,24 +164,37 @@ result<std::unique_ptr<transform_schema>> read_schema(const json_view& all, expr
     return made;
 }
 
-result<transform_config> read(const json_view& all) {
-    if (!all.is_object()) return mistake("has to be a map");
+// Of each part its first mistake is added.
+transform_config read(std::string_view config, std::vector<failure>& mistakes) {
+    expressions::json_document document;
+    expressions::arena memory{most_memory};
     transform_config out;
+    if (const std::string_view wrong = document.read(config); !wrong.empty()) {
+        mistakes.push_back(mistake("is no JSON: " + std::string{wrong}));
+        return out;
+    }
+    const json_view all{document, document.at(0), memory};
+    if (!all.is_object()) {
+        mistakes.push_back(mistake("has to be a map"));
+        return out;
+    }
     if (const auto mapping = all.find_value("mapping"); mapping && mapping->is_object() && !mapping->members().empty()) {
-        auto made = transform_mapping::read(*mapping);
-        if (!made) return made.error();
-        out.mapping = std::move(*made);
+        if (auto made = transform_mapping::read(*mapping))
+            out.mapping = std::move(*made);
+        else
+            mistakes.push_back(made.error());
     }
     if (const auto source = all.find_value("expression"); source && source->is_text()) {
         const std::string text = source->text();
-        auto made = expressions::compile(text, expressions::purpose::transform);
-        if (!made) return mistake("expression: " + made.error().text, expressions::excerpt(text, made.error()));
-        out.expression = std::move(*made);
+        if (auto made = expressions::compile(text, expressions::purpose::transform))
+            out.expression = std::move(*made);
+        else
+            mistakes.push_back(mistake("expression: " + made.error().text, expressions::excerpt(text, made.error())));
     }
-    expressions::arena memory{most_memory};
-    auto schema = read_schema(all, memory);
-    if (!schema) return schema.error();
-    out.schema = std::move(*schema);
+    if (auto schema = read_schema(all, memory))
+        out.schema = std::move(*schema);
+    else
+        mistakes.push_back(schema.error());
     if (const auto then = all.find_value("on_error"); then && then->is_text())
         out.then = then->text() == "drop"           ? at_failure::drop
                    : then->text() == "pass_through" ? at_failure::pass_through
@@ -220,13 +233,24 @@ std::string_view transform_factory::schema() const noexcept {
 })";
 }
 
+// The field that a mistake begins with is its place in a file.
+std::vector<failure> transform_factory::mistakes(std::string_view config) const {
+    std::vector<failure> all;
+    (void)read(config, all);
+    for (failure& one : all)
+        for (const std::string field : {"mapping", "expression", "schema_file"})
+            if (one.where.empty() && one.text.starts_with(field + ": ")) {
+                one.text.erase(0, field.size() + 2);
+                one.where = '/' + field;
+            }
+    return all;
+}
+
 result<std::unique_ptr<message_stage>> transform_factory::make(std::string_view config, side) const {
-    expressions::json_document document;
-    expressions::arena memory{most_memory};
-    if (const std::string_view wrong = document.read(config); !wrong.empty()) return mistake("is no JSON: " + std::string{wrong});
-    auto read_config = read({document, document.at(0), memory});
-    if (!read_config) return read_config.error();
-    return std::unique_ptr<message_stage>{std::make_unique<transform_stage>(std::move(*read_config))};
+    std::vector<failure> wrong;
+    transform_config made = read(config, wrong);
+    if (!wrong.empty()) return wrong.front();
+    return std::unique_ptr<message_stage>{std::make_unique<transform_stage>(std::move(made))};
 }
 
 }  // namespace mqb::core

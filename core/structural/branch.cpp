@@ -29,6 +29,7 @@ boost::asio::awaitable<result<std::vector<branch>>> make_branches(instance_conte
 // order of what is sent again takes them beside others that do not keep it, too.
 result<promises> promise_of_branches(const nested_promises& all) {
     constexpr std::uint32_t of_all = promises::ordered | promises::ordered_retry | promises::concurrent | promises::idempotent;
+    constexpr std::uint32_t of_any = promises::responds | promises::unconfirmed;
     promises out;
     out.flags = of_all;
     bool take_several = true;
@@ -36,7 +37,7 @@ result<promises> promise_of_branches(const nested_promises& all) {
         const auto one = all.promise(where, publisher_side);
         if (!one) return one.error();
         take_several = take_several && one->has(promises::concurrent | promises::ordered_retry);
-        out.flags = (out.flags & of_all & one->flags) | ((out.flags | one->flags) & promises::responds);
+        out.flags = (out.flags & of_all & one->flags) | ((out.flags | one->flags) & of_any);
     }
     if (take_several && !out.has(promises::ordered_retry)) out.flags |= promises::concurrent;
     return out;

@@ -1,4 +1,5 @@
 // What a fanout remembers: which messages are the same, for how long, how much, and with which responses.
+#include "core/middlewares/metadata_edit.hpp"
 #include "core/structural/branches_test.hpp"
 #include "core/structural/fanout_publisher.hpp"
 
@@ -51,7 +52,7 @@ struct asking_send : named_send {
 
 }  // namespace
 
-TEST_CASE("a message is known by its id, lane and payload, whatever its metadata; one without an id is not") {
+TEST_CASE("a message is known by its id, lane, payload and metadata, whatever its attempt; one without an id is not") {
     mailbox box;
     manual_timers clock{box};
     partly_sent memory{clock, 100};
@@ -61,7 +62,11 @@ TEST_CASE("a message is known by its id, lane and payload, whatever its metadata
     CHECK(memory.take(named(1, "b", 5)).branches == 0);
     CHECK(memory.take(named(1, "a", 6)).branches == 0);
     message other = named(1, "a", 5);
-    other.metadata = other.payload;
+    const text_edit tenant[] = {{"tenant", "b"}}, attempt[] = {{"mq_bridge.retry.attempt", "2"}};
+    const counted_block of_other = edited({}, tenant), of_attempt = edited({}, attempt);
+    other.metadata = of_other.get();
+    CHECK(memory.take(other).branches == 0);
+    other.metadata = of_attempt.get();
     other.delivery_count = 7;
     CHECK(memory.take(other).branches == first_only);
     CHECK(memory.take(other).branches == 0);

@@ -1,6 +1,7 @@
 #include "core/structural/partly_sent.hpp"
 
 #include "core/message_ids.hpp"
+#include "core/middlewares/metadata_edit.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -29,7 +30,9 @@ std::uint64_t mixed(std::uint64_t a, std::uint64_t b) noexcept {
 partly_sent::key partly_sent::key_of(const message& m) noexcept {
     std::uint64_t content = mixed(m.lane, m.payload.is_null() ? UINT64_MAX : m.payload.size);
     if (m.payload.size != 0) content = mixed(content, std::hash<std::string_view>{}(m.payload.text()));
-    return {m.id, content};
+    // What is written anew each time that a message comes.
+    constexpr std::string_view of_attempts[] = {"mq_bridge.retry.", "mq_bridge.dlq.", "mqb.request.error"};
+    return {m.id, mixed(content, hash_without(m.metadata, of_attempts))};
 }
 
 void partly_sent::put(const message& m, taken_by what) {

@@ -27,7 +27,7 @@ struct taken_by {
     std::unique_ptr<branch_response> response;
 };
 
-// A message is known again by its id, lane and payload; one without an id is not. Of two that cannot be told apart either may be taken
+// A message is known again by its id, lane and content; one without an id is not. Of two that cannot be told apart either may be taken
 // for the other: each that is put in is taken out once, so that the number of copies stays right. Bounded: what was not asked for
 // within an hour is forgotten, and the oldest where there are too many. Used by one route.
 class partly_sent {
@@ -47,7 +47,7 @@ public:
 private:
     struct key {
         std::array<std::uint8_t, 16> id;
-        std::uint64_t content;  // lane and payload
+        std::uint64_t content;  // lane, payload and metadata
         friend bool operator==(const key&, const key&) = default;
     };
     struct hash {

@@ -23,7 +23,10 @@ constexpr flag_name flag_names[] = {{core::promises::acknowledges, "acknowledges
                                     {core::promises::ordered_retry, "ordered_retry"},
                                     {core::promises::concurrent, "concurrent"},
                                     {core::promises::idempotent, "idempotent"},
-                                    {core::promises::transactional, "transactional"}};
+                                    {core::promises::transactional, "transactional"},
+                                    {core::promises::emptied_at_stop, "emptied_at_stop"},
+                                    {core::promises::keeps_position, "keeps_position"},
+                                    {core::promises::unconfirmed, "unconfirmed"}};
 
 std::vector<std::string> names_of(const core::promises& of) {
     std::vector<std::string> out;
@@ -100,7 +103,7 @@ void print(const std::string& name, const subject& of, const config::schema& sch
     print_fields(schema, "");
 }
 
-std::string json(const std::string& name, const subject& of, const config::schema& schema) {
+std::string as_json(const std::string& name, const subject& of, const config::schema& schema) {
     using config::json_string;
     std::string sides, promised;
     for (const auto& [side, side_text] : side_names) {
@@ -146,7 +149,7 @@ int describe(const describe_options& options) {
         return exit_failed;
     }
     if (options.json) {
-        std::cout << json(options.name, found, **schema);
+        std::cout << as_json(options.name, found, **schema);
     } else {
         print(options.name, found, **schema);
     }

@@ -29,7 +29,7 @@ bool is_end(std::string_view rest) {
 }
 
 // None: a quote is not closed, or something stands behind it.
-std::optional<std::string> quoted(std::string_view text) {
+std::optional<std::string> in_quotes(std::string_view text) {
     const char quote = text.front();
     std::string out;
     for (std::size_t i = 1; i < text.size(); ++i) {
@@ -42,7 +42,7 @@ std::optional<std::string> quoted(std::string_view text) {
 
 std::optional<std::string> value_of(std::string_view text) {
     text = trimmed(text);
-    if (text.starts_with('"') || text.starts_with('\'')) return quoted(text);
+    if (text.starts_with('"') || text.starts_with('\'')) return in_quotes(text);
     return std::string{trimmed(text.starts_with('#') ? std::string_view{} : text.substr(0, text.find(" #")))};
 }
 

@@ -54,7 +54,7 @@ config_place place_of(const typed_config& what, std::string_view pointer) {
 
 core::promises everything() {
     core::promises out;
-    out.flags = core::promises::all_flags;
+    out.flags = core::promises::all_flags & ~std::uint32_t{core::promises::unconfirmed};
     out.dispositions = core::bit(core::disposition::ack) | core::bit(core::disposition::nack) | core::bit(core::disposition::reject);
     return out;
 }
@@ -181,6 +181,8 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         if (!allows_faults_ && to_.error_count() == before && factory->injects_faults(made.config))
             to_.error(what.at, what.path, "injects faults, which needs \"allow_fault_injection: true\" in the route");
         note_uses(what, which);
+        if (may_ask(before))
+            for (const core::failure& mistake : factory->mistakes(made.config)) tell(what, mistake);
         made.nested = plan_nested(checks_.take_nested(), which, open, depth, true).definitions;
         // Where nobody can say what it stands on, it stands on everything that there is: its own mistakes are told all the same.
         const core::promises inner = into.chain.empty() ? everything() : into.chain.back().has;
@@ -189,7 +191,8 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
 }
 
 void endpoint_planner::plan_handler(const typed_config& what, answered& output) {
-    const auto factory = find(types_.handlers, what, types_.broken_handlers, types_.missing_handlers, "handler", &type_names::handlers);
+    const typed_config named{what.type, what.at, nullptr, joined(route_path_, "handler")};
+    const auto factory = find(types_.handlers, named, types_.broken_handlers, types_.missing_handlers, "handler", &type_names::handlers);
     if (!factory) return;
     const std::size_t before = to_.error_count();
     const auto uses = uses_.size();

@@ -47,6 +47,8 @@ guarantee guarantee_of(const chain_promises& input, const chain_promises& output
     guarantee out;
     if (const chain_link* weak = weak_link(input, promises::acknowledges)) {
         out.weakness = weak->name + " does not acknowledge";
+    } else if (output.back().has.has(promises::unconfirmed)) {
+        out.weakness = output.front().name + " gets no confirmation";
     } else if (const chain_link* changing = weak_link(input, promises::stable_identity)) {
         out.how = delivery::at_least_once;
         out.weakness = changing->name + " gives a message that comes again another id";

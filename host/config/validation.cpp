@@ -149,7 +149,7 @@ const entry* validation::pick(const node& value, const property& wanted, const p
         if (given) to_.error(e.at, joined(where.path, e.key), "the same as \"" + given->key + "\", which is here too");
         given = &e;
     }
-    const bool null_says_nothing = (wanted.what.types & is_null) == 0 && !wanted.what.is_endpoint;
+    const bool null_says_nothing = !wanted.what.takes(is_null) && !wanted.what.is_endpoint;
     return given && given->value->what == shape::null && null_says_nothing ? nullptr : given;
 }
 

@@ -40,6 +40,11 @@ void split_default(std::string_view rest, reference& into) {
 
 reference read_reference(std::string_view inside) {
     reference out;
+    // A token of a template may have blanks around its parts.
+    const std::string_view token = inside.substr(std::min(inside.find_first_not_of(' '), inside.size())), space = name_at(token);
+    const std::string_view behind = token.substr(std::min(token.find_first_not_of(' ', space.size()), token.size()));
+    if (!space.empty() && space != "env" && space != "file" && behind.starts_with(':') && !behind.starts_with(":-"))
+        return {space, behind.substr(1), {}, true};
     const std::string_view word = name_at(inside);
     const std::string_view rest = inside.substr(word.size());
     if (!word.empty() && rest.starts_with(':') && !rest.starts_with(":-")) {

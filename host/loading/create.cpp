@@ -53,6 +53,7 @@ core::result<void> creation::prepare() {
     c.instance = text_of(context_.instance);
     c.directory = text_of(context_.directory);
     c.children = mqb_list_of(children_.data(), static_cast<std::uint32_t>(children_.size()), sizeof(mqb_child));
+    c.input_flags = context_.input_flags;
     c.made = nullptr;
     return {};
 }

@@ -71,7 +71,7 @@ dead_letter_source::~dead_letter_source() = default;
 
 core::promises dead_letter_source::promised() noexcept {
     core::promises out;
-    out.flags = core::promises::acknowledges | core::promises::stable_identity | core::promises::finite;
+    out.flags = core::promises::acknowledges | core::promises::stable_identity | core::promises::finite | core::promises::keeps_position;
     out.unit = core::settle_unit::message;
     out.dispositions = bit(core::disposition::ack) | bit(core::disposition::nack) | bit(core::disposition::reject);
     return out;

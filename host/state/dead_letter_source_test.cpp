@@ -275,7 +275,8 @@ TEST_CASE("the factory makes consumers only, with the promises of the source") {
     const auto promised = factory.promise("{}", mqb::core::consumer_side);
     REQUIRE(promised.has_value());
     CHECK(promised->unit == mqb::core::settle_unit::message);
-    CHECK(promised->flags == (mqb::core::promises::acknowledges | mqb::core::promises::stable_identity | mqb::core::promises::finite));
+    CHECK(promised->flags == (mqb::core::promises::acknowledges | mqb::core::promises::stable_identity | mqb::core::promises::finite |
+                              mqb::core::promises::keeps_position));
     CHECK(promised->dispositions == 7);
     CHECK(factory.promise("{}", mqb::core::publisher_side).error().what == status::unsupported);
     CHECK(factory.promise("{\"x\":1}", mqb::core::consumer_side).error().what == status::bad_config);

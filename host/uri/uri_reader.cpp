@@ -22,9 +22,12 @@ const config::property* field_of(const schema& in, std::string_view role) {
     return found == in.properties.end() ? nullptr : &*found;
 }
 
+bool is_socket(const std::string& scheme) { return scheme == "ipc" || scheme == "unix"; }
+
 // "dir-spool:" is the endpoint dir_spool.
 std::string type_of(const std::string& scheme) {
     if (scheme == "-") return "file";
+    if (is_socket(scheme)) return "memory";
     std::string out = scheme;
     std::replace(out.begin(), out.end(), '-', '_');
     return out;
@@ -60,7 +63,13 @@ node_ptr uri_reader::endpoint(std::string_view from, std::size_t depth) {
     auto out = std::make_shared<node>();
     out->what = shape::map;
     out->at = at_;
-    node_ptr leaf = configuration(parts->endpoint, type, **known, depth);
+    uri_endpoint said = parts->endpoint;
+    if (is_socket(said.scheme)) said.authority.insert(0, said.scheme + "://");  // all of it is the topic
+    if (type == "request" && std::ranges::count(said.parameters, "forward_to", &uri_parameters::value_type::first) == 0)
+        said.parameters.emplace_back("forward_to", "null:");
+    node_ptr leaf = type == "fanout"   ? fanout(said, depth)
+                    : type == "switch" ? switch_of(said, **known, depth)
+                                       : configuration(said, type, **known, depth);
     if (!leaf) return nullptr;
     out->entries.push_back({type, at_, std::move(leaf)});
     if (parts->middlewares.empty()) return out;

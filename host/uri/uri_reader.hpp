@@ -28,6 +28,11 @@ public:
 private:
     config::node_ptr endpoint(std::string_view text, std::size_t depth);
     config::node_ptr configuration(const uri_endpoint& from, const std::string& type, const config::schema& against, std::size_t depth);
+    // The endpoints whose lists and maps have a short form (uri_branches.cpp).
+    config::node_ptr fanout(const uri_endpoint& from, std::size_t depth);
+    config::node_ptr switch_of(uri_endpoint from, const config::schema& against, std::size_t depth);
+    config::node_ptr branch(const std::string& raw, const std::string& field, std::size_t depth);
+    [[nodiscard]] config::node_ptr map_of(std::vector<config::entry> entries) const;
     bool add_parameters(const uri_parameters& from, const config::schema& against, const std::string& type, std::size_t depth,
                         config::node& into);
     bool put_roles(const uri_endpoint& from, const config::schema& against, const std::string& type, uri_parameters passed_on,

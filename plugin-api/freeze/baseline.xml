@@ -117,7 +117,7 @@
         <var-decl name='answer' type-id='6fc98b3e' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_create' size-in-bits='1344' is-struct='yes' visibility='default' id='42f39590'>
+    <class-decl name='mqb_create' size-in-bits='1408' is-struct='yes' visibility='default' id='42f39590'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='call' type-id='0208b8cd' visibility='default'/>
       </data-member>
@@ -159,6 +159,12 @@
       </data-member>
       <data-member access='public' layout-offset-in-bits='1280'>
         <var-decl name='made' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1344'>
+        <var-decl name='input_flags' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1376'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_entry' size-in-bits='320' is-struct='yes' visibility='default' id='bce70068'>

@@ -30,6 +30,7 @@ consumer::consumer(const sdk::context& made, config chosen)
 sdk::promises consumer::promise(const config& chosen) {
     sdk::promises kept;
     kept.acknowledges(sdk::settles::message).takes(MQB_NACK).stable_identity();
+    if (chosen.drain_on_read) kept.keeps_position();
     if (chosen.stop_on_done) kept.finite();
     return kept;
 }

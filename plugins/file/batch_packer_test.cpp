@@ -70,17 +70,17 @@ TEST_CASE("a batch is one member, and the next one the same again") {
         publisher_under_test p(compressed_config(path, kind));
         p.connect();
         p.send({"one", "two"});
-        CHECK(read_file(path) == member_of(kind, "one\ntwo\n"));
+        CHECK(content_of(path) == member_of(kind, "one\ntwo\n"));
         p.send({"one", "two"});
-        CHECK(read_file(path) == member_of(kind, "one\ntwo\n") + member_of(kind, "one\ntwo\n"));
+        CHECK(content_of(path) == member_of(kind, "one\ntwo\n") + member_of(kind, "one\ntwo\n"));
         std::filesystem::remove(path);
     }
     publisher_under_test sealed(sealed_config(dir / "sealed"));
     sealed.connect();
     sealed.send({"one", "two"});
-    CHECK(read_file(dir / "sealed").substr(0, 13) == std::string("\0\0\0\0\0\0\0\x35\x01\x00\x02k1", 13));
+    CHECK(content_of(dir / "sealed").substr(0, 13) == std::string("\0\0\0\0\0\0\0\x35\x01\x00\x02k1", 13));
     sealed.send({"one", "two"});
-    const std::string bytes = read_file(dir / "sealed");
+    const std::string bytes = content_of(dir / "sealed");
     REQUIRE(bytes.size() == 2 * (8 + 0x35));
     CHECK(bytes.substr(0, 61) != bytes.substr(61));
 }
@@ -91,9 +91,9 @@ TEST_CASE("a batch of which every message is refused leaves nothing") {
     p.connect();
     CHECK(p.send({"long"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED});
-    CHECK(read_file(dir / "out").empty());
+    CHECK(content_of(dir / "out").empty());
     CHECK(p.send({"long", "abc"}) == MQB_OK);
-    CHECK(read_file(dir / "out") == member_of(compression::gzip, "abc\n"));
+    CHECK(content_of(dir / "out") == member_of(compression::gzip, "abc\n"));
 }
 
 TEST_CASE("a batch that does not fit is taken back to where its member began") {
@@ -113,14 +113,14 @@ TEST_CASE("a batch that does not fit is taken back to where its member began") {
         publisher_under_test p(raw_config(path, way));
         p.connect();
         CHECK(p.send({"first"}) == MQB_OK);
-        const std::string whole = read_file(path);
+        const std::string whole = content_of(path);
         for (const rlim_t more : {rlim_t{1}, rlim_t{100000}, rlim_t{400000}}) {
             const rlimit now{whole.size() + more, before.rlim_max};
             ::setrlimit(RLIMIT_FSIZE, &now);
             CHECK(p.send({noise, noise}) == MQB_RETRY);
             ::setrlimit(RLIMIT_FSIZE, &before);
             CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT});
-            CHECK(read_file(path) == whole);
+            CHECK(content_of(path) == whole);
         }
         CHECK(p.send({noise, noise}) == MQB_OK);
         CHECK(drained(raw_config(path, way)).payloads == texts{"first", noise, noise});
@@ -232,10 +232,10 @@ TEST_CASE("where half a packed batch cannot be cut nothing is appended, and the 
         CHECK(p.connect() == std::to_string(MQB_RETRY) + ": file target '" + path +
                                  "': what an earlier publisher left of a batch that was not finished cannot be cut: Input/output error");
     }
-    CHECK(read_file(path) == whole + whole.substr(0, 9) + "x");
+    CHECK(content_of(path) == whole + whole.substr(0, 9) + "x");
     publisher_under_test p(compressed_config(path, compression::gzip));
     CHECK(p.connect() == "");
-    CHECK(read_file(path) == whole);
+    CHECK(content_of(path) == whole);
     CHECK(p.send({"two"}) == MQB_OK);
     CHECK(drained(compressed_config(path, compression::gzip)).payloads == texts{"one", "two"});
 }
@@ -323,5 +323,5 @@ TEST_CASE("a file that cannot be read with what would be appended is left alone"
     CHECK(refused(none) == target + "looks encrypted but no `encryption` is configured");
     CHECK(refused(gzip) == target + "looks encrypted but no `encryption` is configured");
     CHECK(refused(sealed) == "");
-    CHECK(read_file(path).size() == block_of(keys_of(key_a, "k1"), "x\n").size());
+    CHECK(content_of(path).size() == block_of(keys_of(key_a, "k1"), "x\n").size());
 }

@@ -11,7 +11,7 @@
 namespace mqb::file {
 
 enum class read_mode { consume, subscribe, group_subscribe };
-enum class fsync_mode { off, batch, periodic };
+enum class fsync_mode { by_input, off, batch, periodic };
 
 // The block `csv`.
 struct csv_config {
@@ -142,15 +142,15 @@ struct config {
                 .uri_query()
                 .doc("A message with a longer payload is refused. Unset: none is."),
             sdk::option("fsync", &config::fsync)
-                .by_default("off")
+                .by_default("auto")
+                .value("auto", fsync_mode::by_input)
                 .value("off", fsync_mode::off)
                 .value("batch", fsync_mode::batch)
                 .value("periodic", fsync_mode::periodic)
                 .publisher_only()
                 .uri_query()
                 .doc("When a message is done. `off`: when the system has it. `batch`: when it is on the disk. `periodic`: as `off`, and it "
-                     "is on the "
-                     "disk within fsync_interval_ms."),
+                     "is on the disk within fsync_interval_ms. `auto`: `periodic` where the input keeps its position, else `off`."),
             sdk::option("fsync_interval_ms", &config::fsync_interval_ms)
                 .by_default(1000)
                 .at_least(1)
@@ -226,6 +226,7 @@ struct config {
     bool rolls() const { return rolling.max_bytes || rolling.every; }
     packing packed() const;
     bool is_parts() const { return name_by == "source_position" || idempotency.value_or(false); }
+    bool syncs() const noexcept { return fsync == fsync_mode::batch || fsync == fsync_mode::periodic; }
     bool is_group() const { return mode == read_mode::group_subscribe; }
 };
 

@@ -29,7 +29,7 @@ TEST_CASE("only the path is needed") {
     CHECK(c.format == record_format::normal);
     CHECK(c.delimiter_byte() == '\n');
     CHECK(c.max_record_bytes == 104857600);
-    CHECK(c.fsync == fsync_mode::off);
+    CHECK(c.fsync == fsync_mode::by_input);
     CHECK(!c.has_csv_settings());
     CHECK(refused("{}") == "path: required");
     CHECK(refused(R"({"path":""})") != "");

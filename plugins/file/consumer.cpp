@@ -37,6 +37,7 @@ sdk::promises consumer::promise(const config& chosen) {
     sdk::promises kept;
     kept.acknowledges(sdk::settles::prefix).needs_polling();
     if (chosen.mode == read_mode::subscribe) kept.clear(MQB_ACKNOWLEDGES);
+    if (chosen.is_group() || chosen.remove) kept.keeps_position();
     if (chosen.path == standard_input || chosen.path == "-") kept.finite();
     return kept;
 }

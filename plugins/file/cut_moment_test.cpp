@@ -256,7 +256,7 @@ TEST_CASE("where records are deleted, a file that is cut by others at any moment
             was_cut = cut->is_done();
             std::erase_if(got, [](const std::string& one) { return one.starts_with("line "); });
             CHECK(got == (was_cut ? fresh : texts{}));
-            CHECK(read_file(dir / "in.log").empty());
+            CHECK(content_of(dir / "in.log").empty());
         }
     }
 }

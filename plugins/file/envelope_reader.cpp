@@ -130,7 +130,8 @@ envelope envelope_reader::read_any(std::string_view line, char* to) {
     metadata_read metadata{to};
     if (found.metadata) {
         const auto block = read_metadata(*found.metadata, to);
-        if (!block) return whole_line(line, to, "its `metadata` is not an object of texts");
+        if (!block)
+            return whole_line(line, to, "its `metadata` is not an object of at most 4096 texts and 16 MiB, with keys of 1 to 65535 bytes");
         metadata = *block;
         read.metadata = {to, static_cast<std::size_t>(block->end - to)};
     }

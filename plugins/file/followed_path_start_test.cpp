@@ -73,7 +73,7 @@ TEST_CASE("a group that began with an empty file reads all that had its name bef
                 write_old(dir);
                 write_file(dir / "in.log", "");
                 CHECK(rest(dir, mode).empty());
-                CHECK(read_file(dir / "in.log.g.offset") == "00000000000000000000");
+                CHECK(content_of(dir / "in.log.g.offset") == "00000000000000000000");
                 texts expected;
                 for (int number = 0; number <= rotations; ++number) {
                     if (number > 0) rotate(dir, copies);
@@ -202,7 +202,7 @@ TEST_CASE("a kill at any step of a start, with a position that was in the file b
                 for (c.got.clear(); c.got.empty(); c.host.time += 1'000'000'000) CHECK(c.receive(1) == MQB_OK);
                 CHECK(c.got.front().payload == "4");
             }
-            CHECK(read_file(dir / "in.log.g.offset") == "00000000000000000006");
+            CHECK(content_of(dir / "in.log.g.offset") == "00000000000000000006");
             fs::create_directory(dir / blocked);  // as far as that
             CHECK(reader(dir).connect().find("cannot write") != std::string::npos);
             fs::remove(dir / blocked);
@@ -293,7 +293,7 @@ TEST_CASE("a fingerprint of before, without what stood beside the file, is taken
         "2 0 0 2 " + std::to_string(is.st_dev) + " " + std::to_string(is.st_ino) + " 4 " + sum("1\n2\n") + " 2 " + sum("1\n") + " ";
     write_file(dir / "in.log.g.offset.fingerprint", print + sum(print) + "\n");
     CHECK(rest(dir) == texts{"2"});
-    CHECK(read_file(dir / "in.log.g.offset.fingerprint").starts_with("3 "));
+    CHECK(content_of(dir / "in.log.g.offset.fingerprint").starts_with("3 "));
     rotate(dir, false);
     write_file(dir / "in.log.g.offset.fingerprint", print + sum(print) + "\n");
     write_file(dir / "in.log.g.offset", "00000000000000000002");

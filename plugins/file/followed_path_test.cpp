@@ -224,7 +224,7 @@ TEST_CASE("C061 a group finds after a restart what was renamed, and all that cam
         expected.erase(expected.begin(), expected.begin() + read);
         rename_all(dir);
         tail(dir, modes[1]).all();  // takes the rest while there is no file of the name
-        CHECK(read_file(dir / "in.log.g.offset") == "00000000000000000004");
+        CHECK(content_of(dir / "in.log.g.offset") == "00000000000000000004");
         write_file(dir / "in.log.1", "3\n", true);
         for (int number = 4; number < 7; ++number) {
             write_file(dir / "in.log", std::to_string(number) + "\n");
@@ -235,7 +235,7 @@ TEST_CASE("C061 a group finds after a restart what was renamed, and all that cam
             CHECK(c.all(1) == texts{"3", "4", "5", "6"});
             CHECK(c.host.warnings.empty());
         }
-        CHECK(read_file(dir / "in.log.g.offset") == "00000000000000000002");
+        CHECK(content_of(dir / "in.log.g.offset") == "00000000000000000002");
         CHECK(tail(dir, modes[1], R"("format":"raw")", true).all().empty());
     }
 }
@@ -286,7 +286,7 @@ TEST_CASE("the position of a group goes over to the next file when all of the on
     for (const auto& [batch, position] : settled) {
         c.batch = batch;
         CHECK(c.settle(1) == 1);
-        CHECK(read_file(dir / "in.log.g.offset") == position);
+        CHECK(content_of(dir / "in.log.g.offset") == position);
         c.free_batch();
     }
 }
@@ -311,7 +311,7 @@ TEST_CASE("what is freed unsettled comes again over a rotation") {
     CHECK(c.settle(1) == -1);
     c.free_batch();
     CHECK(c.all() == texts{"2", "3"});
-    CHECK(read_file(dir / "in.log.g.offset") == "00000000000000000002");
+    CHECK(content_of(dir / "in.log.g.offset") == "00000000000000000002");
     write_file(dir / "in.log", "4\n", true);
     CHECK(c.all() == texts{"4"});
 }
@@ -322,15 +322,15 @@ TEST_CASE("a kill between the two files of a position that goes over to the next
     CHECK(tail(dir, modes[1]).all().size() == 3);
     rename_all(dir);
     write_file(dir / "in.log", "4\n5\n6\n");
-    const std::string before = read_file(dir / "in.log.g.offset");
+    const std::string before = content_of(dir / "in.log.g.offset");
     CHECK(before == "00000000000000000006");
     {
         tail c(dir, modes[1], R"("format":"raw")", true);
         c.receive(1);
         CHECK(c.got[0].payload == "4");
-        CHECK(read_file(dir / "in.log.g.offset") == before);
+        CHECK(content_of(dir / "in.log.g.offset") == before);
         CHECK(c.settle(1) == 1);
-        CHECK(read_file(dir / "in.log.g.offset") == "00000000000000000002");
+        CHECK(content_of(dir / "in.log.g.offset") == "00000000000000000002");
         c.free_batch();
     }
     write_file(dir / "in.log.g.offset", before);

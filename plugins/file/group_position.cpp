@@ -25,10 +25,6 @@ std::optional<std::uint64_t> checksum_of(int file, std::uint64_t at, std::uint64
     return bytes.size() == size ? std::optional(checksum(bytes)) : std::nullopt;
 }
 
-sdk::failure unwritten(const std::string& sidecar, int error) {
-    return sdk::retry_later("cannot write '", sidecar, "': ", std::generic_category().message(error));
-}
-
 bool is_record_start(int file, std::uint64_t offset, std::uint64_t size, char delimiter) {
     return offset == 0 || offset == size || bytes_at(file, offset - 1, 1) == std::string(1, delimiter);
 }

@@ -17,7 +17,7 @@ namespace {
 std::string config(const std::string& path, const std::string& more = R"("format":"raw")") {
     return R"({"path":")" + path + R"(","mode":"group_subscribe","group_id":"g",)" + more + "}";
 }
-std::string sidecar(const scratch& dir) { return read_file(dir / "in.g.offset"); }
+std::string sidecar(const scratch& dir) { return content_of(dir / "in.g.offset"); }
 
 // One run: what it was given, and what the host was warned of. It settles `most` messages and leaves the rest of their batch.
 struct run {
@@ -100,7 +100,7 @@ TEST_CASE("a second reader of a group is refused as long as there is the first, 
         CHECK(first.receive(1) == MQB_OK);
         CHECK(first.settle(1) == 1);
         first.free_batch();
-        CHECK(read_file(dir / "in.g.offset.lock") == std::to_string(::getpid()) + "\n");
+        CHECK(content_of(dir / "in.g.offset.lock") == std::to_string(::getpid()) + "\n");
         CHECK(second.connect() != "");
     }
     CHECK_FALSE(std::filesystem::exists(dir / "in.g.offset.lock"));
@@ -126,7 +126,7 @@ TEST_CASE("groups do not know of each other") {
     consumer_under_test other(R"({"path":")" + (dir / "in") + R"(","mode":"group_subscribe","group_id":"h","format":"raw"})");
     other.connect();
     CHECK(other.all() == texts{"a"});
-    CHECK(read_file(dir / "in.h.offset") == "00000000000000000002");
+    CHECK(content_of(dir / "in.h.offset") == "00000000000000000002");
 }
 
 TEST_CASE("rows of a CSV file keep the names of its header") {
@@ -212,7 +212,7 @@ TEST_CASE("a damaged sidecar never skips anything") {
     write_file(dir / "in", "aa\nbb\ncc\ndd\n");
     CHECK(run(dir, 2).got == texts{"aa", "bb"});
     CHECK(sidecar(dir) == "00000000000000000006");
-    const std::string before = read_file(dir / "in.g.offset.fingerprint");
+    const std::string before = content_of(dir / "in.g.offset.fingerprint");
     for (const std::string bad : {"", "0000000000", "00000000000000000009", "x", "00000000900000000006", "99999999999999999999999"}) {
         write_file(dir / "in.g.offset", bad);
         write_file(dir / "in.g.offset.fingerprint", before);
@@ -261,7 +261,7 @@ TEST_CASE("of a file that is cut while a group starts, what is saved stays") {
     scratch dir;
     write_file(dir / "in", "one\ntwo\nthree\n");
     CHECK(run(dir, 2).got == texts{"one", "two"});
-    const std::string position = sidecar(dir), print = read_file(dir / "in.g.offset.fingerprint");
+    const std::string position = sidecar(dir), print = content_of(dir / "in.g.offset.fingerprint");
     mqb::file::input_file file(dir / "in");
     file.open(true);
     file.go_to(8);
@@ -269,7 +269,7 @@ TEST_CASE("of a file that is cut while a group starts, what is saved stays") {
     mqb::file::group_position group(dir / "in.g.offset", "");
     group.start_at(file, 8, 0, true);
     CHECK(sidecar(dir) == position);
-    CHECK(read_file(dir / "in.g.offset.fingerprint") == print);
+    CHECK(content_of(dir / "in.g.offset.fingerprint") == print);
     CHECK(group.load(file, '\n').is_other);
 }
 

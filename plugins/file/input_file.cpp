@@ -5,8 +5,10 @@
 #include <system_error>
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <poll.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <mqb/sdk/status.hpp>
@@ -19,6 +21,12 @@ namespace mqb::file {
 namespace {
 
 std::string reason(int error) { return std::generic_category().message(error); }
+
+// Such a file has no true size, and other bytes each time that it is read.
+bool is_made_by_kernel(int descriptor) {
+    struct statfs in {};
+    return ::fstatfs(descriptor, &in) == 0 && (in.f_type == PROC_SUPER_MAGIC || in.f_type == SYSFS_MAGIC);
+}
 
 }  // namespace
 
@@ -48,6 +56,8 @@ void input_file::open(bool missing_is_final) {
                               : S_ISSOCK(is.st_mode) ? "socket"
                                                      : "device",
                               "; besides files only /dev/stdin can be read");
+    if (can_change() && is_made_by_kernel(descriptor_))
+        throw sdk::bad_config("file source '", path_, "' is made by the kernel while it is read; give it as standard input");
     device_ = is.st_dev;
     inode_ = is.st_ino;
     position_ = 0;

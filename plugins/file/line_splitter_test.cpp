@@ -9,7 +9,7 @@ using namespace mqb::file;
 
 namespace {
 
-struct split {
+struct split_text {
     std::vector<std::string> records;
     std::vector<std::size_t> too_long;
     std::vector<std::size_t> begins;
@@ -17,8 +17,8 @@ struct split {
 };
 
 // Gives the text in pieces, as a reader of blocks does, and collects what is found.
-split all(line_splitter splitter, std::string_view text, std::size_t piece, bool at_end = true) {
-    split result;
+split_text all(line_splitter splitter, std::string_view text, std::size_t piece, bool at_end = true) {
+    split_text result;
     std::string unread;
     std::size_t position = 0;
     for (;;) {
@@ -42,7 +42,7 @@ using lines = std::vector<std::string>;
 
 TEST_CASE("records are found whatever the pieces they come in") {
     for (std::size_t piece = 1; piece < 16; ++piece) {
-        const split s = all({'\n', 100, false}, "a\n\nbc\r\n\r\n\nlast", piece);
+        const split_text s = all({'\n', 100, false}, "a\n\nbc\r\n\r\n\nlast", piece);
         CHECK(s.records == lines{"a", "bc", "last"});
         CHECK(s.begins == std::vector<std::size_t>{0, 3, 10});
     }
@@ -71,7 +71,7 @@ TEST_CASE("any byte may be the delimiter, and then CR and LF are ordinary") {
 TEST_CASE("a record that is too long is skipped in bounded memory and told with its size") {
     const std::string text = "ok1\n" + std::string(1000, 'x') + "\nok2\n" + std::string(500, 'y');
     for (const std::size_t piece : {1U, 7U, 64U, 5000U}) {
-        const split s = all({'\n', 100, false}, text, piece);
+        const split_text s = all({'\n', 100, false}, text, piece);
         CHECK(s.records == lines{"ok1", "ok2"});
         CHECK(s.too_long == std::vector<std::size_t>{1000, 500});
         if (piece < 100) CHECK(s.held <= 100 + piece);
@@ -79,7 +79,7 @@ TEST_CASE("a record that is too long is skipped in bounded memory and told with 
 }
 
 TEST_CASE("a record of just the longest size is no error") {
-    const split s = all({'\n', 5, false}, "12345\n123456\n1\n", 4);
+    const split_text s = all({'\n', 5, false}, "12345\n123456\n1\n", 4);
     CHECK(s.records == lines{"12345", "1"});
     CHECK(s.too_long == std::vector<std::size_t>{6});
 }

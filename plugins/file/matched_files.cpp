@@ -91,7 +91,8 @@ void matched_files::set_begun() {
 void matched_files::list() {
     const bool is_first = !std::exchange(has_listed_, true);
     listed_ = host_.now();
-    const std::vector<std::string> paths = matching_paths(config_.path, drains_);
+    const std::vector<std::string> paths =
+        matching_paths(config_.path, drains_, [this](const std::string& folder, const std::string& why) { pass_over(folder, why); });
     // Of many files the list is not most of the work.
     pause_ = std::max(least_pause, 20 * (host_.now() - listed_));
     if (paths.size() > most_files) throw sdk::bad_config("path: more than ", most_files, " files match '", config_.path, "'");
@@ -99,6 +100,7 @@ void matched_files::list() {
     next_.clear();
     for (const std::string& path : paths) {
         const std::optional<file_look> is = look_at_path(path);
+        if (is && !is->is_regular) pass_over(path, "it is not a regular file");
         if (!is || !is->is_regular) continue;
         const file_identity identity{is->device, is->inode};
         known& one = all_[identity];
@@ -122,6 +124,11 @@ void matched_files::list() {
             return at == all_.end() || is_another(at->second.born, place.born) ? std::string() : at->second.path;
         });
     if (table_ && table_->size() > 2 * there.size() + places_to_spare) table_->keep_only(there);
+}
+
+void matched_files::pass_over(const std::string& path, std::string_view why) {
+    if (passed_over_.size() < most_files && passed_over_.insert(checksum(path)).second)
+        host_.warning("file source '", config_.path, "': '", path, "' is not read: ", why);
 }
 
 // It is the one that is read, or one that follows.

@@ -45,6 +45,8 @@ private:
     };
 
     void list();
+    // Says so, once for each path.
+    void pass_over(const std::string& path, std::string_view why);
     void begin_at_ends();
     saved_place go_to_end(input_file& bytes, std::uint64_t first_size) const;
     void set_begun();
@@ -67,8 +69,8 @@ private:
     std::deque<file> files_;
     std::size_t reading_ = 0;
     std::uint64_t last_number_ = 0;
-    std::unordered_set<std::uint64_t> read_paths_;  // their checksums
-    std::uint64_t left_at_ = 0;                     // where reading of the current file would end now
+    std::unordered_set<std::uint64_t> read_paths_, passed_over_;  // their checksums
+    std::uint64_t left_at_ = 0;                                   // where reading of the current file would end now
     std::uint64_t listed_ = 0, pause_ = 0;
     bool has_listed_ = false;
     bool is_new_group_ = false;

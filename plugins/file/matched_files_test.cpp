@@ -23,7 +23,8 @@ TEST_CASE("a drain reads all that match in the order of their names, each to its
         reader c(dir, mode, true);
         CHECK(c.all(1) == texts{"1", "2", "3", "4", "5"});
         CHECK(c.last == MQB_END);
-        CHECK(c.host.warnings.empty());
+        CHECK(c.host.warnings ==
+              texts{"file source '" + (dir / "*.log") + "': '" + (dir / "d.log") + "' is not read: it is not a regular file"});
     }
     CHECK(reader(dir, group, true).all().empty());
     reader folder(dir, consume, true, "");

@@ -64,7 +64,7 @@ TEST_CASE("what a killed publisher left of a record is cut, and nothing else") {
         if (!half.empty())
             CHECK(next.publisher.host.warnings.front() == "file target '" + (dir / "out") + "': " + std::to_string(half.size()) +
                                                               " bytes of a record that was not finished were cut from its end");
-        const std::string text = read_file(dir / "out");
+        const std::string text = content_of(dir / "out");
         write_file(dir / "out", "before\n");
         return text;
     };
@@ -76,7 +76,7 @@ TEST_CASE("the first record of all is cut back to nothing") {
     scratch dir;
     write_and_die(dir / "out", {"half"});
     next_start next(dir / "out");
-    CHECK(read_file(dir / "out") == "next\n");
+    CHECK(content_of(dir / "out") == "next\n");
 }
 
 TEST_CASE("a last record that was there before is ended, never cut") {
@@ -84,12 +84,12 @@ TEST_CASE("a last record that was there before is ended, never cut") {
     write_file(dir / "out", "theirs");
     write_and_die(dir / "out", {"\n", "ha"});
     next_start next(dir / "out");
-    CHECK(read_file(dir / "out") == "theirs\nnext\n");
+    CHECK(content_of(dir / "out") == "theirs\nnext\n");
 
     write_file(dir / "other", "theirs");
     killed([&] { (new output_file(dir / "other"))->open('\n', false); });
     next_start ended(dir / "other");
-    CHECK(read_file(dir / "other") == "theirs\nnext\n");
+    CHECK(content_of(dir / "other") == "theirs\nnext\n");
 }
 
 TEST_CASE("where another program appends, nothing is cut") {
@@ -105,7 +105,7 @@ TEST_CASE("where another program appends, nothing is cut") {
         write_file(dir / "out", "the", true);
     });
     next_start next(dir / "out");
-    CHECK(read_file(dir / "out") == "ours\ntheirs\nours\nthe\nnext\n");
+    CHECK(content_of(dir / "out") == "ours\ntheirs\nours\nthe\nnext\n");
 }
 
 TEST_CASE("a file that somebody cut short while it was open is ours from there on") {
@@ -120,7 +120,7 @@ TEST_CASE("a file that somebody cut short while it was open is ours from there o
         file->write("b\nha");
     });
     next_start next(dir / "out");
-    CHECK(read_file(dir / "out") == "b\nnext\n");
+    CHECK(content_of(dir / "out") == "b\nnext\n");
 }
 
 TEST_CASE("another file under the same name, and a claim that is damaged, cut nothing") {
@@ -140,14 +140,14 @@ TEST_CASE("another file under the same name, and a claim that is damaged, cut no
         write_file(dir / "out", "theirs");
     } while (id_at(dir / "out") == gone);
     { next_start other(dir / "out"); }
-    CHECK(read_file(dir / "out") == "theirs\nnext\n");
+    CHECK(content_of(dir / "out") == "theirs\nnext\n");
 
     write_and_die(dir / "out", {"ha"});
-    std::string claim = read_file(dir / "out.writing");
+    std::string claim = content_of(dir / "out.writing");
     claim[4] = static_cast<char>(claim[4] ^ 1);
     write_file(dir / "out.writing", claim);
     next_start damaged(dir / "out");
-    CHECK(read_file(dir / "out") == "theirs\nnext\nha\nnext\n");
+    CHECK(content_of(dir / "out") == "theirs\nnext\nha\nnext\n");
 }
 
 TEST_CASE("two publishers of one file do not cut each other's records") {
@@ -159,7 +159,7 @@ TEST_CASE("two publishers of one file do not cut each other's records") {
     publisher_under_test second(config(dir / "out"));
     CHECK(second.connect() == "");
     CHECK(second.host.warnings.front().find("is open in another publisher") != std::string::npos);
-    CHECK(read_file(dir / "out") == "a\nin the midd");
+    CHECK(content_of(dir / "out") == "a\nin the midd");
 }
 
 TEST_CASE("a claim that cannot be written is told") {
@@ -168,5 +168,5 @@ TEST_CASE("a claim that cannot be written is told") {
     next_start next(dir / "out");
     CHECK(next.publisher.host.warnings.size() == 1);
     CHECK(next.publisher.host.warnings.front().find("'" + (dir / "out.writing") + "' cannot be written: ") != std::string::npos);
-    CHECK(read_file(dir / "out") == "next\n");
+    CHECK(content_of(dir / "out") == "next\n");
 }

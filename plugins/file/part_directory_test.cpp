@@ -45,7 +45,7 @@ TEST_CASE("a part is named by what it holds, and known from then on") {
     CHECK(std::filesystem::exists(dir / "parts/part-s-0000000000-00000000000000000000.tmp"));
     CHECK(parts.finish() == 0);
     const std::string name = part("00000000000000000000-00000000000000000001");
-    CHECK(read_file((dir / "parts/") + name) == "a\nb\n");
+    CHECK(content_of((dir / "parts/") + name) == "a\nb\n");
     CHECK_FALSE(std::filesystem::exists(dir / "parts/part-s-0000000000-00000000000000000000.tmp"));
     CHECK(parts.has(at(1)));
     CHECK_FALSE(parts.has(at(2)));
@@ -82,7 +82,7 @@ TEST_CASE("a part that is there already stays") {
     const std::string name = part("00000000000000000000-00000000000000000000");
     write_file((dir / "parts/") + name, "first");
     CHECK(write_part(parts, 0, 0, "second") == 0);
-    CHECK(read_file((dir / "parts/") + name) == "first");
+    CHECK(content_of((dir / "parts/") + name) == "first");
     CHECK(parts.has(at(0)));
 }
 

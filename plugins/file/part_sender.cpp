@@ -17,7 +17,7 @@ std::string_view extension_of(record_format format) {
 }  // namespace
 
 part_sender::part_sender(const config& chosen, record_writer& records)
-    : max_message_bytes_(chosen.max_message_bytes), durable_(chosen.fsync != fsync_mode::off), records_(records),
+    : max_message_bytes_(chosen.max_message_bytes), durable_(chosen.syncs()), records_(records),
       parts_(chosen.path, std::string(extension_of(chosen.format))) {}
 
 std::string part_sender::text(std::string_view what) const { return sdk::join("file target '", parts_.path(), "': ", what); }

@@ -7,8 +7,11 @@
 
 #include <glob.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <mqb/sdk/status.hpp>
+
+#include "shortage.hpp"
 
 namespace mqb::file {
 namespace {
@@ -21,6 +24,15 @@ bool is_kept_beside(std::string_view path) {
                                  std::string_view(".lock"),   std::string_view(".writing"),  std::string_view(".tmp")};
     return std::ranges::any_of(endings, [&](std::string_view ending) { return path.ends_with(ending); });
 }
+
+thread_local const unread_folder* hears_of_folders = nullptr;  // glob gives its function nothing of its caller
+
+int tell_of_folder(const char* folder, int error) noexcept try {
+    if (error == ENOENT || error == ENOTDIR) return 0;
+    if (is_shortage(error)) return 1;
+    if (*hears_of_folders) (*hears_of_folders)(folder, std::generic_category().message(error));
+    return 0;
+} catch (...) { return 1; }
 
 }  // namespace
 
@@ -35,10 +47,12 @@ std::string pattern_folder(const std::string& path) {
     return end == 0 ? "/" : path.substr(0, end);
 }
 
-std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final) {
+std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& tell) {
     const std::string folder = pattern_folder(path);
     struct stat is {};
-    const int error = ::stat(folder.c_str(), &is) != 0 ? errno : S_ISDIR(is.st_mode) ? 0 : ENOTDIR;
+    const int error = ::stat(folder.c_str(), &is) != 0 ? errno
+                      : S_ISDIR(is.st_mode)            ? (::eaccess(folder.c_str(), R_OK | X_OK) == 0 ? 0 : errno)
+                                                       : ENOTDIR;
     if (error != 0)
         throw sdk::failure(
             error == ENOENT && !missing_is_final ? sdk::status::retry : sdk::status::bad_config,
@@ -46,7 +60,9 @@ std::vector<std::string> matching_paths(const std::string& path, bool missing_is
     std::vector<std::string> paths;
     glob_t found{};
     const std::string pattern = path.ends_with('/') ? path + "*" : path;
-    const int answer = ::glob(pattern.c_str(), GLOB_NOSORT, nullptr, &found);
+    hears_of_folders = &tell;
+    const int answer = ::glob(pattern.c_str(), GLOB_NOSORT, tell_of_folder, &found);
+    hears_of_folders = nullptr;
     try {
         for (std::size_t i = 0; answer == 0 && i < found.gl_pathc; ++i)
             if (!is_kept_beside(found.gl_pathv[i])) paths.emplace_back(found.gl_pathv[i]);

@@ -1,6 +1,7 @@
 // Path pattern: a path with `*`, `?` or `[…]`, or one that ends in `/`, stands for all files that match.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,8 +14,11 @@ bool is_pattern(std::string_view path) noexcept;
 // The part before the first name that holds a wildcard.
 std::string pattern_folder(const std::string& path);
 
+// Hears of a folder inside the pattern that cannot be listed, and why.
+using unread_folder = std::function<void(const std::string&, const std::string&)>;
+
 // What matches now, by name, byte by byte: no hidden files, and none that we keep beside others. Throws sdk::failure where the folder is
 // not there or cannot be read.
-std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final);
+std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& tell = {});
 
 }  // namespace mqb::file

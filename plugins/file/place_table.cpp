@@ -120,7 +120,7 @@ std::string place_table::open() {
     std::string note;
     if (error != 0) note = sdk::join("'", lock_.path(), "' cannot be locked: ", reason(error));
     journal_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0666);
-    if (journal_ < 0) throw sdk::retry_later("cannot write '", path_, "': ", reason(errno));
+    if (journal_ < 0) throw unwritten(path_, errno);
     std::ifstream from(path_, std::ios::binary);
     const std::string text{std::istreambuf_iterator<char>(from), {}};
     std::uint64_t damaged = 0;
@@ -219,7 +219,7 @@ void place_table::append(const file_identity& of, const saved_place& place) {
     if (error == 0 && ::fdatasync(journal_) != 0) error = errno;
     if (error != 0) {
         (void)!::ftruncate(journal_, static_cast<off_t>(size_));  // half a line would spoil the next one
-        throw sdk::retry_later("cannot write '", path_, "': ", reason(error));
+        throw unwritten(path_, error);
     }
     ++lines_;
     size_ += line.size();
@@ -244,8 +244,7 @@ void place_table::begin_with(std::vector<std::pair<file_identity, saved_place>> 
 void place_table::write_anew() {
     std::string text = has_begun_ ? line_of({}, {}) : std::string();
     for (const auto& [of, place] : places_) text += line_of(of, place);
-    if (const int error = replace_small_file(path_, text, true); error != 0)
-        throw sdk::retry_later("cannot write '", path_, "': ", reason(error));
+    if (const int error = replace_small_file(path_, text, true); error != 0) throw unwritten(path_, error);
     const int fresh = ::open(path_.c_str(), O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW);
     if (fresh < 0) throw sdk::retry_later("cannot open '", path_, "': ", reason(errno));
     ::close(std::exchange(journal_, fresh));

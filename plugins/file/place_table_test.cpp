@@ -75,7 +75,7 @@ TEST_CASE("a journal that is cut or damaged costs the newest place of one file a
         const opened file(dir / "a");
         for (std::uint64_t to = 1; to <= 3; ++to) table.save(file, to);
     }
-    const std::string whole = read_file(dir / ".g.offsets");
+    const std::string whole = content_of(dir / ".g.offsets");
     const std::size_t last = whole.rfind('\n', whole.size() - 2) + 1;
     for (std::size_t size = last; size < whole.size(); ++size) {
         write_file(dir / ".g.offsets", whole.substr(0, size));
@@ -105,7 +105,7 @@ TEST_CASE("a journal of before, without the birth of its files, is taken, and a 
         table.open();
         CHECK(table.save(opened(dir / "a"), 3));
     }
-    const std::string now = read_file(dir / ".g.offsets");
+    const std::string now = content_of(dir / ".g.offsets");
     std::vector<std::string> words;
     for (std::size_t at = now.rfind('\n', now.size() - 2) + 1, end; (end = now.find_first_of(" \n", at)) != now.npos; at = end + 1)
         words.push_back(now.substr(at, end - at));

@@ -67,7 +67,7 @@ void publisher::open() {
 }
 
 void publisher::open_file() {
-    const output_file::opened is = output_.open(delimiter_, config_.fsync != fsync_mode::off, records_.row_end());
+    const output_file::opened is = output_.open(delimiter_, config_.syncs(), records_.row_end());
     if (packer_) check_packed(is);
     mend_ = is.unended;
     if (rolling_) rolling_->opened(is.modified_ms);

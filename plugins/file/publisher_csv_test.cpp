@@ -30,7 +30,7 @@ TEST_CASE("csv: the header is written once, and rows are appended by later publi
     scratch dir;
     CHECK(append(dir / "out", {R"({"a":1,"b":"x"})", R"({"b":"y","a":2})"}) == "");
     CHECK(append(dir / "out", {R"({"b":"z","a":3})"}) == "");
-    CHECK(read_file(dir / "out") == "a,b\n1,x\n2,y\n3,z\n");
+    CHECK(content_of(dir / "out") == "a,b\n1,x\n2,y\n3,z\n");
 }
 
 TEST_CASE("csv: what is no row is refused, and its neighbours are written") {
@@ -43,45 +43,45 @@ TEST_CASE("csv: what is no row is refused, and its neighbours are written") {
     CHECK(p.texts.size() == 3);
     CHECK(p.send({"{}"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED});
-    CHECK(read_file(dir / "out") == "a\n1\n2\n");
+    CHECK(content_of(dir / "out") == "a\n1\n2\n");
 }
 
 TEST_CASE("csv: rows follow the header of the file that is there") {
     scratch dir;
     write_file(dir / "out", "b,a\r\n");
     CHECK(append(dir / "out", {R"({"a":1,"b":2})"}) == "");
-    CHECK(read_file(dir / "out") == "b,a\r\n2,1\n");
+    CHECK(content_of(dir / "out") == "b,a\r\n2,1\n");
 
     CHECK(append(dir / "out", {R"({"a":3,"c":4})"}, R"("columns":["a","c"])") ==
           "file target '" + (dir / "out") +
               "': it has other columns than `csv.columns`: it lacks 'c' and has 'b'; rows are written in those of the "
               "file\nfile target '" +
               (dir / "out") + "': the column 'b' has no value\n");
-    CHECK(read_file(dir / "out") == "b,a\r\n2,1\n,3\n");
+    CHECK(content_of(dir / "out") == "b,a\r\n2,1\n,3\n");
     CHECK(append(dir / "out", {}, R"("columns":["a","b"],"on_mismatch":"fail")") ==
           "4: file target '" + (dir / "out") + "' has other columns than `csv.columns`: it has them in another order");
     CHECK(append(dir / "out", {R"({"a":5,"b":6})"}, R"("columns":["b","a"],"on_mismatch":"fail")") == "");
-    CHECK(read_file(dir / "out") == "b,a\r\n2,1\n,3\n6,5\n");
+    CHECK(content_of(dir / "out") == "b,a\r\n2,1\n,3\n6,5\n");
 }
 
 TEST_CASE("csv: a file without any record gets its header") {
     scratch dir;
     write_file(dir / "mark", "\xef\xbb\xbf");
     CHECK(append(dir / "mark", {R"({"a":1})"}).find("does not end with the delimiter") != std::string::npos);
-    CHECK(read_file(dir / "mark") == "\xef\xbb\xbf\na\n1\n");
+    CHECK(content_of(dir / "mark") == "\xef\xbb\xbf\na\n1\n");
     write_file(dir / "blank", "\n\n");
     CHECK(append(dir / "blank", {"{}", R"({"a":1})", R"({"a":2})"}) == "");
-    CHECK(read_file(dir / "blank") == "\n\na\n1\n2\n");
+    CHECK(content_of(dir / "blank") == "\n\na\n1\n2\n");
     CHECK(append(dir / "none", {R"({"a":1})"}, R"("header":false)") == "");
     CHECK(append(dir / "none", {R"({"a":2})"}, R"("header":false)") == "");
-    CHECK(read_file(dir / "none") == "1\n2\n");
+    CHECK(content_of(dir / "none") == "1\n2\n");
 }
 
 TEST_CASE("csv: a header without its line end gets it, and one without its end is refused") {
     scratch dir;
     write_file(dir / "out", "a,b");
     CHECK(append(dir / "out", {R"({"b":1,"a":2})"}).find("does not end with the delimiter") != std::string::npos);
-    CHECK(read_file(dir / "out") == "a,b\n2,1\n");
+    CHECK(content_of(dir / "out") == "a,b\n2,1\n");
     write_file(dir / "open", "a,\"b\n");
     CHECK(append(dir / "open", {}) == "4: file target '" + (dir / "open") + "' has no CSV header: its first record ends inside quotes");
     write_file(dir / "long", std::string((1 << 20) + 1, 'x'));
@@ -96,7 +96,7 @@ TEST_CASE("csv: a file that is emptied under the publisher gets its header again
     p.send({R"({"a":1})"});
     write_file(dir / "out", "");
     p.send({R"({"a":2})"});
-    CHECK(read_file(dir / "out") == "a\n2\n");
+    CHECK(content_of(dir / "out") == "a\n2\n");
 }
 
 TEST_CASE("csv: a batch that is taken back takes its header along") {
@@ -108,9 +108,9 @@ TEST_CASE("csv: a batch that is taken back takes its header along") {
         const file_size_limit limit(1000000);
         CHECK(p.send(rows) == MQB_RETRY);
     }
-    CHECK(read_file(dir / "out") == "");
+    CHECK(content_of(dir / "out") == "");
     CHECK(p.send(rows) == MQB_OK);
-    const std::string text = read_file(dir / "out");
+    const std::string text = content_of(dir / "out");
     CHECK(text.size() == 2 + 2000 * 1001);
     CHECK(text.starts_with("a\nxxx"));
 }
@@ -134,6 +134,6 @@ TEST_CASE("csv: a row that a kill leaves half-written is cut from its beginning,
         REQUIRE(ended == 0);
         CHECK(append(dir / "out", {R"({"a":4,"b":5})"}) == "file target '" + (dir / "out") + "': " + std::to_string(half.size()) +
                                                                " bytes of a record that was not finished were cut from its end\n");
-        CHECK(read_file(dir / "out") == "a,b\n0,\"before\n\"\n1,\"x\n\"\"\n\"\n2,y\n4,5\n");
+        CHECK(content_of(dir / "out") == "a,b\n0,\"before\n\"\n1,\"x\n\"\"\n\"\n2,y\n4,5\n");
     }
 }

@@ -41,7 +41,7 @@ names parts_of(const scratch& dir) {
     for (const auto& one : std::filesystem::directory_iterator(dir / "parts")) {
         const std::string name = one.path().filename().string();
         const std::size_t at = name.rfind('-') - 20;
-        std::string text = read_file(one.path().string());
+        std::string text = content_of(one.path().string());
         std::erase(text, '\n');
         all.push_back(std::to_string(std::stoul(name.substr(at, 20))) + "-" + std::to_string(std::stoul(name.substr(at + 21, 20))) + ":" +
                       text);

@@ -34,7 +34,7 @@ std::int64_t real_now_ms() {
 std::vector<std::string> contents(const scratch& dir) {
     std::vector<std::string> all;
     for (const std::string& name : files_of(dir))
-        if (!name.ends_with(".writing")) all.push_back(read_file(dir / name.c_str()));
+        if (!name.ends_with(".writing")) all.push_back(content_of(dir / name.c_str()));
     return all;
 }
 
@@ -116,7 +116,7 @@ TEST_CASE("rolling: the first record of a period begins the next file, whenever 
     later.connect();
     later.at(real_now_ms());
     later.send({"h"});
-    CHECK(read_file(dir / "out") == "f\ng\nh\n");  // written a moment ago
+    CHECK(content_of(dir / "out") == "f\ng\nh\n");  // written a moment ago
     later.at(real_now_ms() + 5 * hour_ms);
     later.send({"i"});
     CHECK(contents(dir) == names{"i\n", "a\nb\n", "c\nd\ne\n", "f\ng\nh\n"});
@@ -140,11 +140,11 @@ TEST_CASE("rolling: a file that cannot be renamed is written on, and that is sai
     if (::access(dir.path.c_str(), W_OK) != 0) {  // not for root
         CHECK(p.send({"b", "c"}) == MQB_OK);
         CHECK(p.host.warnings == names{"file target '" + (dir / "out") + "' is written on: it cannot be renamed: Permission denied"});
-        CHECK(read_file(dir / "out") == "a\nb\nc\n");
+        CHECK(content_of(dir / "out") == "a\nb\nc\n");
     }
     REQUIRE(::chmod(dir.path.c_str(), 0700) == 0);
     CHECK(p.send({"d"}) == MQB_OK);
-    CHECK(read_file(dir / "out") == "d\n");
+    CHECK(content_of(dir / "out") == "d\n");
 }
 
 TEST_CASE("rolling: when the disk is full in the second file of a batch, what the first has is done and only the rest is taken back") {
@@ -156,7 +156,7 @@ TEST_CASE("rolling: when the disk is full in the second file of a batch, what th
         const file_size_limit limit(1500);
         CHECK(p.send(payloads) == MQB_RETRY);
         CHECK(p.outcomes == results{MQB_DONE, MQB_DONE, MQB_AGAIN, MQB_UNSENT});
-        CHECK(read_file(dir / "out") == "");
+        CHECK(content_of(dir / "out") == "");
     }
     CHECK(p.send({payloads[2], payloads[3]}) == MQB_OK);
     CHECK(contents(dir) == names{"d\n", payloads[0] + "\n", payloads[1] + "\n", payloads[2] + "\n"});
@@ -224,8 +224,8 @@ TEST_CASE("where no new file can be made, the messages wait") {
     CHECK(p.outcomes == results{MQB_UNSENT});
     std::filesystem::create_directory(dir / "logs");
     CHECK(p.send({"b"}) == MQB_OK);
-    CHECK(read_file(dir / "logs/out") == "b\n");
-    CHECK(read_file(dir / "old/out") == "a\n");
+    CHECK(content_of(dir / "logs/out") == "b\n");
+    CHECK(content_of(dir / "old/out") == "a\n");
 }
 
 TEST_CASE("a new file that cannot be appended to is left alone however often it is tried") {
@@ -239,7 +239,7 @@ TEST_CASE("a new file that cannot be appended to is left alone however often it 
         std::filesystem::rename(dir / "out", dir / "old");
         write_file(dir / "out", other);
         for (int attempt = 0; attempt < 3; ++attempt) CHECK(p.send({R"({"a":2})"}) == MQB_RETRY);
-        CHECK(read_file(dir / "out") == other);
+        CHECK(content_of(dir / "out") == other);
         std::filesystem::remove(dir / "out");
         CHECK(p.send({R"({"a":2})"}) == MQB_OK);
         CHECK(std::filesystem::file_size(dir / "out") == std::filesystem::file_size(dir / "old"));
@@ -255,7 +255,7 @@ TEST_CASE("rolling with fsync: nothing is written into a new file whose folder i
     for (int attempt = 0; attempt < 2; ++attempt) {
         CHECK(p.send({"a", "b", "c"}) == MQB_RETRY);
         CHECK(p.outcomes == (attempt == 0 ? results{MQB_DONE, MQB_DONE, MQB_UNSENT} : results(3, MQB_UNSENT)));
-        CHECK(read_file(dir / "out").empty());
+        CHECK(content_of(dir / "out").empty());
     }
     syncs.fail_folders(0);
     CHECK(p.send({"c"}) == MQB_OK);

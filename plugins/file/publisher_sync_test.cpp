@@ -27,6 +27,21 @@ TEST_CASE("fsync batch: a batch is on the disk before it is done") {
     CHECK(syncs.descriptors().size() == before + 2);
 }
 
+TEST_CASE("fsync auto: what an input will not give again is synchronised") {
+    for (const bool keeps : {false, true}) {
+        scratch dir;
+        sync_under_test syncs;
+        std::size_t before = 0;
+        {
+            publisher_under_test p(config(dir / "out", R"("auto")"), keeps ? MQB_KEEPS_POSITION : MQB_ACKNOWLEDGES);
+            p.connect();
+            before = syncs.descriptors().size();
+            CHECK(p.send({"a"}) == MQB_OK);
+        }
+        CHECK((syncs.descriptors().size() > before) == keeps);
+    }
+}
+
 TEST_CASE("fsync batch: a batch that cannot be synchronised is taken back, and written again into a file that is opened again") {
     for (const int error : {EIO, ENOSPC}) {
         scratch dir;
@@ -38,10 +53,10 @@ TEST_CASE("fsync batch: a batch that cannot be synchronised is taken back, and w
         CHECK(p.send({"b", "c"}) == MQB_DISCONNECTED);
         CHECK(p.why.starts_with("cannot synchronise file target '" + (dir / "out") + "': "));
         CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT});
-        CHECK(read_file(dir / "out") == "a\n");
+        CHECK(content_of(dir / "out") == "a\n");
         CHECK(p.connect() == "");
         CHECK(p.send({"b", "c"}) == MQB_OK);
-        CHECK(read_file(dir / "out") == "a\nb\nc\n");
+        CHECK(content_of(dir / "out") == "a\nb\nc\n");
     }
 }
 
@@ -108,7 +123,7 @@ TEST_CASE("fsync periodic: a message is done at once, and on the disk without an
     CHECK(p.outcomes == results{MQB_DONE});
     syncs.let_go();
     syncs.wait_for(before + 2);
-    CHECK(read_file(dir / "out") == "a\nb\n");
+    CHECK(content_of(dir / "out") == "a\nb\n");
 }
 
 TEST_CASE("fsync periodic: a sync that failed closes the file, says what it means, and is never tried again") {
@@ -130,7 +145,7 @@ TEST_CASE("fsync periodic: a sync that failed closes the file, says what it mean
     CHECK(p.connect() == "");
     CHECK(p.host.warnings.empty());  // it was said already
     CHECK(p.send({"b"}) == MQB_OK);
-    CHECK(read_file(dir / "out") == "a\nb\n");
+    CHECK(content_of(dir / "out") == "a\nb\n");
 }
 
 TEST_CASE("fsync periodic: the end synchronises what is left, and says when that fails") {

@@ -28,17 +28,18 @@ TEST_CASE("batches are appended in order, in every format") {
     CHECK(raw.outcomes == results{MQB_DONE, MQB_DONE, MQB_DONE});
     CHECK(raw.send({"c"}) == MQB_OK);
     CHECK(raw.send({}) == MQB_OK);
-    CHECK(read_file(dir / "raw") == "a\n\nb\r\nc\n");
+    CHECK(content_of(dir / "raw") == "a\n\nb\r\nc\n");
 
     publisher_under_test normal(config(dir / "normal", R"("format":"normal","fsync":"batch")"));
     normal.connect();
     normal.send({"{\"a\":1}"});
-    CHECK(read_file(dir / "normal") == "{\"message_id\":\"00000000-0000-0000-0000-000000000001\",\"payload\":\"{\\\"a\\\":1}\"}\n");
+    CHECK(content_of(dir / "normal") == "{\"message_id\":\"00000000-0000-0000-0000-000000000001\",\"payload\":\"{\\\"a\\\":1}\"}\n");
 
     publisher_under_test json(config(dir / "json", R"("format":"json","delimiter":"0x1e")"));
     json.connect();
     json.send({"{\"a\":1}"});
-    CHECK(read_file(dir / "json") == "{\"message_id\":\"00000000-0000-0000-0000-000000000001\",\"payload\":{\"a\":1},\"metadata\":{}}\x1e");
+    CHECK(content_of(dir / "json") ==
+          "{\"message_id\":\"00000000-0000-0000-0000-000000000001\",\"payload\":{\"a\":1},\"metadata\":{}}\x1e");
 }
 
 TEST_CASE("large payloads and large batches are written whole") {
@@ -52,7 +53,7 @@ TEST_CASE("large payloads and large batches are written whole") {
     publisher_under_test p(config(dir / "out"));
     p.connect();
     CHECK(p.send(payloads) == MQB_OK);
-    CHECK(read_file(dir / "out") == expected);
+    CHECK(content_of(dir / "out") == expected);
 }
 
 TEST_CASE("what is longer than max_message_bytes is refused, and the rest of its batch is written") {
@@ -61,11 +62,11 @@ TEST_CASE("what is longer than max_message_bytes is refused, and the rest of its
     p.connect();
     CHECK(p.send({"long1", "abc", "long2", "", "long3"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED, MQB_DONE, MQB_REFUSED, MQB_DONE, MQB_REFUSED});
-    CHECK(read_file(dir / "out") == "abc\n\n");
+    CHECK(content_of(dir / "out") == "abc\n\n");
     CHECK(p.send({"long4"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED});
     CHECK(p.send({"d"}) == MQB_OK);
-    CHECK(read_file(dir / "out") == "abc\n\nd\n");
+    CHECK(content_of(dir / "out") == "abc\n\nd\n");
 }
 
 TEST_CASE("a record without its delimiter gets it before the next one") {
@@ -76,7 +77,7 @@ TEST_CASE("a record without its delimiter gets it before the next one") {
     CHECK(p.host.warnings.size() == 1);
     p.send({"a"});
     p.send({"b"});
-    CHECK(read_file(dir / "out") == "half\na\nb\n");
+    CHECK(content_of(dir / "out") == "half\na\nb\n");
 }
 
 TEST_CASE("a batch that does not fit is taken back whole, and is sent again when there is room") {
@@ -91,10 +92,10 @@ TEST_CASE("a batch that does not fit is taken back whole, and is sent again when
         CHECK(p.why == "cannot write to file target '" + (dir / "out") + "': File too large");
         CHECK(p.outcomes[0] == MQB_AGAIN);
         CHECK(std::vector(p.outcomes.begin() + 1, p.outcomes.end()) == results(899, MQB_UNSENT));
-        CHECK(read_file(dir / "out") == "first\n");
+        CHECK(content_of(dir / "out") == "first\n");
     }
     CHECK(p.send(payloads) == MQB_OK);
-    CHECK(read_file(dir / "out").size() == 6 + 900 * 1001);
+    CHECK(content_of(dir / "out").size() == 6 + 900 * 1001);
 }
 
 TEST_CASE("a file that was removed is told and made again") {
@@ -108,7 +109,7 @@ TEST_CASE("a file that was removed is told and made again") {
     CHECK(p.outcomes == results{MQB_UNSENT});
     CHECK(p.connect() == "");
     CHECK(p.send({"b"}) == MQB_OK);
-    CHECK(read_file(dir / "out") == "b\n");
+    CHECK(content_of(dir / "out") == "b\n");
 }
 
 TEST_CASE("what cannot be written is refused with path and reason") {
@@ -131,5 +132,5 @@ TEST_CASE("a folder that is gone while it runs is waited for") {
     std::filesystem::create_directory(folder);
     CHECK(p.connect() == "");
     CHECK(p.send({"b"}) == MQB_OK);
-    CHECK(read_file(out) == "b\n");
+    CHECK(content_of(out) == "b\n");
 }

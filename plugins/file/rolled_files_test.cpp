@@ -31,13 +31,13 @@ TEST_CASE("rolled files are named by the time, never before or in the place of a
     roll(2000);
     CHECK(files_of(dir) == names{"a.b-19700101T000001.000Z.csv", "a.b-19700101T000001.001Z.csv", "a.b-19700101T000001.002Z.csv",
                                  "a.b-19700101T000002.000Z.csv"});
-    CHECK(read_file(dir / "a.b-19700101T000001.002Z.csv") == "500");
+    CHECK(content_of(dir / "a.b-19700101T000001.002Z.csv") == "500");
 
     rolled_files later(dir / "a.b.csv");  // a start with the clock set back
     later.look();
     write_file(dir / "a.b.csv", "x");
     CHECK(later.roll(1) == 0);
-    CHECK(read_file(dir / "a.b-19700101T000002.001Z.csv") == "x");
+    CHECK(content_of(dir / "a.b-19700101T000002.001Z.csv") == "x");
 }
 
 TEST_CASE("what a file is packed in stays at the end of its name") {
@@ -58,8 +58,8 @@ TEST_CASE("a name that another program has taken is left alone") {
     write_file(dir / "out-19700101T000001.000Z", "theirs");
     write_file(dir / "out", "ours");
     CHECK(rolled.roll(1000) == 0);
-    CHECK(read_file(dir / "out-19700101T000001.000Z") == "theirs");
-    CHECK(read_file(dir / "out-19700101T000001.001Z") == "ours");
+    CHECK(content_of(dir / "out-19700101T000001.000Z") == "theirs");
+    CHECK(content_of(dir / "out-19700101T000001.001Z") == "ours");
     CHECK(rolled.roll(3000) == ENOENT);
 }
 
@@ -71,9 +71,9 @@ TEST_CASE("a symbolic link stays, and what it means is renamed") {
     rolled_files rolled(dir / "out.txt");
     rolled.look();
     CHECK(rolled.roll(1000) == 0);
-    CHECK(read_file(dir / "there/real-19700101T000001.000Z.txt") == "x");
+    CHECK(content_of(dir / "there/real-19700101T000001.000Z.txt") == "x");
     write_file(dir / "out.txt", "y");
-    CHECK(read_file(dir / "there/real.txt") == "y");
+    CHECK(content_of(dir / "there/real.txt") == "y");
 }
 
 TEST_CASE("the oldest are removed, and only what was rolled") {

@@ -60,7 +60,7 @@ TEST_CASE("what is acknowledged is deleted, a last record without delimiter too"
         CHECK(c.all() == texts{"33"});
         CHECK(c.last == MQB_END);
     }
-    CHECK(read_file(dir / "in").empty());
+    CHECK(content_of(dir / "in").empty());
     CHECK(count_files(dir) == 1);
 }
 
@@ -79,7 +79,7 @@ TEST_CASE("a last record that is too long and lacks its delimiter is taken when 
             CHECK(c.all() == texts{"0123"});
             CHECK(c.host.counts["records_refused"] == 1);
         }
-        CHECK(read_file(dir / "in").empty());
+        CHECK(content_of(dir / "in").empty());
     }
 }
 
@@ -96,9 +96,9 @@ TEST_CASE("what is not acknowledged stays, and comes to the next reader") {
         CHECK(c.got[0].payload == "1");
         CHECK(c.settle(2) == 2);
         c.free_batch();
-        CHECK(read_file(dir / "in.consumed") == "00000000000000000007");
+        CHECK(content_of(dir / "in.consumed") == "00000000000000000007");
     }
-    CHECK(read_file(dir / "in") == "3\n4\n");
+    CHECK(content_of(dir / "in") == "3\n4\n");
     struct stat is {};
     REQUIRE(::stat((dir / "in").c_str(), &is) == 0);
     CHECK((is.st_mode & 07777) == 0640);
@@ -117,17 +117,17 @@ TEST_CASE("the header of a CSV file stays") {
             c.settle(1);
             c.free_batch();
         }
-        CHECK(read_file(dir / "in") == header + "3,4\n5,6\n");
+        CHECK(content_of(dir / "in") == header + "3,4\n5,6\n");
         {
             reader c(dir, csv);
             CHECK(c.rest(1).size() == 2);
         }
-        CHECK(read_file(dir / "in") == header);
+        CHECK(content_of(dir / "in") == header);
         CHECK(reader(dir, csv).rest().empty());
-        CHECK(read_file(dir / "in") == header);
+        CHECK(content_of(dir / "in") == header);
         write_file(dir / "in", "7,8\n", true);
         CHECK(reader(dir, csv).rest().size() == 1);
-        CHECK(read_file(dir / "in") == header);
+        CHECK(content_of(dir / "in") == header);
         CHECK(count_files(dir) == 1);
     }
 }
@@ -166,17 +166,17 @@ TEST_CASE("a reader that has come to the end cuts once a second, and goes on wit
     CHECK(c.all() == texts{"ha"});  // and nothing came to it meanwhile
     c.host.time += 1'000'000'000;
     CHECK(c.all().empty());
-    CHECK(read_file(dir / "in") == "");
+    CHECK(content_of(dir / "in") == "");
     write_file(dir / "in", "3\n4", true);
     CHECK(c.all() == texts{"3"});
-    CHECK(read_file(dir / "in") == "3\n4");
+    CHECK(content_of(dir / "in") == "3\n4");
     c.host.time += 50'000'000;
     write_file(dir / "in", "4\n5\n", true);
     CHECK(c.all() == texts{"44", "5"});
     c.host.time += 1'000'000'000;
     CHECK(c.all().empty());
-    CHECK(read_file(dir / "in") == "");
-    CHECK(read_file(dir / "in.consumed") == "00000000000000000000");
+    CHECK(content_of(dir / "in") == "");
+    CHECK(content_of(dir / "in.consumed") == "00000000000000000000");
 }
 
 TEST_CASE("what a writer puts into the old file, before or after it was cut, is not lost") {
@@ -188,7 +188,7 @@ TEST_CASE("what a writer puts into the old file, before or after it was cut, is 
         CHECK(c.all() == texts{"1"});
         c.host.time += 1'000'000'000;
         CHECK(c.all().empty());
-        CHECK(read_file(dir / "in") == "");
+        CHECK(content_of(dir / "in") == "");
         writer << "2\n" << std::flush;
         CHECK(c.all() == texts{"2"});
         writer << "3\n" << std::flush;
@@ -212,7 +212,7 @@ TEST_CASE("a kill before, in the middle of and after a cut loses nothing, and wh
         // As a kill leaves it: settled and not cut.
         fs::copy(dir.path, dir.path + "-killed", fs::copy_options::recursive);
     }
-    CHECK(read_file(dir / "in") == "x\nx\nx\nx\n");
+    CHECK(content_of(dir / "in") == "x\nx\nx\nx\n");
     fs::remove_all(dir.path + "-killed");
 
     // Between the new file and the new position.
@@ -245,8 +245,8 @@ TEST_CASE("a kill after the settle and before the cut does not give what was set
     fs::remove(dir / "in.rest.tmp");
     { reader only_connects(dir); }
     fs::create_directory(dir / "in.rest.tmp");
-    CHECK(read_file(dir / "in") == "1\n2\n3\n");
-    CHECK(read_file(dir / "in.consumed") == "00000000000000000004");
+    CHECK(content_of(dir / "in") == "1\n2\n3\n");
+    CHECK(content_of(dir / "in.consumed") == "00000000000000000004");
     {
         reader c(dir);
         CHECK(c.rest() == texts{"3"});
@@ -254,7 +254,7 @@ TEST_CASE("a kill after the settle and before the cut does not give what was set
     }
     fs::remove(dir / "in.rest.tmp");
     CHECK(reader(dir).rest().empty());
-    CHECK(read_file(dir / "in") == "");
+    CHECK(content_of(dir / "in") == "");
 }
 
 TEST_CASE("what is freed unsettled comes again though the file was cut meanwhile") {
@@ -296,8 +296,8 @@ TEST_CASE("a file that was renamed is not cut, and the one that has the path is"
         c.host.time += 1'000'000'000;
         CHECK(c.all(1) == texts{"3", "4"});
     }
-    CHECK(read_file(dir / "in.1") == "1\n2\n");
-    CHECK(read_file(dir / "in") == "");
+    CHECK(content_of(dir / "in.1") == "1\n2\n");
+    CHECK(content_of(dir / "in") == "");
 }
 
 TEST_CASE("what is freed unsettled over a rotation comes again, and is deleted in the end") {
@@ -318,8 +318,8 @@ TEST_CASE("what is freed unsettled over a rotation comes again, and is deleted i
         c.free_batch();
         CHECK(c.all(1) == texts{"1", "2", "3", "4"});
     }
-    CHECK(read_file(dir / "in.1") == "1\n2\n");
-    CHECK(read_file(dir / "in") == "");
+    CHECK(content_of(dir / "in.1") == "1\n2\n");
+    CHECK(content_of(dir / "in") == "");
 }
 
 TEST_CASE("a record goes when every subscriber of the process has acknowledged it") {
@@ -334,12 +334,12 @@ TEST_CASE("a record goes when every subscriber of the process has acknowledged i
         CHECK(slow.got[0].payload == "1");
         quick.host.time += 2'000'000'000;
         CHECK(quick.all().empty());
-        CHECK(read_file(dir / "in") == "old\n1\n2\n3\n");
+        CHECK(content_of(dir / "in") == "old\n1\n2\n3\n");
         CHECK(slow.settle(2) == 2);
         slow.free_batch();
         quick.host.time += 2'000'000'000;
         CHECK(quick.all().empty());
-        CHECK(read_file(dir / "in") == "old\n3\n");
+        CHECK(content_of(dir / "in") == "old\n3\n");
         CHECK(slow.all() == texts{"3"});
         write_file(dir / "in", "4\n", true);
         CHECK(slow.all() == texts{"4"});
@@ -350,12 +350,12 @@ TEST_CASE("a record goes when every subscriber of the process has acknowledged i
         CHECK(slow.all() == texts{"5"});
         slow.host.time += 4'000'000'000;
         CHECK(slow.all().empty());
-        CHECK(read_file(dir / "in") == "old\n5\n");
+        CHECK(content_of(dir / "in") == "old\n5\n");
         CHECK(quick.all() == texts{"5"});
     }
-    CHECK(read_file(dir / "in") == "old\n");
+    CHECK(content_of(dir / "in") == "old\n");
     { reader none(dir, subscribe, false); }
-    CHECK(read_file(dir / "in") == "old\n");  // what was there before is nobody's
+    CHECK(content_of(dir / "in") == "old\n");  // what was there before is nobody's
     CHECK(count_files(dir) == 1);
 }
 

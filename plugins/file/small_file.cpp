@@ -28,6 +28,12 @@ bool may_pass(int error) noexcept {
     return std::find(std::begin(all), std::end(all), error) != std::end(all);
 }
 
+sdk::failure unwritten(const std::string& path, int error) {
+    const bool is_forbidden = error == EACCES || error == EPERM || error == EROFS || error == ENAMETOOLONG;
+    return {is_forbidden ? sdk::status::bad_config : sdk::status::retry,
+            sdk::join("cannot write '", path, "': ", std::generic_category().message(error))};
+}
+
 int write_whole(int to, std::string_view text) {
     while (!text.empty()) {
         const ssize_t size = ::write(to, text.data(), text.size());

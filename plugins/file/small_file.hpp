@@ -6,10 +6,15 @@
 #include <string>
 #include <string_view>
 
+#include <mqb/sdk/status.hpp>
+
 namespace mqb::file {
 
 // Whether what failed with this errno may work later, without somebody who changes the configuration.
 bool may_pass(int error) noexcept;
+
+// What to throw for a file that cannot be written: bad configuration where it is forbidden, else to be tried again.
+sdk::failure unwritten(const std::string& path, int error);
 
 // None: not there. Throws sdk::failure where it cannot be read.
 std::optional<std::string> read_small_file(const std::string& path);

@@ -59,7 +59,7 @@ TEST_CASE("what comes to a file whose records are deleted is in the parts after 
         CHECK(first.reader.connect() == "");
         first.pass();
     }
-    CHECK(read_file(way.in("in")).empty());
+    CHECK(content_of(way.in("in")).empty());
     write_file(way.in("in"), "4\n5\n6\n");
     {
         route::run second(way);
@@ -114,7 +114,7 @@ TEST_CASE("files of a pattern are in the parts once, however many there are and 
     const auto written = [&] {
         std::string all;
         texts parts;
-        for (const auto& one : fs::directory_iterator(dir / "parts")) parts.push_back(read_file(one.path().string()));
+        for (const auto& one : fs::directory_iterator(dir / "parts")) parts.push_back(content_of(one.path().string()));
         std::sort(parts.begin(), parts.end());
         for (const std::string& one : parts) all += one.substr(0, one.size() - 1) + " ";
         return all;

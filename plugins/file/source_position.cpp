@@ -3,6 +3,7 @@
 #include <array>
 #include <charconv>
 #include <cstdio>
+#include <filesystem>
 
 #include <mqb/sdk/text.hpp>
 
@@ -64,7 +65,10 @@ std::optional<source_position> position_reader::look(sdk::metadata_view metadata
         if (!is_same) {
             kind_ = of.kind;
             place_.assign(said).append(epoch_text);
-            source_ = name_for_files(of.kind, said, place_);
+            // The same relative path is another file in another folder, whose records would be taken for repeats.
+            const bool is_path = of.kind == "file" && !said.empty();
+            source_ = name_for_files(of.kind, said,
+                                     is_path ? std::filesystem::absolute(said).lexically_normal().string().append(epoch_text) : place_);
         }
         return source_position{source_, *partition, *number};
     }

@@ -48,10 +48,18 @@ struct part_call : mqb_send {
     std::string why;
 };
 
+// What a power cut takes of the output cannot be read again from an input that has gone on. Of a template each file that is
+// closed for another one would be synchronised, many times for a batch: that has to be asked for.
+config with_fsync(config chosen, const sdk::context& made) {
+    if (chosen.fsync == fsync_mode::by_input)
+        chosen.fsync = made.input_promises(MQB_KEEPS_POSITION) && !chosen.path.has_tokens() ? fsync_mode::periodic : fsync_mode::off;
+    return chosen;
+}
+
 }  // namespace
 
 target::target(const sdk::context& made, config chosen)
-    : sdk::publisher(made), config_(std::move(chosen)), files_(made.raw().host, config_) {
+    : sdk::publisher(made), config_(with_fsync(std::move(chosen), made)), files_(made.raw().host, config_) {
     if (!config_.path.has_tokens()) one_.emplace(made, config_);
 }
 

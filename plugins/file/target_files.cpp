@@ -72,7 +72,7 @@ void target_files::make_folders(const std::string& path) const {
     for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
         const std::string folder = path.substr(0, end);
         int error = ::mkdir(folder.c_str(), 0777) == 0 ? 0 : errno;
-        if (error == 0 && config_.fsync != fsync_mode::off) {
+        if (error == 0 && config_.syncs()) {
             error = sync_directory_of(folder);
             if (may_pass(error)) ::rmdir(folder.c_str());
         }

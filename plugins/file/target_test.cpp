@@ -44,9 +44,9 @@ TEST_CASE("each message goes to the file that it names, and the order of each fi
         CHECK(p.outcomes == results(6, MQB_DONE));
         CHECK(p.send({"fr:3", "de:4"}) == MQB_OK);
         CHECK(p.send({}) == MQB_OK);
-        CHECK(read_file(dir / "de") == "de:1\nde:2\nde:3\nde:4\n");
-        CHECK(read_file(dir / "fr") == "fr:1\nfr:2\nfr:3\n");
-        CHECK(read_file(dir / "us") == "us:1\n");
+        CHECK(content_of(dir / "de") == "de:1\nde:2\nde:3\nde:4\n");
+        CHECK(content_of(dir / "fr") == "fr:1\nfr:2\nfr:3\n");
+        CHECK(content_of(dir / "us") == "us:1\n");
         CHECK(std::filesystem::exists(dir / "de.writing"));
     }
     CHECK(files_of(dir) == std::vector<std::string>{"de", "fr", "us"});
@@ -84,7 +84,7 @@ TEST_CASE("what can be no file refuses its own messages alone") {
     CHECK(p.texts[0] == "file target '" + (dir / "folder") + "' is a directory, not a file");
     CHECK(p.texts[2] == p.texts[0]);
     CHECK(p.texts[3].starts_with("cannot open file target '" + (dir / "de/x") + "': "));
-    CHECK(read_file(dir / "de") == "de:1\n");
+    CHECK(content_of(dir / "de") == "de:1\n");
 }
 
 TEST_CASE("what one file refuses of its messages is refused") {
@@ -100,8 +100,8 @@ TEST_CASE("folders that are not there are made, and brought to the disk where fs
     sync_under_test syncs;
     files_under_test p(dir, R"("fsync":"batch")");
     CHECK(p.send({"a/b/c:1", "a/d:1"}) == MQB_OK);
-    CHECK(read_file(dir / "a/b/c") == "a/b/c:1\n");
-    CHECK(read_file(dir / "a/d") == "a/d:1\n");
+    CHECK(content_of(dir / "a/b/c") == "a/b/c:1\n");
+    CHECK(content_of(dir / "a/d") == "a/d:1\n");
 }
 
 TEST_CASE("a folder that cannot be made for now refuses nothing, and is made later") {
@@ -112,14 +112,14 @@ TEST_CASE("a folder that cannot be made for now refuses nothing, and is made lat
     CHECK(p.send({"de:1", "a/b:1", "!"}) == MQB_RETRY);
     CHECK(p.why == "the folder '" + (dir / "a") + "' of file target '" + (dir / "a/b") + "' cannot be made: No space left on device");
     CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT, MQB_UNSENT});
-    CHECK(read_file(dir / "de").empty());
+    CHECK(content_of(dir / "de").empty());
     disk.fail_new_folders(0);
     disk.fail_folders(EIO);
     CHECK(p.send({"a/b:1"}) == MQB_RETRY);
     CHECK_FALSE(std::filesystem::exists(dir / "a"));
     disk.fail_folders(0);
     CHECK(p.send({"de:1", "a/b:1"}) == MQB_OK);
-    CHECK(read_file(dir / "a/b") == "a/b:1\n");
+    CHECK(content_of(dir / "a/b") == "a/b:1\n");
     disk.fail_new_folders(EACCES);
     CHECK(p.send({"b/c:1", "de:2"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED, MQB_DONE});
@@ -133,9 +133,9 @@ TEST_CASE("a folder that was moved away while its file is open is made again") {
     CHECK(p.send({"c:2", "a/b:2"}) == MQB_RETRY);
     CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT});
     CHECK(p.send({"c:2", "a/b:2"}) == MQB_OK);
-    CHECK(read_file(dir / "old/b") == "a/b:1\n");
-    CHECK(read_file(dir / "a/b") == "a/b:2\n");
-    CHECK(read_file(dir / "c") == "c:1\nc:2\n");
+    CHECK(content_of(dir / "old/b") == "a/b:1\n");
+    CHECK(content_of(dir / "a/b") == "a/b:2\n");
+    CHECK(content_of(dir / "c") == "c:1\nc:2\n");
 }
 
 TEST_CASE("no more files are open than may be; one that was closed is gone on with") {
@@ -149,8 +149,8 @@ TEST_CASE("no more files are open than may be; one that was closed is gone on wi
         expected += "a:1\na:2\na:3\n";
         CHECK(open_files() <= before + 4);  // with a note beside each
     }
-    CHECK(read_file(dir / "a") == expected);
-    CHECK(read_file(dir / "b") == "b:1\nb:1\nb:1\n");
+    CHECK(content_of(dir / "a") == expected);
+    CHECK(content_of(dir / "b") == "b:1\nb:1\nb:1\n");
     // The ones that were written last are open.
     CHECK(files_of(dir) == std::vector<std::string>{"a", "a.writing", "b", "c", "d", "d.writing"});
 }
@@ -177,12 +177,12 @@ TEST_CASE("a batch that one file has no room for is taken back from all of them,
         CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT, MQB_AGAIN, MQB_AGAIN, MQB_UNSENT, MQB_UNSENT});
         CHECK(p.texts[0].ends_with("what went to other files was taken back"));
     }
-    CHECK(read_file(dir / "a") == "a:0\n");
-    CHECK(read_file(dir / "big") == "big:0\n");
+    CHECK(content_of(dir / "a") == "a:0\n");
+    CHECK(content_of(dir / "big") == "big:0\n");
     CHECK_FALSE(std::filesystem::exists(dir / "c"));
     CHECK(p.send({"a:1", large, "a:2", "c:1"}) == MQB_OK);
-    CHECK(read_file(dir / "a") == "a:0\na:1\na:2\n");
-    CHECK(read_file(dir / "big") == "big:0\n" + large + "\n");
+    CHECK(content_of(dir / "a") == "a:0\na:1\na:2\n");
+    CHECK(content_of(dir / "big") == "big:0\n" + large + "\n");
 }
 
 TEST_CASE("what is taken back of the first batch of a CSV file takes its header along") {
@@ -196,9 +196,9 @@ TEST_CASE("what is taken back of the first batch of a CSV file takes its header 
         const file_size_limit full(100000);
         CHECK(p.send({R"({"k":"1"})", large}) == MQB_RETRY);
     }
-    CHECK(read_file(dir / "small").empty());
+    CHECK(content_of(dir / "small").empty());
     CHECK(p.send({R"({"k":"1"})", R"({"k":"2"})"}) == MQB_OK);
-    CHECK(read_file(dir / "small") == "k\n1\n2\n");
+    CHECK(content_of(dir / "small") == "k\n1\n2\n");
 }
 
 TEST_CASE("a file that cannot be synchronised is opened again, and what went to others comes again too") {
@@ -211,8 +211,8 @@ TEST_CASE("a file that cannot be synchronised is opened again, and what went to 
     CHECK(p.why.starts_with("cannot synchronise file target '" + (dir / "a") + "': "));
     CHECK(p.connect() == "");
     CHECK(p.send({"a:1", "b:1"}) == MQB_OK);
-    CHECK(read_file(dir / "a") == "a:0\na:1\n");
-    CHECK(read_file(dir / "b") == "b:0\nb:1\n");
+    CHECK(content_of(dir / "a") == "a:0\na:1\n");
+    CHECK(content_of(dir / "b") == "b:0\nb:1\n");
 }
 
 TEST_CASE("a file that was removed, or moved away, is begun anew") {
@@ -221,13 +221,13 @@ TEST_CASE("a file that was removed, or moved away, is begun anew") {
     p.send({"a:0", "b:0"});
     std::filesystem::rename(dir / "b", dir / "b.1");
     CHECK(p.send({"b:1"}) == MQB_OK);
-    CHECK(read_file(dir / "b") == "b:1\n");
+    CHECK(content_of(dir / "b") == "b:1\n");
     std::filesystem::remove(dir / "a");
     CHECK(p.send({"b:2", "a:1"}) == MQB_DISCONNECTED);
     CHECK(p.connect() == "");
     CHECK(p.send({"b:2", "a:1"}) == MQB_OK);
-    CHECK(read_file(dir / "a") == "a:1\n");
-    CHECK(read_file(dir / "b") == "b:1\nb:2\n");
+    CHECK(content_of(dir / "a") == "a:1\n");
+    CHECK(content_of(dir / "b") == "b:1\nb:2\n");
 }
 
 TEST_CASE("half a record of a publisher that was killed is cut from each file") {
@@ -243,7 +243,7 @@ TEST_CASE("half a record of a publisher that was killed is cut from each file") 
     std::filesystem::rename(dir / "note", dir / "a.writing");
     files_under_test p(dir);
     CHECK(p.send({"a:2"}) == MQB_OK);
-    CHECK(read_file(dir / "a") == "a:0\na:1\na:2\n");
+    CHECK(content_of(dir / "a") == "a:0\na:1\na:2\n");
     CHECK(p.host.warnings ==
           std::vector<std::string>{"file target '" + (dir / "a") + "': 4 bytes of a record that was not finished were cut from its end"});
 }

@@ -37,7 +37,7 @@ struct scratch {
 inline void write_file(const std::string& path, std::string_view text, bool append = false) {
     std::ofstream(path, append ? std::ios::binary | std::ios::app : std::ios::binary) << text;
 }
-inline std::string read_file(const std::string& path) {
+inline std::string content_of(const std::string& path) {
     std::ifstream in(path, std::ios::binary);
     return {std::istreambuf_iterator<char>(in), {}};
 }
@@ -126,13 +126,14 @@ struct letter {
 // One handle of either side. Throws the text of a failing create.
 template <class Handle>
 struct made {
-    made(std::uint32_t side, const std::string& config, bool drain) {
+    made(std::uint32_t side, const std::string& config, bool drain, std::uint32_t input_flags = 0) {
         const mqb_factory& factory = *mqb_plugin_v1()->factories[0];
         call<mqb_create> c;
         c.host = &host;
         c.config = sdk::text_of(config);
         c.side = side;
         c.drain = drain;
+        c.input_flags = input_flags;
         if (factory.create(&c) != MQB_OK) throw std::runtime_error(c.why());
         handle = static_cast<Handle*>(c.made);
     }
@@ -222,7 +223,8 @@ struct consumer_under_test : made<mqb_consumer> {
 };
 
 struct publisher_under_test : made<mqb_publisher> {
-    explicit publisher_under_test(const std::string& config) : made(MQB_SIDE_PUBLISHER, config, false) {}
+    explicit publisher_under_test(const std::string& config, std::uint32_t input_flags = 0)
+        : made(MQB_SIDE_PUBLISHER, config, false, input_flags) {}
 
     // metadata: none, or a block for each.
     mqb_status send(const std::vector<std::string>& payloads, const std::vector<std::string>& metadata = {}) {

@@ -15,7 +15,9 @@ consumer::consumer(const sdk::context& made, const config& with) : sdk::consumer
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::message).takes(MQB_NACK).stable_identity();
-    if (!with.where().is_socket()) all.takes(MQB_REPLY).takes(MQB_REPLY_MORE).emptied_at_stop();
+    if (!with.where().is_socket()) all.takes(MQB_REPLY).takes(MQB_REPLY_MORE);
+    // With confirmations the publishers keep what is not settled, and nothing else.
+    with.where().is_socket() && with.ack ? all.keeps_position() : all.emptied_at_stop();
     return all;
 }
 

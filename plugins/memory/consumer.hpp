@@ -15,6 +15,7 @@ public:
     sdk::status receive(sdk::receive_call& call) { return source_->receive(call); }
     void settle(sdk::settle_call& call) { source_->settle(call); }
     void free_batch(void* batch) { source_->free_batch(batch); }
+    sdk::status control(sdk::control_call& call) { return source_->control(call); }
     void cancel(std::uint64_t operation) { source_->cancel(operation); }
 
 private:

@@ -15,6 +15,7 @@ public:
     virtual sdk::status receive(sdk::receive_call& call) = 0;
     virtual void settle(sdk::settle_call& call) = 0;
     virtual void free_batch(void* batch) = 0;
+    virtual sdk::status control(sdk::control_call& call) = 0;
     virtual void cancel(std::uint64_t operation) = 0;
 };
 

@@ -32,6 +32,7 @@ foreach(name IN ITEMS
         file_disk_full
         file_input
         file_parts
+        file_places
         file_rolling
         file_templates
         filter_transform

@@ -11,6 +11,8 @@ import bridge
 
 # Source, target, and what has to be said of them.
 BAD = [
+    ("file:in.txt", "switch:?when=true", 'TARGET: "switch" takes when and to in pairs'),
+    ("file:in.txt", "fanout:?too=null:", 'TARGET: "fanout" has no parameter "too"'),
     ("in.txt", "null:", 'SOURCE: "in.txt" has no scheme'),
     ("", "null:", "SOURCE: the URI is empty"),
     ("fiel:in.txt", "null:", 'SOURCE: no plugin offers the endpoint "fiel"; did you mean file?'),
@@ -273,6 +275,27 @@ class ClosedStreams(bridge.Case):
         done = self.copy_with("<&- 2>&-", "file:in.txt?format=raw", "file:out.txt?format=raw")
         self.assertEqual(done.returncode, 0)
         self.assertEqual((self.folder / "out.txt").read_text(), (self.folder / "in.txt").read_text())
+
+
+class ShortForms(bridge.Case):
+    def copy(self, target):
+        """What the files a and b get."""
+        self.write("in", "".join(json.dumps({"message_id": n, "payload": f'{{"n":{n}}}', "metadata": {"k": f"v{n}"}}) + "\n" for n in (1, 2)))
+        files = [self.write(name, "") for name in "ab"]
+        done = self.bridge("copy", "file:in?format=text", target.format(*(f"file%3A{name}%3Fformat%3Draw" for name in "ab")), "--drain")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return [[json.loads(line)["n"] for line in one.read_text().splitlines()] for one in files]
+
+    def test_outputs_that_are_made_of_outputs(self):
+        self.assertEqual(self.copy("fanout:?to={}&mirror={}"), [[1, 2], [1, 2]])
+        self.assertEqual(self.copy("fanout:?to={}&mirror={}%26max_message_bytes%3D1"), [[1, 2], []])
+        self.assertEqual(self.copy("switch:?when=n>1&to={}&when=true&to={}"), [[2], [1]])
+        self.assertEqual(self.copy("switch:?metadata_key=k&case.v1={}&default={}"), [[1], [2]])
+        self.assertEqual(self.copy("request:?to={}"), [[1, 2], []])
+
+    def test_a_socket(self):
+        self.start("copy", f"unix://{self.folder}/s?ack=true", "file:a?format=raw", "--state-dir", "other")
+        self.assertEqual(self.copy(f"ipc://{self.folder}/s?ack=true"), [[1, 2], []])
 
 
 if __name__ == "__main__":

@@ -171,6 +171,23 @@ class FilterTransform(dead_letters.Letters):
             'routes.yaml:2:50: r.input.middlewares[0].filter: there is no function "lenn" (did you mean "len"?)', "  lenn(a) > 1", "  ^^^^"])
         self.assertEqual([line.split(": ", 1)[0] for line in done.stderr.splitlines()[3:]], ["routes.yaml:6:9", "routes.yaml:7:9", "routes.yaml:8:43"])
 
+    def test_each_part_of_a_transform_tells_its_mistake_at_its_own_line(self):
+        self.write("routes.yaml", "r:\n  input:\n    static: x\n    middlewares:\n      - transform:\n"
+                                  "          mapping: {a: 'b['}\n          expression: '1 +'\n          schema_file: nowhere\n")
+        said = [line.split(": ")[:2] for line in self.bridge("check", "routes.yaml").stderr.splitlines() if line.startswith("routes")]
+        self.assertEqual(said, [[f"routes.yaml:{line}:11", f"r.input.middlewares[0].transform.{key}"]
+                                for line, key in enumerate(("mapping", "expression", "schema_file"), 6)])
+
+    def test_null_is_a_default_and_a_token_may_have_blanks(self):
+        self.write("routes.yaml", """r:
+  exit_on_empty: true
+  input: {static: {body: '{"a": "x"}', raw: true, count: 1}, middlewares: [{transform: {mapping: {a: a, b: {path: b, default: null}}}}]}
+  output: {file: {path: '${ payload : a }.jsonl', format: raw}}
+""")
+        done = self.bridge("run", "routes.yaml")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual((self.folder / "x.jsonl").read_text(), '{"a":"x","b":null}\n')
+
 
 if __name__ == "__main__":
     bridge.main()

@@ -199,5 +199,34 @@ class Page(bridge.Case):
             self.assertEqual(rows[name][3:], (side, option["description"]), name)
 
 
+class Unconfirmed(ipc.Case):
+    def test_a_writer_without_ack_loses_nothing_at_a_reader_with_ack(self):
+        lines = [b"%d" % n for n in range(2000)]
+        reader = self.run_routes("r.yaml", self.reader(ack=True), "state")
+        writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", more="  exit_on_empty: true\n"), "state2")
+        self.assertEqual(writer.end(), 0, writer.text)
+        self.assertIn("at most once (output.memory gets no confirmation)", writer.text)
+        self.assertTrue(reader.wait_for("does not ask for confirmations.*set `ack: true` there too"))
+        self.until(lambda: self.lines() == lines)
+
+    def test_a_reader_that_is_stopped_reads_all_that_was_written_and_the_next_one_the_rest(self):
+        lines = [b"%d" % n for n in range(200_000)]
+        slow = self.reader().replace("format: raw}", "format: raw}, middlewares: [{delay: {delay_ms: 200}}]")
+        for ack in (False, True):
+            with self.subTest(ack=ack):
+                (self.folder / "out.txt").write_text("")
+                writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", ack, "  exit_on_empty: true\n", "mode: consume"), "state2")
+                reader = self.run_routes("r.yaml", slow, "state")
+                self.until(self.lines)
+                reader.process.terminate()
+                self.assertEqual(reader.end(), 0, reader.text)
+                self.assertLess(len(self.lines()), len(lines))
+                reader = self.run_routes("r.yaml", self.reader(), "state")
+                self.assertEqual(writer.end(), 0, writer.text)
+                reader.process.terminate()
+                self.assertEqual(reader.end(), 0, reader.text)
+                self.assertTrue(sorted(self.lines(), key=int) == lines, f"{len(self.lines())} lines, {len(set(self.lines()))} different")
+
+
 if __name__ == "__main__":
     bridge.main()

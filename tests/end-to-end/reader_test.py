@@ -48,7 +48,7 @@ pull:
         ledgers = self.pull(1, [], middlewares="    middlewares: [{timeout: {timeout_ms: 100}}]\n  max_deliveries: 2\n")
         self.assertEqual(self.counts(ledgers["callers"]), {"delivered": 1})
         self.assertEqual(self.counts(ledgers["pull"]), {"dead_lettered": 1})
-        self.assertEqual(self.rows(), [])
+        self.assertEqual([(row["payload"], "mqb.request.error" in row["metadata"]) for row in self.rows()], [("pull", True)])
         self.assertIn("timeout: no answer within 100 ms", self.said)
         (self.folder / "out.jsonl").unlink(missing_ok=True)
         self.pull(1, [b'{"message_id":"%s","payload":"late","metadata":{}}' % str(uuid.uuid4()).encode()])

@@ -41,6 +41,25 @@ r:
             self.assertEqual(row["metadata"], {"content-type": "application/json", "x-from": "static"})
         self.assertEqual(len({row["message_id"] for row in rows}), len(ORDERS))
 
+    def test_a_question_that_the_answering_route_refuses_has_failed(self):
+        ledgers = self.run_routes("""
+ask:
+  exit_on_empty: true
+  input: {file: {path: in.jsonl, format: raw}}
+  output: {request: {to: {memory: {topic: q, request_reply: true}}, forward_to: {file: {path: out.jsonl, format: text}}}}
+answer:
+  exit_on_empty: true
+  input: {memory: {topic: q}}
+  output: {response: {}, middlewares: [{transform: {expression: 'a + 1'}}]}
+""", **{"in": [b'{"a":1}', b"no JSON"]})
+        self.assertEqual(self.counts(ledgers["answer"]), {"replied": 1, "dead_lettered": 1})
+        self.assertEqual([(row["payload"], "has refused it" in row["metadata"].get("mqb.request.error", "")) for row in self.rows()],
+                         [("2", False), ("no JSON", True)])
+
+    def test_what_is_sent_again_is_told_with_its_own_reason(self):
+        self.ask([{"answer": "refused", "text": "never"}, {"answer": "again", "text": "busy"}, {"response": "b"}], [b"1", b"2"], ", on_error: fail")
+        self.assertRegex(self.said, r"a message will be \w+ again: .*busy")
+
     def test_a_question_that_fails_goes_on_itself_with_the_reason_in_its_place(self):
         answers = [{"response": "one"}, {"answer": "refused", "text": "no"}, {"answer": "again", "text": "busy"}, {"response": "four"},
                    {"answer": "uncertain"}]

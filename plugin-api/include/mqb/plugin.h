@@ -29,6 +29,7 @@ enum {
     MQB_NEEDS_POLLING = 8,     /* receive may answer OK without messages */
     MQB_EMPTIED_AT_STOP = 1024, /* what is not received before free is lost: the host that stops receives with drain until END or
                                    the end of its shutdown time */
+    MQB_KEEPS_POSITION = 2048, /* what is acknowledged does not come again in a later process */
     /* publisher */
     MQB_RESPONDS = 16,         /* uses `answer` */
     MQB_ORDERED = 32,          /* messages arrive in the order in which their sends were started */
@@ -36,7 +37,8 @@ enum {
                                   send and in those already started, come back UNSENT */
     MQB_CONCURRENT = 128,      /* several sends may be in flight */
     MQB_IDEMPOTENT = 256,      /* the same message sent again has no further effect */
-    MQB_TRANSACTIONAL = 512    /* a send is done whole or not at all */
+    MQB_TRANSACTIONAL = 512,   /* a send is done whole or not at all */
+    MQB_UNCONFIRMED = 4096     /* DONE says only that a message has left: nobody confirms it, and it may be lost on its way */
 };
 
 /* What an instance of this configuration keeps to. The kit checks it; the host computes a route's guarantee from it. */
@@ -88,6 +90,8 @@ typedef struct mqb_create {
     mqb_text directory;      /* private to this endpoint of this route, kept between runs; empty: none */
     mqb_list children;       /* of mqb_child */
     void *made;              /* answer, with OK: mqb_consumer *, mqb_publisher * (also for a handler) or mqb_store * */
+    uint32_t input_flags;    /* the flags that the input of the route promises; 0: none, or there is no route */
+    uint32_t reserved;
 } mqb_create;
 
 typedef struct mqb_factory {

@@ -121,7 +121,7 @@ bool channel_source::settle_all(delivery& batch, sdk::settle_call& call) {
     if (call.size() != batch.count() || batch.unsettled() != batch.count()) return false;
     for (std::uint32_t i = 0; i < call.size(); ++i) {
         const mqb_entry* entry = mqb_entry_at(&call.raw().entries, i);
-        if (entry->index != i || entry->disposition != MQB_ACK) return false;
+        if (entry->index != i || entry->disposition != MQB_ACK || entry->reason.size != 0) return false;
     }
     batch.settle_all();
     call.all_ok();
@@ -137,7 +137,9 @@ void channel_source::tell(delivery& batch, const sdk::settle_entry& entry) {
     if (entry.reply())
         count(told ? told->answered(message.of->told_index(message.from), message.of->message(message.from), *entry.reply())
                    : answer_fate::unwanted);
-    if (told && entry.is_final()) told->acknowledged(message.of->told_index(message.from));
+    if (!told || !entry.is_final()) return;
+    if (entry.reason() == "dead_lettered") told->buried(message.of->told_index(message.from));
+    told->acknowledged(message.of->told_index(message.from));
 }
 
 // An answer that reaches nobody is told of once, and counted.
@@ -168,6 +170,12 @@ void channel_source::free_batch(void* raw) {
     batch->end();
     batch->next = idle_;
     idle_ = batch;
+}
+
+sdk::status channel_source::control(sdk::control_call& call) {
+    if (call.name() != "lag" || !channel_) return sdk::status::unsupported;
+    call.answer(sdk::join("{\"messages\":", channel_->messages(), '}'));
+    return sdk::status::done;
 }
 
 void channel_source::cancel(std::uint64_t operation) {

@@ -19,6 +19,7 @@ public:
     sdk::status receive(sdk::receive_call& call) override;
     void settle(sdk::settle_call& call) override;
     void free_batch(void* batch) override;
+    sdk::status control(sdk::control_call& call) override;
     void cancel(std::uint64_t operation) override;
 
 protected:

@@ -24,6 +24,8 @@ public:
     virtual void all_acknowledged(std::uint32_t first, std::uint32_t count) {
         for (std::uint32_t i = 0; i < count; ++i) acknowledged(first + i);
     }
+    // Before acknowledged: the reader has made a dead letter of it.
+    virtual void buried(std::uint32_t) {}
     // The answer to a message, before acknowledged; `asked`: the message as it was read. Borrowed.
     virtual answer_fate answered(std::uint32_t index, const mqb_message& asked, const mqb_message& answer) {
         return (void)index, (void)asked, (void)answer, answer_fate::unwanted;

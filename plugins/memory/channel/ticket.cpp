@@ -56,13 +56,20 @@ void ticket::all_acknowledged(std::uint32_t first, std::uint32_t count) {
         if (is_over_) return;
         for (std::uint32_t i = first; i < first + count; ++i) {
             if (left_[i] == 0 || --left_[i]) continue;
-            call_->done(i);
+            if (is_answered_[i] || call_->outcome(i).result != MQB_REFUSED) call_->done(i);
             --open_;
         }
         if (open_) return;
         is_over_ = true;
     }
     finish(sdk::status::done);
+}
+
+// A message is safe among the dead letters of its reader; a question has failed there.
+void ticket::buried(std::uint32_t index) {
+    std::lock_guard lock(mutex_);
+    if (asks_ && !is_over_ && left_[index] == 1 && !is_answered_[index])
+        call_->refused(index, "the route that was asked has refused it: see its dead letters");
 }
 
 answer_fate ticket::answered(std::uint32_t index, const mqb_message& asked, const mqb_message& reply) {

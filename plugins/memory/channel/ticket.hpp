@@ -27,6 +27,7 @@ public:
 
     void acknowledged(std::uint32_t index) override { all_acknowledged(index, 1); }
     void all_acknowledged(std::uint32_t first, std::uint32_t count) override;
+    void buried(std::uint32_t index) override;
     answer_fate answered(std::uint32_t index, const mqb_message& asked, const mqb_message& reply) override;
     void end(const std::vector<bool>& unread, std::string_view text) override;
 

@@ -142,7 +142,7 @@ bool connection::make_room() {
     return true;
 }
 
-bool connection::read(channel& to, bool must_confirm) {
+bool connection::read(channel& to) {
     if (!make_room()) return false;
     const std::size_t room = block_->capacity() - end_;
     const ssize_t got = ::recv(socket_.get(), block_->bytes() + end_, room, MSG_DONTWAIT);
@@ -151,28 +151,28 @@ bool connection::read(channel& to, bool must_confirm) {
         return fail(sdk::join("the connection broke: ", error_text(errno)));
     }
     if (got == 0) {
-        if (begin_ == end_) return false;
+        if (begin_ == end_ || is_shut_) return false;  // shut: its publisher knows that the rest was not taken
         return fail(sdk::join("it ended within a frame, ", end_ - begin_, " bytes of which are dropped"));
     }
     if (static_cast<std::size_t>(got) == room && next_capacity_ < usual_capacity) next_capacity_ *= 2;
     end_ += static_cast<std::size_t>(got);
     bytes_read_ += static_cast<std::uint64_t>(got);
-    return take_frames(to, must_confirm);
+    return take_frames(to);
 }
 
-bool connection::take_frames(channel& to, bool must_confirm) {
+bool connection::take_frames(channel& to) {
     while (end_ - begin_ >= length_size) {
         const std::uint32_t size = get_length(block_->bytes() + begin_);
         if (size > longest_frame) return fail(sdk::join("it announced a frame of ", size, " bytes; the limit is ", longest_frame));
         if (end_ - begin_ - length_size < size) break;
         const std::uint8_t* body = block_->bytes() + begin_ + length_size;
         begin_ += length_size + std::size_t{size};
-        if (!take_frame(to, body, size, must_confirm)) return false;
+        if (!take_frame(to, body, size)) return false;
     }
     return true;
 }
 
-bool connection::take_frame(channel& to, const std::uint8_t* body, std::uint32_t size, bool must_confirm) {
+bool connection::take_frame(channel& to, const std::uint8_t* body, std::uint32_t size) {
     const std::string_view all(reinterpret_cast<const char*>(body), size);
     if (frames_ == 0 && !confirms_ && all == hello) {
         confirms_ = true;
@@ -181,8 +181,6 @@ bool connection::take_frame(channel& to, const std::uint8_t* body, std::uint32_t
         output_.append(reinterpret_cast<const char*>(length), length_size).append(hello);
         return flush();
     }
-    if (must_confirm && !confirms_)
-        return fail("it does not ask for confirmations, and this consumer has `ack: true`: set it at the publisher too");
     ++frames_;
     parcel* const one = size ? reader_.read(*block_, body, size) : nullptr;
     if (!one) {
@@ -258,7 +256,11 @@ bool connection::flush() {
 void connection::withdraw(channel& from) {
     for (const auto& weak : open_frames_)
         if (const auto one = weak.lock()) from.withdraw(*one, one->count());
-    open_frames_.clear();
+}
+
+void connection::shut() noexcept {
+    is_shut_ = true;
+    if (!confirms_) ::shutdown(socket_.get(), SHUT_RD);
 }
 
 }  // namespace mqb::memory

@@ -44,10 +44,11 @@ public:
     int fd() const noexcept { return socket_.get(); }
     std::uint64_t number() const noexcept { return number_; }
     bool confirms() const noexcept { return confirms_; }
+    bool is_unconfirmed() const noexcept { return frames_ != 0 && !confirms_; }
     const peer& other() const noexcept { return peer_; }
 
     // Reads once and puts the frames that are whole into the channel. False: it is over, `why()` says how.
-    bool read(channel& to, bool must_confirm);
+    bool read(channel& to);
     // By all reads so far.
     std::uint64_t bytes_read() const noexcept { return bytes_read_; }
     const std::string& why() const noexcept { return why_; }  // empty: the publisher has closed it between two frames
@@ -59,16 +60,18 @@ public:
     bool confirm_parts();
     // Takes back from the channel what no reader has: its publisher will send it again.
     void withdraw(channel& from);
+    // Without confirmations: its publisher can write no more, and what it has written is still read.
+    void shut() noexcept;
     std::uint64_t left_out() const noexcept { return reader_.left_out(); }
-    bool is_watched_for_output = false;  // by the listener
+    bool is_watched_for_output = false, is_read = true;  // by the listener
 
 private:
     class frame_settlement;
     bool make_room();
     void charge(std::size_t bytes) noexcept;
     block* take_block(std::size_t capacity);
-    bool take_frames(channel& to, bool must_confirm);
-    bool take_frame(channel& to, const std::uint8_t* body, std::uint32_t size, bool must_confirm);
+    bool take_frames(channel& to);
+    bool take_frame(channel& to, const std::uint8_t* body, std::uint32_t size);
     bool fail(std::string what);
 
     descriptor socket_;
@@ -86,7 +89,7 @@ private:
     std::uint64_t bytes_read_ = 0;
     std::vector<block*> spare_;
 
-    bool confirms_ = false;
+    bool confirms_ = false, is_shut_ = false;
     std::uint64_t frames_ = 0;
     std::vector<std::weak_ptr<frame_settlement>> open_frames_;
     std::size_t look_at_ = 64;  // how many of them before those that are over are forgotten

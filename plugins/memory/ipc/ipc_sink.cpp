@@ -14,7 +14,7 @@ namespace mqb::memory {
 
 namespace {
 
-constexpr std::uint64_t stall_ns = 5'000'000'000;
+constexpr std::uint64_t stall_ns = 5'000'000'000, look_ns = 500'000'000;
 constexpr std::size_t longest_confirmation = 16 << 20;
 
 }  // namespace
@@ -193,12 +193,12 @@ void ipc_sink::cancel(std::uint64_t operation) {
     complete(out);
 }
 
-// While something waits a timer looks every five seconds whether anything has moved.
+// While something waits a timer looks whether anything has moved.
 void ipc_sink::look_after_stall() {
     if (has_timer_) return;
-    stall_seen_ = progress_;
+    if (std::exchange(stall_seen_, progress_) != progress_ || !stall_since_) stall_since_ = host_.now();
     const auto rang = [](void* self, bool on_time) { static_cast<ipc_sink*>(self)->stalled(on_time); };
-    has_timer_ = timer_.start(host_, host_.now() + stall_ns, rang, this);
+    has_timer_ = timer_.start(host_, host_.now() + look_ns, rang, this);
 }
 
 void ipc_sink::stalled(bool on_time) {
@@ -206,11 +206,12 @@ void ipc_sink::stalled(bool on_time) {
     has_timer_ = false;
     if (!on_time || box_.is_empty()) {
         has_warned_ = false;
+        stall_since_ = 0;
         return;
     }
     if (progress_ != stall_seen_) {
         has_warned_ = false;
-    } else if (!has_warned_) {
+    } else if (!has_warned_ && host_.now() - stall_since_ >= stall_ns) {
         has_warned_ = true;
         if (config_.ack && !has_greeted_back_)
             host_.warning("socket ", path_,

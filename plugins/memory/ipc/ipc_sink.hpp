@@ -55,6 +55,7 @@ private:
     bool has_greeted_back_ = false;
     std::string input_;
     std::uint64_t progress_ = 0, stall_seen_ = 0;  // counts what moves
+    std::uint64_t stall_since_ = 0;                // ns; 0: nothing waits
     bool has_warned_ = false, has_timer_ = false;
     sdk::timer timer_;
 };

@@ -50,6 +50,14 @@ void ipc_source::settle(sdk::settle_call& call) {
     if (!alarm_.start(host(), host().now() + longest_wait_ns, rang, this)) has_alarm_ = false, confirm();
 }
 
+// How much waits with the publishers nobody knows: there is no lag.
+sdk::status ipc_source::control(sdk::control_call& call) {
+    if (call.name() != "input.stopping" || !listener_) return sdk::status::unsupported;
+    first_sender_ns = 0;
+    listener_->shut();
+    return sdk::status::done;
+}
+
 void ipc_source::confirm() {
     if (listener_->unconfirmed() != 0) listener_->confirm();
 }

@@ -13,6 +13,7 @@ public:
     void connect() override;
     sdk::status receive(sdk::receive_call& call) override;
     void settle(sdk::settle_call& call) override;
+    sdk::status control(sdk::control_call& call) override;
 
 private:
     void confirm();

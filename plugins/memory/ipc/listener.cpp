@@ -35,8 +35,8 @@ void control(int epoll, int what, int fd, std::uint32_t events, std::uint64_t nu
 
 }  // namespace
 
-listener::listener(const sdk::host_ref& host, const std::string& path, std::shared_ptr<channel> to, bool must_confirm)
-    : host_(host), path_(path), to_(std::move(to)), must_confirm_(must_confirm), socket_(path),
+listener::listener(const sdk::host_ref& host, const std::string& path, std::shared_ptr<channel> to, bool wants_confirmed)
+    : host_(host), path_(path), to_(std::move(to)), wants_confirmed_(wants_confirmed), socket_(path),
       inner_(checked(::epoll_create1(EPOLL_CLOEXEC), "epoll")), outer_(checked(::epoll_create1(EPOLL_CLOEXEC), "epoll")),
       stop_(checked(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {
     control(inner_.get(), EPOLL_CTL_ADD, socket_.fd(), EPOLLIN, 0);
@@ -104,7 +104,7 @@ void listener::read_all() {
             serve(*found->second, events[i].events);
         }
     }
-    if (must_confirm_ || count > 0) confirm_all();  // frames without messages are settled at once
+    if (wants_confirmed_ || count > 0) confirm_all();  // frames without messages are settled at once
 }
 
 void listener::accept_all() {
@@ -112,7 +112,7 @@ void listener::accept_all() {
         descriptor socket(::accept4(socket_.fd(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
         if (socket) {
             accept_one(std::move(socket));
-        } else if (errno == EAGAIN) {
+        } else if (errno == EAGAIN || errno == EINVAL) {  // the latter: it is shut
             return;
         } else if (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS) {
             host_.warning("socket ", path_, ": a publisher has to wait: ", error_text(errno));
@@ -145,7 +145,7 @@ void listener::serve(connection& one, std::uint32_t events) {
     if (events & EPOLLOUT) goes_on = one.flush();
     if (goes_on && (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) && !to_->is_full()) {
         const std::uint64_t before = one.bytes_read();
-        goes_on = one.read(*to_, must_confirm_);
+        goes_on = one.read(*to_);
         came_ += one.bytes_read() - before;
     }
     if (one.left_out() && !has_left_out_) {
@@ -153,13 +153,18 @@ void listener::serve(connection& one, std::uint32_t events) {
         host_.warn(
             sdk::join("socket ", path_, ": metadata with an empty key, one longer than 65535 bytes or one that is not UTF-8 are left out"));
     }
+    // To send it away would lose what it has written: it counts that as delivered.
+    if (wants_confirmed_ && one.is_unconfirmed() && !std::exchange(has_unconfirmed_, true))
+        host_.warn(
+            sdk::join("socket ", path_, ": process ", one.other().pid,
+                      " does not ask for confirmations: what it sends can be lost when this process ends; set `ack: true` there too"));
     if (!goes_on) return close(one);
     watch(one);
 }
 
 // Room for output matters only while there is some.
 void listener::watch(connection& one) {
-    if (one.has_output() == one.is_watched_for_output) return;
+    if (!one.is_read || one.has_output() == one.is_watched_for_output) return;
     one.is_watched_for_output = one.has_output();
     control(inner_.get(), EPOLL_CTL_MOD, one.fd(), one.has_output() ? EPOLLIN | EPOLLOUT : EPOLLIN, one.number());
 }
@@ -168,8 +173,24 @@ void listener::close(connection& one) {
     if (!one.why().empty()) host_.warning("socket ", path_, ": process ", one.other().pid, ": ", one.why(), ": the connection is closed");
     // What nobody has read comes again: its publisher waits for a confirmation that will not come.
     one.withdraw(*to_);
-    to_->detach_sender();
+    if (one.is_read) to_->detach_sender();
     connections_.erase(one.number());
+}
+
+void listener::shut() {
+    std::lock_guard lock(mutex_);
+    ::shutdown(socket_.fd(), SHUT_RD);
+    accept_all();  // who waits there may have written already
+    accepts_again_at_ = 0;
+    control(inner_.get(), EPOLL_CTL_DEL, socket_.fd(), 0, 0);
+    for (const auto& [number, one] : connections_) {
+        one->shut();
+        if (!one->confirms() || !std::exchange(one->is_read, false)) continue;
+        // It sends again what is not confirmed, and stays for the confirmations of what the route has.
+        control(inner_.get(), EPOLL_CTL_DEL, one->fd(), 0, 0);
+        one->withdraw(*to_);
+        to_->detach_sender();
+    }
 }
 
 void listener::confirm() {

@@ -15,9 +15,9 @@ namespace mqb::memory {
 // Threads: [any]. The sockets are under one lock, held while one turn of reading lasts.
 class listener {
 public:
-    // Listens at the path from here on, and puts what comes into the channel. must_confirm: publishers that do not ask for
-    // confirmations are sent away. Throws what listening_socket throws.
-    listener(const sdk::host_ref& host, const std::string& path, std::shared_ptr<channel> to, bool must_confirm);
+    // Listens at the path from here on, and puts what comes into the channel. wants_confirmed: publishers that do not ask for
+    // confirmations are warned of. Throws what listening_socket throws.
+    listener(const sdk::host_ref& host, const std::string& path, std::shared_ptr<channel> to, bool wants_confirmed);
     listener(const listener&) = delete;
     ~listener();
 
@@ -26,6 +26,8 @@ public:
     // Waits a moment for something to read. False: there is nothing. Where much came the last time it lets some more come together, so
     // that neither side wakes the other for each frame.
     bool wait();
+    // Takes nothing new: the channel ends behind what the publishers count as delivered.
+    void shut();
     // Lets the thread read when something comes.
     void arm();
     // Sends the confirmations of what was settled; how many frames those are.
@@ -46,7 +48,7 @@ private:
     const sdk::host_ref host_;
     const std::string path_;
     const std::shared_ptr<channel> to_;
-    const bool must_confirm_;
+    const bool wants_confirmed_;
     const std::shared_ptr<confirmations> confirmations_ = std::make_shared<confirmations>();
     unfinished_frames unfinished_;  // outlives the connections
     listening_socket socket_;
@@ -56,7 +58,7 @@ private:
     std::unordered_map<std::uint64_t, std::unique_ptr<connection>> connections_;  // by number; 0 is the listening socket
     std::uint64_t last_number_ = 0;
     std::atomic<std::uint64_t> accepts_again_at_{0};  // ns; 0: it does. After an accept that failed for want of descriptors
-    bool has_left_out_ = false;
+    bool has_left_out_ = false, has_unconfirmed_ = false;
     std::atomic<std::uint64_t> came_{0};  // bytes of the last turn that brought any
     std::thread thread_;
 };

@@ -20,6 +20,10 @@ public:
     std::string_view path() const noexcept { return view(raw_->path); }
     std::string_view instance() const noexcept { return view(raw_->instance); }
     std::string_view directory() const noexcept { return view(raw_->directory); }  // private, kept between runs; may be empty
+    // Whether the input of the route promises a flag, such as MQB_KEEPS_POSITION.
+    bool input_promises(std::uint32_t flag) const noexcept {
+        return MQB_HAS(mqb_create, &raw_->call, input_flags) && (raw_->input_flags & flag) != 0;
+    }
 
     // The inner side of a middleware, or what a child_field of the configuration names; null when there is none.
     mqb_consumer* consumer_child(std::string_view path) const noexcept { return child<mqb_consumer>(path, MQB_SIDE_CONSUMER); }

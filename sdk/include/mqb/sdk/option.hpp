@@ -193,6 +193,12 @@ constexpr option_list<Options...> options(const Options&... all) {
     return {{all...}};
 }
 
+// One list behind the other: for a configuration that has the options of its base, too.
+template <class... First, class... Second>
+constexpr option_list<First..., Second...> operator+(const option_list<First...>& first, const option_list<Second...>& second) {
+    return {std::tuple_cat(first.all, second.all)};
+}
+
 // The configuration of something that has none.
 struct no_config {
     static constexpr auto options() { return sdk::options(); }

@@ -26,6 +26,7 @@ struct promises : mqb_promises {
     constexpr promises& finite() noexcept { return set(MQB_FINITE); }
     constexpr promises& needs_polling() noexcept { return set(MQB_NEEDS_POLLING); }
     constexpr promises& emptied_at_stop() noexcept { return set(MQB_EMPTIED_AT_STOP); }
+    constexpr promises& keeps_position() noexcept { return set(MQB_KEEPS_POSITION); }
     constexpr promises& unsettled(std::uint32_t messages, std::uint32_t batches) noexcept {
         max_unsettled_messages = messages, max_unsettled_batches = batches;
         return *this;
@@ -36,6 +37,7 @@ struct promises : mqb_promises {
     constexpr promises& concurrent() noexcept { return set(MQB_CONCURRENT); }
     constexpr promises& idempotent() noexcept { return set(MQB_IDEMPOTENT); }
     constexpr promises& transactional() noexcept { return set(MQB_TRANSACTIONAL); }
+    constexpr promises& unconfirmed() noexcept { return set(MQB_UNCONFIRMED); }
     constexpr promises& holds(std::uint32_t messages, std::uint32_t batches) noexcept {
         holds_messages = messages, holds_batches = batches;
         return *this;
