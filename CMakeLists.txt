@@ -5,6 +5,7 @@ project(mqbridge VERSION 0.1.0 DESCRIPTION "Moves messages between systems; ever
 option(MQB_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(MQB_BUILD_BENCH "Build the benchmarks" OFF)
 option(MQB_MIMALLOC "Link mimalloc into the program; off under sanitizers" ON)
+option(MQB_UNITY "Compile several sources as one: a faster clean build, a slower small change" OFF)
 set(MQB_PLUGINS "all" CACHE STRING "Plugins to build: all, or a list of folder names in plugins/")
 set(MQB_SKIP_ROOMS "" CACHE STRING "Rooms to leave out, such as tests/chaos or core")
 set(MQB_PLUGIN_OUTPUT_DIR "${CMAKE_BINARY_DIR}/plugins" CACHE PATH "Where mqb_add_plugin puts libmqb_NAME.so")
@@ -17,6 +18,8 @@ set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON) # core and codec end in shared libraries too
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
+# GCC 12 calls the operator delete of a coroutine's frame that of another one, once it has put one into the other.
+add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-mismatched-new-delete>)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
@@ -55,6 +58,7 @@ if(MQB_BUILD_BENCH)
 endif()
 mqb_add_room(examples)
 
+include(unity)
 include(product)
 include(headers)
 include(install)

@@ -146,6 +146,8 @@ target_compile_features(mqb_core PUBLIC cxx_std_20)
 target_include_directories(mqb_core PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/mqbridge>)
 target_link_libraries(mqb_core PUBLIC mqb::asio PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz)
 set_target_properties(mqb_core PROPERTIES EXPORT_NAME core)
+# tests/chaos links an object of its own in the place of this one.
+set_source_files_properties(ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp connection_test.cpp leaf_gate_test.cpp mailbox_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_ledger LABEL unit SOURCES ledger_test.cpp ledger_again_test.cpp ledger_dead_test.cpp ledger_late_test.cpp ledger_prefix_test.cpp ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)

@@ -1,6 +1,4 @@
 # embedding: mqbridge inside an application: routes in code, endpoints of its own. Links what the program links, but for the program.
-# GCC 12 calls the operator delete of a coroutine's frame that of another one, once it has put one into the other.
-add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 add_library(mqb_embedding STATIC
     bridge.cpp
     consumer.cpp

@@ -3,8 +3,6 @@
 if(NOT MQB_BUILD_TESTS OR NOT TARGET mqb_embedding)
     return()
 endif()
-# GCC 12 calls the operator delete of a coroutine's frame that of another one, once it has put one into the other.
-add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/examples")
 
 # mqb_add_example(folder target EXPECT regular expression of the output)

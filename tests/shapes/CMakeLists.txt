@@ -12,9 +12,10 @@ add_library(mqb_shapes STATIC EXCLUDE_FROM_ALL
 target_include_directories(mqb_shapes PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(mqb_shapes PUBLIC mqb::core doctest::doctest)
 
-foreach(name IN ITEMS branches buffer close concurrency dead_letter disconnect failure fault flush limit pause storm middleware pacing plain revocation stop timeout)
-    mqb_add_test(shapes_${name} LABEL shapes SOURCES ${name}_test.cpp LIBS mqb_shapes TIMEOUT 200)
-endforeach()
+set(sources branches buffer close concurrency dead_letter disconnect failure fault flush limit pause storm middleware pacing plain revocation stop timeout)
+list(TRANSFORM sources APPEND _test.cpp)
+mqb_add_test(shapes BY_FILE LABEL shapes SOURCES ${sources} LIBS mqb_shapes TIMEOUT 200)
+set_target_properties(shapes PROPERTIES OUTPUT_NAME shapes_test) # tests/shapes is a folder
 
 # The same shapes as plugins; their queues and their journal are in a helper process, the broker.
 add_executable(mqb_shape_broker broker/admin.cpp broker/calls.cpp broker/main.cpp broker/queue.cpp broker/sending.cpp broker/server.cpp)
