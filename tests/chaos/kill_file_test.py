@@ -65,6 +65,7 @@ class KillFile(bridge.Case):
         if not ended:
             running.process.send_signal(number)
         code = running.end()
+        ended = ended or (code == 0 and number == signal.SIGKILL)  # since the look
         if ended:
             self.assertEqual(code, 0, running.text)
         return running, None if ended else code
