@@ -128,6 +128,18 @@ std::vector<batch> consumer::collect(std::size_t n, std::chrono::milliseconds pa
     return out;
 }
 
+std::vector<batch> consumer::consume(std::size_t n, std::chrono::milliseconds patience, std::uint32_t max) {
+    std::vector<batch> out;
+    for (std::size_t got = 0; got < n; got += out.back().size()) {
+        auto next = collect(1, patience, max);
+        if (next.empty()) break;
+        settle_all(next[0]);
+        free_batch(next[0]);
+        out.push_back(std::move(next[0]));
+    }
+    return out;
+}
+
 void consumer::free_batch(batch& b) {
     const auto turn = its_turn();
     live_.erase(b.token);

@@ -45,6 +45,8 @@ public:
     std::optional<batch> receive(std::chrono::milliseconds patience, std::uint32_t max = 100, bool* ended = nullptr, bool drain = false);
     // Batches with at least n messages, or what came until patience was over.
     std::vector<batch> collect(std::size_t n, std::chrono::milliseconds patience, std::uint32_t max = 100);
+    // The same, each batch settled and freed as it comes: there may be more than max_unsettled.
+    std::vector<batch> consume(std::size_t n, std::chrono::milliseconds patience, std::uint32_t max = 100);
 
     settling start_settle(const batch&, const std::vector<wanted>&);
     std::vector<mqb_outcome> settle(const batch&, const std::vector<wanted>&);

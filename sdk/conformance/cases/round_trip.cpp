@@ -151,8 +151,7 @@ void ordered(stage& s) {
     };
     if (!s.q().sends_wait_for_consumer) finish_all();
     if (!c) c = &s.open_consumer();
-    auto got = c->collect(want.size(), s.q().patience, 3);
-    for (batch& b : got) c->settle_all(b);
+    auto got = c->consume(want.size(), s.q().patience, 3);
     if (s.q().sends_wait_for_consumer) finish_all();
     const auto came = payloads_of(got);
     require(came.size() == want.size(), rules::receive,

@@ -114,8 +114,8 @@ void send_cancel(stage& s) {
     if (!s.round_trips() || s.q().sends_wait_for_consumer) return;
     p.flush();
     if (!c) c = &s.open_consumer();
-    auto got = c->collect(done.size(), s.q().patience);
-    for (const batch& more : c->collect(1, s.q().quiet)) got.push_back(more);
+    auto got = c->consume(done.size(), s.q().patience);
+    for (const batch& more : c->consume(SIZE_MAX, s.q().quiet)) got.push_back(more);
     std::set<std::string> came;
     for (const std::string& payload : payloads_of(got)) {
         require(!unsent.count(payload), rules::send_cancelled, "\"" + payload.substr(0, 60) + "\" arrived, and its outcome was UNSENT");
@@ -123,7 +123,6 @@ void send_cancel(stage& s) {
     }
     for (const std::string& payload : done)
         require(came.count(payload), rules::send_cancelled, "\"" + payload.substr(0, 60) + "\" did not arrive, and its outcome was DONE");
-    for (batch& b : got) c->settle_all(b);
 }
 
 void send_concurrent(stage& s) {
@@ -157,18 +156,11 @@ void send_then_free(stage& s) {
 void owners_balanced(stage& s) {
     auto all = std::make_unique<taker>(s);
     const auto letters = letters_of(s, 10);
-    if (s.round_trips() && s.q().consumer_first) s.open_consumer();
+    consumer* const first = s.round_trips() && s.q().consumer_first ? &s.open_consumer() : nullptr;
     publisher& p = s.open_publisher();
     p.deliver(letters);
     p.flush();
-    if (s.round_trips() && !s.q().sends_wait_for_consumer) {
-        consumer& c = s.open_consumer();
-        auto got = c.collect(letters.size(), s.q().patience);
-        for (batch& b : got) {
-            c.settle_all(b);
-            c.free_batch(b);
-        }
-    }
+    if (s.round_trips() && !s.q().sends_wait_for_consumer) (first ? *first : s.open_consumer()).consume(letters.size(), s.q().patience);
     all.reset();
     s.finish();
     // A client library may let go a moment later.
