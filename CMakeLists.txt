@@ -38,7 +38,7 @@ mqb_add_room(host/loading)
 mqb_add_room(host/state)
 mqb_add_room(sdk/conformance)
 
-set(mqb_all_plugins codec payload compression dir_spool encryption file memory pack)
+set(mqb_all_plugins codec payload amqp compression dir_spool encryption file kafka memory mqtt nats pack)
 if(NOT MQB_PLUGINS STREQUAL "all")
     set(mqb_all_plugins codec payload ${MQB_PLUGINS})
 endif()

@@ -24,6 +24,10 @@ if [[ ! -x $system/usr/bin/git ]]; then
   mmdebstrap --quiet --variant=minbase --include=git,ca-certificates bookworm "$system"
 fi
 cp -L /etc/resolv.conf "$system/etc/resolv.conf"
+cp -L /etc/hosts "$system/etc/hosts"
+# Whom this machine trusts, for Maven: Java makes its store of these when it is installed.
+cp -r /usr/local/share/ca-certificates "$system/usr/local/share/"
+chroot "$system" update-ca-certificates >/dev/null
 proxy=$(apt-config dump Acquire::http::Proxy Acquire::https::Proxy 2>/dev/null || true)
 [[ -z $proxy ]] || echo "$proxy" >"$system/etc/apt/apt.conf.d/90proxy"
 

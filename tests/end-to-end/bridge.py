@@ -87,6 +87,11 @@ class Running:
                 return holds()
         return True
 
+    def wait_a_moment(self):
+        """Takes what it has said, for who waits for something else. It has to be running."""
+        assert self._read(time.monotonic()), self.text
+        return True
+
     def wait_for(self, pattern):
         return self.wait_until(lambda: re.search(pattern, self.text))
 

@@ -22,6 +22,7 @@ LOADS = {
     "11-csv-dialects.yaml": [],
     "12-dir-spool.yaml": [],
     "14-memory-forms.yaml": [],
+    "33-brokers-kafka-nats.yaml": [],
     "15-ipc.yaml": [],
     "16-fanout-switch.yaml": [],
     "17-request-static.yaml": [],

@@ -58,6 +58,13 @@ for plugin in made_by_gcc made_by_clang tiny; do
 done
 ok "the kit passes all three"
 
+for plugin in ${MQB_OUTSIDE-nats}; do
+  cp -r "$tree/plugins/$plugin" "$work/$plugin"
+  outside "$plugin" gcc g++
+  "$host" describe "$plugin" --plugin "$work/plugins/libmqb_$plugin.so" >"$work/$plugin.log" 2>&1 || fail "$plugin does not load" "$work/$plugin.log"
+  ok "the plugin $plugin builds from its folder alone"
+done
+
 cp -r "$tree/examples/embed-route" "$work/embed-route"
 cmake -S "$work/embed-route" -B "$work/embed-route/build" -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$work/prefix" >"$work/embed.log" 2>&1 &&
   cmake --build "$work/embed-route/build" >>"$work/embed.log" 2>&1 || fail "an application does not build against the installed package" "$work/embed.log"

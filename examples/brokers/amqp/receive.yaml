@@ -1,0 +1,4 @@
+receive:
+  input:
+    amqp: { url: "amqp://127.0.0.1:${PORT}", queue: orders }
+  output: { file: { path: orders.jsonl, format: raw } }

@@ -1,0 +1,4 @@
+send:
+  input: { file: { path: orders.csv, format: csv } }
+  output:
+    amqp: { url: "amqp://127.0.0.1:${PORT}", queue: orders }

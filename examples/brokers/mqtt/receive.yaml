@@ -1,0 +1,4 @@
+receive:
+  input:
+    mqtt: { url: "mqtt://127.0.0.1:${PORT}", topic: "orders/#" }
+  output: { file: { path: orders.jsonl, format: raw } }

@@ -1,0 +1,4 @@
+send:
+  input: { file: { path: orders.csv, format: csv } }
+  output:
+    mqtt: { url: "mqtt://127.0.0.1:${PORT}", topic: orders/new }

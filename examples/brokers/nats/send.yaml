@@ -1,0 +1,4 @@
+send:
+  input: { file: { path: orders.csv, format: csv } }
+  output:
+    nats: { url: "nats://127.0.0.1:${PORT}", stream: orders, subject: orders.new }

@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# Rows of a CSV file through a real broker and into a file. Starts the broker itself; ./dev setup installs it.
+#   examples/brokers/run.sh kafka|nats|amqp|mqtt [mqbridge]
+set -euo pipefail
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+brokers=$here/../../tests/brokers
+. "$brokers/common.sh"
+declare -A servers=([kafka]=kafka [nats]=nats [amqp]=rabbitmq [mqtt]=mosquitto)
+[[ -n ${servers[${1-none}]-} ]] || die "name one of: ${!servers[*]}"
+program=$(realpath -e "${2-$here/../../build/release/bin/mqbridge}") || die "build first, with ./dev build"
+
+scratch=$(mktemp -d)
+PORT=$(free_port)
+export PORT MQB_STATE_DIR=$scratch/state
+trap '"$brokers/stop.sh" "$scratch/broker" kill; rm -r "$scratch"' EXIT
+cp "$here/$1"/*.yaml "$here/../channels/orders.csv" "$scratch"
+cd "$scratch"
+"$brokers/start-${servers[$1]}.sh" broker "$PORT"
+
+echo "== connecting makes what is missing: the topic, the stream, the queue, the session"
+"$program" check --connect send.yaml
+"$program" check --connect receive.yaml
+for routes in send.yaml receive.yaml; do
+  echo "== mqbridge run --drain $routes"
+  "$program" run --drain "$routes"
+done
+cat orders.jsonl
+"$program" copy 'file:orders.csv?format=csv' 'file:direct.jsonl?format=raw' --drain >/dev/null
+diff <(sort direct.jsonl) <(sort orders.jsonl)
+echo "== all rows have arrived"

@@ -1,0 +1,146 @@
+#include "connection.hpp"
+
+#include <amqp_ssl_socket.h>
+#include <amqp_tcp_socket.h>
+#include <fcntl.h>
+#include <openssl/ssl.h>
+#include <sys/socket.h>
+
+namespace mqb::amqp {
+
+namespace {
+
+timeval interval_of(int ms) { return {ms / 1000, ms % 1000 * 1000}; }
+
+}  // namespace
+
+amqp_socket_t* connection::tls_socket() {
+    const broker::tls_settings& tls = config_.tls;
+    amqp_socket_t* const made = amqp_ssl_socket_new(get());
+    if (!made) throw std::bad_alloc();
+    auto* const context = static_cast<SSL_CTX*>(amqp_ssl_socket_get_context(made));
+    amqp_ssl_socket_set_verify_peer(made, !tls.accept_invalid_certs);
+    // OpenSSL compares the name: the library knows no addresses in certificates.
+    amqp_ssl_socket_set_verify_hostname(made, false);
+    const std::string host = config_.server().host;
+    X509_VERIFY_PARAM* const wanted = SSL_CTX_get0_param(context);
+    if (!X509_VERIFY_PARAM_set1_ip_asc(wanted, host.c_str()) && !X509_VERIFY_PARAM_set1_host(wanted, host.c_str(), 0))
+        throw std::bad_alloc();
+    if (!tls.ca_file) SSL_CTX_set_default_verify_paths(context);
+    if (tls.ca_file && amqp_ssl_socket_set_cacert(made, tls.ca_file->c_str())) throw sdk::bad_config("tls.ca_file: holds no certificate");
+    amqp_ssl_socket_set_key_passwd(made, tls.cert_password ? tls.cert_password->c_str() : "");
+    if (tls.cert_file && amqp_ssl_socket_set_key(made, tls.cert_file->c_str(), tls.key_file->c_str()))
+        throw sdk::bad_config("tls: cert_file, key_file and cert_password do not fit together");
+    return made;
+}
+
+void connection::open() {
+    config_.check_files();
+    const broker::url server = config_.server();
+    state_.reset(amqp_new_connection());
+    amqp_socket_t* const made = !state_ ? nullptr : config_.tls.is_on() ? tls_socket() : amqp_tcp_socket_new(get());
+    if (!made) throw std::bad_alloc();
+    const timeval timeout = interval_of(config_.connect_timeout_ms);
+    if (const int status = amqp_socket_open_noblock(made, server.host.c_str(), server.port, &timeout))
+        throw sdk::failure(status == AMQP_STATUS_SSL_PEER_VERIFY_FAILED ? sdk::status::bad_config : sdk::status::retry,
+                           sdk::join("cannot connect to ", address_, ": ", amqp_error_string2(status)));
+    {
+        std::lock_guard lock(mutex_);
+        socket_ = ::fcntl(amqp_get_sockfd(get()), F_DUPFD_CLOEXEC, 0);
+    }
+    if (socket_ < 0) throw sdk::retry_later("no descriptor is left");
+    amqp_set_handshake_timeout(get(), &timeout);
+    amqp_set_rpc_timeout(get(), &timeout);
+    log_in(server);
+    frame_.resize(static_cast<std::size_t>(amqp_get_frame_max(get())) - 20);  // the head and the end of a frame of properties
+    amqp_channel_open(get(), channel);
+    require_answer();
+}
+
+void connection::log_in(const broker::url& server) {
+    const amqp_field_value_t yes{AMQP_FIELD_KIND_BOOLEAN, {.boolean = 1}};
+    amqp_table_entry_t able[] = {{bytes_of("consumer_cancel_notify"), yes}, {bytes_of("connection.blocked"), yes}};
+    amqp_table_entry_t about[] = {{bytes_of("capabilities"), {AMQP_FIELD_KIND_TABLE, {.table = {2, able}}}},
+                                  {bytes_of("connection_name"), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("mqbridge")}}}};
+    const amqp_table_t client{2, about};
+    const bool is_external = server.parameters.contains("auth_mechanism") && server.parameters.at("auth_mechanism") == "external";
+    require(amqp_login_with_properties(get(), server.path.empty() ? "/" : server.path.c_str(), channel,
+                                       std::max(config_.number_in_url("frame_max", AMQP_DEFAULT_FRAME_SIZE), AMQP_FRAME_MIN_SIZE),
+                                       config_.number_in_url("heartbeat", 15), &client,
+                                       is_external ? AMQP_SASL_METHOD_EXTERNAL : AMQP_SASL_METHOD_PLAIN,
+                                       config_.username.value_or("guest").c_str(), config_.password.value_or("guest").c_str()));
+}
+
+void connection::close(bool in_order) noexcept {
+    pollfd room{socket_, POLLOUT, 0};
+    if (in_order && !is_blocked_ && ::poll(&room, 1, 0) == 1) {
+        const timeval timeout = interval_of(1000);
+        flush();
+        amqp_set_rpc_timeout(get(), &timeout);
+        if (amqp_channel_close(get(), channel, AMQP_REPLY_SUCCESS).reply_type == AMQP_RESPONSE_NORMAL)
+            amqp_connection_close(get(), AMQP_REPLY_SUCCESS);
+    }
+    state_.reset();
+    is_blocked_ = is_corked_ = false;
+    std::lock_guard lock(mutex_);
+    if (socket_ >= 0) ::close(std::exchange(socket_, -1));
+}
+
+void connection::interrupt() noexcept {
+    std::lock_guard lock(mutex_);
+    if (socket_ >= 0) ::shutdown(socket_, SHUT_RDWR);
+}
+
+void connection::require(int status) const {
+    if (status != AMQP_STATUS_OK) throw sdk::disconnected(address_, ": ", amqp_error_string2(status));
+}
+
+void connection::require(const amqp_rpc_reply_t& reply) {
+    if (reply.reply_type == AMQP_RESPONSE_NORMAL) return;
+    if (reply.reply_type == AMQP_RESPONSE_SERVER_EXCEPTION) take_method(reply.reply);
+    require(reply.library_error ? reply.library_error : AMQP_STATUS_UNEXPECTED_STATE);
+}
+
+void connection::declare() {
+    const bool is_durable = !config_.no_persistence;
+    if (config_.no_declare_queue) return;
+    if (config_.subscribe_mode)
+        amqp_exchange_declare(get(), channel, bytes_of(config_.exchange), bytes_of("fanout"), false, is_durable, false, false,
+                              amqp_empty_table);
+    else
+        amqp_queue_declare(get(), channel, bytes_of(config_.queue), false, is_durable, false, false, amqp_empty_table);
+    require_answer();
+}
+
+void connection::require_exchange() {
+    amqp_exchange_declare(get(), channel, bytes_of(config_.exchange), bytes_of("direct"), true, false, false, false, amqp_empty_table);
+    require_answer();
+}
+
+std::string connection::bind_own_queue() {
+    const auto* const made = amqp_queue_declare(get(), channel, amqp_empty_bytes, false, false, true, true, amqp_empty_table);
+    require_answer();
+    std::string name(view_of(made->queue));
+    amqp_queue_bind(get(), channel, bytes_of(name), bytes_of(config_.exchange), amqp_empty_bytes, amqp_empty_table);
+    require_answer();
+    return name;
+}
+
+std::uint32_t connection::messages_in(std::string_view queue) {
+    const auto* const found = amqp_queue_declare(get(), channel, bytes_of(queue), true, false, false, false, amqp_empty_table);
+    require_answer();
+    return found->message_count;
+}
+
+void connection::consume(std::string_view queue, bool acknowledges) {
+    if (acknowledges) amqp_basic_qos(get(), channel, 0, config_.prefetch_count, false), require_answer();
+    amqp_basic_consume(get(), channel, bytes_of(queue), amqp_empty_bytes, false, !acknowledges, false, amqp_empty_table);
+    require_answer();
+}
+
+void connection::select_confirms() {
+    amqp_confirm_select(get(), channel);
+    require_answer();
+}
+
+}  // namespace mqb::amqp

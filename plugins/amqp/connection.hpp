@@ -1,0 +1,82 @@
+// connection: one connection of rabbitmq-c with one channel, read without waiting.
+#pragma once
+
+#include "properties.hpp"
+
+#include <mqb/sdk/broker/endpoint.hpp>
+
+namespace mqb::amqp {
+
+constexpr amqp_channel_t channel = 1;
+
+// What the broker sends unasked.
+struct incoming {
+    enum class kind { delivery, returned, ack, nack } what = kind::delivery;
+    std::uint64_t tag = 0;
+    bool is_multiple = false, is_redelivered = false;
+    std::string why;  // it was returned
+    broker::arrival head;
+    std::string body;
+};
+
+// Threads: one, but for interrupt. Errors: bad_config for what the broker refuses while it is set up, else disconnected.
+class connection {
+public:
+    connection(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
+
+    void open();
+    // in_order: waits until the broker has seen everything.
+    void close(bool in_order) noexcept;
+    // [any] Ends a call that blocks, and the connection with it.
+    void interrupt() noexcept;
+    int socket() const noexcept { return socket_; }
+
+    // Each waits for its answer. declare: the queue, or with subscribe_mode the exchange, of the configuration.
+    void declare();
+    void require_exchange();
+    std::string bind_own_queue();
+    std::uint32_t messages_in(std::string_view queue);
+    void consume(std::string_view queue, bool acknowledges);
+    void select_confirms();
+
+    // Null: nothing whole is there. Valid until the next call, and may be moved from. Keeps the heartbeats going.
+    incoming* next();
+    // In the place of next() while nothing may be read.
+    void keep_alive();
+    bool is_blocked() const noexcept { return is_blocked_; }  // by an alarm of the broker
+
+    // Throws rejected for what the broker would close the channel for.
+    void publish(std::string_view exchange, std::string_view key, bool is_mandatory, sdk::message_view message,
+                 const broker::addressing* address);
+    void acknowledge(std::uint64_t tag, bool and_earlier);
+    void reject(std::uint64_t tag, bool requeues);
+    // Sends what publish, acknowledge and reject have written.
+    void flush() noexcept { cork(false); }
+
+private:
+    amqp_connection_state_t get() const noexcept { return state_.get(); }
+    amqp_socket_t* tls_socket();
+    void log_in(const broker::url& server);
+    void cork(bool is_on) noexcept;
+    bool take_method(const amqp_method_t& method);
+    void require(int status) const;
+    void require(const amqp_rpc_reply_t& reply);
+    void require_answer() { require(amqp_get_rpc_reply(get())); }
+
+    const sdk::host_ref host_;
+    const config& config_;
+    const std::string address_ = config_.server().address();
+    broker::omissions left_out_{host_};
+    property_writer writer_{host_, config_, left_out_};
+    broker::owned<amqp_connection_state_t_, amqp_destroy_connection> state_;
+    std::mutex mutex_;  // of socket_, against interrupt
+    int socket_ = -1;   // a duplicate: the library closes its own when it likes
+    incoming next_;
+    std::uint64_t body_size_ = 0;
+    std::uint64_t size_limit_ = UINT64_MAX;  // which the broker tells only by closing a channel; outlives the connection
+    std::string frame_;
+    broker::pace heartbeat_;
+    bool is_blocked_ = false, is_corked_ = false;
+};
+
+}  // namespace mqb::amqp

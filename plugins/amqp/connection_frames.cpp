@@ -1,0 +1,130 @@
+// connection_frames: what crosses a connection once it is set up.
+#include "connection.hpp"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+
+namespace mqb::amqp {
+
+namespace {
+
+template <class Method>
+const Method& as(const amqp_method_t& method) {
+    return *static_cast<const Method*>(method.decoded);
+}
+
+// Of channel or connection.
+sdk::failure closed_by_broker(const std::string& address, const auto& close) {
+    const std::string_view text = view_of(close.reply_text);
+    const bool differs = text.find("inequivalent arg") != text.npos;
+    const bool is_final = differs || close.reply_code == AMQP_ACCESS_REFUSED || close.reply_code == AMQP_NOT_ALLOWED;
+    return {is_final ? sdk::status::bad_config : sdk::status::disconnected,
+            sdk::join(address, ": ", close.reply_code, ' ', text, differs ? "; no_declare_queue: true takes it as it is" : "")};
+}
+
+}  // namespace
+
+incoming* connection::next() {
+    for (;;) {
+        amqp_maybe_release_buffers(get());
+        amqp_frame_t frame;
+        // The library misses the heartbeats of the broker only in a call that waits.
+        const timeval wait{0, heartbeat_.is_due(std::chrono::seconds(1)) ? 1 : 0};
+        const int status = amqp_simple_wait_frame_noblock(get(), &frame, &wait);
+        if (status == AMQP_STATUS_TIMEOUT) return nullptr;
+        require(status);
+        if (frame.frame_type == AMQP_FRAME_METHOD) {
+            if (take_method(frame.payload.method)) return &next_;
+            continue;
+        }
+        if (frame.frame_type == AMQP_FRAME_HEADER) {
+            const auto& header = frame.payload.properties;
+            if (header.class_id != AMQP_BASIC_CLASS) require(AMQP_STATUS_UNKNOWN_CLASS);
+            read_properties(*static_cast<const amqp_basic_properties_t*>(header.decoded), header.raw.len, host_, next_.head, left_out_);
+            body_size_ = header.body_size;
+        } else {
+            next_.body += view_of(frame.payload.body_fragment);
+        }
+        if (next_.body.size() >= body_size_) return &next_;
+    }
+}
+
+// True: it is whole, without properties and body.
+bool connection::take_method(const amqp_method_t& method) {
+    const auto begin = [&](incoming::kind what, std::uint64_t tag, bool is_multiple) {
+        next_ = {what, tag, is_multiple, false, {}, {}, {}};
+    };
+    switch (method.id) {
+        case AMQP_BASIC_ACK_METHOD:
+            return begin(incoming::kind::ack, as<amqp_basic_ack_t>(method).delivery_tag, as<amqp_basic_ack_t>(method).multiple), true;
+        case AMQP_BASIC_NACK_METHOD:
+            return begin(incoming::kind::nack, as<amqp_basic_nack_t>(method).delivery_tag, as<amqp_basic_nack_t>(method).multiple), true;
+        case AMQP_BASIC_DELIVER_METHOD: {
+            const auto& of = as<amqp_basic_deliver_t>(method);
+            begin(incoming::kind::delivery, of.delivery_tag, false);
+            next_.is_redelivered = of.redelivered;
+            if (config_.source_metadata)
+                next_.head.any("mqb.src.amqp_routing_key", view_of(of.routing_key))
+                    .any("mqb.src.amqp_exchange", view_of(of.exchange))
+                    .number("mqb.src.amqp_delivery_tag", static_cast<std::int64_t>(of.delivery_tag));
+            return false;
+        }
+        case AMQP_BASIC_RETURN_METHOD: {
+            const auto& of = as<amqp_basic_return_t>(method);
+            begin(incoming::kind::returned, 0, false);
+            next_.why = sdk::join(of.reply_code, ' ', view_of(of.reply_text), ": exchange \"", view_of(of.exchange), "\", routing key \"",
+                                  view_of(of.routing_key), '"');
+            return false;
+        }
+        case AMQP_CONNECTION_BLOCKED_METHOD:
+            host_.reconnecting(sdk::join(address_, " takes nothing: ", view_of(as<amqp_connection_blocked_t>(method).reason)));
+            return is_blocked_ = true, false;
+        case AMQP_CONNECTION_UNBLOCKED_METHOD: return host_.connected(), is_blocked_ = false;
+        case AMQP_BASIC_CANCEL_METHOD: throw sdk::disconnected(address_, ": the queue \"", config_.queue, "\" is gone");
+        case AMQP_CONNECTION_CLOSE_METHOD: throw closed_by_broker(address_, as<amqp_connection_close_t>(method));
+        case AMQP_CHANNEL_CLOSE_METHOD: {
+            constexpr std::string_view before_limit = "max size ";
+            const std::string_view text = view_of(as<amqp_channel_close_t>(method).reply_text);
+            if (const std::size_t at = text.rfind(before_limit); at != text.npos)
+                size_limit_ = broker::number_in<std::uint64_t>(text.substr(at + before_limit.size())).value_or(size_limit_);
+            throw closed_by_broker(address_, as<amqp_channel_close_t>(method));
+        }
+        default: return false;
+    }
+}
+
+void connection::keep_alive() {
+    const amqp_frame_t beat{AMQP_FRAME_HEARTBEAT, 0, {}};
+    if (heartbeat_.is_due(std::chrono::milliseconds(500))) require(amqp_send_frame(get(), &beat));
+}
+
+// The library writes each frame by itself.
+void connection::cork(bool is_on) noexcept {
+    const int value = is_on;
+    if (std::exchange(is_corked_, is_on) != is_on) ::setsockopt(socket_, IPPROTO_TCP, TCP_CORK, &value, sizeof value);
+}
+
+void connection::publish(std::string_view exchange, std::string_view key, bool is_mandatory, sdk::message_view message,
+                         const broker::addressing* address) {
+    if (key.size() > 255) throw sdk::rejected("a routing key has at most 255 bytes");
+    if (message.payload().size() > size_limit_)
+        throw sdk::rejected(message.payload().size(), " bytes are more than max_message_size of the broker, ", size_limit_);
+    amqp_basic_properties_t& properties = writer_.of(message, address);
+    if (amqp_encode_properties(AMQP_BASIC_CLASS, &properties, bytes_of(frame_)) < 0)
+        throw sdk::rejected("its headers are more than one frame takes, ", frame_.size(), " bytes");
+    cork(true);
+    require(
+        amqp_basic_publish(get(), channel, bytes_of(exchange), bytes_of(key), is_mandatory, false, &properties, bytes_of(message.text())));
+}
+
+void connection::acknowledge(std::uint64_t tag, bool and_earlier) {
+    if (!and_earlier) cork(true);
+    require(amqp_basic_ack(get(), channel, tag, and_earlier));
+}
+
+void connection::reject(std::uint64_t tag, bool requeues) {
+    cork(true);
+    require(amqp_basic_reject(get(), channel, tag, requeues));
+}
+
+}  // namespace mqb::amqp

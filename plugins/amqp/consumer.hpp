@@ -1,0 +1,44 @@
+// consumer: consumes one queue. Its receipts are delivery tags.
+#pragma once
+
+#include "connection.hpp"
+
+#include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/promises.hpp>
+
+namespace mqb::amqp {
+
+class consumer final : public broker::consumer<std::uint64_t> {
+public:
+    consumer(const sdk::context& made, const config& with) : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)) {}
+    ~consumer() override { stop(); }
+    static sdk::promises promise(const config& with);
+
+private:
+    void open() override;
+    void close() noexcept override;
+    void serve() override;
+    pollfd watched() override { return {is_full() ? -1 : connection_.socket(), POLLIN, 0}; }
+    void interrupt() noexcept override { connection_.interrupt(); }
+    void take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk::receive_call& call) override;
+    bool is_drained() override;
+    bool record(const std::uint64_t& tag, const sdk::settle_entry& entry) override;
+    void reply(const std::uint64_t&, sdk::message_view question, sdk::message_view answer) override;
+    void give_back(const std::uint64_t& tag) override;
+    void flush() override;
+    std::optional<std::uint64_t> lag() override;
+
+    bool is_full() const noexcept { return backlog_bytes_ >= 8 << 20; }  // prefetch_count knows no sizes
+
+    const config config_;
+    connection connection_{host(), config_};
+    std::string queue_;
+    bool is_consuming_ = false;
+    std::deque<incoming> backlog_;
+    std::size_t backlog_bytes_ = 0;
+    std::set<std::uint64_t> unsettled_;
+    std::vector<std::uint64_t> acknowledged_;  // and not written
+    broker::pace quiet_;
+};
+
+}  // namespace mqb::amqp

@@ -1,0 +1,78 @@
+#include "admin.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+namespace mqb::kafka {
+
+namespace {
+
+[[noreturn]] void fail_topic(const std::string& topic, rd_kafka_resp_err_t error, const char* text = nullptr) {
+    const bool is_final = error == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED || error == RD_KAFKA_RESP_ERR_POLICY_VIOLATION ||
+                          error == RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION || error == RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE;
+    throw sdk::failure(is_final ? sdk::status::bad_config : sdk::status::retry,
+                       sdk::join("topic \"", topic, "\": ", text ? text : rd_kafka_err2str(error)));
+}
+
+void create(const client& of, const std::string& topic, int partitions, int timeout_ms) {
+    constexpr int replicas_of_the_cluster = -1;
+    char why[256];
+    rd_kafka_NewTopic_t* wanted = rd_kafka_NewTopic_new(topic.c_str(), partitions, replicas_of_the_cluster, why, sizeof why);
+    if (!wanted) throw sdk::bad_config("partitions: ", std::string_view(why));
+    const queue answers = of.new_queue();
+    rd_kafka_CreateTopics(of.get(), &wanted, 1, nullptr, answers.get());
+    rd_kafka_NewTopic_destroy(wanted);
+    const event answer(rd_kafka_queue_poll(answers.get(), timeout_ms));
+    if (!answer) fail_topic(topic, RD_KAFKA_RESP_ERR__TIMED_OUT);
+    if (const auto error = rd_kafka_event_error(answer.get())) fail_topic(topic, error, rd_kafka_event_error_string(answer.get()));
+    std::size_t count = 0;
+    const auto* const* results = rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(answer.get()), &count);
+    for (const auto* result : std::span(results, count))
+        if (const auto error = rd_kafka_topic_result_error(result); error && error != RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS)
+            fail_topic(topic, error, rd_kafka_topic_result_error_string(result));
+}
+
+}  // namespace
+
+int count_partitions(const client& of, const std::string& topic, int timeout_ms) {
+    const topic_handle handle(rd_kafka_topic_new(of.get(), topic.c_str(), nullptr));
+    if (!handle) throw sdk::bad_config("topic \"", topic, "\": ", rd_kafka_err2str(rd_kafka_last_error()));
+    const rd_kafka_metadata_t* found = nullptr;
+    if (const auto error = rd_kafka_metadata(of.get(), 0, handle.get(), &found, timeout_ms)) fail_topic(topic, error);
+    const broker::owned<const rd_kafka_metadata_t, rd_kafka_metadata_destroy> held(found);
+    if (found->topic_cnt == 0 || found->topics->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) return 0;
+    if (found->topics->err) fail_topic(topic, found->topics->err);
+    return found->topics->partition_cnt;
+}
+
+int require_topic(const client& of, const std::string& topic, const config& with, int partitions) {
+    int count = count_partitions(of, topic, with.connect_timeout_ms);
+    if (count == 0 && with.create_topic) {
+        create(of, topic, partitions, with.connect_timeout_ms);
+        // The brokers hear of it a moment after the controller has answered.
+        for (broker::pace waited; count == 0 && !waited.is_due(std::chrono::milliseconds(with.connect_timeout_ms));) {
+            std::this_thread::sleep_for(std::chrono::milliseconds(10));
+            count = count_partitions(of, topic, with.connect_timeout_ms);
+        }
+    }
+    if (count == 0) throw sdk::retry_later("topic \"", topic, "\" does not exist");
+    return count;
+}
+
+std::optional<int> size_limit(const client& of, const std::string& topic, int timeout_ms) {
+    rd_kafka_ConfigResource_t* wanted = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str());
+    const queue answers = of.new_queue();
+    rd_kafka_DescribeConfigs(of.get(), &wanted, 1, nullptr, answers.get());
+    rd_kafka_ConfigResource_destroy(wanted);
+    const event answer(rd_kafka_queue_poll(answers.get(), timeout_ms));
+    if (!answer || rd_kafka_event_error(answer.get())) return {};
+    std::size_t count = 0;
+    const auto* const* resources = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
+    if (count == 0) return {};
+    const auto* const* entries = rd_kafka_ConfigResource_configs(resources[0], &count);
+    for (const auto* entry : std::span(entries, count))
+        if (rd_kafka_ConfigEntry_name(entry) == std::string_view("max.message.bytes") && rd_kafka_ConfigEntry_value(entry))
+            return broker::number_in<int>(rd_kafka_ConfigEntry_value(entry));
+    return {};
+}
+
+}  // namespace mqb::kafka

@@ -1,0 +1,15 @@
+// admin: what is asked of the cluster about topics while connecting. Each call blocks, for at most its timeout.
+#pragma once
+
+#include "client.hpp"
+
+namespace mqb::kafka {
+
+// 0: there is no such topic. Throws: bad_config where it may not be seen, else retry_later.
+int count_partitions(const client& of, const std::string& topic, int timeout_ms);
+// The same of one that has to be there, and is created if `with` says so.
+int require_topic(const client& of, const std::string& topic, const config& with, int partitions);
+// max.message.bytes; none: the cluster does not tell.
+std::optional<int> size_limit(const client& of, const std::string& topic, int timeout_ms);
+
+}  // namespace mqb::kafka

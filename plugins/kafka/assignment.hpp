@@ -1,0 +1,65 @@
+// assignment: the partitions that a consumer has, as lanes, and how far each is given, settled and committed.
+#pragma once
+
+#include "client.hpp"
+
+namespace mqb::kafka {
+
+// Offsets are those of the next record; -1: none yet.
+struct partition {
+    std::string topic;
+    std::int32_t number = 0;
+    topic_handle handle;  // by which records name their topic
+    broker::position_ids ids;
+    std::uint64_t lane = 0;
+    std::int64_t given = -1, settled = -1, committed = -1;
+    std::int64_t end = -1;    // where the client has found its end, behind markers of transactions; -1: records came since
+    bool is_revoked = false;  // nothing more of it is given
+    bool is_rewound = false;  // it is to be read again from `settled`
+
+    // Behind the markers too, so that no tool shows a lag for them (C014).
+    std::int64_t position() const noexcept { return settled == given && !is_rewound ? std::max(settled, end) : settled; }
+};
+
+// Threads: one. Pointers are valid until the next add or remove.
+class assignment {
+public:
+    // Their records go to `records`.
+    void add(const client& of, const rd_kafka_topic_partition_list_t& all, rd_kafka_queue_t* records);
+    // The lanes of those that it has.
+    std::vector<std::uint64_t> revoke(const rd_kafka_topic_partition_list_t& all);
+    void remove_revoked();
+    void clear() noexcept { all_.clear(); }
+    // Ends its lane; it gets another one.
+    void rewind(partition& one) noexcept;
+
+    partition* of_lane(std::uint64_t lane) noexcept {
+        return find([&](const partition& one) { return one.lane == lane; });
+    }
+    partition* of_record(const rd_kafka_message_t& record) noexcept {
+        return find([&](const partition& one) { return one.number == record.partition && one.handle.get() == record.rkt; });
+    }
+
+    // Null: none.
+    partition_list take_rewound();
+    partition_list uncommitted() const;
+    void set_committed(const rd_kafka_topic_partition_list_t& all);
+
+    bool is_empty() const noexcept { return all_.empty(); }
+    bool is_at_end() const noexcept;
+    std::optional<std::uint64_t> lag(const client& of) const;
+
+private:
+    // Records come in long runs of one partition.
+    partition* find(const auto& is_it) noexcept {
+        if (last_ >= all_.size() || !is_it(all_[last_])) last_ = static_cast<std::size_t>(std::ranges::find_if(all_, is_it) - all_.begin());
+        return last_ < all_.size() ? &all_[last_] : nullptr;
+    }
+    partition* named(const rd_kafka_topic_partition_t& name) noexcept;
+
+    std::vector<partition> all_;
+    std::size_t last_ = 0;
+    std::uint64_t last_lane_ = 0;
+};
+
+}  // namespace mqb::kafka

@@ -1,0 +1,202 @@
+#include "client.hpp"
+
+#include <future>
+
+namespace mqb::kafka {
+
+namespace {
+
+// Before 2.2 librdkafka has no such setting: a consumer whose queue was full sleeps for a second.
+constexpr std::string_view fetch_backoff = "fetch.queue.backoff.ms";
+bool has_fetch_backoff() { return rd_kafka_version() >= 0x02020000; }
+
+bool is_about_access(const std::vector<std::string>& pair) {
+    return pair[0].starts_with("security.") || pair[0].find("sasl.") != std::string::npos || pair[0].find("ssl.") != std::string::npos;
+}
+
+properties all_properties(const config& with, rd_kafka_type_t type, const properties& ours) {
+    properties all{{"bootstrap.servers", with.url},
+                   {"client.id", "mqbridge"},
+                   {"log.queue", "true"},
+                   {"socket.keepalive.enable", "true"},
+                   {"socket.nagle.disable", "true"},
+                   {"reconnect.backoff.max.ms", "2000"},
+                   {"topic.metadata.refresh.interval.ms", "10000"}};  // a topic that is deleted or made is seen that soon (C012)
+    const auto add = [&](const char* name, const std::optional<std::string>& value) {
+        if (value) all.push_back({name, *value});
+    };
+    if (with.username || with.tls.is_on()) add("security.protocol", with.username ? "sasl_ssl" : "ssl");
+    if (with.username) add("sasl.mechanism", "PLAIN");
+    add("sasl.username", with.username);
+    add("sasl.password", with.password);
+    add("ssl.ca.location", with.tls.ca_file);
+    add("ssl.certificate.location", with.tls.cert_file);
+    add("ssl.key.location", with.tls.key_file);
+    add("ssl.key.password", with.tls.cert_password);
+    add("enable.ssl.certificate.verification", with.tls.accept_invalid_certs ? "false" : "true");
+    add("ssl.endpoint.identification.algorithm", with.tls.accept_invalid_certs ? "none" : "https");
+    const bool reads = type == RD_KAFKA_CONSUMER;
+    if (reads) {
+        add("enable.auto.commit", "false");
+        add("enable.auto.offset.store", "false");
+        add(fetch_backoff.data(), "5");
+    }
+    std::ranges::copy(ours, std::back_inserter(all));
+    // The client for replies logs in as the other one does.
+    std::ranges::copy_if(reads ? with.producer_options : with.consumer_options, std::back_inserter(all), is_about_access);
+    std::ranges::copy(reads ? with.consumer_options : with.producer_options, std::back_inserter(all));
+    return all;
+}
+
+}  // namespace
+
+std::string set_property(const configuration& in, const std::string& name, const std::string& value) {
+    char why[512];
+    if (name == fetch_backoff && !has_fetch_backoff()) return {};
+    return rd_kafka_conf_set(in.get(), name.c_str(), value.c_str(), why, sizeof why) == RD_KAFKA_CONF_OK ? "" : why;
+}
+
+void require(rd_kafka_error_t* error) {
+    const broker::owned<rd_kafka_error_t, rd_kafka_error_destroy> held(error);
+    if (error) throw sdk::disconnected(rd_kafka_error_string(error));
+}
+
+client::client(sdk::host_ref host, const config& with, rd_kafka_type_t type, const properties& ours, const broker::doorbell& bell)
+    : host_(host), config_(with), bell_(bell) {
+    with.check_files();
+    configuration made(rd_kafka_conf_new());
+    for (const auto& pair : all_properties(with, type, ours))
+        if (const std::string why = set_property(made, pair[0], pair[1]); !why.empty()) throw sdk::bad_config(why);
+    rd_kafka_conf_set_events(made.get(), RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_LOG | RD_KAFKA_EVENT_ERROR | RD_KAFKA_EVENT_REBALANCE);
+    char why[512];
+    handle_.reset(rd_kafka_new(type, made.get(), why, sizeof why));
+    if (!handle_) throw sdk::bad_config(std::string_view(why));
+    (void)made.release();  // the handle has it
+    if (type == RD_KAFKA_CONSUMER) rd_kafka_poll_set_consumer(get());
+    events_.reset(type == RD_KAFKA_CONSUMER ? rd_kafka_queue_get_consumer(get()) : rd_kafka_queue_get_main(get()));
+    rd_kafka_set_log_queue(get(), events());
+    ring_for(events());
+}
+
+// After a topic was deleted librdkafka 2.0 may wait for ever for a partition of it. Nothing of ours is in its reach by now.
+client::~client() {
+    events_.reset();
+    try {
+        std::packaged_task<void()> destroy(
+            [handle = handle_.release()] { rd_kafka_destroy_flags(handle, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE); });
+        const std::future<void> destroyed = destroy.get_future();
+        std::thread thread = sdk::start_thread(std::move(destroy));
+        if (destroyed.wait_for(std::chrono::seconds(2)) == std::future_status::ready) {
+            thread.join();
+            return;
+        }
+        thread.detach();
+    } catch (const std::exception&) {}
+    host_.warning("the client does not end, and is left behind");
+}
+
+void release_queue(rd_kafka_queue_t* one) noexcept {
+    rd_kafka_queue_io_event_enable(one, -1, nullptr, 0);
+    rd_kafka_queue_destroy(one);
+}
+
+void client::ring_for(rd_kafka_queue_t* one) const {
+    const std::uint64_t ring = 1;
+    rd_kafka_queue_io_event_enable(one, bell_.descriptor(), &ring, sizeof ring);
+}
+
+queue client::new_queue() const {
+    queue made(rd_kafka_queue_new(get()));
+    ring_for(made.get());
+    return made;
+}
+
+std::string client::property(const char* name) const {
+    std::size_t size = 0;
+    if (rd_kafka_conf_get(rd_kafka_conf(get()), name, nullptr, &size) != RD_KAFKA_CONF_OK) return {};
+    std::string value(size, '\0');
+    rd_kafka_conf_get(rd_kafka_conf(get()), name, value.data(), &size);
+    return value.c_str();
+}
+
+bool client::is_answered(int timeout_ms) const {
+    const rd_kafka_metadata_t* cluster = nullptr;
+    if (rd_kafka_metadata(get(), 0, nullptr, &cluster, timeout_ms) != RD_KAFKA_RESP_ERR_NO_ERROR) return false;
+    rd_kafka_metadata_destroy(cluster);
+    return true;
+}
+
+void client::reach() {
+    for (broker::pace waited; rd_kafka_controllerid(get(), 100) < 0;) {
+        while (next_event()) {}
+        if (waited.is_due(std::chrono::milliseconds(config_.connect_timeout_ms)))
+            throw sdk::retry_later("no broker of ", config_.url, " answers", last_error_.empty() ? "" : ": ", last_error_);
+    }
+    is_reached_ = true;
+}
+
+event client::next_event() {
+    while (event one{rd_kafka_queue_poll(events(), 0)}) {
+        const char *facility = nullptr, *text = nullptr;
+        int level = 0;
+        if (rd_kafka_event_log(one.get(), &facility, &text, &level) == 0)
+            host_.log(level == 4 ? MQB_LOG_WARNING : MQB_LOG_DEBUG, facility, ": ", text);  // errors come as events too
+        else if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_ERROR)
+            note(one.get());
+        else
+            return one;
+    }
+    if (is_reached_ && is_doubted_ && probe_.is_due(std::chrono::seconds(1))) probe();
+    return nullptr;
+}
+
+// A connection has failed. Whether all have, and when one works again, the client does not tell reliably.
+void client::probe() {
+    is_doubted_ = !is_answered(400);
+    if (is_doubted_ && !is_down_) set_trouble(last_error_);
+    if (!is_doubted_ && is_down_) recovered();
+    is_down_ = is_doubted_;
+}
+
+void client::note(rd_kafka_event_t* error) {
+    const std::string text = rd_kafka_event_error_string(error);
+    if (rd_kafka_event_error_is_fatal(error)) throw sdk::disconnected(text);
+    switch (rd_kafka_event_error(error)) {
+        case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
+            if (last_error_.empty()) last_error_ = text;
+            is_doubted_ = true;
+            return;
+        case RD_KAFKA_RESP_ERR__AUTHENTICATION:
+        case RD_KAFKA_RESP_ERR__SSL:
+            if (!is_reached_) throw sdk::bad_config(text);
+            [[fallthrough]];
+        case RD_KAFKA_RESP_ERR__TRANSPORT:
+        case RD_KAFKA_RESP_ERR__RESOLVE:
+        case RD_KAFKA_RESP_ERR__TIMED_OUT: last_error_ = text, is_doubted_ = true; return;
+        case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED:
+        case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
+        case RD_KAFKA_RESP_ERR_INVALID_SESSION_TIMEOUT: throw sdk::bad_config(text);
+        case RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL:
+            throw sdk::bad_config(text, ": give partition.assignment.strategy of the other members in consumer_options");
+        case RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART: return set_trouble(text);
+        default: return host_.warning(text);
+    }
+}
+
+void client::set_trouble(std::string_view cause) {
+    is_in_trouble_ = true;
+    host_.reconnecting(cause);
+}
+
+void client::recovered() {
+    is_down_ = false;
+    if (std::exchange(is_in_trouble_, false)) host_.connected();
+}
+
+// Setting the credentials, to what they are, is the one call that wakes the threads of all brokers and sends nothing.
+void client::wake_fetchers() {
+    if (!has_fetch_backoff())
+        require(rd_kafka_sasl_set_credentials(get(), property("sasl.username").c_str(), property("sasl.password").c_str()));
+}
+
+}  // namespace mqb::kafka

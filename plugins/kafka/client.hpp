@@ -1,0 +1,64 @@
+// client: a handle of librdkafka with our settings, whose events ring a doorbell.
+#pragma once
+
+#include "config.hpp"
+
+#include <mqb/sdk/broker/endpoint.hpp>
+
+#include <librdkafka/rdkafka.h>
+
+namespace mqb::kafka {
+
+using configuration = broker::owned<rd_kafka_conf_t, rd_kafka_conf_destroy>;
+using event = broker::owned<rd_kafka_event_t, rd_kafka_event_destroy>;
+// Its doorbell is not rung any more, though the library may keep it longer.
+void release_queue(rd_kafka_queue_t* one) noexcept;
+using queue = broker::owned<rd_kafka_queue_t, release_queue>;
+using topic_handle = broker::owned<rd_kafka_topic_t, rd_kafka_topic_destroy>;
+using partition_list = broker::owned<rd_kafka_topic_partition_list_t, rd_kafka_topic_partition_list_destroy>;
+
+// Why it is refused; empty: it is set.
+std::string set_property(const configuration& in, const std::string& name, const std::string& value);
+// Frees it and throws disconnected, unless it is null.
+void require(rd_kafka_error_t* error);
+
+// Threads: one. Whatever was made of it is destroyed before it; the doorbell outlives it.
+class client {
+public:
+    // `ours` are overruled by the options of the route file. Throws bad_config.
+    client(sdk::host_ref host, const config& with, rd_kafka_type_t type, const properties& ours, const broker::doorbell& bell);
+    client(const client&) = delete;
+    ~client();
+
+    rd_kafka_t* get() const noexcept { return handle_.get(); }
+    rd_kafka_queue_t* events() const noexcept { return events_.get(); }
+    std::string property(const char* name) const;
+    queue new_queue() const;
+
+    // Waits for a broker. Throws why there is none: bad_config for credentials and certificates.
+    void reach();
+    // The next one that is no error of the client; null: none now. Throws what the client does not recover from.
+    event next_event();
+    // The client mends these by itself; the host shows them until recovered().
+    void set_trouble(std::string_view cause);
+    void recovered();
+    // Makes a consumer fetch now, if its queue has room again.
+    void wake_fetchers();
+
+private:
+    void ring_for(rd_kafka_queue_t* one) const;
+    bool is_answered(int timeout_ms) const;
+    void probe();
+    void note(rd_kafka_event_t* error);
+
+    const sdk::host_ref host_;
+    const config& config_;
+    const broker::doorbell& bell_;
+    broker::owned<rd_kafka_t, rd_kafka_destroy> handle_;
+    queue events_;
+    std::string last_error_;
+    bool is_reached_ = false, is_doubted_ = false, is_down_ = false, is_in_trouble_ = false;
+    broker::pace probe_;
+};
+
+}  // namespace mqb::kafka

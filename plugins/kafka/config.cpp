@@ -1,0 +1,60 @@
+#include "config.hpp"
+
+#include "client.hpp"
+
+#include <mqb/sdk/broker/url.hpp>
+
+namespace mqb::kafka {
+
+namespace {
+
+void check_name(std::string_view field, std::string_view name) {
+    if (!is_topic_name(name)) throw sdk::bad_config(field, ": \"", name, "\" is no name of a topic: 1 to 249 of a-z A-Z 0-9 . _ -");
+}
+
+void check_properties(std::string_view field, const properties& all) {
+    // What delivery rests on.
+    const std::map<std::string_view, std::string_view> fixed{
+        {"enable.auto.commit", "false"}, {"enable.partition.eof", "true"}, {"delivery.report.only.error", "false"}};
+    const configuration trial(rd_kafka_conf_new());
+    for (const auto& pair : all) {
+        if (pair.size() != 2) throw sdk::bad_config(field, ": each entry is [name, value]");
+        if (const auto found = fixed.find(pair[0]); found != fixed.end() && found->second != pair[1])
+            throw sdk::bad_config(field, ": ", pair[0], " has to stay ", found->second);
+        if (pair[0] == "group.id") throw sdk::bad_config(field, ": say group_id instead of group.id");
+        if (pair[0] == "transactional.id") throw sdk::bad_config(field, ": transactional.id: transactions are not supported");
+        if (const std::string why = set_property(trial, pair[0], pair[1]); !why.empty()) throw sdk::bad_config(field, ": ", why);
+    }
+}
+
+}  // namespace
+
+bool is_topic_name(std::string_view name) noexcept {
+    constexpr std::string_view legal = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+    return !name.empty() && name.size() <= 249 && name != "." && name != ".." && name.find_first_not_of(legal) == name.npos;
+}
+
+std::vector<std::string> config::topics(std::string_view route) const {
+    std::vector<std::string> all;
+    if (topic.is(sdk::json_kind::null)) all.emplace_back(route);
+    if (topic.is(sdk::json_kind::text)) all = topic.text.starts_with('^') ? std::vector{topic.text} : broker::split(topic.text, ',');
+    for (const sdk::json_value& item : topic.items) all.push_back(item.text);
+    if (all.empty()) throw sdk::bad_config("topic: names none");
+    for (const std::string& name : all)
+        if (!name.starts_with('^')) check_name("topic", name);
+    return all;
+}
+
+void config::check(std::uint32_t side) const {
+    check_shared();
+    if (url.find('@') != url.npos) throw sdk::bad_config("url: takes no credentials: say username and password");
+    if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password go together");
+    const auto all = topics("route");
+    if (side == MQB_SIDE_PUBLISHER && (all.size() > 1 || all[0].starts_with('^'))) throw sdk::bad_config("topic: an output takes one name");
+    if (reply_topic) check_name("reply_topic", *reply_topic);
+    if (reply_topic == all[0]) throw sdk::bad_config("reply_topic: each question would be its own answer: name another topic");
+    check_properties("consumer_options", consumer_options);
+    check_properties("producer_options", producer_options);
+}
+
+}  // namespace mqb::kafka

@@ -1,0 +1,180 @@
+#include "consumer.hpp"
+
+#include "admin.hpp"
+
+#include <mqb/sdk/source_metadata.hpp>
+
+namespace mqb::kafka {
+
+consumer::consumer(const sdk::context& made, config with)
+    : broker::consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
+      names_source_(config_.source_metadata || sdk::environment_asks_for_source()) {
+    config_.warn_of_risks(host(), config_.url, false);
+    if (drains_ && !config_.group_id) host().warning("without a group_id reading begins at the end, where a drain is over: name a group");
+    for (const std::string& topic : topics_)
+        if (drains_ && topic.starts_with('^')) throw sdk::bad_config("topic: a pattern has no end to drain to: name the topics");
+}
+
+sdk::promises consumer::promise(const config& with) {
+    sdk::promises all;
+    all.acknowledges(sdk::settles::prefix).stable_identity().takes(MQB_REPLY).takes(MQB_REPLY_MORE);
+    return with.group_id ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
+}
+
+void consumer::open() {
+    const properties ours{{"group.id", config_.group_id.value_or("event-sub-" + broker::unique_name())},
+                          {"auto.offset.reset", config_.group_id ? "earliest" : "latest"},
+                          {"partition.assignment.strategy", "cooperative-sticky"},
+                          {"enable.partition.eof", "true"},
+                          // 7 % of the rate; a damaged record would leave with a new checksum.
+                          {"check.crcs", "true"},
+                          // So long the partitions of a member that was killed lie idle; 45 s by default.
+                          {"session.timeout.ms", "10000"},
+                          {"heartbeat.interval.ms", "1000"},
+                          // The end of a partition is told by a fetch that finds nothing: each drain waits for one.
+                          {"fetch.wait.max.ms", "50"},
+                          // With these three a backlog costs about 20 MiB.
+                          {"queued.min.messages", "20000"},
+                          {"queued.max.messages.kbytes", "16384"},
+                          {"fetch.max.bytes", "1048576"}};
+    bell_.emplace();
+    client_.emplace(host(), config_, RD_KAFKA_CONSUMER, ours, *bell_).reach();
+    host().debug("librdkafka ", rd_kafka_version_str(), " with ", client_->property("builtin.features"));
+    records_ = client_->new_queue();
+    commits_ = client_->new_queue();
+    const partition_list wanted(rd_kafka_topic_partition_list_new(1));
+    for (const std::string& topic : topics_) {
+        if (!topic.starts_with('^') && count_partitions(*client_, topic, config_.connect_timeout_ms) == 0)
+            throw sdk::failure(drains_ ? sdk::status::bad_config : sdk::status::retry, sdk::join("topic \"", topic, "\" does not exist"));
+        rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
+    }
+    if (const auto error = rd_kafka_subscribe(client_->get(), wanted.get()))
+        throw sdk::bad_config("topic: a name stands there twice, or a pattern is none: ", rd_kafka_err2str(error));
+}
+
+void consumer::close() noexcept {
+    fetched_.clear();
+    try {
+        if (commits_) leave();
+    } catch (const std::exception& failed) { host().warning("the group was not left in order: ", failed.what()); }
+    revocation_.reset();
+    partitions_.clear();
+    records_.reset();
+    commits_.reset();
+    replies_.reset();
+    client_.reset();
+    assigned_at_.reset();
+    is_committing_ = false;
+    replies_in_flight_ = 0;
+}
+
+void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    if (const partition_list rewound = partitions_.take_rewound()) {
+        require(rd_kafka_seek_partitions(client_->get(), rewound.get(), config_.connect_timeout_ms));
+        for (int i = 0; i < rewound->cnt; ++i)
+            if (rewound->elems[i].err) throw sdk::disconnected("cannot read again: ", rd_kafka_err2str(rewound->elems[i].err));
+    }
+    queued_ = std::max(queued_, rd_kafka_queue_length(records_.get()));
+    for (; !fetched_.empty() || fetch(); fetched_.pop_front()) {
+        const rd_kafka_message_t& next = *fetched_.front();
+        partition* const of = partitions_.of_record(next);
+        if (!of || of->is_revoked) continue;
+        if (next.err) {
+            if (next.err != RD_KAFKA_RESP_ERR__PARTITION_EOF && to.size() != 0) break;  // what came before it is given first
+            note_error(next, *of);
+            continue;
+        }
+        if (!to.takes(call, next.len)) break;
+        add(next, *of, to);
+        receipts.push_back({of->lane, next.offset});
+    }
+    if (const std::size_t left = rd_kafka_queue_length(records_.get()); 4 * left < 3 * queued_) client_->wake_fetchers(), queued_ = left;
+}
+
+// Few at a time: a record pins all that came with it, and counts against no limit of the client from here on.
+bool consumer::fetch() {
+    rd_kafka_message_t* some[32];
+    const ssize_t count = rd_kafka_consume_batch_queue(records_.get(), 0, some, std::size(some));
+    for (ssize_t i = 0; i < count; ++i) fetched_.emplace_back(some[i]);
+    return count > 0;
+}
+
+// Null: of the partitions that are no longer ours.
+void consumer::drop_fetched(const partition* of) {
+    std::erase_if(fetched_, [&](const auto& record) { return partitions_.of_record(*record) == of; });
+}
+
+void consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to) {
+    const std::string_view payload = read_record(from, arrival_, left_out_);
+    if (!arrival_.id) arrival_.id = of.ids.at(static_cast<std::uint64_t>(from.offset));
+    if (names_source_)
+        arrival_.text("mqb.src.kafka_topic", of.topic)
+            .number("mqb.src.kafka_partition", of.number)
+            .number("mqb.src.kafka_offset", from.offset);
+    arrival_.add_to(to, payload).lane(of.lane);
+    if (of.settled == of.given) of.settled = from.offset;
+    of.given = from.offset + 1;
+    of.end = -1;
+}
+
+void consumer::note_error(const rd_kafka_message_t& error, partition& of) {
+    if (error.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return of.end = error.offset, client_->recovered();
+    const std::string text =
+        sdk::join("topic \"", of.topic, "\", partition ", of.number, ", offset ", error.offset, ": ", rd_kafka_message_errstr(&error));
+    switch (error.err) {
+        // The client would go on behind the records that it cannot read (C017).
+        case RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED:
+        case RD_KAFKA_RESP_ERR__BAD_COMPRESSION:
+        case RD_KAFKA_RESP_ERR__BAD_MSG:
+        case RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE:
+            throw sdk::bad_config(text, "; librdkafka has ", client_->property("builtin.features"));
+        case RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET:
+        case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED: throw sdk::bad_config(text);
+        default: throw sdk::disconnected(text);
+    }
+}
+
+// A member that joins others has nothing at first, and its share after a second rebalance.
+bool consumer::is_drained() {
+    if (!assigned_at_) return false;
+    return partitions_.is_empty() ? broker::clock::now() - *assigned_at_ > std::chrono::seconds(10) : partitions_.is_at_end();
+}
+
+bool consumer::record(const receipt& of, const sdk::settle_entry&) {
+    partition* const in = partitions_.of_lane(of.lane);
+    if (in) in->settled = of.offset + 1;
+    return in != nullptr;
+}
+
+void consumer::give_back(const receipt& of) {
+    partition* const in = partitions_.of_lane(of.lane);
+    if (!in) return;
+    partitions_.rewind(*in);
+    drop_fetched(in);
+}
+
+void consumer::reply(const receipt&, sdk::message_view question, sdk::message_view answer) {
+    const std::string name = broker::reply_address(question);
+    if (!is_topic_name(name)) throw sdk::rejected("its reply_to is no name of a topic");
+    if (!replies_)
+        replies_.emplace(host(), config_, RD_KAFKA_PRODUCER,
+                         properties{{"linger.ms", "1"},
+                                    {"message.timeout.ms", "30000"},
+                                    {"allow.auto.create.topics", "false"},
+                                    {"topic.metadata.propagation.max.ms", "1000"},
+                                    {"queue.buffering.max.kbytes", "16384"}},
+                         *bell_);
+    const topic_handle topic(rd_kafka_topic_new(replies_->get(), name.c_str(), nullptr));
+    const auto address = broker::addressing::of_answer_to(question);
+    rd_kafka_resp_err_t error = writer_.produce(*replies_, topic.get(), answer, &address, 0);
+    if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL) {
+        if (!await_replies(config_.connect_timeout_ms)) throw sdk::disconnected("the brokers take no replies");
+        error = writer_.produce(*replies_, topic.get(), answer, &address, 0);
+    }
+    if (error) throw sdk::rejected("topic \"", name, "\": ", rd_kafka_err2str(error));
+    ++replies_in_flight_;
+}
+
+std::optional<std::uint64_t> consumer::lag() { return assigned_at_ ? partitions_.lag(*client_) : std::nullopt; }
+
+}  // namespace mqb::kafka

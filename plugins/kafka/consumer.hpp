@@ -1,0 +1,73 @@
+// consumer: a member of a consumer group. Records wait in a queue of their own, so that the group is served while the route stalls (C015).
+#pragma once
+
+#include "assignment.hpp"
+#include "record.hpp"
+
+#include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/promises.hpp>
+
+#include <deque>
+
+namespace mqb::kafka {
+
+struct receipt {
+    std::uint64_t lane;
+    std::int64_t offset;
+};
+
+class consumer final : public broker::consumer<receipt> {
+public:
+    consumer(const sdk::context& made, config with);
+    ~consumer() override { stop(); }
+    static sdk::promises promise(const config& with);
+    void lanes_done(std::uint64_t token);
+
+private:
+    void open() override;
+    void close() noexcept override;
+    void serve() override;
+    pollfd watched() override { return {bell_->descriptor(), POLLIN, 0}; }
+    void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
+    bool is_drained() override;
+    bool record(const receipt& of, const sdk::settle_entry& entry) override;
+    void reply(const receipt& of, sdk::message_view question, sdk::message_view answer) override;
+    void give_back(const receipt& of) override;
+    std::optional<std::uint64_t> lag() override;
+
+    bool fetch();
+    void drop_fetched(const partition* of);
+    void add(const rd_kafka_message_t& from, partition& of, sdk::batch& to);
+    void note_error(const rd_kafka_message_t& error, partition& of);
+    // ---- consumer_group.cpp ----
+    void rebalance(event change);
+    void apply(rd_kafka_event_t* change);
+    void end_revocation();
+    void start_commit();
+    void await_commit(int timeout_ms);
+    void commit_now();
+    bool await_replies(int timeout_ms);
+    void leave();
+
+    const config config_;
+    const std::vector<std::string> topics_;
+    const bool drains_, names_source_;
+    std::optional<broker::doorbell> bell_;
+    std::optional<client> client_, replies_;
+    queue records_, commits_;
+    std::deque<broker::owned<rd_kafka_message_t, rd_kafka_message_destroy>> fetched_;  // out of records_, and not given
+    assignment partitions_;
+    broker::arrival arrival_;
+    broker::omissions left_out_{host()};
+    record_writer writer_{config_};
+    std::size_t queued_ = 0;  // the most records that waited since the fetchers were woken
+
+    std::optional<broker::clock::time_point> assigned_at_;  // none: a rebalance is under way
+    event revocation_;                                      // waits for lanes_done
+    std::int64_t token_ = 0;
+    broker::pace revoked_, committed_;
+    bool is_committing_ = false;
+    std::uint64_t replies_in_flight_ = 0;
+};
+
+}  // namespace mqb::kafka

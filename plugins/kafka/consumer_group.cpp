@@ -1,0 +1,118 @@
+// consumer_group: what a consumer says to its group: commits, rebalances, leaving.
+#include "consumer.hpp"
+
+namespace mqb::kafka {
+
+namespace {
+
+// A commit for each batch would make a lane wait for the coordinator each time. What a kill repeats grows by this much.
+constexpr std::chrono::milliseconds commit_period{20};
+constexpr std::chrono::seconds revocation_time{5};  // for what is in flight, while the whole group waits
+constexpr int parting_ms = 2000;                    // for each step of giving partitions up
+
+}  // namespace
+
+void consumer::serve() {
+    bell_->reset();
+    while (event one = client_->next_event())
+        if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE) rebalance(std::move(one));
+    if (revocation_ && revoked_.is_due(revocation_time)) end_revocation();
+    await_commit(0);
+    if (!is_committing_ && committed_.is_due(commit_period) && await_replies(10)) start_commit();
+}
+
+void consumer::rebalance(event change) {
+    if (revocation_) end_revocation();
+    const rd_kafka_topic_partition_list_t& list = *rd_kafka_event_topic_partition_list(change.get());
+    if (rd_kafka_event_error(change.get()) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS) {
+        partitions_.add(*client_, list, records_.get());
+        apply(change.get());
+        assigned_at_ = broker::clock::now();
+        if (list.cnt != 0) client_->recovered(), host().info("partitions assigned: ", list.cnt);
+        return;
+    }
+    assigned_at_.reset();
+    const std::vector<std::uint64_t> lanes = partitions_.revoke(list);
+    if (lanes.empty()) return apply(change.get());
+    const bool is_lost = rd_kafka_assignment_lost(client_->get()) != 0;
+    host().info("partitions ", is_lost ? "lost: " : "revoked: ", lanes.size());
+    revocation_ = std::move(change);
+    revoked_.restart();
+    host().lanes_ending(++token_, lanes, host().now() + (is_lost ? 0 : std::uint64_t{std::chrono::nanoseconds(revocation_time).count()}));
+    if (is_lost) end_revocation();
+}
+
+void consumer::apply(rd_kafka_event_t* change) {
+    rd_kafka_t* const handle = client_->get();
+    const auto* list = rd_kafka_event_topic_partition_list(change);
+    const bool assigns = rd_kafka_event_error(change) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+    const char* const protocol = rd_kafka_rebalance_protocol(handle);
+    if (protocol && protocol == std::string_view("COOPERATIVE"))
+        return require(assigns ? rd_kafka_incremental_assign(handle, list) : rd_kafka_incremental_unassign(handle, list));
+    if (const auto error = rd_kafka_assign(handle, assigns ? list : nullptr))
+        throw sdk::disconnected("rebalance: ", rd_kafka_err2str(error));
+}
+
+void consumer::lanes_done(std::uint64_t token) {
+    post([this, token] {
+        if (revocation_ && token == static_cast<std::uint64_t>(token_)) end_revocation();
+    });
+}
+
+void consumer::end_revocation() {
+    commit_now();
+    partitions_.remove_revoked();
+    drop_fetched(nullptr);
+    if (!is_stopping()) host().lanes_ended(token_);
+    apply(std::exchange(revocation_, nullptr).get());
+}
+
+void consumer::start_commit() {
+    if (!config_.group_id || rd_kafka_assignment_lost(client_->get())) return;
+    if (const partition_list offsets = partitions_.uncommitted())
+        is_committing_ = !rd_kafka_commit_queue(client_->get(), offsets.get(), commits_.get(), nullptr, nullptr);
+}
+
+// What has failed is part of the next one.
+void consumer::await_commit(int timeout_ms) {
+    const event answer(is_committing_ ? rd_kafka_queue_poll(commits_.get(), timeout_ms) : nullptr);
+    if (!answer) return;
+    is_committing_ = false;
+    if (const auto error = rd_kafka_event_error(answer.get()))
+        return host().log(error == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS ? MQB_LOG_DEBUG : MQB_LOG_WARNING,
+                          "a commit has failed: ", rd_kafka_err2str(error));
+    if (const auto* offsets = rd_kafka_event_topic_partition_list(answer.get())) partitions_.set_committed(*offsets);
+}
+
+void consumer::commit_now() {
+    await_commit(parting_ms);
+    if (!is_committing_ && await_replies(parting_ms)) start_commit(), await_commit(parting_ms);
+    if (config_.group_id && partitions_.uncommitted())
+        host().warning("the last offsets are not committed: what was delivered since comes again");
+}
+
+// No question is committed before its reply has arrived, or has failed for good.
+bool consumer::await_replies(int timeout_ms) {
+    while (replies_) {
+        const event reports(rd_kafka_queue_poll(replies_->events(), replies_in_flight_ != 0 ? timeout_ms : 0));
+        if (!reports) break;
+        while (const rd_kafka_message_t* one = rd_kafka_event_message_next(reports.get())) {
+            --replies_in_flight_;
+            if (one->err)
+                host().warning("a reply to topic \"", rd_kafka_topic_name(one->rkt), "\" is dropped: ", rd_kafka_err2str(one->err));
+        }
+    }
+    return replies_in_flight_ == 0;
+}
+
+// Commits first, so that a clean stop repeats nothing (C006).
+void consumer::leave() {
+    revocation_ ? end_revocation() : commit_now();
+    const queue last = client_->new_queue();
+    require(rd_kafka_consumer_close_queue(client_->get(), last.get()));
+    for (broker::pace waited; !rd_kafka_consumer_closed(client_->get()) && !waited.is_due(std::chrono::milliseconds(parting_ms));)
+        if (const event one{rd_kafka_queue_poll(last.get(), 5)}; rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE)
+            apply(one.get());
+}
+
+}  // namespace mqb::kafka

@@ -1,0 +1,135 @@
+#include "publisher.hpp"
+
+#include "admin.hpp"
+
+namespace mqb::kafka {
+
+namespace {
+
+constexpr std::size_t most_suspects = 100'000;
+
+std::string_view acks_of(const config& with) {
+    std::string_view acks = "all";
+    for (const auto& pair : with.producer_options)
+        if (pair[0].ends_with("acks")) acks = pair[1];
+    return acks;
+}
+
+bool is_fault_of_a_record(rd_kafka_resp_err_t error) {
+    return error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE || error == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE ||
+           error == RD_KAFKA_RESP_ERR_INVALID_RECORD || error == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP;
+}
+
+}  // namespace
+
+publisher::publisher(const sdk::context& made, config with)
+    : broker::publisher(made, with), config_(std::move(with)), topic_name_(config_.topics(made.route())[0]),
+      reply_topic_(config_.reply_topic.value_or(topic_name_ + ".replies")) {
+    config_.warn_of_risks(host(), config_.url, false);
+}
+
+sdk::promises publisher::promise(const config& with) {
+    sdk::promises all = broker::publisher::promise(with);
+    return acks_of(with) == "0" && !with.request_reply ? all.unconfirmed() : all;
+}
+
+void publisher::open_producer() {
+    const bool waits_for_all = acks_of(config_) == "all" || acks_of(config_) == "-1";
+    const properties ours{{"enable.idempotence", waits_for_all ? "true" : "false"},
+                          {"compression.type", "lz4"},
+                          // The window of a route is soon full: 0 and 5 ms were both a quarter slower.
+                          {"linger.ms", "1"},
+                          {"allow.auto.create.topics", "false"},
+                          {"queue.buffering.max.kbytes", std::to_string(std::max(16 << 10, size_limit_ >> 9))},
+                          {"message.max.bytes", std::to_string(std::clamp(size_limit_, 1000, 1'000'000'000))}};
+    producer_.emplace(host(), config_, RD_KAFKA_PRODUCER, ours, *bell_).reach();
+}
+
+void publisher::open() {
+    bell_.emplace();
+    open_producer();
+    require_topic(*producer_, topic_name_, config_, config_.partitions);
+    // A client that knows the limit refuses what is too large, and makes no batch that is.
+    const int limit = size_limit(*producer_, topic_name_, config_.connect_timeout_ms).value_or(size_limit_);
+    if (std::exchange(size_limit_, limit) != limit) open_producer();
+    topic_.reset(rd_kafka_topic_new(producer_->get(), topic_name_.c_str(), nullptr));
+    if (config_.request_reply) open_answers();
+}
+
+// From the ends as they are before the first question leaves.
+void publisher::open_answers() {
+    const int count = require_topic(*producer_, reply_topic_, config_, 1);
+    answers_.emplace(host(), config_, RD_KAFKA_CONSUMER, properties{{"group.id", "mqbridge-" + name()}}, *bell_).reach();
+    const partition_list ends(rd_kafka_topic_partition_list_new(count));
+    for (int i = 0; i < count; ++i) {
+        std::int64_t begin = 0, &end = rd_kafka_topic_partition_list_add(ends.get(), reply_topic_.c_str(), i)->offset;
+        if (const auto error =
+                rd_kafka_query_watermark_offsets(answers_->get(), reply_topic_.c_str(), i, &begin, &end, config_.connect_timeout_ms))
+            throw sdk::retry_later("topic \"", reply_topic_, "\": ", rd_kafka_err2str(error));
+    }
+    require(rd_kafka_incremental_assign(answers_->get(), ends.get()));
+}
+
+void publisher::close() noexcept {
+    if (answers_) rd_kafka_consumer_close(answers_->get());  // it is in no group: nobody is waited for
+    answers_.reset();
+    if (producer_) rd_kafka_purge(producer_->get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT | RD_KAFKA_PURGE_F_NON_BLOCKING);
+    topic_.reset();
+    producer_.reset();
+    in_flight_ = 0;
+}
+
+bool publisher::publish(broker::ticket number, sdk::message_view message) {
+    const auto suspect = suspects_.find(sdk::view(message.id()));
+    if (in_flight_ != 0 && (has_suspect_in_flight_ || suspect != suspects_.end())) return false;
+    has_suspect_in_flight_ = suspect != suspects_.end();
+    if (has_suspect_in_flight_) suspects_.erase(suspect);
+    std::optional<broker::addressing> address;
+    if (config_.request_reply) address = {reply_topic_, correlation_of(number)};
+    const rd_kafka_resp_err_t error = writer_.produce(*producer_, topic_.get(), message, address ? &*address : nullptr, number);
+    if (!error) return ++in_flight_, true;
+    if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL && in_flight_ != 0) return false;
+    const std::string text = why(error, message.payload().size());
+    if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL || is_fault_of_a_record(error)) throw sdk::rejected(text);
+    throw sdk::disconnected(text);
+}
+
+void publisher::serve() {
+    bell_->reset();
+    while (const event reports = producer_->next_event()) {
+        const bool was_alone = rd_kafka_event_message_count(reports.get()) == 1;
+        while (const rd_kafka_message_t* record = rd_kafka_event_message_next(reports.get())) report(*record, was_alone);
+    }
+    if (!answers_) return;
+    while (const event fetched = answers_->next_event())
+        if (const rd_kafka_message_t* record = rd_kafka_event_message_next(fetched.get())) take_answer(*record);
+}
+
+void publisher::report(const rd_kafka_message_t& record, bool was_alone) {
+    const auto number = reinterpret_cast<broker::ticket>(record._private);
+    --in_flight_;
+    if (!record.err) return producer_->recovered(), confirmed(number);
+    const std::string text = why(record.err, record.len);
+    if (record.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) return put_off(number, text);
+    if (!is_fault_of_a_record(record.err))
+        return rd_kafka_message_status(&record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED ? put_off(number, text) : uncertain(number, text);
+    if (was_alone) return refused(number, text);
+    if (suspects_.size() >= most_suspects) suspects_.clear();
+    if (const auto message = message_of(number)) suspects_.emplace(sdk::view(message->id()));
+    put_off(number, sdk::join("topic \"", topic_name_, "\": its batch was refused: ", rd_kafka_err2str(record.err)));
+}
+
+void publisher::take_answer(const rd_kafka_message_t& record) {
+    broker::arrival answer;
+    const std::string_view payload = read_record(record, answer, left_out_);
+    answered(answer, payload);
+}
+
+std::string publisher::why(rd_kafka_resp_err_t error, std::size_t size) const {
+    const std::string text = sdk::join("topic \"", topic_name_, "\": ", rd_kafka_err2str(error));
+    if (error != RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) return text;
+    const int limit = std::min(size_limit_, std::stoi(producer_->property("message.max.bytes")));
+    return sdk::join(text, ": ", size, " bytes, beside key and headers; the limit is ", limit, " or less");
+}
+
+}  // namespace mqb::kafka

@@ -1,0 +1,84 @@
+#include "record.hpp"
+
+namespace mqb::kafka {
+
+namespace {
+
+namespace keys = broker::keys;
+
+constexpr std::string_view fields[] = {keys::key, keys::timestamp};
+constexpr broker::dialect dialect{"kafka.", fields};
+// Beside a key that is no text, so that it is the same after a way through files and brokers that have nothing else (C007).
+constexpr std::string_view key_form = "kafka.key_form";
+
+std::string_view view_of(const void* data, std::size_t size) { return {static_cast<const char*>(data), data ? size : 0}; }
+
+}  // namespace
+
+std::string_view read_record(const rd_kafka_message_t& from, broker::arrival& to, broker::omissions& left_out) {
+    to.clear();
+    const std::string_view key = view_of(from.key, from.key_len);
+    if (!from.key)
+        to.null(keys::key).text(key_form, "null");
+    else if (sdk::is_utf8(key))
+        to.text(keys::key, key);
+    else
+        to.raw_bytes(keys::key, key).text(key_form, "bytes");
+    if (const std::int64_t ms = rd_kafka_message_timestamp(&from, nullptr); ms >= 0) to.time(keys::timestamp, sdk::time_point::from_ms(ms));
+    rd_kafka_headers_t* headers = nullptr;
+    const rd_kafka_resp_err_t error = rd_kafka_message_headers(&from, &headers);
+    if (error && error != RD_KAFKA_RESP_ERR__NOENT)
+        to.text(MQB_META_BROKEN_KEY, sdk::join("its headers cannot be read: ", rd_kafka_err2str(error)));
+    const char* name = nullptr;
+    const void* value = nullptr;
+    for (std::size_t i = 0, size = 0; !error && !rd_kafka_header_get_all(headers, i, &name, &value, &size); ++i) {
+        if (!to.id && size != 0 && name == std::string_view("message_id")) to.id = sdk::id_from_text(view_of(value, size));
+        to.header(dialect, name, view_of(value, size), left_out);
+    }
+    if (!from.payload) to.is_tombstone = true;
+    return view_of(from.payload, from.len);
+}
+
+// data null: no key.
+std::string_view record_writer::key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form) {
+    if (const auto named = config_.partition_key ? message.metadata().get(*config_.partition_key) : std::nullopt) key = named, form = {};
+    if (!key) return sdk::view(message.id());
+    if (key->is_null() || (form == "null" && key->value().empty())) return {};
+    if (form == "bytes" && key->as_text() && broker::decode_base64(key->value(), key_)) return key_;
+    return broker::bytes_form(*key, key_);
+}
+
+rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message,
+                                           const broker::addressing* address, std::uint64_t mark) {
+    broker::owned<rd_kafka_headers_t, rd_kafka_headers_destroy> headers;
+    const auto add = [&](std::string_view name, std::string_view value) {
+        if (!headers) headers.reset(rd_kafka_headers_new(4));
+        rd_kafka_header_add(headers.get(), name.data(), std::ssize(name), value.data(), std::ssize(value));
+    };
+    std::optional<sdk::metadata_entry> own_key;
+    std::string_view form;
+    std::int64_t ms = 0;  // now
+    const auto field = [&](const sdk::metadata_entry& entry) {
+        if (entry.key() == keys::key) return own_key = entry, true;
+        if (entry.key() == key_form) return form = entry.value(), true;
+        const auto time = entry.key() == keys::timestamp ? broker::time_of(entry) : std::nullopt;
+        return time && (ms = time->ms(), true);
+    };
+    broker::each_header(dialect, message, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
+        if (!address || !address->replaces(name)) add(name, entry.is_null() ? std::string_view() : broker::bytes_form(entry, value_));
+    });
+    if (address && address->reply_to) add(keys::reply_to, *address->reply_to);
+    if (address && address->correlation_id) add(keys::correlation_id, *address->correlation_id);
+    if (broker::carries_id(message, config_.message_id_header)) add(broker::id_header, broker::hex_of(message.id().data()));
+
+    const std::string_view key = key_of(message, own_key, form),
+                           value = broker::is_tombstone(message) ? std::string_view() : message.text();
+    const rd_kafka_resp_err_t error =
+        rd_kafka_producev(to.get(), RD_KAFKA_VTYPE_RKT, topic, RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY, RD_KAFKA_VTYPE_KEY, key.data(),
+                          key.size(), RD_KAFKA_VTYPE_VALUE, value.data(), value.size(), RD_KAFKA_VTYPE_TIMESTAMP, ms,
+                          RD_KAFKA_VTYPE_HEADERS, headers.get(), RD_KAFKA_VTYPE_OPAQUE, reinterpret_cast<void*>(mark), RD_KAFKA_VTYPE_END);
+    if (!error) (void)headers.release();  // the record has them
+    return error;
+}
+
+}  // namespace mqb::kafka

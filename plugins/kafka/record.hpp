@@ -1,0 +1,28 @@
+// record: a message as Kafka has it, both ways.
+#pragma once
+
+#include "client.hpp"
+
+#include <mqb/sdk/broker/headers.hpp>
+
+namespace mqb::kafka {
+
+// Everything but the value, which it returns.
+std::string_view read_record(const rd_kafka_message_t& from, broker::arrival& to, broker::omissions& left_out);
+
+// Threads: one.
+class record_writer {
+public:
+    explicit record_writer(const config& with) noexcept : config_(with) {}
+    // Copies the message into the client. `mark` comes back with its delivery report. `address` may be null.
+    rd_kafka_resp_err_t produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message, const broker::addressing* address,
+                                std::uint64_t mark);
+
+private:
+    std::string_view key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form);
+
+    const config& config_;
+    std::string key_, value_;  // text forms
+};
+
+}  // namespace mqb::kafka

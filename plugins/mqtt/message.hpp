@@ -1,0 +1,37 @@
+// message: a message as MQTT has it, both ways: with properties in MQTT 5, in an envelope of JSON in 3.1.1 (envelope.cpp).
+#pragma once
+
+#include "config.hpp"
+
+#include <mqb/sdk/broker/headers.hpp>
+
+#include <mosquitto.h>
+#include <mqtt_protocol.h>
+
+namespace mqb::mqtt {
+
+inline constexpr std::string_view retain_key = "mqtt.retain";
+
+struct incoming {
+    broker::arrival head;
+    std::string payload;
+};
+
+struct property_list {
+    mosquitto_property* first = nullptr;
+    property_list() = default;
+    property_list(const property_list&) = delete;
+    ~property_list() { mosquitto_property_free_all(&first); }
+};
+
+// now: the wall clock, for what expires. `address` may be null.
+void read_properties(const mosquitto_property* from, sdk::time_point now, broker::arrival& to, broker::omissions& left_out);
+void write_properties(sdk::message_view from, const broker::addressing* address, broker::id_policy ids, sdk::time_point now,
+                      property_list& to, broker::omissions& left_out);
+
+// Leaves what is no envelope as it is.
+void open_envelope(incoming& message, broker::omissions& left_out);
+// Empty: it has no metadata, and goes as it is.
+std::string envelope_of(sdk::message_view message, const broker::addressing* address, broker::id_policy ids);
+
+}  // namespace mqb::mqtt

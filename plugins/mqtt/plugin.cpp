@@ -1,0 +1,10 @@
+// The endpoint mqtt, also under the other schemes of its URIs. Its options stand in config.hpp.
+#include "consumer.hpp"
+#include "publisher.hpp"
+
+#include <mqb/sdk/plugin.hpp>
+
+using namespace mqb::mqtt;
+
+MQB_PLUGIN("mqtt", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"mqtt", config, consumer, publisher>,
+           mqb::sdk::offer_endpoint<"mqtts", config, consumer, publisher>);

@@ -1,0 +1,68 @@
+// session: one connection of libmosquitto whose socket we drive. The library queues the PUBACK of a message as it reads it, and writes
+// nothing but in write(): who does not call that has acknowledged nothing (C034).
+#pragma once
+
+#include "message.hpp"
+
+#include <mqb/sdk/broker/endpoint.hpp>
+
+#include <deque>
+
+namespace mqb::mqtt {
+
+// Threads: one. Errors: bad_config for what the broker refuses, else disconnected.
+class session {
+public:
+    struct confirmation {
+        int packet, reason;
+    };
+
+    // Connects, and subscribes unless `filter` is empty. Ends early when `is_stopping()`. The first message may be there afterwards.
+    session(const config& with, const std::string& id, const std::string& filter, broker::omissions& left_out,
+            const std::function<bool()>& is_stopping);
+    session(const session&) = delete;
+
+    pollfd watched(bool reads, bool writes) const noexcept;
+    // Takes a packet or a few; false: nothing is there.
+    bool read();
+    // All that is queued, as far as the socket takes it; pings, and notices a broker that does not answer.
+    void write();
+    bool has_unwritten() const noexcept { return mosquitto_want_write(get()); }
+    // In the place of write(): a ping past the queue, so that the broker waits for as long as the route needs.
+    void keep_alive();
+    // Waits a moment for the broker to have read everything. with_queue: writes that, and DISCONNECT.
+    void part(bool with_queue) noexcept;
+
+    // The number of its packet. Throws rejected. `address` may be null.
+    int publish(const std::string& topic, int qos, bool retains, sdk::message_view message, const broker::addressing* address);
+    // Asks something that changes nothing; the answer comes behind what the broker has sent so far.
+    void start_round_trip();
+    bool is_in_round_trip() const noexcept { return round_trips_ != 0; }
+
+    // What read() and write() have brought; the caller takes them out.
+    std::deque<incoming> messages;
+    std::vector<confirmation> confirmations;
+
+private:
+    mosquitto* get() const noexcept { return handle_.get(); }
+    void set_callbacks();
+    void set_access();
+    void take_message(const mosquitto_message& message, const mosquitto_property* properties);
+    void wait_until(const std::function<bool()>& holds, const std::function<bool()>& is_stopping);
+    void require(int error);
+    static void on(void* self, const auto& work) noexcept;
+
+    const config& config_;
+    const std::string address_, id_;
+    broker::omissions& left_out_;
+    broker::owned<mosquitto, mosquitto_destroy> handle_;
+    std::exception_ptr thrown_;  // in a callback
+    std::string logged_;         // errors, which say more than their codes
+    std::uint64_t callbacks_ = 0;
+    std::uint32_t packet_limit_ = 0;
+    int round_trips_ = 0;
+    bool is_connected_ = false, is_subscribed_ = false;
+    broker::pace ping_;
+};
+
+}  // namespace mqb::mqtt

@@ -1,0 +1,11 @@
+# nats: NATS and JetStream, through nats.c. Builds alone too, against the installed SDK.
+if(NOT TARGET mqb::sdk)
+    cmake_minimum_required(VERSION 3.25)
+    project(mqb_nats LANGUAGES CXX)
+    find_package(mqbridge-sdk REQUIRED)
+endif()
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(nats_client REQUIRED IMPORTED_TARGET libnats)
+
+mqb_add_plugin(nats LIBS PkgConfig::nats_client
+    SOURCES config.cpp connection.cpp consumer.cpp jetstream.cpp message.cpp plugin.cpp publisher.cpp)

@@ -1,0 +1,184 @@
+#include "consumer.hpp"
+
+namespace mqb::nats {
+
+namespace {
+
+constexpr std::chrono::nanoseconds pull_time = std::chrono::seconds(1);
+constexpr std::int64_t pull_bytes = 8 << 20;
+
+// A limit of the consumer, where 0 is none.
+std::int64_t within(std::int64_t wanted, std::int64_t limit) { return limit > 0 ? std::min(wanted, limit) : wanted; }
+
+}  // namespace
+
+sdk::promises consumer::promise(const config& with) {
+    sdk::promises all;
+    all.takes(MQB_ACK).takes(MQB_REPLY).takes(MQB_REPLY_MORE);
+    if (with.no_jetstream) return all.emptied_at_stop();
+    all.stable_identity().takes(MQB_NACK).takes(MQB_REJECT);
+    if (!with.subscriber_mode) all.keeps_position();
+    return with.subscriber_mode && with.deliver_policy != js_DeliverAll ? all : all.acknowledges(sdk::settles::message);
+}
+
+void consumer::open() {
+    connection_.emplace(config_);
+    if (config_.no_jetstream)
+        connection_->subscribe(config_.subject, config_.subscriber_mode ? "" : "mq-bridge-" + config_.stream.value_or("core"));
+    else
+        open_jetstream();
+    quiet_.restart();
+}
+
+void consumer::open_jetstream() {
+    ids_ = broker::position_ids(jetstream_.emplace(*connection_, config_).require_stream());
+    consumer_ = jetstream_->require_consumer();
+    const jsConsumerConfig& is = *consumer_->Config;
+    ack_wait_ = std::chrono::nanoseconds(is.BackOffLen > 0 ? *std::min_element(is.BackOff, is.BackOff + is.BackOffLen) : is.AckWait);
+    if (is.BackOffLen > 0)
+        host().warn(sdk::join("consumer \"", consumer_->Name, "\": its backoff overrules ack_wait; deadlines are extended in time"));
+    if (is.MaxDeliver > 0)
+        host().warn(sdk::join("consumer \"", consumer_->Name, "\": the server gives a message up after ", is.MaxDeliver, " deliveries"));
+    inbox_ = "_INBOX." + broker::unique_name();
+    connection_->subscribe(inbox_);
+}
+
+// What was read ahead goes back now, so that the next consumer need not wait for its deadline.
+void consumer::return_read_ahead() {
+    unsubscribe();
+    for (broker::pace waited; !connection_->has_ended() && !waited.is_due(pull_time); collect_pulled()) {
+        pollfd rung = connection_->watched();
+        ::poll(&rung, 1, 10);
+    }
+    // The question makes the server forget our pull. 2.9 would try to serve that, and repeat another message in the place of this one.
+    jetstream_->consumer(consumer_->Name);
+    tell_of_all_held("-NAK");
+}
+
+void consumer::close() noexcept {
+    try {
+        if (connection_ && is_stopping()) {
+            if (jetstream_) return_read_ahead();
+            connection_->round_trip();
+        }
+    } catch (const std::exception& failed) { host().warning("the last acknowledgements and replies may be lost: ", failed.what()); }
+    backlog_.clear();
+    returned_.clear();
+    held_.clear();
+    awaited_ = 0;
+    is_unsubscribed_ = false;
+    jetstream_.reset();
+    connection_.reset();
+}
+
+pollfd consumer::watched() { return jetstream_ || backlog_.empty() ? connection_->watched() : pollfd{-1, 0, 0}; }
+
+void consumer::serve() {
+    if (jetstream_)
+        collect_pulled();
+    else if (backlog_.empty())
+        connection_->collect(backlog_);
+    if (jetstream_ || backlog_.empty()) connection_->check();  // what core NATS has brought does not come again
+    if (jetstream_ && extended_.is_due(ack_wait_ / 3)) tell_of_all_held("+WPI");
+    if (const std::int64_t dropped = connection_->take_dropped(); dropped > 0 && !jetstream_) {
+        host().count("messages_dropped", dropped);
+        host().warning(dropped, " messages are lost: core NATS does not wait for a slow route");
+    }
+}
+
+void consumer::collect_pulled() {
+    std::deque<message> came;
+    connection_->collect(came);
+    if (!came.empty()) pulled_.restart();
+    for (message& one : came) {
+        if (natsMsg_GetReply(one.get())) {
+            backlog_.push_back(std::move(one));
+            awaited_ = std::max<std::int64_t>(awaited_ - 1, 0);
+            continue;
+        }
+        awaited_ = 0;
+        const std::string_view status = header_of(one, "Status"), text = header_of(one, "Description");
+        const bool is_end_of_pull = status == "408" || status == "404" || text.ends_with("Exceeds MaxBytes") || text == "Batch Completed";
+        if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_->Name, "\": ", status, ' ', text);
+    }
+}
+
+void consumer::pull(std::uint32_t messages) {
+    if (awaited_ != 0 && !pulled_.is_due(3 * pull_time)) return;
+    if (awaited_ != 0) jetstream_->consumer(consumer_->Name);  // silence may mean that it is gone
+    const jsConsumerConfig& is = *consumer_->Config;
+    const std::int64_t bytes = std::max(pull_bytes, natsConnection_GetMaxPayload(connection_->get()) + 8192);
+    awaited_ = within(messages, is.MaxRequestBatch);
+    pulled_.restart();
+    connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_->Name).c_str(),
+                         sdk::join(R"({"batch":)", awaited_, R"(,"max_bytes":)", within(bytes, is.MaxRequestMaxBytes), R"(,"expires":)",
+                                   within(pull_time.count(), is.MaxRequestExpires), '}'),
+                         inbox_.c_str());
+}
+
+void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    for (const receipt& one : std::exchange(returned_, {})) acknowledge(one, "-NAK");
+    for (; !backlog_.empty() && to.takes(call, payload_of(backlog_.front()).size()); backlog_.pop_front()) {
+        const message& one = backlog_.front();
+        const char* const reply = natsMsg_GetReply(one.get());
+        const delivery as = jetstream_ ? delivery_of(reply) : delivery{};
+        read_message(one, arrival_, left_out_);
+        if (!arrival_.id && as.sequence != 0) arrival_.id = ids_.at(as.sequence);
+        if (const auto named = arrival_.id ? "" : header_of(one, "Nats-Msg-Id"); !named.empty()) arrival_.id = sdk::id_from_text(named);
+        if (reply && !jetstream_) arrival_.any(broker::keys::reply_to, reply);
+        if (config_.source_metadata) arrival_.any("mqb.src.nats_subject", natsMsg_GetSubject(one.get()));
+        if (config_.source_metadata && jetstream_) arrival_.number("mqb.src.nats_stream_sequence", static_cast<std::int64_t>(as.sequence));
+        arrival_.add_to(to, payload_of(one)).delivery_count(as.count);
+        receipts.push_back(jetstream_ ? held_.emplace(held_.end(), reply) : held_.end());
+    }
+    if (to.size() != 0) quiet_.restart();
+    if (jetstream_ && backlog_.empty()) pull(call.max_messages());
+}
+
+// What an input that has died has left unacknowledged is waited for.
+bool consumer::is_drained() {
+    if (!jetstream_) return is_unsubscribed_ ? connection_->has_ended() : quiet_.is_due(5 * tick);
+    if (!quiet_.is_due(tick / 2)) return false;
+    const consumer_info now = jetstream_->consumer(consumer_->Name);
+    return now->NumPending == 0 && now->NumAckPending <= std::ssize(held_);
+}
+
+void consumer::acknowledge(const receipt& of, std::string_view word) {
+    if (!jetstream_) return;
+    connection_->publish(of->c_str(), word);
+    held_.erase(of);
+}
+
+void consumer::tell_of_all_held(std::string_view word) {
+    for (const std::string& subject : held_) connection_->publish(subject.c_str(), word);
+    for (const message& one : backlog_) connection_->publish(natsMsg_GetReply(one.get()), word);
+}
+
+bool consumer::record(const receipt& of, const sdk::settle_entry& entry) {
+    if (entry.disposition() == MQB_NACK)
+        acknowledge(of, entry.delay_ns() ? sdk::join(R"(-NAK {"delay":)", entry.delay_ns(), '}') : "-NAK");
+    else
+        acknowledge(of, entry.disposition() == MQB_REJECT ? "+TERM" : "+ACK");
+    return true;
+}
+
+void consumer::reply(const receipt&, sdk::message_view question, sdk::message_view answer) {
+    const std::string subject = broker::reply_address(question);
+    // Under $ the server takes orders, which a sender must not give in our name.
+    if (!is_subject(subject, false) || subject.starts_with('$')) throw sdk::rejected("its reply_to is no subject for answers");
+    const message made = write_message(answer, subject, nullptr, config_, left_out_);
+    natsMsgHeader_Delete(made.get(), broker::keys::reply_to.data());
+    if (const auto id = broker::addressing::of_answer_to(question).correlation_id)
+        natsMsgHeader_Set(made.get(), broker::keys::correlation_id.data(), id->c_str());
+    connection_->publish(made);
+}
+
+std::optional<std::uint64_t> consumer::lag() {
+    return jetstream_ ? std::optional(jetstream_->consumer(consumer_->Name)->NumPending + backlog_.size()) : std::nullopt;
+}
+
+void consumer::unsubscribe() {
+    if (!std::exchange(is_unsubscribed_, true)) connection_->unsubscribe();
+}
+
+}  // namespace mqb::nats

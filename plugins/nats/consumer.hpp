@@ -1,0 +1,62 @@
+// consumer: a subscription of core NATS, or a pull consumer of JetStream, which extends the deadline of all that it holds (C020).
+#pragma once
+
+#include "jetstream.hpp"
+#include "message.hpp"
+
+#include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/promises.hpp>
+
+#include <list>
+
+namespace mqb::nats {
+
+// The subject for the acknowledgement; nothing in core NATS.
+using receipt = std::list<std::string>::const_iterator;
+
+class consumer final : public broker::consumer<receipt> {
+public:
+    consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made), config_(with.in_route(made)) {}
+    ~consumer() override { stop(); }
+    static sdk::promises promise(const config& with);
+
+private:
+    void open() override;
+    void close() noexcept override;
+    void serve() override;
+    pollfd watched() override;
+    void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
+    bool is_drained() override;
+    bool record(const receipt& of, const sdk::settle_entry& entry) override;
+    void reply(const receipt& of, sdk::message_view question, sdk::message_view answer) override;
+    void give_back(const receipt& of) override { returned_.push_back(of); }
+    std::optional<std::uint64_t> lag() override;
+    void unsubscribe() override;
+
+    void open_jetstream();
+    void return_read_ahead();
+    void pull(std::uint32_t messages);
+    void collect_pulled();
+    void acknowledge(const receipt& of, std::string_view word);
+    void tell_of_all_held(std::string_view word);
+
+    const config config_;
+    std::optional<connection> connection_;
+    std::deque<message> backlog_;
+    broker::arrival arrival_;
+    broker::omissions left_out_{host()};
+    broker::pace quiet_;
+    bool is_unsubscribed_ = false;
+
+    std::optional<jetstream> jetstream_;
+    consumer_info consumer_;
+    broker::position_ids ids_;
+    std::string inbox_;
+    std::list<std::string> held_;    // given and not settled
+    std::vector<receipt> returned_;  // of those; they go back when messages are asked for again, or at the end
+    std::int64_t awaited_ = 0;       // of the one pull that is open
+    broker::pace pulled_, extended_;
+    std::chrono::nanoseconds ack_wait_{};
+};
+
+}  // namespace mqb::nats

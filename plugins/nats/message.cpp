@@ -1,0 +1,73 @@
+#include "message.hpp"
+
+#include <climits>
+
+namespace mqb::nats {
+
+namespace {
+
+constexpr broker::dialect dialect{"nats.", {}};
+constexpr const char* deduplication = "Nats-Msg-Id";
+// nats.c takes the next line for the value of an empty header. So none is written, and this one names them.
+constexpr std::string_view empty_header = "mq_bridge.empty";
+
+using text_list = broker::owned<const char*, std::free>;
+
+// Empty: it can be a header.
+std::string_view why_no_header(std::string_view name, std::string_view value) {
+    if (std::ranges::any_of(name, [](unsigned char c) { return c <= ' ' || c > '~' || c == ':'; }))
+        return "a name in NATS is ASCII without blanks and colons";
+    if (value.find_first_of(std::string_view("\r\n\0", 3)) != value.npos) return "a value in NATS is one line";
+    // Conditions that the stream which it comes from has met; in another one they would refuse it.
+    return name.starts_with("Nats-Expected-") ? "it was meant for another stream" : "";
+}
+
+}  // namespace
+
+std::string_view payload_of(const message& of) noexcept {
+    return {natsMsg_GetData(of.get()), static_cast<std::size_t>(natsMsg_GetDataLength(of.get()))};
+}
+
+std::string_view header_of(const message& of, const char* name) noexcept {
+    const char* value = nullptr;
+    return natsMsgHeader_Get(of.get(), name, &value) == NATS_OK ? value : "";
+}
+
+void read_message(const message& from, broker::arrival& to, broker::omissions& left_out) {
+    to.clear();
+    const char **names = nullptr, **values = nullptr;
+    int name_count = 0, value_count = 0;
+    const natsStatus status = natsMsgHeader_Keys(from.get(), &names, &name_count);
+    if (status != NATS_OK && status != NATS_NOT_FOUND) left_out.add("*", reason(status));
+    const text_list all_names(names);
+    std::sort(names, names + name_count, std::less<std::string_view>{});  // the client keeps no order; this one is the same each time
+    for (int i = 0; i < name_count; ++i) {
+        if (natsMsgHeader_Values(from.get(), names[i], &values, &value_count) != NATS_OK) throw std::bad_alloc();
+        const text_list all_values(values);
+        for (int k = 0; k < value_count; ++k)
+            names[i] == empty_header ? to.header(dialect, values[k], "", left_out) : to.header(dialect, names[i], values[k], left_out);
+    }
+}
+
+message write_message(sdk::message_view from, const std::string& subject, const char* reply, const config& with,
+                      broker::omissions& left_out) {
+    if (from.payload().size() > INT_MAX / 2) throw sdk::rejected(from.payload().size(), " bytes are more than any server takes");
+    natsMsg* made = nullptr;
+    if (natsMsg_Create(&made, subject.c_str(), reply, from.text().data(), static_cast<int>(from.text().size())) != NATS_OK)
+        throw std::bad_alloc();
+    message out(made);
+    const auto add = [&](std::string_view name, std::string value) {
+        if (const std::string_view why = why_no_header(name, value); !why.empty()) return left_out.add(name, why);
+        if (value.find_first_not_of(" \t\v\f") == value.npos) value = std::exchange(name, empty_header);
+        if (natsMsgHeader_Add(made, std::string(name).c_str(), value.c_str()) != NATS_OK) throw std::bad_alloc();
+    };
+    broker::each_header(
+        dialect, from, [](const sdk::metadata_entry&) { return false; },
+        [&](std::string_view name, const sdk::metadata_entry& entry) { add(name, sdk::text_form(entry)); });
+    if (broker::is_tombstone(from)) add(broker::keys::tombstone, "true");
+    if (broker::carries_id(from, with.message_id_header)) add(broker::id_header, broker::hex_of(from.id().data()));
+    if (with.deduplicate && from.has_id() && !from.metadata().get(deduplication)) add(deduplication, broker::hex_of(from.id().data()));
+    return out;
+}
+
+}  // namespace mqb::nats

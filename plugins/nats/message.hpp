@@ -1,0 +1,20 @@
+// message: a message as NATS has it, both ways.
+#pragma once
+
+#include "connection.hpp"
+
+#include <mqb/sdk/broker/headers.hpp>
+
+namespace mqb::nats {
+
+std::string_view payload_of(const message& of) noexcept;
+// Empty: it has none.
+std::string_view header_of(const message& of, const char* name) noexcept;
+
+// Id and metadata.
+void read_message(const message& from, broker::arrival& to, broker::omissions& left_out);
+// reply: the subject for the answer or the confirmation, or null. Throws rejected.
+message write_message(sdk::message_view from, const std::string& subject, const char* reply, const config& with,
+                      broker::omissions& left_out);
+
+}  // namespace mqb::nats

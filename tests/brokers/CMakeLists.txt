@@ -1,0 +1,32 @@
+# brokers: the plugins of brokers against real servers, which each test starts and stops itself.
+if(NOT TARGET mqbridge OR NOT TARGET plugin_file OR NOT TARGET plugin_scripted)
+    return()
+endif()
+# The clients that play the other side are Debian's packages, for Debian's Python.
+find_program(MQB_BROKER_PYTHON python3 HINTS /usr/bin REQUIRED)
+
+function(mqb_add_broker_test name label script)
+    add_test(NAME ${label}.${name} COMMAND "${MQB_BROKER_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/${script}" ${ARGN})
+    set_tests_properties(${label}.${name} PROPERTIES LABELS ${label} TIMEOUT 1800 ENVIRONMENT
+        "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_BUILD=${PROJECT_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/end-to-end:${CMAKE_CURRENT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
+endfunction()
+
+foreach(name IN ITEMS amqp kafka mqtt nats)
+    if(TARGET plugin_${name})
+        mqb_add_broker_test(${name} conformance kit_test.py -k ${name})
+        mqb_add_broker_test(${name} e2e ${name}_test.py)
+        mqb_add_broker_test(${name} chaos ../chaos/brokers_test.py -k ${name})
+        add_test(NAME example.${name} COMMAND "${PROJECT_SOURCE_DIR}/examples/brokers/run.sh" ${name} $<TARGET_FILE:mqbridge>)
+        set_tests_properties(example.${name} PROPERTIES LABELS e2e TIMEOUT 300)
+        add_executable(${name}_options options.cpp)
+        target_include_directories(${name}_options PRIVATE "${PROJECT_SOURCE_DIR}/plugins/${name}")
+        target_compile_definitions(${name}_options PRIVATE MQB_CONFIG=mqb::${name}::config)
+        target_link_libraries(${name}_options PRIVATE mqb::sdk)
+        set_target_properties(${name}_options PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
+        add_test(NAME ${name}_options COMMAND ${name}_options "${PROJECT_SOURCE_DIR}/plugins/${name}/README.md")
+        set_tests_properties(${name}_options PROPERTIES LABELS unit)
+    endif()
+endforeach()
+if(TARGET plugin_amqp AND TARGET plugin_kafka AND TARGET plugin_mqtt AND TARGET plugin_nats)
+    mqb_add_broker_test(broker_pairs e2e pairs_test.py)
+endif()

@@ -1,0 +1,138 @@
+"""amqp against RabbitMQ."""
+import datetime
+import decimal
+import json
+import struct
+from unittest import mock
+
+import pika
+
+import bridge
+import contract
+import routes
+import servers
+from routes import LONG, file, numbers, route
+
+
+class Wire(bytes):
+    """A field as it stands in a frame: pika chooses the width of a number itself."""
+
+
+class Amqp(contract.Contract, routes.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Rabbit("max_message_size = 2000000"))
+
+    def subscriber(self, number):
+        return self.server.input(self.name, subscribe_mode=True)
+
+    def asker(self, **more):
+        return self.server.output(self.name, subscribe_mode=True, **more)
+
+    def channel(self):
+        channel = self.enterContext(pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.server.port, heartbeat=0))).channel()
+        channel.confirm_delivery()
+        return channel
+
+    def test_C025_what_is_unroutable_fails_until_something_is_bound(self):
+        channel = self.channel()
+        channel.exchange_declare(self.name)
+        running = self.host("--drain", r=route(self.append(numbers(3)), self.server.output(self.name, exchange=self.name)))
+        self.assertTrue(running.wait_for(f'312 NO_ROUTE: exchange "{self.name}", routing key "{self.name}"'))
+        self.assertEqual(self.status(running)["delivered"], 0)
+        channel.queue_bind(self.name, self.name)
+        self.assertEqual(running.end(), 0, running.text)
+        self.assert_all(self.received(self.server.input(self.name)), numbers(3))
+
+    def test_C027_tags_of_a_closed_connection_never_reach_the_next(self):
+        self.send(numbers(30), self.server.output(self.name))
+        running = self.host(r=route(self.server.input(self.name, prefetch_count=10), self.scripted(*[{"delay_ms": 5000}] * 10), batch_size=1, send_window=10))
+        self.until(self.sends)
+        self.server.control("close_all_connections", "test")
+        self.until(lambda: len({payload for _, payload in self.sends()}) == 30)
+        self.assertEqual(self.channel().queue_declare(self.name, passive=True).method.consumer_count, 1)
+        self.assert_all([payload for _, payload in self.sends()], numbers(30), most_repeats=10)
+        self.assertNotIn("unknown delivery tag", self.server.log())
+
+    def test_C028_a_queue_of_other_arguments_is_named_and_can_be_taken_as_it_is(self):
+        self.channel().queue_declare(self.name, durable=True, arguments={"x-message-ttl": 600000})
+        running = self.host("--drain", r=route(self.server.input(self.name), None),
+                            w=route(self.append(["x"]), self.server.output(self.name, no_declare_queue=True)))
+        self.assertEqual(running.end(), 1)
+        self.assertRegex(running.text, f"x-message-ttl' for queue '{self.name}'.*received none but current is.*600000.*no_declare_queue")
+        self.assertEqual(self.received(self.server.input(self.name, no_declare_queue=True)), ["x"])
+
+    def test_C030_heartbeats_go_on_while_the_output_takes_long(self):
+        heartbeat, stall = (5, 50000) if LONG else (1, 5000)
+        self.send(["x"], self.server.output(self.name))
+        running = self.drain(self.server.input(self.name, url=f"{self.server.url()}?heartbeat={heartbeat}"), self.scripted({"delay_ms": stall}))
+        self.assert_delivered(running.ledgers()["r"], 1)
+        self.assertEqual(self.received(self.server.input(self.name)), [])
+
+    def test_C031_all_types_of_headers_go_through(self):
+        channel, encode, decode = self.channel(), pika.data.encode_value, pika.data.decode_value
+        channel.exchange_declare(self.name, "fanout")
+        for queue in (self.name, self.name + "-copy"):
+            channel.queue_declare(queue, durable=True)
+            channel.queue_bind(queue, self.name)
+        channel.queue_declare(self.name + "-first", arguments={"x-dead-letter-exchange": self.name, "x-message-ttl": 0})
+        headers = {"void": None, "bool": True, "i8": Wire(b"b\xff"), "i16": Wire(b"s\xff\xfe"), "i32": -3, "i64": Wire(b"l" + struct.pack(">q", -4)),
+                   "double": Wire(b"d" + struct.pack(">d", 0.1)), "time": datetime.datetime(2020, 1, 2), "bytes": b"\xff\0", "priority": "a header",
+                   "decimal": decimal.Decimal("1.25"), "table": {"a": {"b": "c"}}, "array": [None, None]}
+        properties = pika.BasicProperties(headers=headers, expiration="60000", priority=5, timestamp=1700000000, type="t", delivery_mode=2, message_id="m", app_id="a")
+        with mock.patch("pika.data.encode_value", lambda pieces, value: pieces.append(value) or len(value) if isinstance(value, Wire) else encode(pieces, value)):
+            channel.basic_publish(self.name, "", b"straight", properties)
+            channel.basic_publish("", self.name + "-first", b"dead once", properties)
+        self.until(lambda: channel.queue_declare(self.name, passive=True).method.message_count == 2)
+        self.drain(self.server.input(self.name), {"fanout": [self.server.output(self.name + "-out"), file("out", format="text")]})
+        with mock.patch("pika.data.decode_value", lambda data, at: (data[at:(end := decode(data, at)[1])], end)):
+            for _ in range(2):
+                self.assertEqual(vars(channel.basic_get(self.name + "-out", True)[1]), vars(channel.basic_get(self.name + "-copy", True)[1]))
+        texts = json.loads(self.lines()[1])["metadata"]
+        self.assertEqual([texts["amqp.header.priority" if name == "priority" else name] for name in headers],
+                         ["", "true", "-1", "-2", "-3", "-4", "0.1", "2020-01-02T00:00:00Z", "/wA=", "a header", "125e-2", '{"a":{"b":"c"}}', "[null,null]"])
+        self.assertEqual(json.loads(texts["x-death"])[0]["reason"], "expired")
+
+    def test_C033_a_message_that_always_fails_starves_nobody(self):
+        self.send(["bad"] + numbers(5), self.server.output(self.name))
+        running = self.drain(self.server.input(self.name, prefetch_count=1), self.scripted(*[{"answer": "again"}] * 5), max_deliveries=5)
+        self.assertEqual([payload for _, payload in self.sends()], ["bad"] * 5 + numbers(5))
+        self.assertGreater(self.sends()[4][0] - self.sends()[0][0], 500)
+        self.assertEqual(([letter["attempts"] for letter in self.dead_letters(running)], running.ledgers()["r"]["received"]), ([5], 6))
+
+    def test_on_error_reject_uses_the_dead_letters_of_the_broker(self):
+        dead, _ = self.prepare(self.name + "-dead")
+        self.channel().queue_declare(self.name, arguments={"x-dead-letter-exchange": "", "x-dead-letter-routing-key": self.name + "-dead"})
+        self.send(numbers(3), self.server.output(self.name, no_declare_queue=True))
+        self.drain(self.server.input(self.name, no_declare_queue=True), self.scripted({}, {"answer": "refused"}), on_error="reject")
+        self.assertEqual(self.received(dead), ["1"])
+
+    def test_what_is_too_large_fails_alone(self):
+        rows = [("a", {"priority": "999", "amqp.expiration": "soon", "CC": "x"}), ("x" * 2000001, {}), ("h", {"h": "x" * 140000}), ("b", {})]
+        self.append(json.dumps({"message_id": n + 1, "payload": payload, "metadata": metadata}) for n, (payload, metadata) in enumerate(rows))
+        running = self.drain(file("in", format="text"), self.server.output(self.name))
+        self.assertRegex("|".join(sorted(letter["error"] for letter in self.dead_letters(running))), r"^2000001 bytes.*2000000\|its headers are more[^|]*$")
+        self.assert_all(self.received(self.server.input(self.name)), ["a", "b"], most_repeats=1)
+
+    def test_a_broker_without_disk_holds_the_route_up_and_no_stop(self):
+        lines = [f"{n:0100000}" for n in range(200)]
+        self.server.control("set_disk_free_limit", "1000000GB")
+        try:
+            running = self.host(r=route(self.append(lines), self.server.output(self.name), shutdown_timeout_ms=5000))
+            self.until(lambda: "low on disk" in (self.status(running).get("cause") or ""))
+            self.stop(running, code=1)
+            self.assertEqual(running.ledgers()["r"]["state"], "stopped", running.text)
+        finally:
+            self.server.control("set_disk_free_limit", "50MB")
+        self.drain(self.append([]), self.server.output(self.name))
+        self.assert_all(self.received(self.server.input(self.name)), lines, most_repeats=200)
+
+    def test_bad_input(self):
+        self.assert_refused([("input", {"url": "amqp://a?hartbeat=1"}, 'no parameter "hartbeat"'), ("output", {"queue": "q" * 256}, "255 bytes")])
+        for fields, text in (({"exchange": "none"}, "no exchange 'none'"), ({"url": self.server.url() + "/none"}, "vhost none not found")):
+            done = self.check({"static": "x"}, self.server.output(self.name, **fields), "--connect")
+            self.assertIn(text, done.stdout + done.stderr)
+
+
+if __name__ == "__main__":
+    bridge.main()

@@ -1,0 +1,74 @@
+# shellcheck shell=bash
+# Helpers for the start-*.sh scripts. Source it; do not run it.
+#
+# Every start script takes DIR (scratch and data) and PORT, runs its server in
+# the background, returns once the server really answers, and leaves in DIR:
+#   pid       server pid on line 1, helper pids on the lines after it
+#   pid.ticks start time of each of those pids, so that stop.sh never ends a
+#             stranger that got the same pid later
+#   env       KEY=value lines for the tests
+#   log       the server's output
+# Starting again on the same DIR keeps the data. Lines in DIR/extra.conf are
+# added to the configuration of the server.
+
+MQB_BROKER_CACHE=${MQB_BROKER_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/mqbridge-brokers}
+
+die() { echo "${0##*/}: $*" >&2; exit 1; }
+
+need() { command -v "$1" >/dev/null || die "$1 is missing: run ./dev setup"; }
+
+# broker_dir "$@": check DIR and PORT, make DIR, set the globals DIR and PORT.
+broker_dir() {
+  [ $# -ge 2 ] || die "usage: ${0##*/} DIR PORT"
+  mkdir -p "$1"
+  DIR=$(cd "$1" && pwd)
+  PORT=$2
+  if [ -s "$DIR/pid" ] && kill -0 "$(head -n1 "$DIR/pid")" 2>/dev/null; then
+    die "already running in $DIR (pid $(head -n1 "$DIR/pid"))"
+  fi
+  rm -f "$DIR/pid" "$DIR/pid.ticks"
+  ! port_open "$PORT" || die "port $PORT is taken"
+}
+
+port_open() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
+
+# free_port: print an unused port below the range the kernel hands out itself.
+free_port() {
+  local port
+  while :; do
+    port=$((RANDOM % 10000 + 20000))
+    port_open "$port" || { echo "$port"; return; }
+  done
+}
+
+start_ticks() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d' ' -f20; }
+
+# save_pid PID: the first call names the server, later ones its helpers.
+save_pid() { echo "$1" >>"$DIR/pid"; start_ticks "$1" >>"$DIR/pid.ticks"; }
+
+# launch COMMAND...: start in its own session, output to DIR/log, pid to DIR/pid.
+launch() {
+  setsid "$@" >>"$DIR/log" 2>&1 </dev/null &
+  save_pid $!
+}
+
+# wait_ready SECONDS COMMAND...: until COMMAND succeeds. If the server dies or takes
+# longer, end what was started and fail with the tail of its log.
+wait_ready() {
+  local end=$((SECONDS + $1)) pid problem
+  shift
+  pid=$(head -n1 "$DIR/pid")
+  until "$@" >/dev/null 2>&1; do
+    problem=
+    kill -0 "$pid" 2>/dev/null || problem="server ended while starting"
+    [ $SECONDS -lt $end ] || problem="not ready in time"
+    if [ -n "$problem" ]; then
+      "$(dirname "$0")/stop.sh" "$DIR" kill
+      tail -n 30 "$DIR/log" >&2
+      die "$problem, see $DIR/log"
+    fi
+    sleep 0.1
+  done
+}
+
+add_extra() { [ ! -e "$DIR/extra.conf" ] || cat "$DIR/extra.conf" >>"$1"; }

@@ -1,0 +1,169 @@
+"""kafka against Apache Kafka."""
+import base64
+import os
+
+import confluent_kafka as kafka
+from confluent_kafka import admin
+
+import bridge
+import contract
+import routes
+import servers
+from routes import LONG, file, numbers, route
+
+
+class Kafka(contract.Contract, routes.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Kafka("group.min.session.timeout.ms=1000"))
+        cls.client = {"bootstrap.servers": cls.server.url(), "log_level": 0}
+
+    def subscriber(self, number):
+        return self.server.input(self.name, group_id=f"{self.name}-{number}")
+
+    def until_subscribed(self, responders):
+        for name in ("once", "twice", "late"):
+            self.assertTrue(responders.wait_for(f"{name}.*partitions assigned"))
+
+    def administer(self, what, *items):
+        client = admin.AdminClient(self.client)
+        for answer in getattr(client, what)(list(items)).values():
+            answer.result(bridge.PATIENCE)
+
+    def topic(self, suffix="", **config):
+        self.administer("create_topics", admin.NewTopic(self.name + suffix, 1, 1, config={k.replace("_", "."): v for k, v in config.items()}))
+        self.until(lambda: self.name + suffix in admin.AdminClient(self.client).list_topics(timeout=10).topics)
+        return self.name + suffix
+
+    def produce(self, records, **config):
+        producer = kafka.Producer(self.client | config)
+        for record in records:
+            producer.produce(self.name, **record if isinstance(record, dict) else {"value": record})
+        self.assertEqual(producer.flush(bridge.PATIENCE), 0)
+
+    def reader(self):
+        consumer = kafka.Consumer(self.client | {"group.id": self.name, "enable.auto.commit": False, "enable.partition.eof": True, "fetch.wait.max.ms": 10})
+        self.addCleanup(consumer.close)
+        return consumer
+
+    def records(self, topic):
+        consumer, found = self.reader(), []
+        consumer.assign([kafka.TopicPartition(topic, 0, 0)])
+        while not (one := consumer.poll(bridge.PATIENCE)).error():
+            found.append((one.key(), one.value(), one.timestamp(), one.headers()))
+        return found
+
+    def committed(self):
+        return self.reader().committed([kafka.TopicPartition(self.name, 0)], bridge.PATIENCE)[0].offset
+
+    def test_C003_nothing_is_committed_past_a_message_that_fails(self):
+        source = self.server.input(self.topic(), consumer_options=[["group.instance.id", "one"]])
+        self.produce(numbers(10))
+        target = {"switch": {"when": [{"if": "$root == 3", "to": self.scripted(*[{"answer": "again"}] * 1000)}], "default": file("out")}}
+        running = self.host(r=route(source, target))
+        self.until(lambda: len(self.sends()) > 4 and self.committed() >= 3)
+        running.close()
+        self.assertEqual((len(self.lines()), self.committed()), (9, 3))
+        self.assertEqual(self.received(source), numbers(7, 3))
+
+    def test_C007_C009_null_empty_binary_and_repeated_stay_bit_for_bit(self):
+        source = self.server.input(self.topic())
+        headers = [("h", b"1"), ("h", b"2"), ("bin", b"\xff\xfe\0A"), ("empty", b""), ("nul", None), ("key", b"no key"), ("mqb.error", b"none")]
+        self.produce([{"key": k, "value": v} for k, v in [("a", None), ("b", b""), ("c", "null"), (None, "x"), (b"", "y")]]
+                     + [{"key": b"\0\0\0\0\7\xff", "value": b"\0\1\2", "headers": headers}])
+        self.drain(source, {"fanout": [self.server.output(self.topic("-out")), file("envelopes", format="normal")]})
+        wanted = self.records(self.name)
+        self.assertEqual((len(wanted), wanted[5][3]), (6, headers))
+        self.assertEqual(self.records(self.name + "-out"), wanted)
+        self.drain(file("envelopes", format="normal"), self.server.output(self.topic("-back")))
+        self.assertEqual([one[:3] for one in self.records(self.name + "-back")], [one[:3] for one in wanted])
+
+    def test_C010_a_record_that_is_too_large_fails_alone(self):
+        lines = [f"{n:0100}" for n in range(9)]
+        large = base64.b85encode(os.urandom(2400)).decode()
+        for suffix, options in (("-known", []), ("-unknown", [["message.max.bytes", "100000"]])):
+            with self.subTest(suffix):
+                topic = self.topic(suffix, max_message_bytes="2000")
+                running = self.send(lines[:4] + [large] + lines[4:], self.server.output(topic, producer_options=[["linger.ms", "100"], *options]))
+                self.assertEqual([one[1].decode() for one in self.records(topic)], lines)
+                (letter,) = self.dead_letters(running)
+                self.assertRegex(letter["error"], "3000 bytes.*the limit is 2000")
+                self.assertLessEqual(letter["attempts"], 3)
+
+    def test_C012_a_topic_that_is_deleted_is_named_and_used_again(self):
+        options = [] if LONG else [["topic.metadata.refresh.interval.ms", "500"], ["topic.metadata.propagation.max.ms", "500"]]
+        running = self.host(r=route(self.server.input(self.topic(), consumer_options=options), file("out")),
+                            w=route(self.append(numbers(5)), self.server.output(self.name, create_topic=False, producer_options=options)))
+        self.until(lambda: self.committed() == 5)
+        self.administer("delete_topics", self.name)
+        self.until(lambda: self.name in (self.status(running)["cause"] or ""))
+        self.append(numbers(5, 5))
+        self.until(lambda: self.name in (self.status(running, "w")["cause"] or ""))
+        self.topic()
+        self.until(lambda: set(self.lines()) == set(numbers(10)))
+        self.stop(self.until_state(running))
+
+    def test_C014_markers_of_transactions_are_no_lag_and_a_drain_ends(self):
+        source = self.server.input(self.topic())
+        producer = kafka.Producer(self.client | {"transactional.id": self.name})
+        producer.init_transactions(bridge.PATIENCE)
+        for lines, end in ((numbers(100), producer.commit_transaction), (numbers(10, 100), producer.abort_transaction)):
+            producer.begin_transaction()
+            for line in lines:
+                producer.produce(self.name, line)
+            producer.flush()
+            end(bridge.PATIENCE)
+        running = self.host(r=route(source, file("out")))
+        self.until(lambda: self.committed() == 112 and self.status(running)["lag"] == {"messages": 0})
+        self.assertEqual(self.lines(), numbers(100))
+        self.assertEqual(self.received(self.subscriber(1)), numbers(100))
+
+    def test_C015_an_output_that_stalls_does_not_cost_the_membership(self):
+        interval, session, stall = (10000, 6000, 25000) if LONG else (3000, 3000, 6000)
+        source = self.server.input(self.topic(), consumer_options=[["max.poll.interval.ms", str(interval)], ["session.timeout.ms", str(session)]])
+        self.produce(numbers(20))
+        running = self.drain(source, self.scripted({}, {}, {"delay_ms": stall}), batch_size=1, send_window=1)
+        self.assertEqual(([payload for _, payload in self.sends()], running.text.count("partitions ")), (numbers(20), 1), running.text)
+
+    def test_C017_every_codec_is_read_and_what_cannot_be_is_not_passed(self):
+        source = self.server.input(self.topic())
+        for n, codec in enumerate(("none", "gzip", "snappy", "lz4", "zstd")):
+            self.produce(numbers(1000, 1000 * n), **{"compression.type": codec})
+        self.assertEqual(self.received(source), numbers(5000))
+        segment = self.server.folder / "data" / f"{self.name}-0" / f"{0:020}.log"
+        size = segment.stat().st_size
+        self.produce(["unreadable"])
+        self.produce(["behind it"])
+        with open(segment, "r+b") as log:
+            log.seek(size + 22)  # the codec among the attributes of a batch
+            log.write(b"\5")
+        running = self.drain(self.server.input(self.name, consumer_options=[["check.crcs", "false"]]), file("out"), code=1)
+        self.assertRegex(running.text, "offset 5000.*codec.*librdkafka has gzip")
+        self.assertEqual((self.lines(), self.committed()), ([], 5000))
+        self.administer("delete_topics", self.name)
+
+    def test_several_topics_source_metadata_and_the_key(self):
+        first, second, out = self.topic(), self.topic("-2"), self.topic("-out")
+        self.produce(["a"])
+        self.send(["b"], self.server.output(second))
+        self.drain(self.server.input(self.name, topic=[first, second], source_metadata=True), self.server.output(out, partition_key="mqb.src.kafka_topic"))
+        self.assertEqual(sorted((one[1], one[0].decode(), "mq_bridge.message_id" in dict(one[3] or [])) for one in self.records(out)),
+                         [(b"a", first, False), (b"b", second, True)])
+
+    def test_without_a_group_a_pattern_gets_what_comes_from_now_on(self):
+        self.topic()
+        self.produce(["old"])
+        running = self.host(r=route(self.server.input(f"^{self.name[:-1]}.$", group_id=None), file("out")))
+        self.until(lambda: self.produce(["new"]) or self.lines())
+        self.stop(running)
+        self.assertEqual(set(self.lines()), {"new"})
+
+    def test_bad_input(self):
+        self.assert_refused([("output", {"topic": "a b"}, '"a b" is no name of a topic'), ("output", {"topic": "a,b"}, "an output takes one name"),
+                             ("input", {"consumer_options": [["fetch.min.byte", "1"]]}, "fetch.min.byte"),
+                             ("input", {"consumer_options": [["enable.auto.commit", "true"]]}, "has to stay false")])
+        self.assertIn(f'topic "{self.name}" does not exist', self.drain(self.server.input(self.name), None, code=1).text)
+
+
+if __name__ == "__main__":
+    bridge.main()

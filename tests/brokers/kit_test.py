@@ -1,0 +1,22 @@
+"""The conformance kit on each plugin of a broker, against its server."""
+import subprocess
+
+import bridge
+import servers
+
+
+class Kit(bridge.Case):
+    def run_kit(self, kind):
+        server = self.enterContext(kind())
+        text = (servers.HERE / "../../plugins" / kind.type / "conformance.json").read_text()
+        config = self.write("conformance.json", text.replace("${URL}", server.url()).replace("${MQBRIDGE}", bridge.BINARY))
+        done = subprocess.run([bridge.BINARY, "conformance", bridge.PLUGINS / f"libmqb_{kind.type}.so", "--config", config, "--limit", "90000"],
+                              cwd=self.folder, env=bridge.environment())
+        self.assertEqual(done.returncode, 0)
+
+
+for one in servers.ALL:
+    setattr(Kit, f"test_{one.type}", lambda self, kind=one: self.run_kit(kind))
+
+if __name__ == "__main__":
+    bridge.main()

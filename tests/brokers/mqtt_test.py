@@ -1,0 +1,141 @@
+"""mqtt against Mosquitto, in 3.1.1 and 5."""
+import json
+import subprocess
+
+from paho.mqtt import client as paho
+from paho.mqtt.packettypes import PacketTypes
+
+import bridge
+import contract
+import routes
+import servers
+from routes import LONG, file, numbers, route
+
+
+class Mqtt(contract.Contract, routes.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Mosquitto("max_packet_size 100000"))
+
+    def competitor(self, number):
+        return self.server.input(f"$share/g/{self.name}", client_id=f"{self.name}-{number}")
+
+    def after_competitors(self, names):
+        """The broker keeps their share for the sessions of those that are away."""
+        for name in names:
+            self.host(r=route(self.competitor(name), file(name)))
+
+    def subscriber(self, number):
+        return self.server.input(self.name, client_id=f"{self.name}-{number}")
+
+    def client(self, topic="none", server=None):
+        """Subscribed; `got` has what came."""
+        client, granted = paho.Client(protocol=paho.MQTTv5), []
+        client.got = []
+        client.on_message = lambda _, __, message: client.got.append(message)
+        client.on_subscribe = lambda *_: granted.append(True)
+        client.connect("127.0.0.1", (server or self.server).port)
+        client.subscribe(topic, 1)
+        client.loop_start()
+        self.addCleanup(client.loop_stop)
+        self.addCleanup(client.disconnect)
+        self.until(lambda: granted)
+        return client
+
+    def test_C034_with_qos_2_and_in_3_1_1(self):
+        for fields in ({"qos": 2}, {"protocol": "v3"}):
+            with self.subTest(fields):
+                source = self.server.input(self.name, **fields)
+                self.write("script.log", "")
+                running = self.until_state(self.host(r=route(source, self.scripted(*[{"answer": "again"}] * 1000))))
+                self.send(numbers(20), self.server.output(self.name, **fields))
+                self.until(lambda: [payload for _, payload in self.sends()].count("0") > 3)
+                running.close()
+                self.assertEqual(self.received(source), numbers(20))
+
+    def test_the_broker_waits_for_longer_than_the_keep_alive(self):
+        self.send(["x"], self.prepare()[1])
+        running = self.drain(self.server.input(self.name, keep_alive_seconds=5), self.scripted({"delay_ms": 15000}))
+        self.assert_delivered(running.ledgers()["r"], 1)
+
+    def test_C035_a_short_run_loses_nothing_at_its_end(self):
+        client, runs = self.client(self.name), 100 if LONG else 10
+        for qos in [0, 1] * runs:
+            self.send(numbers(5), self.server.output(self.name, qos=qos))
+        self.until(lambda: len(client.got) >= 10 * runs)
+        self.assertEqual([one.payload.decode() for one in client.got], numbers(5) * 2 * runs)
+
+    def test_C037_client_ids(self):
+        same = route(self.server.input(self.name), None)
+        running = self.host(a=same, b=same)
+        self.assertTrue(running.wait_for(f'client_id: "{self.name}" is that of (a.input and of b|b.input and of a).input'))
+        running.close()
+        own = route(self.server.input(self.name, client_id=None), file("out"))
+        running = self.until_state(self.until_state(self.host(one=own, two=own | {"output": file("two")}), name="one"), name="two")
+        subprocess.run(["mosquitto_pub", "-h", "127.0.0.1", "-p", str(self.server.port), "-i", "mq-bridge-one", "-c", "-q", "1", "-t", self.name, "-m", "x"], check=True)
+        self.assertTrue(running.wait_for('mq-bridge-one.*taken over'))
+        self.until_state(running, name="one")
+        self.send(["y"], self.server.output(self.name))
+        self.until(lambda: "y" in self.lines() and self.lines("two") == ["x", "y"])
+
+    def test_C039_properties_go_through(self):
+        source, _ = self.prepare()
+        client, sent = self.client(self.name + "-out"), paho.Properties(PacketTypes.PUBLISH)
+        wanted = {"ContentType": "text/plain", "ResponseTopic": "back", "CorrelationData": b"\0\xff\x10", "PayloadFormatIndicator": 1,
+                  "UserProperty": [("k", "1"), ("k", "2"), ("x", "")]}
+        for name, value in (wanted | {"MessageExpiryInterval": 60}).items():
+            setattr(sent, name, value)
+        client.publish(self.name, "x", 1, properties=sent).wait_for_publish()
+        self.drain(source, self.server.output(self.name + "-out", message_id_header="never") | {"middlewares": [{"delay": {"delay_ms": 5000 if LONG else 2000}}]})
+        self.until(lambda: client.got)
+        self.assertEqual({name: getattr(client.got[0].properties, name) for name in wanted}, wanted)
+        self.assertIn(client.got[0].properties.MessageExpiryInterval, range(50, 56 if LONG else 59))
+
+    def test_C040_what_is_retained_says_so_and_its_deletion_goes_on(self):
+        second, client = self.enterContext(servers.Mosquitto()), self.client()
+        client.publish(self.name, "v1", 1, retain=True).wait_for_publish()
+        once = self.server.input(self.name, client_id=self.name + "-once", ignore_stored=True)
+        target = {"fanout": [second.output(self.name, retain="as_received"), file("out")]}
+        for _ in range(3):
+            self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "text")], [{"mqtt.retain": "true"}])
+            self.drain(once, target)
+        self.assertEqual((self.lines(), self.received(second.input(self.name, clean_session=True))), (["v1"], ["v1"]))
+        with second.down():
+            running = self.host("--drain", r=route(once, target))
+            client.publish(self.name, "", 1, retain=True).wait_for_publish()
+        self.assertEqual(running.end(), 0, running.text)
+        self.drain(once, target)
+        self.assertEqual(self.received(second.input(self.name, clean_session=True), "text"), [])
+
+    def test_in_3_1_1_metadata_cross_in_an_envelope(self):
+        source, client = self.server.input(self.name, protocol="v3"), self.client(self.name)
+        self.received(source)
+        wrapped = {"message_id": "0199f3ab-0000-7000-8000-000000000001", "payload_base64": "/wA=", "metadata": {"a": "1"}}
+        alike = '{"message_id":"1","payload":"x","more":1}'
+        self.append(map(json.dumps, [wrapped, {"message_id": 2, "payload": alike}]))
+        self.drain(file("in", format="normal"), self.server.output(self.name, protocol="v3"))
+        self.until(lambda: len(client.got) == 2)
+        self.assertEqual([json.loads(one.payload) for one in client.got], [wrapped, json.loads(alike)])
+        first, second = self.received(source, "normal")
+        self.assertEqual((first, second["payload"]), (wrapped, alike))
+
+    def test_what_is_too_large_or_not_permitted_fails_alone(self):
+        source, target = self.prepare()
+        self.assertRegex(self.dead_letters(self.send(["a", "x" * 100001, "b"], target))[0]["error"], "100001 bytes.*100000")
+        self.assertEqual(self.received(source), ["a", "b"])
+        self.assertIn("Not authorized", self.dead_letters(self.send(["x"], self.server.output("$SYS/x")))[0]["error"])
+
+    def test_a_pre_shared_key(self):
+        port = servers.free_port()
+        with servers.Mosquitto(f"psk_file {self.write('keys', 'ada:c0ffee00c0ffee')}\nlistener {port} 127.0.0.1\npsk_hint h") as server:
+            for key, is_right in (("c0ffee00c0ffee", True), ("c0ffee00c0ffef", False)):
+                done = self.check(server.input(self.name, url=server.url(port=port), psk=key, psk_identity="ada"), None, "--connect")
+                self.assertEqual(done.returncode == 0, is_right, done.stdout + done.stderr)
+
+    def test_bad_input(self):
+        self.assert_refused([("output", {"topic": "a/+"}, "is none to publish to"), ("input", {"topic": "a/#/b"}, "is no filter"),
+                             ("output", {"protocol": "v3", "request_reply": True}, "need protocol: v5"), ("input", {"url": "mqtt://a:b"}, "the port is no number")])
+
+
+if __name__ == "__main__":
+    bridge.main()

@@ -1,0 +1,111 @@
+"""nats against nats-server, with and without JetStream."""
+import json
+import socket
+
+import bridge
+import contract
+import routes
+import servers
+from routes import LONG, file, numbers, route
+
+
+class Nats(contract.Contract, routes.Case):
+    takes_locked_keys = False
+
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Nats())
+
+    def subscriber(self, number):
+        return self.server.input(self.name, no_jetstream=True, subscriber_mode=True)
+
+    def asker(self, **more):
+        return self.server.output(self.name, no_jetstream=True, **more)
+
+    def request(self, subject, body="", headers=""):
+        head = f"NATS/1.0\r\n{headers}\r\n" if headers else ""
+        with socket.create_connection(("127.0.0.1", self.server.port), bridge.PATIENCE) as link, link.makefile("rb") as lines:
+            link.sendall(f'CONNECT {{"verbose":false,"headers":true}}\r\nSUB me 1\r\nHPUB {subject} me {len(head)} {len(head + body)}\r\n{head}{body}\r\n'.encode())
+            return json.loads(lines.read(int(next(line for line in lines if line.startswith(b"MSG")).split()[-1])))
+
+    def consumer(self):
+        return self.request(f"$JS.API.CONSUMER.INFO.{self.name}.d")
+
+    def test_C018_nothing_counts_as_sent_before_the_server_has_answered(self):
+        reader = self.until_state(self.host(r=route(self.subscriber(1), file("out"))))
+        running = self.until_state(self.host(r=route(self.append([]), self.asker(connect_timeout_ms=1000))))
+        with self.server.frozen():
+            self.append(numbers(3))
+            self.assertEqual(self.status(self.until_state(running, "reconnecting"))["delivered"], 0)
+        self.until(lambda: self.status(running)["delivered"] == 3)
+        self.stop(reader)
+        self.assert_all(self.lines(), numbers(3), most_repeats=3)
+
+    def test_C020_deadlines_are_in_their_unit_and_are_extended(self):
+        self.send(numbers(5), self.server.output(self.name))
+        source = self.server.input(self.name, durable="d", ack_wait_ms=20000)
+        self.assertEqual(self.received(source), numbers(5))
+        self.assertEqual(self.consumer()["config"]["ack_wait"], 20 * 10**9)
+        self.request(f"$JS.API.CONSUMER.DELETE.{self.name}.d")
+        config = {"durable_name": "d", "ack_policy": "explicit", "backoff": [2 * 10**9, 5 * 10**9], "max_deliver": 9}
+        self.request(f"$JS.API.CONSUMER.DURABLE.CREATE.{self.name}.d", json.dumps({"stream_name": self.name, "config": config}))
+        running = self.drain(source, self.scripted({"delay_ms": 20000 if LONG else 4000}))
+        self.assertIn("its backoff overrules ack_wait", running.text)
+        self.assertEqual(([payload for _, payload in self.sends()], self.consumer()["delivered"]["consumer_seq"]), (numbers(5), 5))
+
+    def test_C021_attempts_are_spaced_and_hold_nobody_up(self):
+        self.send(numbers(6), self.server.output(self.name))
+        target = {"switch": {"when": [{"if": "$root == 0", "to": self.scripted(*[{"answer": "again"}] * 9)}], "default": file("out")}}
+        running = self.drain(self.server.input(self.name, durable="d", source_metadata=True), target | {"middlewares": [{"retry": {"max_attempts": 5, "jitter": 0}}]}, max_deliveries=1)
+        times = [at for at, _ in self.sends()]
+        self.assertEqual((len(times), self.lines()), (5, numbers(5, 1)))
+        for n in range(4):
+            self.assertGreaterEqual(times[n + 1] - times[n], 100 * (n + 1))
+        (letter,) = self.dead_letters(running)
+        self.assertIn("after 5 attempts", letter["error"])
+        self.assertIn(f"{self.name}.all", self.bridge("dlq", "show", letter["id"], "--json", "--state-dir", running.state).stdout)
+        self.until(lambda: self.consumer()["num_ack_pending"] == 0)
+
+    def test_C023_a_payload_over_the_limit_fails_alone(self):
+        for size, ids in ((1048577, "never"), (1048570, "always")):
+            running = self.send(["a", "x" * size, "b"], self.server.output(self.name, message_id_header=ids))
+            (letter,) = self.dead_letters(running)
+            self.assertRegex(letter["error"], f"{size} bytes.*1048576")
+            self.assertEqual(self.received(self.server.input(self.name)), ["a", "b"])
+        self.assertNotIn("aximum payload", self.server.log())
+
+    def test_deduplicate_and_headers_that_cannot_cross(self):
+        self.append([json.dumps({"message_id": 7, "payload": "x", "metadata": {"a": "1", "b": "two\nlines", "c d": "3"}})] * 2)
+        running = self.drain(file("in", format="text"), self.server.output(self.name, deduplicate=True))
+        self.assertEqual(running.text.count("is left out"), 1, running.text)
+        self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "text")], [{"a": "1", "Nats-Msg-Id": f"{7:032}"}])
+
+    def test_a_queue_group_shares_and_a_stop_keeps_what_has_come(self):
+        slow = {"middlewares": [{"delay": {"delay_ms": 5000}}]}
+        hosts = [self.until_state(self.host(r=route(self.server.input(self.name, no_jetstream=True), file(name) | slow, batch_size=10))) for name in "ab"]
+        self.send(numbers(5000), self.asker())
+        for running in hosts:
+            self.stop(running)
+        self.assert_all(self.lines("a", "b"), numbers(5000))
+        self.assertTrue(self.lines("a") and self.lines("b"))
+
+    def test_tokens_and_permissions(self):
+        for extra, fields, error in (("authorization {token: sesame}", {"token": "sesame", "username": "loses"}, None),
+                                     ('authorization {users: [{user: a, password: b, permissions: {publish: {deny: ">"}}}]}',
+                                      {"username": "a", "password": "b"}, "Permissions Violation for Publish")):
+            with servers.Nats(extra) as server:
+                running = self.send(["x"], server.output(self.name, no_jetstream=True, **fields), code=1 if error else 0)
+                self.assertIn(error or "", running.text)
+                self.assertEqual(running.ledgers()["r"]["delivered"], 0 if error else 1)
+
+    def test_bad_input(self):
+        self.assert_refused([("output", {"subject": "a.*"}, '"a.*" is none'), ("input", {"subject": "a b"}, '"a b" is none'),
+                             ("input", {"stream": None}, "an input needs one"), ("input", {"url": "http://a"}, "nats:// tls://")])
+        self.prepare()
+        self.assertIn(f'"other" is not in the stream "{self.name}"', self.drain(self.server.input(self.name, subject="other"), None, code=1).text)
+        running = self.send(["x"], self.server.output(self.name, subject="other", stream=None), max_deliveries=1)
+        self.assertIn('no stream takes the subject "other"', self.dead_letters(running)[0]["error"])
+
+
+if __name__ == "__main__":
+    bridge.main()

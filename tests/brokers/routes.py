@@ -1,0 +1,106 @@
+"""routes: hosts whose routes are given as dictionaries, between files and the server of a test."""
+import itertools
+import json
+import os
+import uuid
+
+import bridge
+
+LONG = bool(os.environ.get("MQB_LONG"))
+
+
+def numbers(count, first=0):
+    return [str(n) for n in range(first, first + count)]
+
+
+def file(path, **more):
+    return {"file": {"path": str(path), "format": "raw"} | more}
+
+
+def route(source, target, **more):
+    return {"input": source, "output": target, "reconnect_interval_ms": 1000} | more
+
+
+class Case(bridge.Case):
+    server = None
+    hosts = itertools.count()
+
+    def setUp(self):
+        super().setUp()
+        self.name = "q" + uuid.uuid4().hex[:12]
+
+    def host(self, *options, **routes):
+        """With a state directory of its own."""
+        state = f"state{next(self.hosts)}"
+        running = self.start("run", self.write(f"{state}.json", json.dumps({"routes": routes}).replace("$", "$$")), "--state-dir", state, *options)
+        running.state = state
+        return running
+
+    def drain(self, source, target, code=0, **more):
+        running = self.host("--drain", r=route(source, target, **more))
+        self.assertEqual(running.end(), code, running.text)
+        return running
+
+    def stop(self, running, code=0):
+        running.process.terminate()
+        self.assertEqual(running.end(), code, running.text)
+
+    def check(self, source, target, *options):
+        return self.bridge("check", self.write("check.json", json.dumps({"r": route(source, target)}).replace("$", "$$")), *options)
+
+    def prepare(self, name=None, server=None):
+        """The input and the output of a queue that keeps what is sent to it from now on."""
+        server, name = server or self.server, name or self.name
+        for ends in (({"static": "x"}, server.output(name)), (server.input(name), None)):
+            done = self.check(*ends, "--connect")
+            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return server.input(name), server.output(name)
+
+    def append(self, lines, name="in"):
+        """An input that goes on where it was."""
+        with open(self.folder / name, "a") as to:
+            to.writelines(f"{line}\n" for line in lines)
+        return file(name, mode="group_subscribe", group_id="g")
+
+    def send(self, lines, target, **more):
+        return self.drain(self.append(lines, "sent"), target, **more)
+
+    def received(self, source, form="raw"):
+        self.write("received", "")
+        self.drain(source, file("received", format=form))
+        return self.lines("received") if form == "raw" else [json.loads(line) for line in self.lines("received")]
+
+    def lines(self, *names):
+        paths = [self.folder / name for name in names or ["out"]]
+        return [line for path in paths if path.exists() for line in path.read_text().split("\n")[:-1]]
+
+    def scripted(self, *answers):
+        return {"scripted": {"script": str(self.write("script.json", json.dumps(answers))), "log": "script.log"}}
+
+    def sends(self):
+        """Of the scripted output: milliseconds and payload."""
+        return [(float(words[0]), words[2]) for words in (line.split(" ", 2) for line in self.lines("script.log")) if words[1] == "send"]
+
+    def status(self, running, name="r"):
+        done = self.bridge("status", "--json", "--state-dir", running.state)
+        return json.loads(done.stdout)["routes"].get(name, {}) if done.returncode == 0 else {}
+
+    def until_state(self, running, state="running", name="r"):
+        self.until(lambda: self.status(running, name).get("state") == state)
+        return running
+
+    def dead_letters(self, running):
+        return json.loads(self.bridge("dlq", "list", "--json", "--state-dir", running.state).stdout)
+
+    def assert_all(self, got, wanted, most_repeats=0):
+        self.assertEqual((len(set(wanted) - set(got)), len(set(got) - set(wanted))), (0, 0), "missing, foreign")
+        self.assertLessEqual(len(got) - len(wanted), most_repeats, "repeats")
+
+    def assert_refused(self, rows):
+        """Of each row: side, fields, and what `check` has to say."""
+        for side, fields, text in rows:
+            with self.subTest(text):
+                endpoint = getattr(self.server, side)(self.name, **fields)
+                done = self.check(*((endpoint, None) if side == "input" else ({"static": "x"}, endpoint)))
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertIn(text, done.stderr)

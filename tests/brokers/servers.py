@@ -1,0 +1,183 @@
+"""servers: real brokers on free ports, in scratch folders, and how a route file names a queue on each."""
+import contextlib
+import os
+import pathlib
+import random
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+import unittest
+
+HERE = pathlib.Path(__file__).resolve().parent
+PASSWORD = "S3cr3t%21+x"
+
+
+def free_port():
+    """Below those of the start scripts and of the kernel."""
+    while True:
+        port = random.SystemRandom().randrange(10000, 20000)
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            return port
+
+
+def make_certificates(folder):
+    """ca and stranger sign themselves; ca signs server, for the name localhost alone, and client, whose key is in locked.key too."""
+    def openssl(words):
+        subprocess.run(["openssl", *words.split()], cwd=folder, check=True, capture_output=True)
+    signed = "-CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:localhost"
+    for name, how in (("ca", ""), ("stranger", ""), ("server", signed), ("client", signed)):
+        openssl(f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN={name} -keyout {name}.key -out {name}.pem {how}")
+    openssl(f"pkey -in client.key -aes128 -passout pass:{PASSWORD} -out locked.key")
+
+
+class Server:
+    """A context manager. `port` is its own; `front` the one that clients are told, where a proxy or TLS stands there."""
+    type = script = program = None
+    keeps_all_when_killed = True
+
+    def __init__(self, extra="", front=None, is_secure=False):
+        if not shutil.which(self.program, path=os.environ["PATH"] + ":/usr/sbin"):
+            raise unittest.SkipTest(f"needs {self.program}: ./dev setup")
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix=f"mqb-{self.type}-"))
+        self.port, self.environ = free_port(), {}
+        self.front = front or (free_port() if is_secure else self.port)
+        if is_secure:
+            make_certificates(self.folder)
+        (self.folder / "extra.conf").write_text((self.secured() if is_secure else self.fronted()) + extra + "\n")
+
+    def fronted(self):
+        return ""
+
+    def __enter__(self):
+        self.start()
+        return self
+
+    def __exit__(self, *_):
+        self.stop("kill")
+        shutil.rmtree(self.folder)
+
+    def start(self):
+        subprocess.run([HERE / f"start-{self.script}.sh", self.folder, str(self.port)], check=True, env=os.environ | self.environ)
+
+    def stop(self, *how):
+        subprocess.run([HERE / "stop.sh", self.folder, *how], check=True)
+
+    @contextlib.contextmanager
+    def down(self, *how):
+        self.stop(*how)
+        try:
+            yield
+        finally:
+            self.start()
+
+    @contextlib.contextmanager
+    def frozen(self):
+        pid = int((self.folder / "pid").read_text().split()[0])
+        os.kill(pid, signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            os.kill(pid, signal.SIGCONT)
+
+    def log(self):
+        return (self.folder / "log").read_text(errors="replace")
+
+    def url(self, host="127.0.0.1", port=None):
+        return f"{self.type}://{host}:{port or self.front}"
+
+    def output(self, name, **more):
+        return {self.type: {"url": self.url()} | self.queue(name)[1] | more}
+
+    def input(self, name, **more):
+        return {self.type: {"url": self.url()} | self.queue(name)[0] | more}
+
+    def queue(self, name):
+        """The fields of an input and of an output for a queue that keeps messages once both have connected."""
+        raise NotImplementedError
+
+
+class Kafka(Server):
+    type, script, program = "kafka", "kafka", "java"
+
+    def url(self, host="127.0.0.1", port=None):
+        return f"{host}:{port or self.front}"
+
+    def queue(self, name):
+        return {"topic": name, "group_id": name}, {"topic": name, "partitions": 4}
+
+    def fronted(self):
+        return f"advertised.listeners=PLAINTEXT://127.0.0.1:{self.front}\n"
+
+    def secured(self):
+        (self.folder / "both.pem").write_text((self.folder / "server.key").read_text() + (self.folder / "server.pem").read_text())
+        self.environ["MQB_KAFKA_LISTENER"] = f"SAFE://127.0.0.1:{self.front}"
+        return f"""advertised.listeners=PLAINTEXT://127.0.0.1:{self.port},SAFE://localhost:{self.front}
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SAFE:SASL_SSL
+sasl.enabled.mechanisms=PLAIN
+listener.name.safe.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_ada="{PASSWORD}";
+listener.name.safe.ssl.client.auth=required
+ssl.keystore.type=PEM
+ssl.keystore.location={self.folder}/both.pem
+ssl.truststore.type=PEM
+ssl.truststore.location={self.folder}/ca.pem
+"""
+
+
+class Nats(Server):
+    type, script, program = "nats", "nats", "nats-server"
+
+    def queue(self, name):
+        both = {"stream": name, "subject": f"{name}.all", "stream_max_messages": -1, "stream_max_bytes": -1}
+        return both | {"ack_wait_ms": 3000}, both
+
+    def secured(self):
+        self.front = self.port
+        return f"""authorization {{user: ada, password: "{PASSWORD}", timeout: 20}}
+tls {{cert_file: "{self.folder}/server.pem", key_file: "{self.folder}/server.key", ca_file: "{self.folder}/ca.pem", verify: true, timeout: 20}}
+"""
+
+
+class Rabbit(Server):
+    type, script, program = "amqp", "rabbitmq", "rabbitmq-server"
+
+    def queue(self, name):
+        return {"queue": name}, {"queue": name}
+
+    def secured(self):
+        return f"""default_user = ada
+default_pass = {PASSWORD}
+listeners.ssl.default = 127.0.0.1:{self.front}
+ssl_options.cacertfile = {self.folder}/ca.pem
+ssl_options.certfile = {self.folder}/server.pem
+ssl_options.keyfile = {self.folder}/server.key
+ssl_options.verify = verify_peer
+ssl_options.fail_if_no_peer_cert = true
+"""
+
+    def control(self, *words):
+        own = dict(line.split("=", 1) for line in (self.folder / "env").read_text().splitlines())
+        return subprocess.run(["/usr/lib/rabbitmq/bin/rabbitmqctl", "--silent", *words], env=os.environ | own, check=True, capture_output=True, text=True).stdout
+
+
+class Mosquitto(Server):
+    type, script, program = "mqtt", "mosquitto", "mosquitto"
+    keeps_all_when_killed = False
+
+    def queue(self, name):
+        return {"topic": name, "client_id": name}, {"topic": name}
+
+    def secured(self):
+        subprocess.run(["mosquitto_passwd", "-b", "-c", self.folder / "users", "ada", PASSWORD], check=True)
+        return f"""password_file {self.folder}/users
+listener {self.front} localhost
+cafile {self.folder}/ca.pem
+certfile {self.folder}/server.pem
+keyfile {self.folder}/server.key
+require_certificate true
+"""
+
+
+ALL = (Rabbit, Kafka, Mosquitto, Nats)

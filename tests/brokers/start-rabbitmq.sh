@@ -1,0 +1,53 @@
+#!/bin/bash
+# start-rabbitmq.sh DIR PORT: one RabbitMQ node on 127.0.0.1, user guest/guest.
+# Own node name, home, data and epmd, so that many can run side by side.
+set -euo pipefail
+# shellcheck source=common.sh
+. "$(dirname "$0")/common.sh"
+broker_dir "$@"
+# The wrappers in sbin switch to the user rabbitmq; the scripts below run as anyone.
+bin=/usr/lib/rabbitmq/bin
+[ -x "$bin/rabbitmq-server" ] || die "rabbitmq-server is missing: run ./dev setup"
+
+export HOME=$DIR/home # holds .erlang.cookie
+export ERL_EPMD_ADDRESS=127.0.0.1
+export RABBITMQ_NODENAME=mqb$PORT@localhost # names the data folder: keep PORT on a restart
+export RABBITMQ_NODE_IP_ADDRESS=127.0.0.1 RABBITMQ_NODE_PORT=$PORT
+export RABBITMQ_MNESIA_BASE=$DIR/data RABBITMQ_LOG_BASE=$DIR/logs
+export RABBITMQ_CONFIG_FILE=$DIR/rabbitmq RABBITMQ_CONF_ENV_FILE=$DIR/none
+export RABBITMQ_ENABLED_PLUGINS_FILE=$DIR/enabled_plugins
+export RABBITMQ_PID_FILE=$DIR/rabbitmq.pid
+ERL_EPMD_PORT=$(free_port)
+RABBITMQ_DIST_PORT=$(free_port)
+export ERL_EPMD_PORT RABBITMQ_DIST_PORT
+
+mkdir -p "$HOME" "$DIR/data" "$DIR/logs"
+: >"$DIR/none"
+echo '[].' >"$DIR/enabled_plugins"
+cat >"$DIR/rabbitmq.conf" <<EOF
+vm_memory_high_watermark.absolute = 512MB
+disk_free_limit.absolute = 50MB
+log.console = true
+log.console.level = warning
+log.file = false
+EOF
+add_extra "$DIR/rabbitmq.conf"
+
+setsid epmd -port "$ERL_EPMD_PORT" -address 127.0.0.1 >>"$DIR/log" 2>&1 </dev/null &
+epmd_pid=$!
+launch "$bin/rabbitmq-server"
+save_pid "$epmd_pid"
+wait_ready 60 port_open "$PORT" # each rabbitmqctl starts a machine of its own
+wait_ready 60 "$bin/rabbitmqctl" --silent await_startup --timeout 5
+# What was launched is the shell around the Erlang machine; name the latter.
+: >"$DIR/pid"
+: >"$DIR/pid.ticks"
+save_pid "$(cat "$RABBITMQ_PID_FILE")"
+save_pid "$epmd_pid"
+{
+  echo "MQB_TEST_AMQP=amqp://guest:guest@127.0.0.1:$PORT"
+  # For rabbitmqctl: set -a; . DIR/env; /usr/lib/rabbitmq/bin/rabbitmqctl ...
+  echo "HOME=$HOME"
+  echo "RABBITMQ_NODENAME=$RABBITMQ_NODENAME"
+  echo "ERL_EPMD_PORT=$ERL_EPMD_PORT"
+} >"$DIR/env"

@@ -1,0 +1,109 @@
+"""Each broker as source and as sink, against a file, under each fault at random moments: nothing is missing. README.md says how to add yours."""
+import json
+import os
+import random
+import time
+
+import bridge
+import proxy
+import routes
+import servers
+from routes import LONG, file, route
+
+SEED = int(os.environ.get("MQB_SEED", random.randrange(1 << 32)))
+MESSAGES, KEYS = 1_000_000 if LONG else 20_000, 16
+RECOVERY = 30  # seconds
+# The method of Chaos, and how often. Finding a half-open connection takes two heartbeats.
+FAULTS = {"kill_bridge": 50, "restart_broker": 5, "kill_broker": 5, "cut": 3, "freeze_broker": 2, "slow_down": 2, "half_open": 1} if LONG else \
+         {"kill_bridge": 3, "kill_broker": 1, "cut": 1, "freeze_broker": 1, "slow_down": 1}
+# A static member takes its partitions over at once; else each kill costs a session timeout.
+INPUT_FIELDS = {"kafka": {"consumer_options": [["group.instance.id", "one"]]}}
+
+
+class Chaos(routes.Case):
+    def kill_bridge(self):
+        self.running.close()
+        self.running = self.host(r=self.route)
+
+    def restart_broker(self):
+        self.server.stop()
+        self.server.start()
+
+    def kill_broker(self):
+        self.server.stop(*["kill"] * self.server.keeps_all_when_killed)
+        self.server.start()
+
+    def cut(self):
+        self.proxy.cut()
+
+    def half_open(self):
+        self.proxy.silence()
+
+    def freeze_broker(self):
+        with self.server.frozen():
+            time.sleep(7 if LONG else 0.5)
+
+    def slow_down(self):
+        self.proxy.delay = 0.1
+        time.sleep(0.5)
+        self.proxy.delay = 0
+
+    def progress(self):
+        """Bytes of the file that are acknowledged, or written."""
+        if "file" in self.route["output"]:
+            return (self.folder / "out").stat().st_size
+        return sum(int(one.read_text()) for one in self.folder.glob("in*.offset"))
+
+    def until_moved(self, size):
+        wanted = self.progress() + size
+        self.until(lambda: self.running.wait_a_moment() and self.progress() >= wanted)
+
+    def suffer(self, source, target):
+        """Runs the route through all faults, at a pace that leaves work for each, then to its end. The longest wait for it to go on."""
+        faults = [name for name, count in FAULTS.items() for _ in range(count)]
+        self.random.shuffle(faults)
+        self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": 20000 if LONG else 2000}}]}, target, batch_size=100 if LONG else 20)
+        self.running, longest = self.host(r=self.route), 0
+        for fault in faults:
+            self.until_moved(self.random.randrange(1, 100 * MESSAGES // len(faults) // 2))
+            getattr(self, fault)()
+            began = time.monotonic()
+            self.until_moved(100 * MESSAGES // 400)
+            longest = max(longest, waited := time.monotonic() - began)
+            self.assertLess(waited, RECOVERY * (2 if fault == "half_open" else 1), f"{fault}\n{self.running.text}")
+        self.running.close()
+        self.drain(source, target)
+        return longest
+
+    def count(self, what, recovery):
+        got = [int(line) for line in self.lines()]
+        firsts, last, disordered = dict.fromkeys(got), {}, 0
+        for n in firsts:
+            disordered += n < last.get(n % KEYS, -1)
+            last[n % KEYS] = max(n, last.get(n % KEYS, -1))
+        missing = len(set(range(MESSAGES)) - firsts.keys())
+        print(f"\n{what}, MQB_SEED={SEED}: {missing} of {MESSAGES} missing, {len(got) - len(firsts)} repeated, {disordered} out of order by key, "
+              f"went on within {recovery:.1f} s", flush=True)
+        self.assertEqual((missing, len(firsts)), (0, MESSAGES))
+
+    def run_all(self, kind):
+        self.random, self.proxy = random.Random(SEED), self.enterContext(proxy.Proxy())
+        self.server = kind(front=self.proxy.port)
+        self.proxy.target = self.server.port
+        self.enterContext(self.server)
+        self.append(json.dumps({"message_id": n + 1, "payload": f"{n:099}", "metadata": {"key": str(n % KEYS)}}) for n in range(MESSAGES))
+        source, target = self.prepare()
+        recovery = self.suffer(file("in", format="text", mode="group_subscribe", group_id="g"), target)
+        self.drain(source, file("out"))
+        self.count(f"file -> {kind.type}", recovery)
+        self.write("out", "")
+        self.drain(file("in", format="text"), target)
+        self.count(f"{kind.type} -> file", self.suffer(self.server.input(self.name, **INPUT_FIELDS.get(kind.type, {})), file("out")))
+
+
+for one in servers.ALL:
+    setattr(Chaos, f"test_{one.type}", lambda self, kind=one: self.run_all(kind))
+
+if __name__ == "__main__":
+    bridge.PATIENCE *= 10 if LONG else 1
+    bridge.main()
