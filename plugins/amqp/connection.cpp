@@ -71,6 +71,10 @@ void connection::log_in(const broker::url& server) {
                                        config_.username.value_or("guest").c_str(), config_.password.value_or("guest").c_str()));
 }
 
+void connection::take_large_frames() {
+    require(amqp_tune_connection(get(), channel, std::max(amqp_get_frame_max(get()), 1 << 20), amqp_get_heartbeat(get())));
+}
+
 void connection::close(bool in_order) noexcept {
     pollfd room{socket_, POLLOUT, 0};
     if (in_order && !is_blocked_ && ::poll(&room, 1, 0) == 1) {

@@ -25,6 +25,8 @@ public:
     connection(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
 
     void open();
+    // For one that does not publish: the broker exceeds frame_max where it has added headers, such as x-death.
+    void take_large_frames();
     // in_order: waits until the broker has seen everything.
     void close(bool in_order) noexcept;
     // [any] Ends a call that blocks, and the connection with it.

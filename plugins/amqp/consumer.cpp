@@ -12,12 +12,14 @@ sdk::promises consumer::promise(const config& with) {
 // Consuming begins with the first receive: `check --connect` makes no message a redelivered one.
 void consumer::open() {
     connection_.open();
+    connection_.take_large_frames();
     connection_.declare();
     queue_ = config_.subscribe_mode ? connection_.bind_own_queue() : config_.queue;
     if (config_.no_declare_queue) connection_.messages_in(queue_);
 }
 
 void consumer::close() noexcept {
+    replies_.close(is_stopping());
     connection_.close(is_stopping());
     is_consuming_ = false;
     backlog_.clear();
@@ -27,6 +29,12 @@ void consumer::close() noexcept {
 }
 
 void consumer::serve() {
+    try {
+        while (replies_.socket() >= 0 && replies_.next()) {}
+    } catch (const sdk::failure& failed) {
+        host().warning("replies may be lost: ", failed.what());
+        replies_.close(false);
+    }
     if (is_asked() && !std::exchange(is_consuming_, true)) connection_.consume(queue_, true);
     while (!is_full()) {
         incoming* const one = connection_.next();
@@ -69,6 +77,7 @@ void consumer::give_back(const std::uint64_t& tag) {
 
 // One frame for all that have nothing unsettled before them.
 void consumer::flush() {
+    replies_.flush();
     std::ranges::sort(acknowledged_);
     auto behind = unsettled_.empty() ? acknowledged_.end() : std::ranges::lower_bound(acknowledged_, *unsettled_.begin());
     if (behind != acknowledged_.begin()) connection_.acknowledge(behind[-1], true);
@@ -79,7 +88,11 @@ void consumer::flush() {
 
 void consumer::reply(const std::uint64_t&, sdk::message_view question, sdk::message_view answer) {
     const auto address = broker::addressing::of_answer_to(question);
-    connection_.publish("", broker::reply_address(question), false, answer, &address);
+    const std::string queue = broker::reply_address(question);
+    if (replies_.socket() < 0) replies_.open();
+    try {
+        replies_.publish("", queue, false, answer, &address);
+    } catch (const sdk::failure& failed) { throw sdk::rejected(failed.what()); }
 }
 
 // The answer would come behind all that has no room.

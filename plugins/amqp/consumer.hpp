@@ -19,7 +19,7 @@ private:
     void close() noexcept override;
     void serve() override;
     pollfd watched() override { return {is_full() ? -1 : connection_.socket(), POLLIN, 0}; }
-    void interrupt() noexcept override { connection_.interrupt(); }
+    void interrupt() noexcept override { connection_.interrupt(), replies_.interrupt(); }
     void take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk::receive_call& call) override;
     bool is_drained() override;
     bool record(const std::uint64_t& tag, const sdk::settle_entry& entry) override;
@@ -32,6 +32,8 @@ private:
 
     const config config_;
     connection connection_{host(), config_};
+    // Of its own: the broker closes it for some addresses, and their questions would come again for ever.
+    connection replies_{host(), config_};
     std::string queue_;
     bool is_consuming_ = false;
     std::deque<incoming> backlog_;

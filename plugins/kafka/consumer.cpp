@@ -58,6 +58,7 @@ void consumer::close() noexcept {
         if (commits_) leave();
     } catch (const std::exception& failed) { host().warning("the group was not left in order: ", failed.what()); }
     revocation_.reset();
+    next_commit_.reset();
     partitions_.clear();
     records_.reset();
     commits_.reset();
@@ -65,7 +66,7 @@ void consumer::close() noexcept {
     client_.reset();
     assigned_at_.reset();
     is_committing_ = false;
-    replies_in_flight_ = 0;
+    replies_in_flight_.clear();
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
@@ -166,13 +167,13 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
                          *bell_);
     const topic_handle topic(rd_kafka_topic_new(replies_->get(), name.c_str(), nullptr));
     const auto address = broker::addressing::of_answer_to(question);
-    rd_kafka_resp_err_t error = writer_.produce(*replies_, topic.get(), answer, &address, 0);
+    rd_kafka_resp_err_t error = writer_.produce(*replies_, topic.get(), answer, &address, ++last_reply_);
     if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL) {
         if (!await_replies(config_.connect_timeout_ms)) throw sdk::disconnected("the brokers take no replies");
-        error = writer_.produce(*replies_, topic.get(), answer, &address, 0);
+        error = writer_.produce(*replies_, topic.get(), answer, &address, ++last_reply_);
     }
     if (error) throw sdk::rejected("topic \"", name, "\": ", rd_kafka_err2str(error));
-    ++replies_in_flight_;
+    replies_in_flight_.insert(last_reply_);
 }
 
 std::optional<std::uint64_t> consumer::lag() { return assigned_at_ ? partitions_.lag(*client_) : std::nullopt; }

@@ -67,7 +67,10 @@ private:
     std::int64_t token_ = 0;
     broker::pace revoked_, committed_;
     bool is_committing_ = false;
-    std::uint64_t replies_in_flight_ = 0;
+    std::set<std::uint64_t> replies_in_flight_;  // by their numbers
+    std::uint64_t last_reply_ = 0;
+    partition_list next_commit_;  // waits for the replies up to this one:
+    std::uint64_t last_reply_of_commit_ = 0;
 };
 
 }  // namespace mqb::kafka

@@ -18,7 +18,8 @@ void consumer::serve() {
         if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE) rebalance(std::move(one));
     if (revocation_ && revoked_.is_due(revocation_time)) end_revocation();
     await_commit(0);
-    if (!is_committing_ && committed_.is_due(commit_period) && await_replies(10)) start_commit();
+    await_replies(0);
+    if (!is_committing_ && committed_.is_due(commit_period)) start_commit();
 }
 
 void consumer::rebalance(event change) {
@@ -69,7 +70,10 @@ void consumer::end_revocation() {
 
 void consumer::start_commit() {
     if (!config_.group_id || rd_kafka_assignment_lost(client_->get())) return;
-    if (const partition_list offsets = partitions_.uncommitted())
+    if (!next_commit_) next_commit_ = partitions_.uncommitted(), last_reply_of_commit_ = last_reply_;
+    // No question is committed before its reply has arrived, or has failed for good.
+    if (!replies_in_flight_.empty() && *replies_in_flight_.begin() <= last_reply_of_commit_) return;
+    if (const partition_list offsets = std::move(next_commit_))
         is_committing_ = !rd_kafka_commit_queue(client_->get(), offsets.get(), commits_.get(), nullptr, nullptr);
 }
 
@@ -85,24 +89,24 @@ void consumer::await_commit(int timeout_ms) {
 }
 
 void consumer::commit_now() {
+    next_commit_.reset();
     await_commit(parting_ms);
     if (!is_committing_ && await_replies(parting_ms)) start_commit(), await_commit(parting_ms);
     if (config_.group_id && partitions_.uncommitted())
         host().warning("the last offsets are not committed: what was delivered since comes again");
 }
 
-// No question is committed before its reply has arrived, or has failed for good.
 bool consumer::await_replies(int timeout_ms) {
     while (replies_) {
-        const event reports(rd_kafka_queue_poll(replies_->events(), replies_in_flight_ != 0 ? timeout_ms : 0));
+        const event reports(rd_kafka_queue_poll(replies_->events(), replies_in_flight_.empty() ? 0 : timeout_ms));
         if (!reports) break;
         while (const rd_kafka_message_t* one = rd_kafka_event_message_next(reports.get())) {
-            --replies_in_flight_;
+            replies_in_flight_.erase(reinterpret_cast<std::uint64_t>(one->_private));
             if (one->err)
                 host().warning("a reply to topic \"", rd_kafka_topic_name(one->rkt), "\" is dropped: ", rd_kafka_err2str(one->err));
         }
     }
-    return replies_in_flight_ == 0;
+    return replies_in_flight_.empty();
 }
 
 // Commits first, so that a clean stop repeats nothing (C006).

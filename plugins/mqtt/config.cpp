@@ -6,16 +6,15 @@
 
 namespace mqb::mqtt {
 
-namespace {
-
-bool is_text(const std::string& text) {
+bool is_text(std::string_view text) {
     return !text.empty() && text.size() <= UINT16_MAX &&
            mosquitto_validate_utf8(text.data(), static_cast<int>(text.size())) == MOSQ_ERR_SUCCESS;
 }
 
-}  // namespace
-
-bool is_topic(const std::string& text) { return is_text(text) && mosquitto_pub_topic_check(text.c_str()) == MOSQ_ERR_SUCCESS; }
+bool is_topic(const std::string& text) {
+    constexpr int most_levels = 200;  // Mosquitto closes a connection for more
+    return is_text(text) && std::ranges::count(text, '/') < most_levels && mosquitto_pub_topic_check(text.c_str()) == MOSQ_ERR_SUCCESS;
+}
 
 broker::url config::server() const {
     const std::uint16_t port = tls.is_on() || psk ? 8883 : 1883;

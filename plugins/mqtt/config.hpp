@@ -91,6 +91,8 @@ struct config : broker::settings {
     std::uint16_t window() const noexcept { return max_inflight.value_or(queue_capacity); }
 };
 
+// Not empty, and what a broker takes for a string. The library checks that only in part.
+bool is_text(std::string_view text);
 // One to publish to.
 bool is_topic(const std::string& text);
 

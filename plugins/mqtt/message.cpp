@@ -19,18 +19,18 @@ std::string adopted(void* bytes, std::size_t size) {
 }
 std::string adopted(char* text) { return adopted(text, text ? std::strlen(text) : 0); }
 
-bool fits(std::string_view text) { return text.size() <= UINT16_MAX && text.find('\0') == text.npos; }
-
 // A broker closes the connection for a value that it does not take: false leaves it to a user property.
 bool add_property(property_list& to, const sdk::metadata_entry& entry, sdk::message_view of, sdk::time_point now) {
     std::string scratch;
     const std::string value(broker::bytes_form(entry, scratch));
     const std::string_view key = entry.key();
-    if (key == keys::content_type) return fits(value) && !mosquitto_property_add_string(&to.first, MQTT_PROP_CONTENT_TYPE, value.c_str());
+    if (key == keys::content_type)
+        return is_text(value) && !mosquitto_property_add_string(&to.first, MQTT_PROP_CONTENT_TYPE, value.c_str());
     if (key == keys::reply_to) return is_topic(value) && !mosquitto_property_add_string(&to.first, MQTT_PROP_RESPONSE_TOPIC, value.c_str());
     if (key == keys::correlation_id)
-        return value.size() <= UINT16_MAX && !mosquitto_property_add_binary(&to.first, MQTT_PROP_CORRELATION_DATA, value.data(),
-                                                                            static_cast<std::uint16_t>(value.size()));
+        return !value.empty() && value.size() <= UINT16_MAX &&
+               !mosquitto_property_add_binary(&to.first, MQTT_PROP_CORRELATION_DATA, value.data(),
+                                              static_cast<std::uint16_t>(value.size()));
     if (key == format_key)
         return !mosquitto_property_add_byte(&to.first, MQTT_PROP_PAYLOAD_FORMAT_INDICATOR, value == "1" && sdk::is_utf8(of.text()));
     const auto time = key == keys::expiry ? broker::time_of(entry) : std::nullopt;
@@ -61,7 +61,7 @@ void read_properties(const mosquitto_property* from, sdk::time_point now, broker
 void write_properties(sdk::message_view from, const broker::addressing* address, broker::id_policy ids, sdk::time_point now,
                       property_list& to, broker::omissions& left_out) {
     const auto add = [&](std::string_view name, const std::string& value) {
-        if (!fits(value) ||
+        if (!is_text(name) || (!value.empty() && !is_text(value)) ||
             mosquitto_property_add_string_pair(&to.first, MQTT_PROP_USER_PROPERTY, std::string(name).c_str(), value.c_str()))
             left_out.add(name, "a property of MQTT has at most 65535 bytes and no control characters");
     };

@@ -62,7 +62,7 @@ struct config : broker::settings {
                    option("deduplicate", &config::deduplicate)
                        .by_default(false)
                        .publisher_only()
-                       .doc("The id is the `Nats-Msg-Id` of a message that has none."),
+                       .doc("Id and subject are the `Nats-Msg-Id` of a message that has none."),
                    option("stream_max_messages", &config::stream_max_messages)
                        .by_default(1'000'000)
                        .doc("Of a new stream; beyond it the oldest are dropped. -1: no limit."),

@@ -140,7 +140,12 @@ bool connection::has_ended() const {
 void connection::check() {
     const char* text = nullptr;
     const natsStatus status = natsConnection_GetLastError(get(), &text);
-    if (status == NATS_NOT_PERMITTED) throw sdk::bad_config(servers_, ": ", text);
+    if (status == NATS_NOT_PERMITTED && denied_ != text) {
+        const std::string why = text;
+        if (!on_denied_reply || why.find("for Publish") == why.npos || why.find("\"$JS.") != why.npos)
+            throw sdk::bad_config(servers_, ": ", why);
+        on_denied_reply(denied_ = why);
+    }
     if (natsConnection_Status(get()) != NATS_CONN_STATUS_CONNECTED)
         throw sdk::disconnected("the connection to ", servers_, " is lost: ", text && *text ? text : natsStatus_GetText(status));
 }

@@ -43,12 +43,15 @@ public:
     // Waits until the server has seen everything.
     void round_trip();
 
+    // Where it is set, a subject outside of JetStream that may not be published to is no error.
+    std::function<void(const std::string&)> on_denied_reply;
+
 private:
     struct inbox;
     void require(natsStatus status);
 
     const config& config_;
-    std::string servers_;           // for people
+    std::string servers_, denied_;  // for people
     std::shared_ptr<inbox> inbox_;  // with the thread of the subscription, which may outlive this
     broker::owned<natsConnection, natsConnection_Destroy> handle_;
     broker::owned<natsSubscription, natsSubscription_Destroy> subscription_;

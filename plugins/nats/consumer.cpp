@@ -22,7 +22,7 @@ sdk::promises consumer::promise(const config& with) {
 }
 
 void consumer::open() {
-    connection_.emplace(config_);
+    connection_.emplace(config_).on_denied_reply = [this](const std::string& why) { host().warning("a reply is dropped: ", why); };
     if (config_.no_jetstream)
         connection_->subscribe(config_.subject, config_.subscriber_mode ? "" : "mq-bridge-" + config_.stream.value_or("core"));
     else
@@ -96,8 +96,10 @@ void consumer::collect_pulled() {
             awaited_ = std::max<std::int64_t>(awaited_ - 1, 0);
             continue;
         }
-        awaited_ = 0;
+        const bool was_in_vain = std::exchange(awaited_, 0) == asked_;
         const std::string_view status = header_of(one, "Status"), text = header_of(one, "Description");
+        if (was_in_vain && text.ends_with("Exceeds MaxBytes"))
+            throw sdk::disconnected("consumer \"", consumer_->Name, "\": the next message is larger than its max_bytes: raise that");
         const bool is_end_of_pull = status == "408" || status == "404" || text.ends_with("Exceeds MaxBytes") || text == "Batch Completed";
         if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_->Name, "\": ", status, ' ', text);
     }
@@ -108,7 +110,7 @@ void consumer::pull(std::uint32_t messages) {
     if (awaited_ != 0) jetstream_->consumer(consumer_->Name);  // silence may mean that it is gone
     const jsConsumerConfig& is = *consumer_->Config;
     const std::int64_t bytes = std::max(pull_bytes, natsConnection_GetMaxPayload(connection_->get()) + 8192);
-    awaited_ = within(messages, is.MaxRequestBatch);
+    awaited_ = asked_ = within(messages, is.MaxRequestBatch);
     pulled_.restart();
     connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_->Name).c_str(),
                          sdk::join(R"({"batch":)", awaited_, R"(,"max_bytes":)", within(bytes, is.MaxRequestMaxBytes), R"(,"expires":)",

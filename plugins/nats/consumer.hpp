@@ -52,9 +52,9 @@ private:
     consumer_info consumer_;
     broker::position_ids ids_;
     std::string inbox_;
-    std::list<std::string> held_;    // given and not settled
-    std::vector<receipt> returned_;  // of those; they go back when messages are asked for again, or at the end
-    std::int64_t awaited_ = 0;       // of the one pull that is open
+    std::list<std::string> held_;           // given and not settled
+    std::vector<receipt> returned_;         // of those; they go back when messages are asked for again, or at the end
+    std::int64_t asked_ = 0, awaited_ = 0;  // of the one pull that is open
     broker::pace pulled_, extended_;
     std::chrono::nanoseconds ack_wait_{};
 };

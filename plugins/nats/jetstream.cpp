@@ -94,6 +94,8 @@ consumer_info jetstream::require_consumer() {
     consumer_info held(info);
     if (info->Config->AckPolicy != js_AckExplicit || info->Config->DeliverSubject)
         throw sdk::bad_config("durable: \"", name, "\" has to be a pull consumer with explicit acknowledgements");
+    if (const char* filter = info->Config->FilterSubject; filter && *filter && filter != config_.subject)
+        throw sdk::bad_config("durable: \"", name, "\" reads the subject \"", filter, "\", not \"", config_.subject, '"');
     return held;
 }
 

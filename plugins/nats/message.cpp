@@ -7,7 +7,8 @@ namespace mqb::nats {
 namespace {
 
 constexpr broker::dialect dialect{"nats.", {}};
-constexpr const char* deduplication = "Nats-Msg-Id";
+// It counts in a whole stream: forwarded as it is, it would make a copy under another subject a duplicate.
+constexpr std::string_view deduplication = "Nats-Msg-Id";
 // nats.c takes the next line for the value of an empty header. So none is written, and this one names them.
 constexpr std::string_view empty_header = "mq_bridge.empty";
 
@@ -15,11 +16,11 @@ using text_list = broker::owned<const char*, std::free>;
 
 // Empty: it can be a header.
 std::string_view why_no_header(std::string_view name, std::string_view value) {
-    if (std::ranges::any_of(name, [](unsigned char c) { return c <= ' ' || c > '~' || c == ':'; }))
+    if (name.empty() || std::ranges::any_of(name, [](unsigned char c) { return c <= ' ' || c > '~' || c == ':'; }))
         return "a name in NATS is ASCII without blanks and colons";
     if (value.find_first_of(std::string_view("\r\n\0", 3)) != value.npos) return "a value in NATS is one line";
-    // Conditions that the stream which it comes from has met; in another one they would refuse it.
-    return name.starts_with("Nats-Expected-") ? "it was meant for another stream" : "";
+    // Orders to the stream which it comes from: here they would refuse it, or remove others.
+    return name.starts_with("Nats-Expected-") || name == "Nats-Rollup" ? "it was meant for another stream" : "";
 }
 
 }  // namespace
@@ -42,10 +43,19 @@ void read_message(const message& from, broker::arrival& to, broker::omissions& l
     const text_list all_names(names);
     std::sort(names, names + name_count, std::less<std::string_view>{});  // the client keeps no order; this one is the same each time
     for (int i = 0; i < name_count; ++i) {
-        if (natsMsgHeader_Values(from.get(), names[i], &values, &value_count) != NATS_OK) throw std::bad_alloc();
+        if (natsMsgHeader_Values(from.get(), names[i], &values, &value_count) != NATS_OK) {
+            left_out.add(names[i], "the client cannot read it");
+            continue;
+        }
         const text_list all_values(values);
-        for (int k = 0; k < value_count; ++k)
-            names[i] == empty_header ? to.header(dialect, values[k], "", left_out) : to.header(dialect, names[i], values[k], left_out);
+        for (const char* value : std::span(values, static_cast<std::size_t>(value_count))) {
+            if (names[i] == empty_header)
+                to.header(dialect, value, "", left_out);
+            else if (names[i] == deduplication)
+                to.any("nats.msg_id", value);
+            else
+                to.header(dialect, names[i], value, left_out);
+        }
     }
 }
 
@@ -66,7 +76,8 @@ message write_message(sdk::message_view from, const std::string& subject, const 
         [&](std::string_view name, const sdk::metadata_entry& entry) { add(name, sdk::text_form(entry)); });
     if (broker::is_tombstone(from)) add(broker::keys::tombstone, "true");
     if (broker::carries_id(from, with.message_id_header)) add(broker::id_header, broker::hex_of(from.id().data()));
-    if (with.deduplicate && from.has_id() && !from.metadata().get(deduplication)) add(deduplication, broker::hex_of(from.id().data()));
+    if (with.deduplicate && from.has_id() && !from.metadata().get(deduplication))
+        add(deduplication, sdk::join(broker::hex_of(from.id().data()), '@', subject));
     return out;
 }
 

@@ -73,11 +73,12 @@ void publisher::serve() {
 
 // Whoever else is subscribed to the subject may answer too: that confirms nothing.
 void publisher::take_confirmation(broker::ticket number, std::string_view json) try {
-    if (json.starts_with(R"({"stream":)") && json.find(R"("seq":)") != json.npos && json.find(R"("error":)") == json.npos)
+    if (json.starts_with(R"({"stream":)") && json.find(R"("seq":)") != json.npos && std::ranges::count(json, ':') == 2)
         return confirmed(number);
     const sdk::json_value answer = sdk::parse_json(json);
     const sdk::json_value* const error = answer.find("error");
-    if (!error && answer.find("stream") && answer.find("seq")) return confirmed(number);
+    if (!error && answer.find("stream") && answer.find("seq"))
+        return confirmed(number, answer.find("duplicate") && answer.find("duplicate")->boolean ? MQB_DUPLICATE : MQB_DELIVERED);
     if (!error || !error->find("err_code") || !error->find("description")) return;
     const int code = error->find("err_code")->as_integer<int>().value_or(0);
     const std::string why = sdk::join("subject \"", config_.subject, "\": ", error->find("description")->text);

@@ -100,6 +100,15 @@ class Amqp(contract.Contract, routes.Case):
         self.assertGreater(self.sends()[4][0] - self.sends()[0][0], 500)
         self.assertEqual(([letter["attempts"] for letter in self.dead_letters(running)], running.ledgers()["r"]["received"]), ([5], 6))
 
+    def test_CC_routes_nothing_again_and_headers_that_the_broker_has_enlarged_are_read(self):
+        (source, _), channel = self.prepare(), self.channel()
+        channel.basic_publish("", self.name, b"once", pika.BasicProperties(headers={"CC": [self.name]}))
+        self.assert_delivered(self.drain(source, self.server.output(self.name + "-out")).ledgers()["r"], 1)
+        channel.queue_declare(self.name + "-first", arguments={"x-dead-letter-exchange": "", "x-dead-letter-routing-key": self.name, "x-message-ttl": 0})
+        channel.basic_publish("", self.name + "-first", b"large", pika.BasicProperties(headers={"h": "x" * 131000}))
+        self.until(lambda: channel.queue_declare(self.name, passive=True).method.message_count == 1)
+        self.assertEqual(self.received(source), ["large"])
+
     def test_on_error_reject_uses_the_dead_letters_of_the_broker(self):
         dead, _ = self.prepare(self.name + "-dead")
         self.channel().queue_declare(self.name, arguments={"x-dead-letter-exchange": "", "x-dead-letter-routing-key": self.name + "-dead"})

@@ -30,6 +30,28 @@ class Contract:
         self.assert_all(self.received(source), numbers(10))
         self.assertEqual(self.received(source), [])
 
+    def test_no_metadata_holds_up_or_removes_a_message(self):
+        source, target = self.prepare()
+        names = ["content_type", "correlation_id", "reply_to", "expiry", "priority", "timestamp", "key", "a\nb", "n" * 300, "CC", "Nats-Rollup",
+                 "amqp.expiration", "mqtt.payload_format", f"{self.server.type}.header."]
+        rows = [{name: value} for name in names for value in ("", " ", "all", "-1", "a\r\nb", "\0", "\uffff", "+/#", "a/" * 300, "v" * 70000)]
+        self.append(json.dumps({"message_id": n + 1, "payload": str(n), "metadata": row}) for n, row in enumerate(rows))
+        dead = self.dead_letters(self.drain(file("in", format="text"), target))
+        self.assertEqual([one["error"] for one in dead if "header size exceeds" not in one["error"]], [])  # 64 KiB in JetStream
+        got = self.received(source)
+        self.assertEqual((len(got), len(set(got))), (len(rows) - len(dead),) * 2)
+
+    def test_no_reply_address_holds_up_its_question(self):
+        source, target = self.prepare()
+        addresses = ["", "nobody", "a b", "a/" * 300, "amq.rabbitmq.reply-to.x.y", "$JS.API.STREAM.DELETE." + self.name]
+        self.append(json.dumps({"message_id": n + 1, "payload": "x", "metadata": {"reply_to": to}}) for n, to in enumerate(addresses))
+        self.drain(file("in", format="text"), target)
+        running = self.host(r=route(source, {"response": {}}))
+        self.assertTrue(running.wait_for('a reply to topic "nobody" is dropped' if self.server.type == "kafka" else "a reply is dropped"))
+        self.until(lambda: self.status(running)["replied"] == len(addresses))
+        self.stop(running)
+        self.assertEqual(self.received(source), [])
+
     def test_C006_a_clean_stop_repeats_nothing(self):
         source, target = self.prepare()
         self.send(numbers(10000), target)

@@ -77,8 +77,29 @@ class Nats(contract.Contract, routes.Case):
     def test_deduplicate_and_headers_that_cannot_cross(self):
         self.append([json.dumps({"message_id": 7, "payload": "x", "metadata": {"a": "1", "b": "two\nlines", "c d": "3"}})] * 2)
         running = self.drain(file("in", format="text"), self.server.output(self.name, deduplicate=True))
+        self.assertEqual(running.ledgers()["r"]["duplicate"], 1)
         self.assertEqual(running.text.count("is left out"), 1, running.text)
-        self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "text")], [{"a": "1", "Nats-Msg-Id": f"{7:032}"}])
+        self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "text")], [{"a": "1", "nats.msg_id": f"{7:032}@{self.name}.all"}])
+
+    def test_a_copy_within_one_stream_is_no_duplicate_whatever_its_headers(self):
+        source, _ = self.prepare()
+        self.request(f"{self.name}.all", "a", "Nats-Msg-Id: 1\r\n")
+        self.request(f"{self.name}.all", "b", ": no name\r\n")
+        self.drain(source, {"fanout": [self.server.output(self.name, subject=f"{self.name}.to.{n}", deduplicate=n > 0) for n in range(3)]})
+        self.assertEqual(sorted(self.received(self.server.input(self.name, subject=f"{self.name}.to.*"))), list("aaabbb"))
+
+    def test_a_durable_that_does_not_fit_says_why(self):
+        self.send(["x" * 2000], self.server.output(self.name))
+        config = {"durable_name": "d", "ack_policy": "explicit", "filter_subject": f"{self.name}.all", "max_bytes": 1000}
+        self.request(f"$JS.API.CONSUMER.DURABLE.CREATE.{self.name}.d", json.dumps({"stream_name": self.name, "config": config}))
+        self.assertIn("reads the subject", self.drain(self.server.input(self.name, durable="d", subject=f"{self.name}.other"), None, code=1).text)
+        self.assertTrue(self.host(r=route(self.server.input(self.name, durable="d"), None)).wait_for("larger than its max_bytes"))
+
+    def test_a_reply_that_is_not_permitted_does_not_end_the_route(self):
+        server = self.enterContext(servers.Nats('authorization {users: [{user: a, password: b, permissions: {publish: {deny: secret}}}]}\nno_auth_user: a'))
+        self.append([json.dumps({"message_id": 1, "payload": "x", "metadata": {"reply_to": "secret"}})])
+        self.drain(file("in", format="text"), server.output(self.name))
+        self.assertIn("a reply is dropped: Permissions Violation", self.drain(server.input(self.name), {"response": {}}).text)
 
     def test_a_queue_group_shares_and_a_stop_keeps_what_has_come(self):
         slow = {"middlewares": [{"delay": {"delay_ms": 5000}}]}

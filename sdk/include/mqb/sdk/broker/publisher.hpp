@@ -47,8 +47,8 @@ protected:
     virtual void flush() {}
 
     // What the broker has said. A question that it has confirmed still waits for its answer.
-    void confirmed(ticket number) {
-        if (!asks_) decide(number, MQB_DONE, {});
+    void confirmed(ticket number, std::uint64_t as = MQB_DELIVERED) {
+        if (!asks_) decide(number, MQB_DONE, {}, as);
     }
     void refused(ticket number, std::string_view why) { decide(number, MQB_REFUSED, why); }
     void put_off(ticket number, std::string_view why) { decide(number, MQB_AGAIN, why); }
@@ -105,12 +105,13 @@ private:
             if (number - one.first < one.published) return one.is_decided[one.index(number)] ? nullptr : &one;
         return nullptr;
     }
-    void decide(ticket number, std::int32_t result, std::string_view why) {
+    void decide(ticket number, std::int32_t result, std::string_view why, std::uint64_t as = 0) {
         open_send* const of = find(number);
         if (!of) return;
         of->is_decided[of->index(number)] = true;
         --of->undecided;
         of->call->outcome(of->index(number)).result = result;
+        of->call->outcome(of->index(number)).number = as;
         if (!why.empty()) of->call->explain(of->index(number), why);
     }
 
