@@ -81,6 +81,7 @@ client::client(sdk::host_ref host, const config& with, rd_kafka_type_t type, con
 // After a topic was deleted librdkafka 2.0 may wait for ever for a partition of it. Nothing of ours is in its reach by now.
 client::~client() {
     events_.reset();
+    if (!handle_) return;
     try {
         std::packaged_task<void()> destroy(
             [handle = handle_.release()] { rd_kafka_destroy_flags(handle, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE); });

@@ -42,6 +42,8 @@ public:
     // The client mends these by itself; the host shows them until recovered().
     void set_trouble(std::string_view cause);
     void recovered();
+    // The handle is never destroyed. Nothing but the destructor follows.
+    void leave_behind() noexcept { (void)handle_.release(); }
     // Makes a consumer fetch now, if its queue has room again.
     void wake_fetchers();
 

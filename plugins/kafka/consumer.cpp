@@ -42,14 +42,10 @@ void consumer::open() {
     host().debug("librdkafka ", rd_kafka_version_str(), " with ", client_->property("builtin.features"));
     records_ = client_->new_queue();
     commits_ = client_->new_queue();
-    const partition_list wanted(rd_kafka_topic_partition_list_new(1));
     for (const std::string& topic : topics_) {
         if (!topic.starts_with('^') && count_partitions(*client_, topic, config_.connect_timeout_ms) == 0)
             throw sdk::failure(drains_ ? sdk::status::bad_config : sdk::status::retry, sdk::join("topic \"", topic, "\" does not exist"));
-        rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
     }
-    if (const auto error = rd_kafka_subscribe(client_->get(), wanted.get()))
-        throw sdk::bad_config("topic: a name stands there twice, or a pattern is none: ", rd_kafka_err2str(error));
 }
 
 void consumer::close() noexcept {
@@ -57,6 +53,8 @@ void consumer::close() noexcept {
     try {
         if (commits_) leave();
     } catch (const std::exception& failed) { host().warning("the group was not left in order: ", failed.what()); }
+    // Before 2.3 librdkafka aborts where a consumer is destroyed that has joined and was never assigned anything.
+    if (has_joined_ && !was_assigned_ && rd_kafka_version() < 0x02030000) client_->leave_behind();
     revocation_.reset();
     next_commit_.reset();
     partitions_.clear();
@@ -65,7 +63,7 @@ void consumer::close() noexcept {
     replies_.reset();
     client_.reset();
     assigned_at_.reset();
-    is_committing_ = false;
+    is_committing_ = has_joined_ = was_assigned_ = false;
     replies_in_flight_.clear();
 }
 

@@ -40,6 +40,7 @@ private:
     void add(const rd_kafka_message_t& from, partition& of, sdk::batch& to);
     void note_error(const rd_kafka_message_t& error, partition& of);
     // ---- consumer_group.cpp ----
+    void join();
     void rebalance(event change);
     void apply(rd_kafka_event_t* change);
     void end_revocation();
@@ -66,7 +67,7 @@ private:
     event revocation_;                                      // waits for lanes_done
     std::int64_t token_ = 0;
     broker::pace revoked_, committed_;
-    bool is_committing_ = false;
+    bool is_committing_ = false, has_joined_ = false, was_assigned_ = false;
     std::set<std::uint64_t> replies_in_flight_;  // by their numbers
     std::uint64_t last_reply_ = 0;
     partition_list next_commit_;  // waits for the replies up to this one:

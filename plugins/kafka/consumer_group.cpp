@@ -14,12 +14,22 @@ constexpr int parting_ms = 2000;                    // for each step of giving p
 
 void consumer::serve() {
     bell_->reset();
+    if (is_asked() && !has_joined_) join();
     while (event one = client_->next_event())
         if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE) rebalance(std::move(one));
     if (revocation_ && revoked_.is_due(revocation_time)) end_revocation();
     await_commit(0);
     await_replies(0);
     if (!is_committing_ && committed_.is_due(commit_period)) start_commit();
+}
+
+// With the first receive: `check --connect` is no rebalance for a group that is at work.
+void consumer::join() {
+    const partition_list wanted(rd_kafka_topic_partition_list_new(1));
+    for (const std::string& topic : topics_) rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
+    if (const auto error = rd_kafka_subscribe(client_->get(), wanted.get()))
+        throw sdk::bad_config("topic: a name stands there twice, or a pattern is none: ", rd_kafka_err2str(error));
+    has_joined_ = true;
 }
 
 void consumer::rebalance(event change) {
@@ -47,6 +57,7 @@ void consumer::apply(rd_kafka_event_t* change) {
     rd_kafka_t* const handle = client_->get();
     const auto* list = rd_kafka_event_topic_partition_list(change);
     const bool assigns = rd_kafka_event_error(change) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+    was_assigned_ = was_assigned_ || assigns;
     const char* const protocol = rd_kafka_rebalance_protocol(handle);
     if (protocol && protocol == std::string_view("COOPERATIVE"))
         return require(assigns ? rd_kafka_incremental_assign(handle, list) : rd_kafka_incremental_unassign(handle, list));
@@ -112,11 +123,15 @@ bool consumer::await_replies(int timeout_ms) {
 // Commits first, so that a clean stop repeats nothing (C006).
 void consumer::leave() {
     revocation_ ? end_revocation() : commit_now();
+    const auto serve_until = [this](rd_kafka_queue_t* events, const auto& holds) {
+        for (broker::pace waited; !holds() && !waited.is_due(std::chrono::milliseconds(parting_ms));)
+            if (const event one{rd_kafka_queue_poll(events, 5)}; rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE)
+                apply(one.get());
+    };
+    serve_until(client_->events(), [this] { return !has_joined_ || was_assigned_; });
     const queue last = client_->new_queue();
     require(rd_kafka_consumer_close_queue(client_->get(), last.get()));
-    for (broker::pace waited; !rd_kafka_consumer_closed(client_->get()) && !waited.is_due(std::chrono::milliseconds(parting_ms));)
-        if (const event one{rd_kafka_queue_poll(last.get(), 5)}; rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE)
-            apply(one.get());
+    serve_until(last.get(), [this] { return rd_kafka_consumer_closed(client_->get()); });
 }
 
 }  // namespace mqb::kafka

@@ -11,8 +11,10 @@ class Kit(bridge.Case):
         text = (servers.HERE / "../../plugins" / kind.type / "conformance.json").read_text()
         config = self.write("conformance.json", text.replace("${URL}", server.url()).replace("${MQBRIDGE}", bridge.BINARY))
         done = subprocess.run([bridge.BINARY, "conformance", bridge.PLUGINS / f"libmqb_{kind.type}.so", "--config", config, "--limit", "90000"],
-                              cwd=self.folder, env=bridge.environment())
+                              cwd=self.folder, env=bridge.environment(), stdout=subprocess.PIPE, text=True)
+        print(done.stdout)
         self.assertEqual(done.returncode, 0)
+        self.assertGreaterEqual(sum(line.startswith("pass") for line in done.stdout.splitlines()), 35, "a server that does not work makes cases skip")
 
 
 for one in servers.ALL:
