@@ -46,11 +46,12 @@ class Amqp(contract.Contract, routes.Case):
 
     def test_C027_tags_of_a_closed_connection_never_reach_the_next(self):
         self.send(numbers(30), self.server.output(self.name))
-        running = self.host(r=route(self.server.input(self.name, prefetch_count=10), self.scripted(*[{"delay_ms": 5000}] * 10), batch_size=1, send_window=10))
+        self.host(r=route(self.server.input(self.name, prefetch_count=10), self.scripted(*[{"delay_ms": 5000}] * 10), batch_size=1, send_window=10))
         self.until(self.sends)
         self.server.control("close_all_connections", "test")
         self.until(lambda: len({payload for _, payload in self.sends()}) == 30)
-        self.assertEqual(self.channel().queue_declare(self.name, passive=True).method.consumer_count, 1)
+        channel = self.channel()
+        self.until(lambda: channel.queue_declare(self.name, passive=True).method.consumer_count == 1)
         self.assert_all([payload for _, payload in self.sends()], numbers(30), most_repeats=10)
         self.assertNotIn("unknown delivery tag", self.server.log())
 

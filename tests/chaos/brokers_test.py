@@ -55,13 +55,16 @@ class Chaos(routes.Case):
         return sum(int(one.read_text()) for one in self.folder.glob("in*.offset"))
 
     def until_moved(self, size):
-        wanted = self.progress() + size
+        end = 100 * MESSAGES if "file" in self.route["output"] else (self.folder / "in").stat().st_size
+        wanted = min(self.progress() + size, end)
         self.until(lambda: self.running.wait_a_moment() and self.progress() >= wanted)
 
     def suffer(self, source, target):
         """Runs the route through all faults, at a pace that leaves work for each, then to its end. The longest wait for it to go on."""
         faults = [name for name, count in FAULTS.items() for _ in range(count)]
         self.random.shuffle(faults)
+        if not LONG:  # the route may get through all that is left while a broker starts
+            faults.sort(key="kill_broker".__eq__)
         self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": 20000 if LONG else 2000}}]}, target, batch_size=100 if LONG else 20)
         self.running, longest = self.host(r=self.route), 0
         for fault in faults:

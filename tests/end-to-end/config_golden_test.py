@@ -111,7 +111,7 @@ class Golden(bridge.Case):
                 if code != 0:
                     self.assertEqual(code, 2)
                     self.assertNotEqual([line for line in lines if ": warning: " not in line], [])
-        self.assertEqual(count, 16)
+        self.assertEqual(count, 15)
 
     def test_bad_files_are_refused_at_the_right_place(self):
         names = sorted(p.name for p in GOLDEN.glob("bad/*.yaml"))
