@@ -34,7 +34,16 @@ void publisher::flush() {
 }
 
 void publisher::serve() {
-    while (session_->messages.size() < config_.window() && session_->read()) {}
+    try {
+        while (session_->messages.size() < config_.window() && session_->read()) {}
+    } catch (const sdk::failure&) {
+        take_all();  // a broker may refuse a message and close the connection: it must not come again
+        throw;
+    }
+    take_all();
+}
+
+void publisher::take_all() {
     for (const auto [packet, reason] : session_->confirmations)
         if (const auto found = unconfirmed_.extract(packet)) take_confirmation(found.mapped(), reason);
     session_->confirmations.clear();

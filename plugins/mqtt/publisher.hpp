@@ -23,6 +23,7 @@ private:
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
+    void take_all();
     void take_confirmation(broker::ticket number, int reason);
 
     const config config_;
