@@ -97,7 +97,7 @@ std::string rfc3339(std::int64_t seconds, std::uint32_t nanoseconds) {
     using namespace std::chrono;
     constexpr std::int64_t day_seconds = 86400;
     const std::int64_t day = seconds / day_seconds - (seconds % day_seconds < 0 ? 1 : 0);
-    const std::int64_t in_day = seconds - day * day_seconds;
+    const std::int64_t in_day = (seconds % day_seconds + day_seconds) % day_seconds;
     constexpr std::int64_t most_days = 2'932'896;                                             // of 9999-12-31
     if (day < -719'162 || day > most_days) return std::to_string(seconds) + " s since 1970";  // no year of four digits
     const year_month_day date{sys_days{days{static_cast<int>(day)}}};

@@ -53,6 +53,7 @@ void publisher::take_all() {
 
 void publisher::take_confirmation(broker::ticket number, int reason) {
     if (reason == MQTT_RC_SUCCESS) return confirmed(number);
+    if (!message_of(number)) return;  // cancelled: the host may be freeing us, and takes no warning
     const std::string why = sdk::join("topic \"", config_.topic, "\": ", mosquitto_reason_string(reason));
     switch (reason) {
         case MQTT_RC_NO_MATCHING_SUBSCRIBERS:
