@@ -134,8 +134,7 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
         const std::size_t before = to_.error_count();
         out.definition.config = config(what, shape.referrer, factory->schema(), factory->sides(), which);
         note_uses(what, which);
-        if (may_ask(before))
-            for (const core::failure& mistake : factory->mistakes(out.definition.config, which)) tell(what, mistake);
+        if (!wanted_) tell_all(what, factory->mistakes(out.definition.config, which), may_ask(before));
         inside nested = plan_nested(checks_.take_nested(), which, open, depth);
         if (may_ask(before)) add_link(what, path + '.' + what.type, factory->promise_over(out.definition.config, which, nested), out.chain);
         out.definition.nested = std::move(nested.definitions);
@@ -181,8 +180,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         if (!allows_faults_ && to_.error_count() == before && factory->injects_faults(made.config))
             to_.error(what.at, what.path, "injects faults, which needs \"allow_fault_injection: true\" in the route");
         note_uses(what, which);
-        if (may_ask(before))
-            for (const core::failure& mistake : factory->mistakes(made.config)) tell(what, mistake);
+        if (!wanted_) tell_all(what, factory->mistakes(made.config), may_ask(before));
         made.nested = plan_nested(checks_.take_nested(), which, open, depth, true).definitions;
         // Where nobody can say what it stands on, it stands on everything that there is: its own mistakes are told all the same.
         const core::promises inner = into.chain.empty() ? everything() : into.chain.back().has;
@@ -330,6 +328,15 @@ void endpoint_planner::tell(const typed_config& what, const core::failure& why) 
     const bool has_secret = place.value && holds_secret(*place.value);
     to_.error(place.at, place.path, why.text, has_secret ? std::string{} : why.excerpt);
     out_.is_complete = false;
+}
+
+// Where the schema has refused a part, other mistakes may only follow from that. One inside a text that the schema took does not.
+void endpoint_planner::tell_all(const typed_config& what, const std::vector<core::failure>& mistakes, bool fits_schema) {
+    for (const core::failure& one : mistakes) {
+        const config_place place = place_of(what, one.where);
+        const bool is_in_text = !one.excerpt.empty() && place.value && place.value->what == shape::scalar;
+        if (fits_schema || (is_in_text && !to_.repeat_error(place.value->at, place.path))) tell(what, one);
+    }
 }
 
 void endpoint_planner::break_route(const std::string& why) {

@@ -91,6 +91,7 @@ private:
     void add_link(const typed_config& what, std::string name, const core::result<core::promises>& answer, chain_promises& chain);
     // What is wrong with a configuration that is valid against its schema.
     void tell(const typed_config& what, const core::failure& why);
+    void tell_all(const typed_config& what, const std::vector<core::failure>& mistakes, bool fits_schema);
     void break_route(const std::string& why);
     // "output.middlewares[0]" of "routes.orders.output.middlewares[0]"
     [[nodiscard]] std::string inside_route(const std::string& path) const;

@@ -106,6 +106,16 @@ any: {input: {file: {path: a, mode: group_subscribe, group_id: h}}, output: {swi
         self.assertRegex(done.stdout, r"ordered: file to switch, at least once \(.*\), ordered\n")
         self.assertRegex(done.stdout, r"any: file to switch, .*, not ordered \(output.switch may get a message again after later ones\)\n")
 
+    def test_a_wrong_key_hides_no_mistake_of_an_expression_and_makes_none(self):
+        self.write("routes.yaml", """r:
+  input: {static: x, middlewares: [{transform: {expression: '1 +', coerse: true}}]}
+  output: {switch: {when: [{iff: a, to: null}, {if: 'b >', to: null}, {if: [c], to: null}, 7]}}
+""")
+        lines = [line.split(": ", 1)[1] for line in self.bridge("check", "routes.yaml").stderr.splitlines() if line.startswith("routes.yaml")]
+        self.assertEqual([line.split(":")[0] for line in lines], [
+            "r.input.middlewares[0].transform.expression", "r.input.middlewares[0].transform.coerse", "r.output.switch.when[0].if",
+            "r.output.switch.when[0].iff", "r.output.switch.when[1].if", "r.output.switch.when[2].if", "r.output.switch.when[3]"], lines)
+
     def test_a_condition_from_a_place_for_secrets_is_not_shown_and_one_beside_it_is(self):
         self.write("hidden.txt", "pass_word >")
         self.write("routes.yaml", "r: {input: {static: x}, output: {switch: {when: [{if: '${file:hidden.txt}', to: null}, {if: 'b >', to: null}]}}}\n")
