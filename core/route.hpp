@@ -66,7 +66,7 @@ struct route_definition {
     std::function<std::uint64_t(const message&)> order_by;  // with concurrency: messages of one value stay in order; none: no such order
     bool order_by_is_lane = false;                          // which is the order of the source itself
     std::uint32_t max_deliveries = 0;                       // presentations of a message before it is dead; 0: no limit
-    std::chrono::milliseconds first_again{50};              // pause before a message is presented again, doubled each time
+    std::chrono::milliseconds first_again{100};             // pause before a message is presented again, doubled each time
     std::chrono::milliseconds longest_again{5000};
     error_policy on_error = error_policy::dead_letter;
     dead_letters_definition dead_letters;
