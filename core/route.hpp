@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -87,6 +88,9 @@ struct route_definition {
     }
 };
 
+// What endpoints and middlewares count under names of their own.
+using named_counts = std::map<std::string, std::uint64_t, std::less<>>;
+
 // What a route looks like from outside at one moment.
 struct route_snapshot {
     route_state state = route_state::starting;
@@ -99,6 +103,7 @@ struct route_snapshot {
     bool abandoned = false;  // something of it never came back from a plugin: the process cannot end in the ordinary way
     std::optional<std::chrono::system_clock::time_point> next_try;  // while it is reconnecting: of the next connect
     std::optional<source_lag> lag;                                  // as the source said when it was asked last
+    named_counts counts = {};
 };
 
 // What a route is promised by its two chains, once they are made.

@@ -60,6 +60,19 @@ boost::asio::awaitable<void> running_route::tell_of_end() {
                "did not take the end of its input: " + std::string{text.empty() ? to_text(came) : text});
 }
 
+// Of a route that only connects: what its first message would find out. The startup timeout bounds the wait.
+boost::asio::awaitable<bool> running_route::ask_permissions(side which) {
+    last_word_.id = "permissions";
+    last_word_.request = "{}";
+    last_word_.done = [](call& c, status came) noexcept { static_cast<last_word&>(c).came = came; };
+    last_word_.came = which == consumer_side ? input_->book->control(last_word_) : output_->link->control(last_word_);
+    while (last_word_.came == status::pending && !failing_ && !stop_requested_) co_await until_mail();
+    if (last_word_.came == status::rejected)
+        fail((which == consumer_side ? definition_.input : definition_.output).path + ": " +
+             std::string{last_word_.texts.best(whole_call)});
+    co_return last_word_.came != status::pending && !failing_;
+}
+
 // Outermost first: what a middleware was lent stays valid until its own end.
 boost::asio::awaitable<bool> running_route::close_all() {
     bool closed = true;

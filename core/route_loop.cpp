@@ -133,6 +133,8 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     if (connected) connected = co_await connect_one(input_->book.get(), nullptr, definition_.input.path);
     for (auto& m : input_->middlewares)
         if (connected) connected = co_await connect_one(m.get(), nullptr, definition_.input.path);
+    if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
+    if (connected && definition_.connect_only) connected = co_await ask_permissions(consumer_side);
     is_connected_ = connected;
     if (startup_.pending) clock_.cancel(startup_);
     if (connected) lost_cause_.clear();

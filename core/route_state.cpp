@@ -89,7 +89,8 @@ route_snapshot running_route::snapshot() const {
             is_quiet_,
             abandoned_,
             next_try,
-            lag_};
+            lag_,
+            counts_};
 }
 
 void running_route::update_state() {
@@ -142,7 +143,14 @@ void running_route::on_lanes_ending(std::span<const std::uint64_t> lanes, std::u
     for (auto& m : input_->middlewares) m->lanes_ending(lanes, deadline_ns);
 }
 
-void running_route::on_count(std::string_view, std::int64_t) {}
+void running_route::on_count(std::string_view name, std::int64_t delta) {
+    constexpr std::size_t most_names = 64;
+    if (delta == 0) return;
+    std::lock_guard lock{mutex_};
+    auto at = counts_.find(name);
+    if (at == counts_.end() && counts_.size() < most_names) at = counts_.emplace(name, 0).first;
+    if (at != counts_.end()) at->second += static_cast<std::uint64_t>(delta);
+}
 
 void running_route::on_warning(std::string_view text) { log_.write(log_level::warning, definition_.name, {}, text); }
 

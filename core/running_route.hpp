@@ -113,6 +113,7 @@ private:
     boost::asio::awaitable<void> move_messages();
     boost::asio::awaitable<bool> come_to_rest();
     boost::asio::awaitable<void> tell_of_end();
+    boost::asio::awaitable<bool> ask_permissions(side which);
     boost::asio::awaitable<bool> close_all();
     boost::asio::awaitable<bool> close_workers();
     // unused: what is given up before the route has used it. The route goes on, so its deadline does not begin yet.
@@ -267,7 +268,7 @@ private:
     std::atomic<bool> pause_requested_{false};
     std::atomic<bool> lag_requested_{false};
     lag_question lag_question_;
-    last_word last_word_;     // to the output
+    last_word last_word_;     // to the output; with connect_only to either end
     control_call stop_word_;  // to an input that is emptied
     bool paused_ = false;
     std::string pause_cause_;
@@ -287,6 +288,7 @@ private:
     bool is_quiet_ = false;
     bool answers_lag_ = false;  // while messages move
     std::optional<source_lag> lag_;
+    named_counts counts_;
     std::vector<std::function<void()>> lag_askers_;
 };
 

@@ -36,7 +36,7 @@ std::string age_at(const json::object& in, const char* key) {
 
 // These, and whatever else is not zero somewhere.
 constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
-constexpr std::array<std::string_view, 6> no_counters{"state", "since", "cause", "next_try", "lag", "in_flight_bytes"};
+constexpr std::array<std::string_view, 7> no_counters{"state", "since", "cause", "next_try", "lag", "in_flight_bytes", "counts"};
 
 std::vector<std::string> counters_to_show(const json::object& routes) {
     std::vector<std::string> out;
@@ -74,6 +74,8 @@ void print(const json::object& status) {
         for (const std::string& c : counters) row.push_back(text_at(of, c.c_str()));
         const json::value* held = of.if_contains("in_flight_bytes");
         row.push_back(size_in_words(held && held->is_int64() ? static_cast<std::uint64_t>(held->get_int64()) : 0));
+        const json::object& counts = object_at(of, "counts");
+        for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
         if (text_at(of, "next_try") != "-") causes += name + ": tries again at " + text_at(of, "next_try") + '\n';
     }

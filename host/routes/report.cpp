@@ -42,10 +42,12 @@ std::string time_or_null(std::optional<std::chrono::system_clock::time_point> at
     return config::json_string(state::rfc3339(static_cast<std::uint64_t>(ns)));
 }
 
-std::string counters_json(const core::ledger_totals& totals) {
-    std::string out;
-    for (const column& c : columns) out += ",\"" + std::string{c.name} + "\":" + std::to_string(totals.*c.value);
-    return out;
+std::string counters_json(const core::route_snapshot& of) {
+    std::string out, counts;
+    for (const column& c : columns) out += ",\"" + std::string{c.name} + "\":" + std::to_string(of.totals.*c.value);
+    for (const auto& [name, count] : of.counts)
+        counts += (counts.empty() ? "" : ",") + config::json_string(name) + ':' + std::to_string(count);
+    return counts.empty() ? out : out + ",\"counts\":{" + counts + '}';
 }
 
 }  // namespace
@@ -93,6 +95,8 @@ std::string table(std::span<const route_report> routes, const scrubber& clean) {
     for (std::size_t i = 0; i < routes.size(); ++i) rows[i + 1].push_back(seconds_text(routes[i].snapshot.seconds));
     std::string out = aligned(rows, 2);
     for (const route_report& r : routes)
+        for (const auto& [name, count] : r.snapshot.counts) out += on_one_line(r.name + ": " + name + ' ' + std::to_string(count)) + '\n';
+    for (const route_report& r : routes)
         if (!r.snapshot.cause.empty()) out += on_one_line(r.name + ": " + clean.clean(r.snapshot.cause)) + '\n';
     return out;
 }
@@ -100,8 +104,7 @@ std::string table(std::span<const route_report> routes, const scrubber& clean) {
 std::string summary_of(const route_report& route, const scrubber& clean) {
     using config::json_string;
     const core::route_snapshot& s = route.snapshot;
-    std::string out =
-        "{\"state\":" + json_string(core::to_text(s.state)) + counters_json(s.totals) + ",\"seconds\":" + seconds_text(s.seconds);
+    std::string out = "{\"state\":" + json_string(core::to_text(s.state)) + counters_json(s) + ",\"seconds\":" + seconds_text(s.seconds);
     if (!s.cause.empty()) out += ",\"cause\":" + json_string(clean.clean(s.cause));
     return out + '}';
 }
@@ -135,7 +138,7 @@ std::string status_json(const host_facts& host, std::span<const route_report> ro
         out += (i == 0 ? "" : ",") + json_string(routes[i].name) + ":{\"state\":" + json_string(core::to_text(s.state)) +
                ",\"since\":" + time_or_null(s.since) + ",\"cause\":" + (s.cause.empty() ? "null" : json_string(clean.clean(s.cause))) +
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
-               ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s.totals) + '}';
+               ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s) + '}';
     }
     return out + "}}";
 }
