@@ -30,6 +30,7 @@ std::string_view to_text(file_state state) noexcept {
     switch (state) {
         case file_state::ok: return "ok";
         case file_state::unusable: return "unusable";
+        case file_state::incomplete: return "incomplete";
         case file_state::shadowed: return "shadowed";
     }
     return "unknown";
@@ -38,6 +39,9 @@ std::string_view to_text(file_state state) noexcept {
 plugin_catalogue::plugin_catalogue(search_options options, std::shared_ptr<plugin_services> services, describer children)
     : options_(std::move(options)), services_(std::move(services)), children_(std::move(children)) {
     scan();
+    // With a catalogue of its own: this one is for one thread, and may be gone by then.
+    if (services_)
+        services_->open = [search = options_](std::string_view plugin) { return plugin_catalogue{search, nullptr}.open_by_name(plugin); };
 }
 
 plugin_catalogue::~plugin_catalogue() = default;
@@ -106,6 +110,16 @@ core::result<std::shared_ptr<const library>> plugin_catalogue::open(candidate& c
     if (const std::string changed = restore_signals(); !changed.empty())
         warn(c.found.file.string() + ": changed what the host does on " + changed + " when it was opened: put back");
     return opened;
+}
+
+std::string plugin_catalogue::open_by_name(std::string_view plugin) {
+    for (candidate& c : files_) {
+        if (c.found.is_shadowed || (c.is_described ? c.about.name : name_in_file_name(c.found.file)) != plugin) continue;
+        if (!c.why.empty()) return c.found.file.string() + ": " + c.why;
+        const auto opened = open(c);
+        return opened ? std::string{} : opened.error().text;
+    }
+    return {};
 }
 
 // Files that offer the name. Opens none; asks a child only for those that nothing else tells enough of.
@@ -223,8 +237,10 @@ core::result<void> plugin_catalogue::register_into(core::CustomEndpointFactory& 
 std::vector<catalogue_entry> plugin_catalogue::list(bool verify) {
     std::vector<catalogue_entry> out;
     for (candidate& c : files_) {
-        if (c.is_usable() && (verify || !c.is_described)) describe(c);
         catalogue_entry& e = out.emplace_back();
+        e.sha256 = sha256_of_file(c.found.file);
+        const bool is_allowed = options_.allowed_sha256.empty() || std::ranges::count(options_.allowed_sha256, e.sha256) != 0;
+        if (c.is_usable() && (verify || !c.is_described || (c.about.has_needs && is_allowed))) describe(c);
         e.file = c.found.file;
         e.state = c.found.is_shadowed ? file_state::shadowed : c.why.empty() ? file_state::ok : file_state::unusable;
         e.why = c.found.is_shadowed ? "shadowed by " + c.found.shadowed_by.string() : c.why;
@@ -233,11 +249,12 @@ std::vector<catalogue_entry> plugin_catalogue::list(bool verify) {
         e.licence = c.about.licence;
         e.abi = c.about.draft;
         e.offers = c.about.offers;
-        e.sha256 = sha256_of_file(c.found.file);
-        const auto& allowed = options_.allowed_sha256;
-        if (e.state == file_state::ok && !allowed.empty() && std::ranges::find(allowed, e.sha256) == allowed.end()) {
+        if (e.state == file_state::ok && !is_allowed) {
             e.state = file_state::unusable;
             e.why = "its SHA-256 is not in the allow-list";
+        } else if (e.state == file_state::ok && !c.about.missing.empty()) {
+            e.state = file_state::incomplete;
+            e.why = c.about.missing;
         }
     }
     return out;

@@ -23,14 +23,15 @@
 
 namespace mqb::loading {
 
-enum class file_state : std::uint8_t { ok, unusable, shadowed };
+enum class file_state : std::uint8_t { ok, unusable, shadowed, incomplete };
 [[nodiscard]] std::string_view to_text(file_state state) noexcept;
 
-// One line of `mqbridge plugins`. ok: nothing speaks against it so far; only --verify opens the file.
+// One line of `mqbridge plugins`. ok: nothing speaks against it so far; only --verify opens the file. incomplete: it loads, and
+// says that something which it needs to connect is missing.
 struct catalogue_entry {
     std::filesystem::path file;
     file_state state = file_state::ok;
-    std::string why;   // unusable or shadowed
+    std::string why;   // it is not ok
     std::string name;  // empty until something tells it
     std::string version;
     std::string licence;
@@ -99,6 +100,7 @@ private:
     [[nodiscard]] boost::system::result<offered, lookup_failure> find(offer_kind kind, std::string_view name);
     [[nodiscard]] std::vector<candidate*> claimants(offer_kind kind, std::string_view name);
     [[nodiscard]] core::result<std::shared_ptr<const library>> open(candidate& c);
+    [[nodiscard]] std::string open_by_name(std::string_view plugin);
     void examine(candidate& c);
     void take_index(candidate& c);
     void describe(candidate& c);

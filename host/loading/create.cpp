@@ -30,6 +30,7 @@ core::failure creation::failed(core::status what, std::string_view why) const {
 }
 
 core::result<void> creation::prepare() {
+    instance_->host().set_open(services_->open);
     if (services_->prepare) {
         core::result<prepared_config> prepared = services_->prepare(what_.factory->schema, config_);
         if (!prepared) return prepared.error();

@@ -11,6 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <mqb/needs.h>
+
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
@@ -84,6 +86,14 @@ bool await_end(pid_t child, std::chrono::steady_clock::time_point until, int& ho
     }
 }
 
+description with_needs(const library& of) {
+    description out = of.about();
+    const auto* needs = static_cast<const mqb_needs*>(of.table(MQB_NEEDS_ID));
+    if (!needs || needs->struct_size < sizeof(mqb_needs) || !needs->missing) return out;
+    if (const char* text = needs->missing()) out.missing = text;
+    return out;
+}
+
 }  // namespace
 
 core::result<description> describer::describe(const std::filesystem::path& file) const {
@@ -129,7 +139,7 @@ void describe_main(const char* file) {
     ::dup2(STDERR_FILENO, STDOUT_FILENO);
     core::result<std::shared_ptr<const library>> opened = library::open(file);
     const std::string text =
-        opened ? to_json((*opened)->about()) : boost::json::serialize(boost::json::value{{"why", opened.error().text}});
+        opened ? to_json(with_needs(**opened)) : boost::json::serialize(boost::json::value{{"why", opened.error().text}});
     const bool is_written = write_all(answer, text + "\n");
     std::fflush(stdout);
     ::_exit(opened && is_written ? 0 : 1);  // no destructor of the library runs

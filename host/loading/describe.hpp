@@ -19,6 +19,8 @@ struct description {
     std::string licence;
     std::uint32_t draft = 0;
     std::vector<offer> offers;
+    bool has_needs = false;    // by its index: it offers mqb_needs
+    std::string missing = {};  // by a child: what that answers
 };
 
 [[nodiscard]] std::string to_json(const description& d);

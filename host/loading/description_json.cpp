@@ -51,8 +51,9 @@ core::failure fault(std::string text) { return {core::status::rejected, std::mov
 std::string to_json(const description& d) {
     json::array offers;
     for (const offer& o : d.offers) offers.push_back({{"kind", to_text(o.kind)}, {"name", o.name}, {"sides", sides_of(o.sides)}});
-    return json::serialize(
-        json::object{{"name", d.name}, {"version", d.version}, {"draft", d.draft}, {"licence", d.licence}, {"offers", std::move(offers)}});
+    json::object all{{"name", d.name}, {"version", d.version}, {"draft", d.draft}, {"licence", d.licence}, {"offers", std::move(offers)}};
+    if (!d.missing.empty()) all["missing"] = d.missing;
+    return json::serialize(all);
 }
 
 core::result<description> description_from_json(std::string_view text) {
@@ -65,6 +66,8 @@ core::result<description> description_from_json(std::string_view text) {
     out.name = text_in(o, "name");
     out.version = text_in(o, "version");
     out.licence = text_in(o, "licence");
+    out.has_needs = o.contains("has_needs");
+    out.missing = text_in(o, "missing");
     const auto* draft = o.if_contains("draft");
     if (draft && draft->is_number()) out.draft = draft->to_number<std::uint32_t>(e);
     if (!is_plugin_name(out.name) || !draft || e) return fault("the description has no name or no draft number");

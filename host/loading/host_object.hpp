@@ -19,6 +19,7 @@ public:
     [[nodiscard]] mqb_host* handle() noexcept { return &face_.base; }
     // Before create.
     void set_render(render_function render) { render_ = std::move(render); }
+    void set_open(open_function open) { open_ = std::move(open); }
 
 private:
     struct face {
@@ -42,6 +43,7 @@ private:
     gate& gate_;
     host_timers& timers_;
     render_function render_;
+    open_function open_;
 };
 
 }  // namespace mqb::loading

@@ -21,8 +21,8 @@ using core::expressions::value;
 using templates_list = std::vector<core::templates::text_template>;
 
 struct template_field {
-    std::uint32_t place;  // in the document
-    bool is_path;
+    std::uint32_t place;    // in the document
+    std::string_view kind;  // "path", "json", "optional", or empty
 };
 
 class search {
@@ -34,7 +34,7 @@ public:
         const json::object& s = schema.get_object();
         const value v = in_.at(place);
         if (const json::value* mark = s.if_contains("x-mqb-template"); mark && is_set(*mark) && v.is_text())
-            found.push_back({place, mark->is_string() && mark->get_string() == "path"});
+            found.push_back({place, mark->is_string() ? mark->get_string().c_str() : ""});
         if (const json::value* items = s.if_contains("items"); items && v.is_list())
             in_.each_element(place, [&](std::uint32_t item) { look(*items, item); });
         if (!v.is_object()) return;
@@ -96,13 +96,14 @@ core::result<prepared_config> prepare_templates(std::string_view schema, std::st
     std::size_t done = 0;
     for (const template_field& f : fields.found) {
         const std::string text = search::text_of(document.at(f.place));
-        auto made = core::templates::compile(text, f.is_path ? core::templates::escaping::path : core::templates::escaping::none);
+        using core::templates::escaping;
+        auto made = core::templates::compile(text, f.kind == "path" ? escaping::path : f.kind == "json" ? escaping::json : escaping::none);
         if (!made) return core::failure{core::status::bad_config, made.error().text, core::expressions::excerpt(text, made.error())};
         const std::string_view raw = document.raw(f.place);
         const auto begin = static_cast<std::size_t>(raw.data() - config.data());
         out.json += config.substr(done, begin - done);
         done = begin + raw.size();
-        if (f.is_path && made->is_constant()) {
+        if ((f.kind == "path" || f.kind == "optional") && made->is_constant()) {
             core::expressions::append_json(out.json, made->constant());
         } else {
             out.json += std::to_string(all->size());

@@ -44,10 +44,10 @@ void watchdog::look_at(const thread_entry& entry, clock::time_point now, std::ma
         s = {sequence, now, false, false};
         return;
     }
-    if (now - s.since < threshold_) return;
+    const bool is_of_pool = !entry.is_disposable.load(std::memory_order_relaxed);
+    if (now - s.since < (is_of_pool ? 1 : 10) * threshold_) return;  // create and free may block: half a second there is no news
     if (!s.is_blocked) {
         s.is_blocked = true;
-        const bool is_of_pool = !entry.is_disposable.load(std::memory_order_relaxed);
         if (is_of_pool && spares_ < most_spares && hooks_.add_thread) { s.has_spare = add_spare(); }
     }
     if (!site->place->route.empty()) blocked[site->place->route] = "blocked in " + site->text();

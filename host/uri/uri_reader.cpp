@@ -24,11 +24,11 @@ const config::property* field_of(const schema& in, std::string_view role) {
 
 bool is_socket(const std::string& scheme) { return scheme == "ipc" || scheme == "unix"; }
 
-// "dir-spool:" is the endpoint dir_spool.
+// "dir-spool:" is the endpoint dir_spool. What follows a "+" is for its driver.
 std::string type_of(const std::string& scheme) {
     if (scheme == "-") return "file";
     if (is_socket(scheme)) return "memory";
-    std::string out = scheme;
+    std::string out = scheme.substr(0, scheme.find('+'));
     std::replace(out.begin(), out.end(), '-', '_');
     return out;
 }

@@ -5,6 +5,7 @@
    C11 and C++11. */
 #include <dlfcn.h>
 #include <elf.h>
+#include <mqb/needs.h>
 #include <mqb/plugin.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -93,6 +94,7 @@ static const char *kind_of(uint32_t kind) {
 }
 
 static void put_plugin(FILE *to, const mqb_plugin *plugin) {
+    const mqb_text needs = {MQB_NEEDS_ID, sizeof MQB_NEEDS_ID - 1};
     uint32_t i;
     fputs(",\n  \"name\": ", to);
     put_text(to, plugin->name);
@@ -100,6 +102,7 @@ static void put_plugin(FILE *to, const mqb_plugin *plugin) {
     put_text(to, plugin->version);
     fprintf(to, ",\n  \"draft\": %u,\n  \"licence\": ", (unsigned)plugin->draft);
     put_text(to, plugin->licence);
+    if (plugin->struct_size >= sizeof *plugin && plugin->table && plugin->table(needs)) fputs(",\n  \"has_needs\": true", to);
     fputs(",\n  \"offers\": [", to);
     for (i = 0; i < plugin->factory_count; ++i)
         put_offer(to, i == 0, kind_of(plugin->factories[i]->kind), plugin->factories[i]->name, plugin->factories[i]->sides);

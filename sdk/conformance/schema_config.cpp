@@ -43,8 +43,8 @@ void take_alias(const json::object& property, std::string_view name, json::objec
 }
 json::value value_for(const json::object& s, std::string_view side) {
     const json::value* t = s.if_contains("x-mqb-template");
-    if (t && *t != "path") return 0;                   // the number of a template of the fake host
-    if (s.contains("x-mqb-endpoint")) return nullptr;  // where the kit lends one
+    if (t && *t != "path" && *t != "optional") return 0;  // the number of a template of the fake host
+    if (s.contains("x-mqb-endpoint")) return nullptr;     // where the kit lends one
     if (const json::value* d = s.if_contains("default")) return s.contains("x-mqb-size") ? size_of(*d) : *d;
     if (const json::value* c = s.if_contains("const")) return *c;
     if (const json::value* e = s.if_contains("enum"); e && e->is_array() && !e->get_array().empty()) return e->get_array()[0];
