@@ -21,7 +21,7 @@ struct config : broker::settings {
                        .required()
                        .not_empty()
                        .uri_driver()
-                       .doc("`amqp[s]://user:password@host:port/vhost`, with `heartbeat` (15 s), `frame_max`, `connection_timeout` (ms), "
+                       .doc("`amqp[s]://user:password@host:port/vhost`, with `heartbeat` (10 s), `frame_max`, `connection_timeout` (ms), "
                             "`auth_mechanism` (`plain`, `external`)."),
                    option("queue", &config::queue).not_empty().doc("Unset: the name of the route. Of an output it is the routing key too."),
                    option("exchange", &config::exchange)

@@ -66,7 +66,7 @@ void connection::log_in(const broker::url& server) {
     const bool is_external = server.parameters.contains("auth_mechanism") && server.parameters.at("auth_mechanism") == "external";
     require(amqp_login_with_properties(get(), server.path.empty() ? "/" : server.path.c_str(), channel,
                                        std::max(config_.number_in_url("frame_max", AMQP_DEFAULT_FRAME_SIZE), AMQP_FRAME_MIN_SIZE),
-                                       config_.number_in_url("heartbeat", 15), &client,
+                                       config_.number_in_url("heartbeat", 10), &client,
                                        is_external ? AMQP_SASL_METHOD_EXTERNAL : AMQP_SASL_METHOD_PLAIN,
                                        config_.username.value_or("guest").c_str(), config_.password.value_or("guest").c_str()));
 }
@@ -139,6 +139,27 @@ std::uint32_t connection::messages_in(std::string_view queue) {
 void connection::consume(std::string_view queue, bool acknowledges) {
     if (acknowledges) amqp_basic_qos(get(), channel, 0, config_.prefetch_count, false), require_answer();
     amqp_basic_consume(get(), channel, bytes_of(queue), amqp_empty_bytes, false, !acknowledges, false, amqp_empty_table);
+    require_answer();
+}
+
+// RabbitMQ looks at the permission before it refuses a priority that is no number.
+void connection::try_reading(std::string_view queue) {
+    amqp_table_entry_t wrong{bytes_of("x-priority"), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("mqbridge check")}}};
+    amqp_basic_qos(get(), channel, 0, 1, false);
+    amqp_basic_consume(get(), channel, bytes_of(queue), amqp_empty_bytes, false, false, false, {1, &wrong});
+    try {
+        require_answer();
+    } catch (const sdk::failure& refused) {
+        if (refused.answer == sdk::status::bad_config) throw;
+    }
+}
+
+void connection::try_writing() {
+    amqp_tx_select(get(), channel);
+    require_answer();
+    require(
+        amqp_basic_publish(get(), channel, bytes_of(config_.exchange), bytes_of(config_.queue), false, false, nullptr, amqp_empty_bytes));
+    amqp_tx_rollback(get(), channel);
     require_answer();
 }
 

@@ -40,6 +40,9 @@ public:
     std::uint32_t messages_in(std::string_view queue);
     void consume(std::string_view queue, bool acknowledges);
     void select_confirms();
+    // Each is the last thing that its connection does.
+    void try_reading(std::string_view queue);
+    void try_writing();
 
     // Null: nothing whole is there. Valid until the next call, and may be moved from. Keeps the heartbeats going.
     incoming* next();

@@ -18,6 +18,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    void try_permissions() override { connection_.try_reading(queue_); }
     pollfd watched() override { return {is_full() ? -1 : connection_.socket(), POLLIN, 0}; }
     void interrupt() noexcept override { connection_.interrupt(), replies_.interrupt(); }
     void take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk::receive_call& call) override;

@@ -16,6 +16,13 @@ void publisher::open() {
     connection_.select_confirms();
 }
 
+// A channel with confirms takes no transaction.
+void publisher::try_permissions() {
+    connection_.close(true);
+    connection_.open();
+    connection_.try_writing();
+}
+
 void publisher::close() noexcept {
     connection_.close(is_stopping());
     unconfirmed_.clear();

@@ -16,6 +16,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    void try_permissions() override;
     pollfd watched() override { return {connection_.socket(), static_cast<short>(waits_for_room_ ? POLLIN | POLLOUT : POLLIN), 0}; }
     void interrupt() noexcept override { connection_.interrupt(); }
     bool publish(broker::ticket number, sdk::message_view message) override;

@@ -19,6 +19,7 @@ properties all_properties(const config& with, rd_kafka_type_t type, const proper
                    {"client.id", "mqbridge"},
                    {"log.queue", "true"},
                    {"socket.keepalive.enable", "true"},
+                   {"socket.timeout.ms", "20000"},  // a half-open connection held a route up for 61 s
                    {"socket.nagle.disable", "true"},
                    {"reconnect.backoff.max.ms", "2000"},
                    {"topic.metadata.refresh.interval.ms", "10000"}};  // a topic that is deleted or made is seen that soon (C012)

@@ -27,6 +27,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    void try_permissions() override;
     pollfd watched() override { return {bell_->descriptor(), POLLIN, 0}; }
     void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;

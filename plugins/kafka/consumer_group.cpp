@@ -32,6 +32,26 @@ void consumer::join() {
     has_joined_ = true;
 }
 
+// Without joining: asks for the offsets of the group, and fetches at the end of each topic.
+void consumer::try_permissions() {
+    for (const std::string& topic : topics_) {
+        if (topic.starts_with('^')) continue;
+        const partition_list first(rd_kafka_topic_partition_list_new(1));
+        rd_kafka_topic_partition_list_add(first.get(), topic.c_str(), 0);
+        if (const auto error = rd_kafka_committed(client_->get(), first.get(), config_.connect_timeout_ms / 2)) {
+            while (client_->next_event()) {}  // a coordinator that is not told is a timeout here, and its reason an event
+            if (error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED) throw sdk::bad_config("group_id: ", rd_kafka_err2str(error));
+        }
+        first->elems->offset = RD_KAFKA_OFFSET_END;
+        partitions_.add(*client_, *first, records_.get());
+        require(rd_kafka_incremental_assign(client_->get(), first.get()));
+        if (auto* const record = rd_kafka_consume_queue(records_.get(), config_.connect_timeout_ms)) fetched_.emplace_back(record);
+        require(rd_kafka_incremental_unassign(client_->get(), first.get()));
+        if (!fetched_.empty() && fetched_.back()->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)
+            throw sdk::bad_config("topic \"", topic, "\": ", rd_kafka_message_errstr(fetched_.back().get()));
+    }
+}
+
 void consumer::rebalance(event change) {
     if (revocation_) end_revocation();
     const rd_kafka_topic_partition_list_t& list = *rd_kafka_event_topic_partition_list(change.get());

@@ -27,8 +27,7 @@ std::string_view read_record(const rd_kafka_message_t& from, broker::arrival& to
     if (const std::int64_t ms = rd_kafka_message_timestamp(&from, nullptr); ms >= 0) to.time(keys::timestamp, sdk::time_point::from_ms(ms));
     rd_kafka_headers_t* headers = nullptr;
     const rd_kafka_resp_err_t error = rd_kafka_message_headers(&from, &headers);
-    if (error && error != RD_KAFKA_RESP_ERR__NOENT)
-        to.text(MQB_META_BROKEN_KEY, sdk::join("its headers cannot be read: ", rd_kafka_err2str(error)));
+    if (error && error != RD_KAFKA_RESP_ERR__NOENT) to.set_fault(sdk::join("its headers cannot be read: ", rd_kafka_err2str(error)));
     const char* name = nullptr;
     const void* value = nullptr;
     for (std::size_t i = 0, size = 0; !error && !rd_kafka_header_get_all(headers, i, &name, &value, &size); ++i) {

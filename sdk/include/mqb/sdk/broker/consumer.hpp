@@ -33,7 +33,7 @@ public:
         });
     }
     status control(control_call& call) {
-        if (call.name() != "lag" && call.name() != "input.stopping") return status::unsupported;
+        if (call.name() != "lag" && call.name() != "input.stopping") return endpoint::control(call);
         return hand_over(call, [this](operation<control_call>& taken) {
             std::optional<std::uint64_t> messages;
             if (!why_closed()) guarded([&] { taken->name() == "lag" ? void(messages = lag()) : unsubscribe(); });
@@ -48,6 +48,8 @@ protected:
     virtual void take(batch& to, std::vector<Receipt>& receipts, const receive_call& call) = 0;
     // In a drain, after a take that found nothing: whether the broker has no more.
     virtual bool is_drained() = 0;
+    // With the promise finite: every receive is as in a drain.
+    virtual bool is_finite() const noexcept { return false; }
     // A final entry. False: the message is no longer ours.
     virtual bool record(const Receipt& of, const settle_entry& entry) = 0;
     // Before record. Throws rejected for a reply that cannot be sent: it is told and counted, and its question is settled all the same.
@@ -62,6 +64,11 @@ protected:
     virtual void unsubscribe() {}
 
     bool is_asked() const noexcept { return static_cast<bool>(receiving_); }
+    // For one that is refused after reply() has returned.
+    void drop_reply(std::string_view why) {
+        host().count("replies_dropped", 1);
+        if (!std::exchange(has_dropped_, true)) host().warn(join("a reply is dropped: ", why, "; others will only be counted"));
+    }
 
 private:
     struct note {
@@ -81,7 +88,7 @@ private:
         next->extra.connection = connection_;
         next->extra.is_settled.assign(next->size(), false);
         if (next->size() != 0) return receiving_.complete(next.give(*receiving_));
-        if (receiving_->drains() && is_drained()) receiving_.complete(status::end);
+        if ((receiving_->drains() || is_finite()) && is_drained()) receiving_.complete(status::end);
     }
     void settle_now(const settle_call& call) {
         auto& of = *batches_.of(call);
@@ -98,9 +105,7 @@ private:
             reply(of, message_view(&question), message_view(&answer));
         } catch (const failure& thrown) {
             if (thrown.answer != status::rejected) throw;
-            host().count("replies_dropped", 1);
-            if (!std::exchange(has_dropped_, true))
-                host().warn(join("a reply is dropped: ", thrown.what(), "; others will only be counted"));
+            drop_reply(thrown.what());
         }
     }
     void give_back_all(const note& of) {

@@ -67,6 +67,13 @@ public:
             abandon(id);
         });
     }
+    status control(control_call& call) {
+        if (call.name() != "permissions") return status::unsupported;
+        return hand_over(call, [this](operation<control_call>& taken) {
+            if (!closed_) guarded([this] { try_permissions(); });
+            closed_ ? taken.complete(status::rejected, closed_->what()) : taken.complete(status::done);
+        });
+    }
 
 protected:
     // Connects, once. May block for a bounded time. bad_config stops the route, unless it has been open before: a broker that restarts
@@ -79,6 +86,8 @@ protected:
     virtual pollfd watched() = 0;
     // [any] The thread has not seen a cancel for half a second: break the connection that it blocks on.
     virtual void interrupt() noexcept {}
+    // For `check --connect`, behind open(): throws what the first message would be refused for. Moves none.
+    virtual void try_permissions() {}
 
     // The first thing in the destructor of the author's class: ends the thread, behind close().
     void stop() noexcept {
@@ -88,8 +97,8 @@ protected:
         thread_.join();
     }
     bool is_stopping() const noexcept { return is_stopping_; }
-    // The next serve() comes without a wait: there is more than the descriptor shows.
-    void hurry() noexcept { hurries_ = true; }
+    // The next serve() comes at once, or within so long: there is more than the descriptor shows.
+    void hurry(std::chrono::milliseconds within = {}) noexcept { wait_ = std::min(wait_, within); }
 
     static constexpr std::chrono::milliseconds tick{100};
 
@@ -132,7 +141,7 @@ private:
         std::vector<std::function<void()>> jobs;
         for (bool is_last = false; !is_last; jobs.clear()) {
             pollfd both[] = {{bell_->descriptor(), POLLIN, 0}, closed_ ? pollfd{-1, 0, 0} : watched()};
-            ::poll(both, 2, std::exchange(hurries_, false) ? 0 : closed_ ? -1 : static_cast<int>(tick.count()));
+            ::poll(both, 2, closed_ ? -1 : static_cast<int>(std::exchange(wait_, tick).count()));
             if (both[0].revents != 0) bell_->reset();
             is_last = is_stopping_;
             {
@@ -176,7 +185,8 @@ private:
     std::atomic<std::uint32_t> cancels_{0};  // that the thread has not seen
     std::atomic<bool> is_stopping_{false};
     std::optional<failure> closed_ = disconnected("it is not connected");
-    bool was_open_ = false, hurries_ = false;
+    bool was_open_ = false;
+    std::chrono::milliseconds wait_ = tick;
     timer alarm_;
     std::optional<doorbell> bell_;
     std::thread thread_;

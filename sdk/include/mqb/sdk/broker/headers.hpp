@@ -35,7 +35,7 @@ private:
 // Id and metadata of a message that comes in, within the bounds of the ABI whatever it brings. Threads: one at a time.
 class arrival : public metadata_writer<arrival> {
 public:
-    void clear() noexcept { id.reset(), size_ = entries_ = 0, is_tombstone = is_too_large_ = false; }
+    void clear() noexcept { id.reset(), size_ = entries_ = 0, is_tombstone = is_too_large_ = false, fault_.clear(); }
 
     // As text if it is UTF-8, else as bytes; data null: as null.
     arrival& any(std::string_view key, std::string_view value) {
@@ -66,13 +66,16 @@ public:
     metadata_view metadata() const noexcept { return metadata_view({bytes_.data(), size_, nullptr}); }
     bool is_null(std::string_view payload) const noexcept { return is_tombstone && payload.empty(); }
     // Why no message can be made of it; empty: one can.
-    std::string_view fault() const noexcept { return is_too_large_ ? "has more than 4080 headers, or 16 MiB of them" : ""; }
+    std::string_view fault() const noexcept {
+        return is_too_large_ ? "it has more than 4080 headers, or 16 MiB of them" : std::string_view(fault_);
+    }
+    void set_fault(std::string_view why) { fault_.clear(), append_as_utf8(why.substr(0, 4096), fault_); }
     // Copies. With a fault it is a broken record, which becomes a dead letter.
     added_message add_to(batch& to, std::string_view payload) const {
         added_message message = is_null(payload) ? to.add_null() : to.add(payload);
-        message.metadata(metadata());
         if (id) message.id(id->data());
-        return is_too_large_ ? message.text(MQB_META_BROKEN_KEY, join("the message ", fault())) : message;
+        if (fault().empty()) return message.metadata(metadata());
+        return message.metadata(metadata_block().text(MQB_META_BROKEN_KEY, fault()).append(metadata()).view());  // only there it counts
     }
 
     std::optional<message_id> id;
@@ -80,7 +83,7 @@ public:
 
 private:
     std::vector<std::uint8_t> bytes_;  // the first size_ of them
-    std::string renamed_;
+    std::string renamed_, fault_;
     std::size_t size_ = 0, entries_ = 0;
     bool is_too_large_ = false;
 };

@@ -71,20 +71,28 @@ protected:
     void answered(ticket number, const arrival& with, std::string_view payload) {
         open_send* const of = find(number);
         if (!of) return drop_answer(number);
-        if (!with.fault().empty()) return refused(number, join("its answer ", with.fault()));
+        if (!with.fault().empty()) return refused(number, join("its answer: ", with.fault()));
         const message_view question = (*of->call)[of->index(number)];
         metadata_block block;
         block.append_without(with.metadata(), [](std::string_view key) { return key == keys::correlation_id; });
         const auto own = question.metadata().get(keys::correlation_id);
         own ? block.entry(*own) : block.text(keys::correlation_id, correlation_of(number));
-        mqb_message answer{};
-        std::ranges::copy(question.id(), answer.id);
-        if (!with.is_null(payload)) answer.payload = borrowed(payload);
-        answer.metadata = block.buffer();
-        of->call->answer(question.index(), answer);
-        decide(number, MQB_DONE, {});
+        responded(number, block.view(), with.is_null(payload) ? std::nullopt : std::optional(payload));
     }
-    // The same for one that names its question in `correlation_id`.
+    // An answer that needs no correlation, such as the result of a query. payload none: null.
+    void responded(ticket number, metadata_view metadata, std::optional<std::string_view> payload, std::uint64_t as = MQB_DELIVERED) {
+        open_send* const of = find(number);
+        if (!of) return;
+        mqb_message answer{};
+        std::ranges::copy((*of->call)[of->index(number)].id(), answer.id);
+        if (payload) answer.payload = borrowed(*payload);
+        answer.metadata = metadata.raw();
+        of->call->answer(of->index(number), answer);
+        decide(number, MQB_DONE, {}, as);
+    }
+    // The other side has said that a question gets no answer.
+    void answered_with_nothing(ticket number) { decide(number, MQB_DONE, {}); }
+    // As answered above, for one that names its question in `correlation_id`.
     void answered(const arrival& with, std::string_view payload) {
         const auto correlation = with.metadata().get(keys::correlation_id);
         if (const auto number = correlation ? ticket_of(correlation->value()) : std::nullopt) answered(*number, with, payload);

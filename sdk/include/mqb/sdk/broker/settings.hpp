@@ -38,38 +38,48 @@ struct settings {
     std::uint32_t request_timeout_ms = 0;
     id_policy message_id_header = id_policy::automatic;
 
-    static constexpr auto options() {
+    // In groups, for a protocol that has not all of them.
+    static constexpr auto login_options() {
+        return sdk::options(option("username", &settings::username).doc("Who logs in."),
+                            option("password", &settings::password).secret().doc("Of that user."));
+    }
+    static constexpr auto connection_options() {
         return sdk::options(
-            option("username", &settings::username).doc("Who logs in."),
-            option("password", &settings::password).secret().doc("Of that user."),
             option("tls", &settings::tls).doc("`required`, `ca_file`, `cert_file`, `key_file`, `cert_password`, `accept_invalid_certs`."),
             option("connect_timeout_ms", &settings::connect_timeout_ms)
                 .by_default(4000)
                 .at_least(1)
-                .doc("How long a step of connecting waits."),
-            option("source_metadata", &settings::source_metadata)
-                .by_default(false)
-                .consumer_only()
-                .doc("Says in `mqb.src.…` where a message is from."),
-            option("request_reply", &settings::request_reply)
-                .by_default(false)
-                .publisher_only()
-                .doc("A message is delivered when it is answered."),
-            option("request_timeout_ms", &settings::request_timeout_ms)
-                .by_default(30000)
-                .at_least(1)
-                .publisher_only()
-                .doc("How long a request waits; then it is tried again."),
-            option("message_id_header", &settings::message_id_header)
-                .by_default("auto")
-                .value("auto", id_policy::automatic)
-                .value("always", id_policy::always)
-                .value("never", id_policy::never)
-                .publisher_only()
-                .doc("Whether the id goes with a message. `auto`: unless it is a position in a log."),
-            option("delayed_ack", &settings::delayed_ack)
-                .by_default(false)
-                .doc("Accepted for files of others: confirmations overlap anyway, and always count."));
+                .doc("How long a step of connecting waits."));
+    }
+    static constexpr auto source_options() {
+        return sdk::options(option("source_metadata", &settings::source_metadata)
+                                .by_default(false)
+                                .consumer_only()
+                                .doc("Says in `mqb.src.…` where a message is from."));
+    }
+    static constexpr auto request_options() {
+        return sdk::options(option("request_reply", &settings::request_reply)
+                                .by_default(false)
+                                .publisher_only()
+                                .doc("A message is delivered when it is answered."),
+                            option("request_timeout_ms", &settings::request_timeout_ms)
+                                .by_default(30000)
+                                .at_least(1)
+                                .publisher_only()
+                                .doc("How long a request waits; then it is tried again."));
+    }
+    static constexpr auto options() {
+        return login_options() + connection_options() + source_options() + request_options() +
+               sdk::options(option("message_id_header", &settings::message_id_header)
+                                .by_default("auto")
+                                .value("auto", id_policy::automatic)
+                                .value("always", id_policy::always)
+                                .value("never", id_policy::never)
+                                .publisher_only()
+                                .doc("Whether the id goes with a message. `auto`: unless it is a position in a log."),
+                            option("delayed_ack", &settings::delayed_ack)
+                                .by_default(false)
+                                .doc("Accepted for files of others: confirmations overlap anyway, and always count."));
     }
 
     // For the check() of a configuration. Throws bad_config.

@@ -14,6 +14,8 @@ inline constexpr std::string_view key = "key", content_type = "content_type", co
                                   type = "type", correlation_id = "correlation_id", reply_to = "reply_to";
 // `true` beside an empty payload that stands for a null one.
 inline constexpr std::string_view tombstone = "mqb.kafka.tombstone";
+// `raw`: it was read from something that is no envelope.
+inline constexpr std::string_view original_format = "mq_bridge.original_format";
 inline constexpr std::string_view source_prefix = "mqb.src.";
 }  // namespace keys
 
