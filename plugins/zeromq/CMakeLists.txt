@@ -1,0 +1,11 @@
+# zeromq: the sockets of libzmq. Builds alone too, against the installed SDK.
+if(NOT TARGET mqb::sdk)
+    cmake_minimum_required(VERSION 3.25)
+    project(mqb_zeromq LANGUAGES CXX)
+    find_package(mqbridge-sdk REQUIRED)
+endif()
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(zeromq_client REQUIRED IMPORTED_TARGET libzmq)
+
+mqb_add_plugin(zeromq LIBS PkgConfig::zeromq_client
+    SOURCES config.cpp connection.cpp consumer.cpp framing.cpp plugin.cpp publisher.cpp socket.cpp)

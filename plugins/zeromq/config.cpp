@@ -1,0 +1,60 @@
+#include "config.hpp"
+
+#include <zmq.h>
+
+namespace mqb::zeromq {
+
+namespace {
+
+void check_keys(const curve_keys& all) {
+    const auto check = [](std::string_view field, const std::string& key) {
+        if (key_bytes(key).empty())
+            throw sdk::bad_config("curve.", field, ": a key is 40 characters of Z85; in a route file $ is written $$");
+    };
+    check("secret_key", all.secret_key);
+    if (all.server_key) check("server_key", *all.server_key);
+    for (const std::string& key : all.client_keys) check("client_keys", key);
+    if (all.server_key && !all.client_keys.empty()) throw sdk::bad_config("curve: server_key is for a client, client_keys for a server");
+}
+
+}  // namespace
+
+std::string key_bytes(const std::string& z85) {
+    std::string bytes(32, '\0');
+    return std::strlen(z85.c_str()) == 40 && zmq_z85_decode(reinterpret_cast<std::uint8_t*>(bytes.data()), z85.c_str()) ? bytes : "";
+}
+
+config config::at_side(std::uint32_t side) const {
+    config out = *this;
+    if (!socket_type) out.socket_type = side == MQB_SIDE_CONSUMER ? pattern::pull : pattern::push;
+    if (url.starts_with("zeromq://") || url.starts_with("zmq://")) out.url.erase(0, url.find("://") + 3);
+    if (out.url.find("://") == url.npos) out.url.insert(0, "tcp://");
+    out.is_output = side == MQB_SIDE_PUBLISHER;
+    out.request_reply = is_answered();
+    return out;
+}
+
+void config::check(std::uint32_t side) const {
+    const bool reads = side == MQB_SIDE_CONSUMER;
+    const std::string address = at_side(side).url;
+    if (address.starts_with("inproc://")) throw sdk::bad_config("url: within one process, use the endpoint memory");
+    if (address.find('?') != url.npos) throw sdk::bad_config("url: takes no parameters");
+    if (address.starts_with("tcp://") && address.find('@') != url.npos)
+        throw sdk::bad_config("url: takes no credentials: say username and password");
+    if (reads && (is(pattern::push) || is(pattern::pub) || is(pattern::req)))
+        throw sdk::bad_config("socket_type: an input is pull, sub, rep, dealer or router");
+    if (!reads && (is(pattern::pull) || is(pattern::sub) || is(pattern::rep)))
+        throw sdk::bad_config("socket_type: an output is push, pub, req, dealer or router");
+    if (ack && !is(reads ? pattern::router : pattern::dealer))
+        throw sdk::bad_config("ack: needs socket_type: ", reads ? "router" : "dealer");
+    if (!reads && !is(pattern::pub) && (on_full == when_full::drop || wait_for_subscribers != 0))
+        throw sdk::bad_config("on_full and wait_for_subscribers need socket_type: pub");
+    if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password go together");
+    if (username && (username->empty() || password->empty())) throw sdk::bad_config("username and password cannot be empty");
+    if (username && curve) throw sdk::bad_config("curve: not together with username");
+    for (const auto* text : {&username, &password, &routing_id})
+        if (*text && (*text)->size() > 255) throw sdk::bad_config("username, password and routing_id have at most 255 bytes");
+    if (curve) check_keys(*curve);
+}
+
+}  // namespace mqb::zeromq

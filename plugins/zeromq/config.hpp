@@ -1,0 +1,122 @@
+// config: what a route file may say about a zeromq endpoint.
+#pragma once
+
+#include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/context.hpp>
+
+namespace mqb::zeromq {
+
+namespace broker = sdk::broker;
+
+enum class pattern { push, pull, pub, sub, req, rep, dealer, router };
+enum class framing { raw_framed, raw, json, multipart };
+enum class when_full { wait, drop };
+
+// In Z85, 40 characters each.
+struct curve_keys {
+    std::string secret_key;
+    std::optional<std::string> server_key;
+    std::vector<std::string> client_keys;
+
+    static constexpr auto options() {
+        return sdk::options(
+            sdk::option("secret_key", &curve_keys::secret_key).required().secret().doc("Of this side."),
+            sdk::option("server_key", &curve_keys::server_key).doc("The public key of the server. Unset: this is the server."),
+            sdk::option("client_keys", &curve_keys::client_keys).doc("The public keys that a server lets in. Unset: all."));
+    }
+};
+
+struct config : broker::settings {
+    std::string url, backend;
+    std::optional<pattern> socket_type;
+    std::optional<std::string> topic, routing_id;
+    std::optional<curve_keys> curve;
+    framing format;
+    when_full on_full;
+    bool bind, ack;
+    int high_water_mark, wait_for_subscribers, linger_ms, internal_buffer_size;
+    std::size_t max_message_size;
+    bool is_output = false;  // by at_side
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(option("url", &config::url).required().not_empty().uri_driver().doc("`tcp://host:port` or `ipc:///path`."),
+                            option("socket_type", &config::socket_type)
+                                .value("push", pattern::push)
+                                .value("pull", pattern::pull)
+                                .value("pub", pattern::pub)
+                                .value("sub", pattern::sub)
+                                .value("req", pattern::req)
+                                .value("rep", pattern::rep)
+                                .value("dealer", pattern::dealer)
+                                .value("router", pattern::router)
+                                .doc("Unset: `pull` at an input, `push` at an output."),
+                            option("bind", &config::bind).by_default(false).doc("Listens instead of connecting."),
+                            option("topic", &config::topic).doc("`pub`: the first frame. `sub`: what that begins with."),
+                            option("format", &config::format)
+                                .by_default("raw_framed")
+                                .value("raw_framed", framing::raw_framed)
+                                .value("raw", framing::raw)
+                                .value("json", framing::json)
+                                .value("multipart", framing::multipart)
+                                .doc("What the frames are."),
+                            option("ack", &config::ack).by_default(false).doc("From a `dealer` to a `router`, at both: at least once."),
+                            option("routing_id", &config::routing_id).not_empty().doc("By which a router knows this socket."),
+                            option("high_water_mark", &config::high_water_mark)
+                                .by_default(1000)
+                                .at_least(1)
+                                .doc("Messages that wait in the socket, for each peer."),
+                            option("on_full", &config::on_full)
+                                .by_default("wait")
+                                .value("wait", when_full::wait)
+                                .value("drop", when_full::drop)
+                                .publisher_only()
+                                .doc("What `pub` does at that mark."),
+                            option("wait_for_subscribers", &config::wait_for_subscribers)
+                                .by_default(0)
+                                .at_least(0)
+                                .publisher_only()
+                                .doc("`pub` sends only while its topic has so many subscriptions."),
+                            option("linger_ms", &config::linger_ms)
+                                .by_default(5000)
+                                .at_least(0)
+                                .doc("How long the end waits for what the socket has not sent."),
+                            option("max_message_size", &config::max_message_size)
+                                .by_default(16 << 20)
+                                .size()
+                                .at_least(1024)
+                                .at_most(1 << 30)
+                                .doc("Of all frames of a message."),
+                            option("request_timeout_ms", &config::request_timeout_ms)
+                                .by_default(30000)
+                                .at_least(1)
+                                .publisher_only()
+                                .doc("How long `req` and `ack` wait; then the message is tried again."),
+                            option("curve", &config::curve).doc("`secret_key`, `server_key`, `client_keys`: encrypts and authenticates."),
+                            option("internal_buffer_size", &config::internal_buffer_size)
+                                .by_default(128)
+                                .doc("Accepted for files of others: see `high_water_mark`."),
+                            option("backend", &config::backend)
+                                .by_default("try_omq")
+                                .value("try_omq")
+                                .value("try-omq")
+                                .value("omq")
+                                .value("zmq")
+                                .doc("Accepted for files of others: it is always libzmq.")) +
+               login_options();
+    }
+
+    void check(std::uint32_t side) const;  // throws bad_config
+    // With the socket_type of that side and the URL as libzmq takes it.
+    config at_side(std::uint32_t side) const;
+
+    bool is(pattern type) const noexcept { return socket_type == type; }
+    // Each message on the wire has one that answers it.
+    bool is_answered() const noexcept { return ack || is(pattern::req) || is(pattern::rep); }
+    bool is_server() const noexcept { return curve ? !curve->server_key : username && bind; }
+};
+
+// The 32 bytes; empty: it is no key.
+std::string key_bytes(const std::string& z85);
+
+}  // namespace mqb::zeromq

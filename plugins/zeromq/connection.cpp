@@ -1,0 +1,159 @@
+#include "connection.hpp"
+
+#include <sys/epoll.h>
+
+namespace mqb::zeromq {
+
+namespace {
+
+constexpr const char *monitor_address = "inproc://monitor", *zap_address = "inproc://zeromq.zap.01";
+constexpr int most_answers = 1 << 16;  // that wait for one peer: more than any window of questions
+constexpr int failed_handshakes =
+    ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
+
+// REQ and REP take one question at a time, and PUB tells nothing. To a peer these are the same.
+int type_of(pattern type) {
+    switch (type) {
+        case pattern::push: return ZMQ_PUSH;
+        case pattern::pull: return ZMQ_PULL;
+        case pattern::pub: return ZMQ_XPUB;
+        case pattern::sub: return ZMQ_SUB;
+        case pattern::req:
+        case pattern::dealer: return ZMQ_DEALER;
+        default: return ZMQ_ROUTER;
+    }
+}
+
+// In a time that does not tell where they differ.
+bool is_same_secret(std::string_view given, std::string_view wanted) {
+    std::size_t difference = given.size() ^ wanted.size();
+    for (std::size_t i = 0; i < given.size(); ++i) difference |= static_cast<unsigned char>(given[i] ^ wanted[i % wanted.size()]);
+    return difference == 0;
+}
+
+}  // namespace
+
+connection::epoll::epoll() : descriptor(::epoll_create1(EPOLL_CLOEXEC)) {}
+connection::epoll::~epoll() { ::close(descriptor); }
+
+void connection::epoll::add(const socket& one) const {
+    epoll_event wanted{EPOLLIN, {}};
+    if (::epoll_ctl(descriptor, EPOLL_CTL_ADD, one.number(ZMQ_FD), &wanted) != 0) throw sdk::disconnected("no descriptor is left");
+}
+
+connection::connection(sdk::host_ref host, const config& with) : host_(host), config_(with), context_(zmq_ctx_new()) {
+    const int type = type_of(*with.socket_type);
+    all_.add(data_.emplace(context_.get(), type));
+    data_->set(ZMQ_RCVHWM, with.high_water_mark);
+    data_->set(ZMQ_SNDHWM, type == ZMQ_ROUTER && with.is_answered() ? most_answers : with.high_water_mark);
+    // Far above ours: the library ends the connection for it, with all that is behind that frame.
+    data_->set(ZMQ_MAXMSGSIZE, static_cast<std::int64_t>(with.max_message_size + (64 << 20)));
+    data_->set(ZMQ_IPV6, int{with.url.find('[') != std::string::npos});
+    // Of TCP, since the heartbeats of ZMTP end a connection whose reader is only slow.
+    for (const auto& [option, value] :
+         {std::pair{ZMQ_TCP_KEEPALIVE, 1}, {ZMQ_TCP_KEEPALIVE_IDLE, 10}, {ZMQ_TCP_KEEPALIVE_INTVL, 5}, {ZMQ_TCP_KEEPALIVE_CNT, 3}})
+        data_->set(option, value);
+    // Nothing is queued for a peer that is not there. An input would drop what it has of one that goes.
+    data_->set(ZMQ_IMMEDIATE, int{with.is_output});
+    if (with.routing_id) data_->set(ZMQ_ROUTING_ID, *with.routing_id);
+    if (type == ZMQ_SUB) data_->set(ZMQ_SUBSCRIBE, with.topic.value_or(""));
+    if (type == ZMQ_XPUB) data_->set(ZMQ_XPUB_NODROP, 1), data_->set(ZMQ_XPUB_VERBOSER, 1);
+    if (type == ZMQ_ROUTER) data_->set(ZMQ_ROUTER_MANDATORY, 1), data_->set(ZMQ_ROUTER_HANDOVER, 1);
+    secure();
+    all_.add(monitor_.emplace(context_.get(), ZMQ_PAIR));
+    const int events = failed_handshakes | ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED;
+    if (zmq_socket_monitor(data_->get(), monitor_address, events) != 0 || zmq_connect(monitor_->get(), monitor_address) != 0)
+        throw sdk::disconnected("no monitor: ", zmq_strerror(errno));
+    if ((with.bind ? zmq_bind : zmq_connect)(data_->get(), with.url.c_str()) != 0) {
+        const int error = errno;
+        throw sdk::failure(error == EADDRINUSE || error == EADDRNOTAVAIL ? sdk::status::retry : sdk::status::bad_config,
+                           sdk::join("cannot ", with.bind ? "bind " : "connect to ", with.url, ": ", zmq_strerror(error),
+                                     error == ENODEV ? "; it takes an address, an interface or *, and no name" : ""));
+    }
+}
+
+connection::~connection() {
+    const int linger = config_.bind || has_peer_ || config_.is_output ? config_.linger_ms : 0;
+    zmq_setsockopt(data_->get(), ZMQ_LINGER, &linger, sizeof linger);
+    zmq_socket_monitor(data_->get(), nullptr, 0);
+    broker::pace waited;
+    data_.reset(), monitor_.reset(), logins_.reset(), context_.reset();
+    if (linger != 0 && waited.is_due(std::chrono::milliseconds(linger - 1)))
+        host_.warning(config_.url, ": what a peer has not taken within linger_ms, ", linger, ", is lost");
+}
+
+void connection::secure() {
+    if (config_.curve) data_->set(ZMQ_CURVE_SECRETKEY, key_bytes(config_.curve->secret_key));
+    if (config_.is_server()) {
+        data_->set(config_.curve ? ZMQ_CURVE_SERVER : ZMQ_PLAIN_SERVER, 1);
+        data_->set(ZMQ_ZAP_DOMAIN, "mqbridge");
+        all_.add(logins_.emplace(context_.get(), ZMQ_REP));
+        if (zmq_bind(logins_->get(), zap_address) != 0) throw sdk::disconnected("no handler of logins: ", zmq_strerror(errno));
+    } else if (config_.curve) {
+        char own[41] = {};
+        zmq_curve_public(own, config_.curve->secret_key.c_str());
+        data_->set(ZMQ_CURVE_PUBLICKEY, key_bytes(own));
+        data_->set(ZMQ_CURVE_SERVERKEY, key_bytes(*config_.curve->server_key));
+    } else if (config_.username) {
+        data_->set(ZMQ_PLAIN_USERNAME, *config_.username);
+        data_->set(ZMQ_PLAIN_PASSWORD, *config_.password);
+    }
+}
+
+// RFC 27: version, id, domain, address, routing id, mechanism, credentials.
+void connection::answer_login() {
+    const frame_views credentials = event_.all().subspan(6);
+    const auto is_it = [&](const std::string& key) { return key_bytes(key) == credentials[0]; };
+    const bool is_welcome = config_.curve ? config_.curve->client_keys.empty() || std::ranges::any_of(config_.curve->client_keys, is_it)
+                                          : is_same_secret(credentials[1], *config_.password) && credentials[0] == *config_.username;
+    const std::string_view answer[] = {"1.0", event_.all()[1], is_welcome ? "200" : "400", "", "", ""};
+    logins_->send(answer);
+}
+
+bool connection::serve() {
+    while (logins_ && logins_->receive(event_)) answer_login();
+    bool has_lost = false;
+    while (monitor_->receive(event_)) {
+        std::uint16_t event = 0;
+        std::memcpy(&event, event_.all()[0].data(), sizeof event);
+        // Who has failed its handshake, such as a probe of the port, was no peer.
+        if (!(std::exchange(last_event_, event) & failed_handshakes) && event == ZMQ_EVENT_DISCONNECTED) has_lost = true;
+        note(event);
+    }
+    // After a breach of the protocol, such as a frame that is too large, the library does not connect again.
+    if (!is_retried_ && !is_ready(ZMQ_POLLIN) && lost_.is_due(std::chrono::seconds(1))) throw sdk::disconnected(trouble_);
+    return has_lost;
+}
+
+void connection::note(int event) {
+    const char* const why = event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH ? ": the login is refused"
+                            : event & failed_handshakes ? ": the handshake has failed: do socket_type, curve and username fit at both ends?"
+                            : event == ZMQ_EVENT_DISCONNECTED
+                                ? ": the peer has gone, is of another pattern, or has exceeded max_message_size"
+                                : ": nobody listens";
+    if (config_.bind) {
+        if (event == ZMQ_EVENT_DISCONNECTED) host_.count("peers_gone", 1);
+        if (!(event & failed_handshakes)) return;
+        host_.count("peers_refused", 1);
+        if (!std::exchange(has_warned_, true)) host_.warn(sdk::join("a peer of ", config_.url, why, " (others will only be counted)"));
+        return;
+    }
+    if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) throw sdk::bad_config(config_.url, why);
+    has_peer_ = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
+    is_retried_ = has_peer_ || event == ZMQ_EVENT_CONNECT_RETRIED;
+    lost_.restart();
+    if (has_peer_ && !std::exchange(trouble_, {}).empty()) host_.connected();
+    if (!has_peer_ && (trouble_.empty() || (event & failed_handshakes && !trouble_.ends_with(why))))
+        host_.reconnecting(trouble_ = config_.url + why);
+}
+
+void connection::require_peer() {
+    for (broker::pace waited; !config_.bind && !has_peer_; serve()) {
+        if (waited.is_due(std::chrono::seconds(2))) throw sdk::disconnected(trouble_.empty() ? config_.url + " does not answer" : trouble_);
+        (void)is_ready(0);
+        pollfd all = watched();
+        ::poll(&all, 1, 100);
+    }
+}
+
+}  // namespace mqb::zeromq

@@ -1,0 +1,49 @@
+// connection: the socket of an endpoint in a context of its own, with the monitor that tells of peers and the handler that lets them in.
+#pragma once
+
+#include "config.hpp"
+#include "socket.hpp"
+
+namespace mqb::zeromq {
+
+// Threads: one. Errors: bad_config for an address that is none and for a login that is refused, else disconnected.
+class connection {
+public:
+    connection(sdk::host_ref host, const config& with);
+    // Waits up to linger_ms for what is not sent.
+    ~connection();
+
+    socket& data() noexcept { return *data_; }
+    pollfd watched() const noexcept { return {all_.descriptor, POLLIN, 0}; }
+    // ZMQ_POLLIN, ZMQ_POLLOUT. The last thing before each wait: the descriptor tells only of changes.
+    bool is_ready(int events) const noexcept { return (data_->number(ZMQ_EVENTS) & events) != 0; }
+    // True: a peer has gone since the last call.
+    bool serve();
+    // Of one that connects: waits for its peer.
+    void require_peer();
+
+private:
+    struct epoll {
+        epoll();
+        ~epoll();
+        void add(const socket& one) const;
+        const int descriptor;
+    };
+
+    void secure();
+    void answer_login();
+    void note(int event);
+
+    const sdk::host_ref host_;
+    const config& config_;
+    epoll all_;
+    broker::owned<void, zmq_ctx_term> context_;
+    std::optional<socket> logins_, monitor_, data_;
+    frames event_;
+    int last_event_ = 0;
+    std::string trouble_;  // why one that connects has no peer
+    bool has_peer_ = false, is_retried_ = true, has_warned_ = false;
+    broker::pace lost_;
+};
+
+}  // namespace mqb::zeromq

@@ -1,0 +1,90 @@
+#include "consumer.hpp"
+
+namespace mqb::zeromq {
+
+sdk::promises consumer::promise(const config& with) {
+    sdk::promises all;
+    if (with.ack) return all.acknowledges(sdk::settles::message).keeps_position();
+    if (with.is(pattern::rep) || with.is(pattern::router)) all.takes(MQB_REPLY).takes(MQB_REPLY_MORE);
+    return all.takes(MQB_ACK).emptied_at_stop();
+}
+
+void consumer::close() noexcept {
+    reader_.begin(framing::raw, {});
+    has_next_ = false;
+    current_.reset();
+    connection_.reset();
+}
+
+pollfd consumer::watched() {
+    if (connection_->is_ready(ZMQ_POLLIN) && is_asked()) hurry();
+    return connection_->watched();
+}
+
+void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    for (; (has_next_ = has_next_ || read_next()) && to.takes(call, reader_.payload.size()); has_next_ = false) {
+        if (config_.is(pattern::router) && !config_.ack) reader_.head.any(routing_id_key, current_->way_back[0]);
+        reader_.head.add_to(to, reader_.payload);
+        if (receipts.emplace_back(current_)) ++current_->unsettled;
+    }
+    if (!receipts.empty()) quiet_since_ = broker::clock::now();
+}
+
+bool consumer::read_next() {
+    constexpr int most_empty = 1000;  // arrays in a row: the host has its turn too
+    for (int tries = 0; !reader_.next(); ++tries) {
+        if (current_) settle_one(std::exchange(current_, nullptr));
+        if (tries == most_empty || (ends_at_ && broker::clock::now() > *ends_at_)) return false;
+        if (!connection_->data().receive(frames_, config_.max_message_size + 255)) return false;  // a routing id is no part of it
+        begin_message();
+    }
+    return true;
+}
+
+void consumer::begin_message() {
+    frame_views body = frames_.all();
+    if (config_.is(pattern::rep) || config_.is(pattern::router)) {
+        // The routing id; of a question also all up to an empty frame, as REP does it.
+        const auto empty = config_.is_answered() ? std::find(body.begin(), body.end() - 1, "") : body.begin();
+        const auto end = (empty + 1 == body.end() ? body.begin() : empty) + 1;
+        current_ = std::make_shared<question>();
+        current_->way_back.assign(body.begin(), end);
+        body = {end, body.end()};
+    }
+    if (config_.is(pattern::sub) && config_.format != framing::multipart && body.size() > 1) body = body.subspan(1);
+    if (!frames_.is_cut()) return reader_.begin(config_.format, body);
+    reader_.begin_broken(body.first(std::min<std::size_t>(body.size(), 1)),
+                         sdk::join("the first frame of a message of ", frames_.bytes(), " bytes: max_message_size is ",
+                                   config_.max_message_size, ", in at most ", frames::most, " frames"));
+}
+
+// A socket has no end: a pause stands for it.
+bool consumer::is_drained() { return broker::clock::now() - quiet_since_ >= (ends_at_ ? tick : 10 * tick); }
+
+void consumer::address(const question& to) {
+    writer_.clear();
+    for (const std::string& frame : to.way_back) writer_.add(frame);
+}
+
+void consumer::reply(const receipt& of, sdk::message_view, sdk::message_view answer) {
+    if (config_.is(pattern::rep)) return append_item(of->answers, answer);
+    address(*of);
+    writer_.add(config_.format, answer);
+    if (connection_->data().send(writer_.all()) != socket::outcome::sent) throw sdk::rejected("who has asked is gone, or reads nothing");
+}
+
+void consumer::give_back(const receipt& of) {
+    if (of) of->has_failed = true;
+    settle_one(of);
+}
+
+// REP has no word for a failure: who has asked times out.
+void consumer::settle_one(const receipt& of) {
+    if (!of || --of->unsettled != 0 || !config_.is_answered() || (of->has_failed && !config_.ack)) return;
+    address(*of);
+    writer_.add(config_.ack ? std::string(of->has_failed ? nack_word : ack_word) : '[' + of->answers + ']');
+    if (connection_->data().send(writer_.all()) != socket::outcome::sent && !config_.ack)
+        drop_reply("who has asked is gone, or reads nothing");
+}
+
+}  // namespace mqb::zeromq
