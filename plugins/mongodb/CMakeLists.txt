@@ -1,0 +1,12 @@
+# mongodb: collections as queues, as streams of changes and as targets, through libmongoc. Builds alone too, against the installed SDK.
+if(NOT TARGET mqb::sdk)
+    cmake_minimum_required(VERSION 3.25)
+    project(mqb_mongodb LANGUAGES CXX)
+    find_package(mqbridge-sdk REQUIRED)
+endif()
+find_package(simdjson REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(mongodb_client REQUIRED IMPORTED_TARGET libmongoc-1.0)
+
+mqb_add_plugin(mongodb LIBS PkgConfig::mongodb_client simdjson::simdjson
+    SOURCES capture.cpp checkpoint.cpp client.cpp config.cpp consumer.cpp extended_json.cpp parsed_json.cpp plugin.cpp pool.cpp publisher.cpp queue.cpp stored_form.cpp)

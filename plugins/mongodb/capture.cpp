@@ -1,0 +1,217 @@
+#include "capture.hpp"
+
+namespace mqb::mongodb {
+
+namespace {
+
+constexpr std::chrono::milliseconds await_time{20};  // of the server for a change; settles wait as long
+
+void require_working(mongoc_change_stream_t* stream) {
+    if (bson_error_t error; mongoc_change_stream_error_document(stream, &error, nullptr)) fail(error);
+}
+
+// The cluster time that the tokens of MongoDB begin with. None: it is of another make.
+std::optional<std::int64_t> time_in(value token) {
+    const std::string_view hex = token["_data"].bytes();
+    const auto time = hex.starts_with("82") ? broker::number_in<std::uint64_t>(hex.substr(2, 16), 16) : std::nullopt;
+    return time ? std::optional(static_cast<std::int64_t>(*time)) : std::nullopt;
+}
+
+}  // namespace
+
+document filter_of_changes(value filter) {
+    document out;
+    filter.each([&](std::string_view key, value condition) {
+        if (!key.starts_with('$')) return (void)out.add(sdk::join("fullDocument.", key), condition);
+        if (key != "$and" && key != "$or" && key != "$nor") throw sdk::bad_config("receive_query: changes cannot be filtered by ", key);
+        document all = document::array();
+        condition.each([&](std::string_view, value one) { all.push(filter_of_changes(one)); });
+        out.add(key, all);
+    });
+    return out;
+}
+
+// Without updateDescription, by which an event would hold its document twice, and might be more than BSON takes (C045).
+capture::stream capture::watch(value token) const {
+    const document wanted{{"$or", document::array({filter_of_changes(filter_), document{{"fullDocument", nullptr}}})}};
+    const document pipeline = document::array({document{{"$project", document{{"updateDescription", 0}}}}, document{{"$match", wanted}}});
+    const document options{{"fullDocument", "updateLookup"}, {"maxAwaitTimeMS", std::int64_t{await_time.count()}}, {"startAfter", token}};
+    stream made(mongoc_collection_watch(client_->collection(config_.collection).get(), pipeline.get(), options.get()));
+    require_working(made.get());
+    return made;
+}
+
+// A stream that is asked for no event tells where it begins. The cursor times out where it cannot be killed.
+document capture::position_now() const {
+    const document opened = client_->read({{"aggregate", config_.collection},
+                                           {"pipeline", document::array({document{{"$changeStream", document()}}})},
+                                           {"cursor", document{{"batchSize", 0}}}});
+    try {
+        client_->read({{"killCursors", config_.collection}, {"cursors", document::array({opened["cursor.id"]})}});
+    } catch (const server_error&) {}
+    if (!opened["cursor.postBatchResumeToken"].exists()) throw sdk::bad_config("capturing changes needs MongoDB 4.2");
+    return {{"token", opened["cursor.postBatchResumeToken"]}};
+}
+
+void capture::open(const client& with) {
+    client_ = &with;
+    const bool follows = config_.reading() != mode::snapshot;
+    if (const document about = with.read({{"isMaster", 1}}); follows && !about["setName"].exists() && about["msg"].bytes() != "isdbgrid")
+        throw sdk::bad_config("capturing changes needs a replica set: say consume: snapshot or consume: delete");
+    if (config_.cursor_id) store_.emplace(config_, with);
+    if (settled_.is_empty() && store_) settled_ = store_->load();
+    if (settled_.is_empty()) {
+        if (follows) settled_ = position_now();
+        if (config_.reading() != mode::capture_new) settled_.add("index", 0);
+        is_saved_ = config_.reading() != mode::capture_new;  // a snapshot that has not begun may as well begin later
+    }
+    if (settled_["token"].exists() != follows)
+        throw sdk::bad_config("cursor_id: its position is of another mode of consume: name another one");
+    rewind();
+    flush();
+}
+
+void capture::rewind() noexcept {
+    snapshot_.reset();
+    changes_.reset();
+    has_next_ = is_at_end_ = false;
+    first_unsettled_ += unsettled_.size();
+    unsettled_.clear();
+    read_ = document::copy_of(settled_);
+    ++lane_;
+}
+
+std::chrono::milliseconds capture::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    for (broker::pace spent; (has_next_ = has_next_ || read_next()) && to.takes(call, reader_.payload.size());) {
+        reader_.head.add_to(to, reader_.payload).lane(lane_);
+        receipts.push_back(first_unsettled_ + unsettled_.size());
+        unsettled_.push_back(document::copy_of(read_));
+        has_next_ = false;
+        if (!to.takes(call) || spent.is_due(await_time)) break;
+    }
+    return call.drains() ? std::chrono::milliseconds() : 4 * await_time;
+}
+
+bool capture::read_next() try {
+    if (read_["index"].exists()) {
+        if (!is_at_end_ && read_document()) return true;
+        snapshot_.reset();
+        if ((is_at_end_ = config_.reading() == mode::snapshot)) return false;
+        read_ = document{{"token", read_["token"]}};
+    }
+    return read_change();
+} catch (const server_error& failed) {
+    if (failed.code != codes::history_lost && failed.code != codes::change_stream_fatal && failed.code != codes::invalid_resume_token)
+        throw;
+    lose_history(failed);
+    return false;
+}
+
+// By the bounds of the index: $gt would find only ids of one type.
+bool capture::read_document() {
+    const document last{{"_id", read_["after"]}};
+    if (!snapshot_) {
+        const document by_id{{"_id", 1}};
+        snapshot_ = client_->find(config_.collection, filter_,
+                                  {{"sort", by_id}, {"hint", by_id}, {"min", last.is_empty() ? value() : value(last)}});
+    }
+    value one = snapshot_->next();
+    if (one.exists() && document{{"_id", one["_id"]}} == last) one = snapshot_->next();
+    if (!one.exists()) return false;
+    reader_.read(one);
+    if (!reader_.head.id) reader_.head.id = sdk::id_from_text(sdk::join(config_.name(), reader_.payload));
+    describe("insert", one["_id"]);
+    if (config_.source_metadata) reader_.head.number("mqb.src.mongodb_snapshot_index", read_["index"].number());
+    read_ = document{{"token", read_["token"]}, {"index", read_["index"].number() + 1}, {"after", one["_id"]}};
+    return true;
+}
+
+bool capture::read_change() {
+    for (const bson_t* raw = nullptr;;) {
+        if (!changes_) changes_ = watch(read_["token"]);
+        const bool has_event = mongoc_change_stream_next(changes_.get(), &raw);
+        if (!has_event) require_working(changes_.get());
+        if (const bson_t* token = mongoc_change_stream_get_resume_token(changes_.get())) read_ = document{{"token", value(token)}};
+        if (!has_event) return false;
+        const value event(raw);
+        const std::string_view operation = event["operationType"].bytes();
+        if (operation == "invalidate") {
+            host_.warn(config_.name() +
+                       " was dropped or renamed: no message tells of its documents; what is written there from now on is captured");
+            changes_.reset();
+            continue;
+        }
+        const value body = event[operation == "delete" ? "documentKey" : "fullDocument"];
+        if (body.is(BSON_TYPE_NULL)) host_.count("updates_of_vanished_documents", 1);
+        if (!body.has_members()) continue;
+        reader_.read(body);
+        if (!reader_.head.id || operation != "insert") reader_.head.id = sdk::id_from_text(event["_id"].bytes());
+        describe(operation, event["documentKey._id"]);
+        const std::int64_t time = event["clusterTime"].number();
+        ordinal_ = std::exchange(last_time_, time) == time ? ordinal_ + 1 : 0;
+        if (config_.source_metadata)
+            reader_.head.number("mqb.src.mongodb_cluster_time", time)
+                .number("mqb.src.mongodb_ordinal", ordinal_)
+                .text("mqb.src.mongodb_resume_token", json_of(event["_id"]));
+        return true;
+    }
+}
+
+void capture::describe(std::string_view operation, value id) {
+    std::string text;
+    try {
+        text = json_of(id, config_.extended_json);
+    } catch (const sdk::failure&) {}  // then the whole record is a broken one
+    if (config_.reading() != mode::snapshot) reader_.head.text("mongodb.operation", operation).text("mongodb.document_id", text);
+    if (config_.source_metadata) reader_.head.text("mqb.src.mongodb_namespace", config_.name()).text("mqb.src.mongodb_document_id", text);
+}
+
+void capture::lose_history(const server_error& why) {
+    if (config_.on_history_lost == lost_history::fail)
+        throw sdk::bad_config("the changes of ", config_.name(),
+                              " since its position are lost: name another cursor_id to begin anew, or say ",
+                              "on_history_lost: start_from_now; ", why.what());
+    changes_.reset();
+    read_ = position_now();
+    host_.warn(sdk::join("there is a gap in the changes of ", config_.name(), ", which go on from now: ", why.what()));
+    settle_gap();
+}
+
+// What was read behind the last message needs nobody's word. Else a quiet collection would fall out of the oplog.
+void capture::settle_gap() {
+    if (has_next_ || read_ == settled_) return;
+    (unsettled_.empty() ? settled_ : unsettled_.back()) = document::copy_of(read_);
+    if (unsettled_.empty()) is_saved_ = false, flush();
+}
+
+void capture::serve() {
+    if (idle_.is_due(std::chrono::seconds(10))) settle_gap();
+}
+
+// An answer without events may also mean that the server is still on its way through the oplog.
+bool capture::is_drained() {
+    if (config_.reading() == mode::snapshot) return is_at_end_;
+    if (!end_time_) end_time_ = client_->read({{"isMaster", 1}})["operationTime"].number();
+    if (time_in(read_["token"]).value_or(*end_time_) < *end_time_) return false;
+    settle_gap();
+    return true;
+}
+
+// They come in their order.
+void capture::record(receipt) {
+    settled_ = std::move(unsettled_.front());
+    unsettled_.pop_front();
+    ++first_unsettled_;
+    is_saved_ = false;
+}
+
+void capture::give_back(receipt of) {
+    if (has(of)) rewind();
+}
+
+void capture::flush() {
+    if (store_ && !is_saved_) store_->save(settled_);
+    is_saved_ = true;
+}
+
+}  // namespace mqb::mongodb

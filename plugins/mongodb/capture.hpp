@@ -1,0 +1,63 @@
+// capture: the documents of a collection in the order of their ids, its changes, or first the one and then the other.
+//
+// A position is {token, index, after}. token: where the changes go on; it is taken before the snapshot begins, so that none is missed.
+// index and after, only during the snapshot: how many documents were read, and the _id of the last.
+#pragma once
+
+#include "checkpoint.hpp"
+#include "source.hpp"
+
+#include <deque>
+
+namespace mqb::mongodb {
+
+// A filter of documents as one of change events. Throws bad_config.
+document filter_of_changes(value filter);
+
+class capture final : public source {
+public:
+    capture(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
+
+    void open(const client& with) override;
+    void close() noexcept override { rewind(), store_.reset(); }
+    void serve() override;
+    std::chrono::milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
+    bool is_drained() override;
+    bool has(receipt of) const override { return of >= first_unsettled_; }
+    void record(receipt of) override;
+    void give_back(receipt of) override;
+    void flush() override;
+
+private:
+    using stream = broker::owned<mongoc_change_stream_t, mongoc_change_stream_destroy>;
+
+    stream watch(value token) const;
+    document position_now() const;
+    void rewind() noexcept;
+    bool read_next();
+    bool read_document();
+    bool read_change();
+    void describe(std::string_view operation, value id);
+    void lose_history(const server_error& why);
+    void settle_gap();
+
+    const sdk::host_ref host_;
+    const config& config_;
+    const document filter_ = filter_of(config_);
+    const client* client_ = nullptr;
+    std::optional<checkpoint> store_;
+    std::optional<cursor> snapshot_;
+    stream changes_;
+    document_reader reader_{host_, config_};
+    bool has_next_ = false;  // in reader_, and not given
+    bool is_at_end_ = false, is_saved_ = true;
+    document read_, settled_;         // positions
+    std::deque<document> unsettled_;  // the position behind each
+    receipt first_unsettled_ = 0;
+    std::uint64_t lane_ = 0;
+    std::optional<std::int64_t> end_time_;  // of a drain
+    std::int64_t last_time_ = 0, ordinal_ = 0;
+    broker::pace idle_;
+};
+
+}  // namespace mqb::mongodb

@@ -1,0 +1,105 @@
+#include "client.hpp"
+
+namespace mqb::mongodb {
+
+namespace {
+
+sdk::status class_of(int code) {
+    // The categories Network, NotPrimary, Shutdown, Interruption, ExceededTimeLimit, StaleShardVersion, WriteConcern and CursorInvalidated;
+    // internal errors, conflicts, and what a server without room or under load says.
+    constexpr int passing[] = {1,   6,    7,    8,     24,    43,    46,    50,    63,    64,    82,    83,   89,  90,
+                               91,  107,  112,  117,   133,   134,   146,   150,   175,   189,   202,   211,  234, 237,
+                               249, 262,  279,  317,   358,   365,   371,   384,   391,   402,   407,   433,  449, 450,
+                               462, 8000, 9001, 10107, 11600, 11601, 11602, 12501, 13388, 13435, 13436, 14031};
+    // Unauthorized, AuthenticationFailed, InvalidNamespace, write concerns that cannot be, a view, a database of another case.
+    constexpr int of_configuration[] = {codes::unauthorized, 18, 73, 79, 100, 166, 13297};
+    if (std::ranges::count(passing, code) != 0) return sdk::status::disconnected;
+    return std::ranges::count(of_configuration, code) != 0 ? sdk::status::bad_config : sdk::status::rejected;
+}
+
+}  // namespace
+
+server_error::server_error(int number, std::string_view text)
+    : failure(class_of(number), sdk::join("error ", number, ": ", text.substr(0, 500))), code(number) {}
+
+void fail(const bson_error_t& error) {
+    const std::string_view text = error.message;
+    if (error.domain == MONGOC_ERROR_SERVER) throw server_error(static_cast<int>(error.code), text);
+    if (error.domain == MONGOC_ERROR_BSON) throw sdk::rejected(text);
+    if (error.domain == MONGOC_ERROR_SERVER_SELECTION && text.find("certificate") == text.npos)
+        throw sdk::disconnected("no primary: ", text);
+    const bool is_final = error.domain == MONGOC_ERROR_SERVER_SELECTION || text.starts_with("Authentication failed") ||
+                          (error.domain == MONGOC_ERROR_PROTOCOL && error.code == MONGOC_ERROR_PROTOCOL_BAD_WIRE_VERSION);
+    throw sdk::failure(is_final ? sdk::status::bad_config : sdk::status::disconnected, std::string(text));
+}
+
+value cursor::next() {
+    const bson_t* found = nullptr;
+    if (mongoc_cursor_next(raw_.get(), &found)) return value(found);
+    if (bson_error_t error; mongoc_cursor_error(raw_.get(), &error)) fail(error);
+    return {};
+}
+
+client::client(std::shared_ptr<pool> from, std::string database)
+    : pool_(std::move(from)), database_(std::move(database)), handle_(mongoc_client_pool_pop(pool_->get())) {
+    if (!handle_) throw sdk::disconnected("all maxPoolSize connections have been busy for waitQueueTimeoutMS");
+}
+
+void client::reach() const try { read({{"ping", 1}}); } catch (const sdk::failure& why) {
+    throw sdk::failure(why.answer, sdk::join(pool_->servers(), ": ", why.what()));
+}
+
+client::collection_handle client::collection(const std::string& name) const {
+    return collection_handle(mongoc_client_get_collection(handle_, database_.c_str(), name.c_str()));
+}
+
+document client::read(const document& command) const {
+    reply_room answer;
+    if (bson_error_t error; !mongoc_client_command_simple(handle_, database_.c_str(), command.get(), nullptr, &answer.raw, &error))
+        fail(error);
+    return document::copy_of(value(&answer.raw));
+}
+
+document client::write(const document& command) const {
+    reply_room answer;
+    if (bson_error_t error; !mongoc_client_write_command_with_opts(handle_, database_.c_str(), command.get(), nullptr, &answer.raw, &error))
+        fail(error);
+    if (const value first = value(&answer.raw)["writeErrors.0"]; first.exists()) throw server_error(first);
+    return document::copy_of(value(&answer.raw));
+}
+
+cursor client::find(const std::string& in, const document& filter, const document& options) const {
+    return cursor(mongoc_collection_find_with_opts(collection(in).get(), filter.get(), options.get(), nullptr));
+}
+
+std::int64_t client::update_all(const std::string& in, const document& filter, const document& change) const {
+    return write({{"update", in}, {"updates", document::array({document{{"q", filter}, {"u", change}, {"multi", true}}})}})["n"].number();
+}
+
+void client::delete_all(const std::string& in, const document& filter) const {
+    write({{"delete", in}, {"deletes", document::array({document{{"q", filter}, {"limit", 0}}})}});
+}
+
+void client::create_index(const std::string& in, const document& keys, value expires_after) const {
+    const broker::owned<char, bson_free> name(mongoc_collection_keys_to_index_string(keys.get()));
+    write({{"createIndexes", in},
+           {"indexes", document::array({document{{"key", keys}, {"name", name.get()}, {"expireAfterSeconds", expires_after}}})}});
+}
+
+void client::require_actions(const std::string& in, std::initializer_list<std::string_view> actions) const {
+    const document about = read({{"connectionStatus", 1}, {"showPrivileges", true}});
+    if (!about["authInfo.authenticatedUsers.0"].exists()) return (void)read({{"count", in}});  // fails where a login is needed
+    std::set<std::string_view> missing(actions);
+    about["authInfo.authenticatedUserPrivileges"].each([&](std::string_view, value privilege) {
+        const auto covers = [&](const char* part, std::string_view name) {
+            return privilege[part].exists() && (privilege[part].bytes().empty() || privilege[part].bytes() == name);
+        };
+        if (privilege["resource.anyResource"].exists() || (covers("resource.db", database_) && covers("resource.collection", in)))
+            privilege["actions"].each([&](std::string_view, value action) {
+                action.bytes() == "anyAction" ? missing.clear() : void(missing.erase(action.bytes()));
+            });
+    });
+    if (!missing.empty()) throw sdk::bad_config("the user is not authorized for the action ", *missing.begin(), " on ", database_, '.', in);
+}
+
+}  // namespace mqb::mongodb

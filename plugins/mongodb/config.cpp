@@ -1,0 +1,41 @@
+#include "config.hpp"
+
+#include "capture.hpp"
+
+#include <mqb/sdk/source_metadata.hpp>
+
+namespace mqb::mongodb {
+
+bool is_collection_name(std::string_view name) noexcept {
+    return !name.empty() && name.size() <= 190 && name.find_first_of("$\0", 0, 2) == name.npos && !name.starts_with("system.") &&
+           !name.starts_with('.') && sdk::is_utf8(name);
+}
+
+void config::check(std::uint32_t side) const {
+    pool::check_url(url);
+    if (tls.key_file && !tls.cert_file) throw sdk::bad_config("tls: key_file needs cert_file");
+    if (database.size() > 63 || database.find_first_of("/\\. \"$") != database.npos)
+        throw sdk::bad_config("database: a name has at most 63 bytes, and none of / \\ . \" $ and blank");
+    if (!collection.empty() && !is_collection_name(collection)) throw sdk::bad_config("collection: \"", collection, "\" is no name of one");
+    if (side == MQB_SIDE_CONSUMER) {
+        const document filter = filter_of(*this);
+        if (reading() == mode::capture_new || reading() == mode::capture_all) (void)filter_of_changes(filter);
+        if (checkpoint_store && !cursor_id) throw sdk::bad_config("checkpoint_store: needs cursor_id");
+        checkpoint::check(*this);
+    }
+    if (is_set(find) + is_set(aggregate_query) + request_reply + report_outcome > 1)
+        throw sdk::bad_config("only one of find, aggregate_query, request_reply and report_outcome can answer");
+    if (is_set(update) && !is_set(find)) throw sdk::bad_config("update: needs find");
+    if (request_reply && is_set(id_field))
+        throw sdk::bad_config("id_field: not with request_reply, where each try is a document of its own");
+}
+
+config config::in_route(const sdk::context& made) const {
+    config out = *this;
+    if (collection.empty()) out.collection = made.route(), out.check(made.side());
+    out.source_metadata = source_metadata || sdk::environment_asks_for_source();
+    warn_of_risks(made.host(), "the server", false);
+    return out;
+}
+
+}  // namespace mqb::mongodb

@@ -1,0 +1,80 @@
+#include "consumer.hpp"
+
+#include "capture.hpp"
+#include "queue.hpp"
+
+namespace mqb::mongodb {
+
+consumer::consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made), config_(with.in_route(made)) {
+    if (config_.reading() == mode::queue)
+        source_ = std::make_unique<queue>(host(), config_);
+    else
+        source_ = std::make_unique<capture>(host(), config_);
+}
+
+sdk::promises consumer::promise(const config& with) {
+    sdk::promises all;
+    all.stable_identity().takes(MQB_REPLY).takes(MQB_REPLY_MORE);
+    if (with.reading() == mode::queue) return all.acknowledges(sdk::settles::message).keeps_position();
+    all.acknowledges(sdk::settles::prefix);
+    if (with.reading() == mode::snapshot) all.finite();
+    return with.cursor_id ? all.keeps_position() : with.reading() == mode::capture_new ? all.clear(MQB_ACKNOWLEDGES) : all;
+}
+
+// Its cursors hold the client for good, which would starve a pool that is shared.
+void consumer::open() {
+    client_.emplace(pool::of(config_.url, config_, false), config_.database).reach();
+    source_->open(*client_);
+}
+
+void consumer::try_permissions() {
+    client_->require_actions(config_.collection, {"find"});
+    if (config_.reading() == mode::queue) client_->require_actions(config_.collection, {"update", "remove"});
+}
+
+// A query that the server refuses will be refused again.
+void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) try {
+    hurry(source_->take(to, receipts, call));
+} catch (const server_error& failed) {
+    if (failed.answer != sdk::status::rejected) throw;
+    throw sdk::bad_config("cannot read ", config_.name(), ": ", failed.what());
+}
+
+// Who can ask must not be able to write into any collection of the database.
+void consumer::reply(const receipt&, sdk::message_view question, sdk::message_view answer) {
+    const std::string to = broker::reply_address(question);
+    if (!is_collection_name(to) || !to.ends_with("replies") || to == config_.collection)
+        throw sdk::rejected("its reply_to names no collection that ends with \"replies\"");
+    const auto address = broker::addressing::of_answer_to(question);
+    const document& stored = writer_.of(answer, &address);
+    if (to != reply_collection_ || replies_.get()->len + stored.get()->len > 4 << 20) write_replies();
+    reply_collection_ = to;
+    replies_.push(stored);
+}
+
+// Replies may come in a call each. They are gathered for a moment, but are written before any question is settled.
+void consumer::serve() {
+    constexpr std::chrono::milliseconds moment{10};
+    if (replies_.is_empty() || gathered_.is_due(moment)) write_replies(), gathered_.restart();
+    if (!replies_.is_empty()) hurry(moment);
+    source_->serve();
+}
+
+void consumer::flush() {
+    if (!recorded_.empty()) write_replies();
+    for (const receipt one : std::exchange(recorded_, {}))
+        if (source_->has(one)) source_->record(one);
+    source_->flush();
+}
+
+void consumer::write_replies() {
+    try {
+        if (!replies_.is_empty()) client_->write({{"insert", reply_collection_}, {"documents", replies_}, {"ordered", false}});
+    } catch (const sdk::failure& failed) {
+        if (failed.answer == sdk::status::disconnected) throw;
+        drop_reply(failed.what());
+    }
+    replies_.clear();
+}
+
+}  // namespace mqb::mongodb

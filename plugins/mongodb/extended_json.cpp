@@ -1,0 +1,68 @@
+#include "extended_json.hpp"
+
+#include <mqb/sdk/metadata_text.hpp>
+#include <mqb/sdk/utf8.hpp>
+
+namespace mqb::mongodb {
+
+namespace {
+
+constexpr int deepest = 256;  // the server stops at 200
+
+void append_text(std::string& to, std::string_view text) {
+    if (!sdk::is_utf8(text)) throw sdk::rejected("a text in it is no UTF-8");
+    sdk::append_json_text(to, text);
+}
+
+void append_by_libbson(std::string& to, value one, bool is_canonical) {
+    constexpr std::string_view before = R"({ "v" : )", behind = " }";
+    std::size_t size = 0;
+    const broker::owned<char, bson_free> text(
+        (is_canonical ? bson_as_canonical_extended_json : bson_as_relaxed_extended_json)(document{{"v", one}}.get(), &size));
+    if (!text || size <= before.size() + behind.size() || !sdk::is_utf8({text.get(), size}))
+        throw sdk::rejected("a text in it is no UTF-8");
+    to.append(text.get() + before.size(), size - before.size() - behind.size());
+}
+
+// libbson has no form that is both readable and exact: relaxed, a small int64 comes back as int32, and 0.1 has twenty digits.
+void append_value(std::string& to, value one, json_style style, int depth) {
+    const bool is_canonical = style == json_style::canonical;
+    const auto& is = one.raw().value;
+    if (depth > deepest) throw sdk::rejected("it is nested more than ", deepest, " deep");
+    if (one.has_members()) {
+        const bool is_array = one.is(BSON_TYPE_ARRAY);
+        const std::size_t first = (to += is_array ? '[' : '{').size();
+        one.each([&](std::string_view key, value member) {
+            if (to.size() != first) to += ',';
+            if (!is_array) append_text(to, key), to += ':';
+            append_value(to, member, style, depth + 1);
+        });
+        to += is_array ? ']' : '}';
+    } else if (one.is(BSON_TYPE_UTF8)) {
+        append_text(to, one.bytes());
+    } else if (one.is(BSON_TYPE_BOOL) || one.is(BSON_TYPE_NULL)) {
+        to += one.is(BSON_TYPE_NULL) ? "null" : is.v_bool ? "true" : "false";
+    } else if (!is_canonical && (one.is(BSON_TYPE_INT32) || one.is(BSON_TYPE_INT64))) {
+        const bool would_shrink = style == json_style::exact && one.is(BSON_TYPE_INT64) && std::in_range<std::int32_t>(one.number());
+        to += would_shrink ? sdk::join(R"({"$numberLong":")", one.number(), "\"}") : std::to_string(one.number());
+    } else if (!is_canonical && one.is(BSON_TYPE_DOUBLE) && std::isfinite(is.v_double)) {
+        char digits[32];
+        const std::string_view shortest(digits, std::to_chars(digits, std::end(digits), is.v_double).ptr);
+        to.append(shortest).append(shortest.find_first_of(".e") == shortest.npos ? ".0" : "");
+    } else {
+        constexpr std::int64_t year_10000_ms = 253'402'300'800'000;
+        append_by_libbson(to, one,
+                          is_canonical || one.is(BSON_TYPE_CODEWSCOPE) || one.is(BSON_TYPE_DBPOINTER) || one.is(BSON_TYPE_SYMBOL) ||
+                              (one.is(BSON_TYPE_DATE_TIME) && is.v_datetime >= year_10000_ms));
+    }
+}
+
+}  // namespace
+
+std::string json_of(value any, json_style style) {
+    std::string text;
+    append_value(text, any, style, 0);
+    return text;
+}
+
+}  // namespace mqb::mongodb

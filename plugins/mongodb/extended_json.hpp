@@ -1,0 +1,23 @@
+// extended_json: BSON as text and back, with every type (case C046). Threads: all [any].
+#pragma once
+
+#include "config.hpp"
+#include "document.hpp"
+
+namespace mqb::mongodb {
+
+// Throws rejected for a text in it that is no UTF-8.
+std::string json_of(value any, json_style style = json_style::exact);
+
+// Any JSON value, as the one member of a document. Throws rejected.
+class parsed_json {
+public:
+    explicit parsed_json(std::string_view text);
+    value get() const noexcept { return around_["v"]; }
+    value object() const;
+
+private:
+    document around_;
+};
+
+}  // namespace mqb::mongodb

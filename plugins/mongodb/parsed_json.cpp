@@ -1,0 +1,174 @@
+// parsed_json: Extended JSON v2 into BSON. Not by the reader of libbson 1.23, which crashes on some objects and makes 1 of 2^64 + 1.
+#include "extended_json.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+#include <simdjson.h>
+
+namespace mqb::mongodb {
+
+namespace {
+
+using element = simdjson::dom::element;
+
+void add_element(document& to, std::string_view key, element from, int depth);
+
+void require_form(bool holds) {
+    if (!holds) throw simdjson::simdjson_error(simdjson::INCORRECT_TYPE);
+}
+
+std::string c_text(std::string_view text) { return require_form(text.find('\0') == text.npos), std::string(text); }
+
+template <class Number>
+Number whole(std::string_view text, auto... base) {
+    Number number{};
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base...);
+    return require_form(error == std::errc{} && end == text.data() + text.size()), number;
+}
+
+simdjson::dom::object object_of(element from, std::size_t members) {
+    return require_form(simdjson::dom::object(from).size() == members), from;
+}
+
+// RFC 3339; the offset also without its colon.
+std::int64_t milliseconds_of(std::string_view text) {
+    using namespace std::chrono;
+    const auto digits = [&](std::string_view before, std::size_t count, unsigned most) {
+        require_form(text.starts_with(before) && text.size() >= before.size() + count);
+        const auto number = whole<unsigned>(std::exchange(text, text.substr(before.size() + count)).substr(before.size(), count));
+        return require_form(number <= most), number;
+    };
+    const year_month_day date{year(static_cast<int>(digits("", 4, 9999))), month(digits("-", 2, 12)), day(digits("-", 2, 31))};
+    require_form(date.ok());
+    milliseconds time = sys_days(date).time_since_epoch() + hours(digits("T", 2, 23));
+    time += minutes(digits(":", 2, 59));
+    time += seconds(digits(":", 2, 60));
+    if (text.starts_with('.')) {
+        time += milliseconds(100 * digits(".", 1, 9));
+        for (unsigned unit = 10; text.find_first_of("Z+-") != 0; unit /= 10) time += milliseconds(unit * digits("", 1, 9));
+    }
+    if (text == "Z") return time.count();
+    const bool is_east = text.starts_with('+');
+    minutes offset = hours(digits(is_east ? "+" : "-", 2, 23));
+    offset += minutes(digits(text.starts_with(':') ? ":" : "", 2, 59));
+    return require_form(text.empty()), (is_east ? time - offset : time + offset).count();
+}
+
+bson_oid_t object_id(std::string_view hex) {
+    bson_oid_t id;
+    require_form(hex.size() == 2 * sizeof id);
+    for (std::size_t i = 0; i < sizeof id; ++i) id.bytes[i] = whole<std::uint8_t>(hex.substr(2 * i, 2), 16);
+    return id;
+}
+
+value decimal(const std::string& text) {
+    bson_value_t made{BSON_TYPE_DECIMAL128, 0, {}};
+    return require_form(text.size() <= 100 && bson_decimal128_from_string(text.c_str(), &made.value.v_decimal128)), made;
+}
+
+value real(double number) { return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v_double = number}}; }
+
+// What {name: inside} stands for, in the memory of `texts`. None: it is an object like any other, such as an operator of a query.
+value wrapped(std::string_view name, element inside, std::string (&texts)[2]) {
+    const auto kept = [&](int at, std::string_view text) { return (texts[at] = c_text(text)).data(); };
+    const auto size = [&] { return static_cast<std::uint32_t>(texts[0].size()); };
+    if (name == "$oid") return bson_value_t{BSON_TYPE_OID, 0, {.v_oid = object_id(inside)}};
+    if (name == "$numberInt") return whole<std::int32_t>(inside);
+    if (name == "$numberLong") return whole<std::int64_t>(inside);
+    if (name == "$numberDouble") return real(whole<double>(inside));
+    if (name == "$numberDecimal") return decimal(c_text(inside));
+    if (name == "$date")
+        return value::date(inside.is_string()  ? milliseconds_of(inside)
+                           : inside.is_int64() ? std::int64_t(inside)
+                                               : whole<std::int64_t>(object_of(inside, 1)["$numberLong"]));
+    if (name == "$binary") {
+        require_form(broker::decode_base64(object_of(inside, 2)["base64"], texts[0]));
+        return value::binary(sdk::bytes_of(texts[0]), static_cast<bson_subtype_t>(whole<std::uint8_t>(inside["subType"], 16)));
+    }
+    if (name == "$uuid") {
+        std::erase(texts[1] = c_text(inside), '-');
+        const auto id = sdk::id_from_digits(texts[1], 16);
+        require_form(id && texts[1].size() == 32);
+        return value::binary(sdk::bytes_of(texts[0] = sdk::view(*id)), BSON_SUBTYPE_UUID);
+    }
+    if (name == "$timestamp") {
+        const std::uint64_t time = object_of(inside, 2)["t"], increment = inside["i"];
+        require_form((time | increment) <= UINT32_MAX);
+        return bson_value_t{
+            BSON_TYPE_TIMESTAMP, 0, {.v_timestamp = {static_cast<std::uint32_t>(time), static_cast<std::uint32_t>(increment)}}};
+    }
+    if (name == "$regularExpression")
+        return bson_value_t{BSON_TYPE_REGEX, 0, {.v_regex = {kept(0, object_of(inside, 2)["pattern"]), kept(1, inside["options"])}}};
+    if (name == "$code") return bson_value_t{BSON_TYPE_CODE, 0, {.v_code = {kept(0, inside), size()}}};
+    if (name == "$symbol") return bson_value_t{BSON_TYPE_SYMBOL, 0, {.v_symbol = {kept(0, inside), size()}}};
+    if (name == "$dbPointer")
+        return bson_value_t{
+            BSON_TYPE_DBPOINTER, 0, {.v_dbpointer = {kept(0, object_of(inside, 2)["$ref"]), size(), object_id(inside["$id"]["$oid"])}}};
+    if (name == "$undefined") return require_form(inside), bson_value_t{BSON_TYPE_UNDEFINED, 0, {}};
+    if (name != "$minKey" && name != "$maxKey") return {};
+    return require_form(std::int64_t(inside) == 1), bson_value_t{name == "$minKey" ? BSON_TYPE_MINKEY : BSON_TYPE_MAXKEY, 0, {}};
+}
+
+void add_object(document& to, std::string_view key, simdjson::dom::object from, int depth) {
+    const std::string_view first = from.size() == 0 ? "" : from.begin().key();
+    try {
+        std::string texts[2];
+        if (const value one = from.size() == 1 && first.starts_with('$') ? wrapped(first, from.begin().value(), texts) : value();
+            one.exists())
+            return (void)to.add(key, one);
+    } catch (const simdjson::simdjson_error&) {
+        throw sdk::rejected("it is no Extended JSON: the ", first, " at \"", key.substr(0, 80), "\" is none");
+    }
+    document inner;
+    for (const auto member : from) {
+        if (member.key.find('\0') != member.key.npos) throw sdk::rejected("BSON takes no U+0000 in a key");
+        add_element(inner, member.key, member.value, depth + 1);
+    }
+    if (first != "$code" || from.size() != 2 || !inner["$code"].is(BSON_TYPE_UTF8) || !inner["$scope"].is(BSON_TYPE_DOCUMENT))
+        return (void)to.add(key, inner);
+    bson_append_code_with_scope(to.get(), key.data(), static_cast<int>(key.size()), inner["$code"].bytes().data(),
+                                document::copy_of(inner["$scope"]).get());
+}
+
+void add_element(document& to, std::string_view key, element from, int depth) {
+    constexpr int deepest_stored = 180;  // the server refuses a whole command for more than 200
+    if (depth > deepest_stored) throw sdk::rejected("it is nested more than ", deepest_stored, " deep");
+    using type = simdjson::dom::element_type;
+    switch (from.type()) {
+        case type::OBJECT: return add_object(to, key, from, depth);
+        case type::ARRAY: {
+            document items = document::array();
+            for (std::size_t i = 0; const element item : simdjson::dom::array(from))
+                add_element(items, std::to_string(i++), item, depth + 1);
+            return (void)to.add(key, items);
+        }
+        case type::INT64: {
+            const std::int64_t number = from;
+            return (void)to.add(key, std::in_range<std::int32_t>(number) ? value(static_cast<std::int32_t>(number)) : value(number));
+        }
+        case type::UINT64: return (void)to.add(key, decimal(std::to_string(std::uint64_t(from))));
+        case type::DOUBLE: return (void)to.add(key, real(from));
+        case type::STRING: return (void)to.add(key, from.get_string().value());
+        case type::BOOL: return (void)to.add(key, bool(from));
+        default: to.add(key, nullptr);
+    }
+}
+
+}  // namespace
+
+parsed_json::parsed_json(std::string_view text) {
+    thread_local simdjson::dom::parser kept;
+    simdjson::dom::parser for_a_large_one;
+    element root;
+    if (const auto error = (text.size() <= 64 << 10 ? kept : for_a_large_one).parse(text.empty() ? "" : text.data(), text.size()).get(root))
+        throw sdk::rejected("it is no Extended JSON: ", error == simdjson::NUMBER_ERROR ? "a number is none, or has more than 64 bits"
+                                                                                        : simdjson::error_message(error));
+    add_element(around_, "v", root, 0);
+}
+
+value parsed_json::object() const {
+    if (!get().is(BSON_TYPE_DOCUMENT)) throw sdk::rejected("it is no JSON object");
+    return get();
+}
+
+}  // namespace mqb::mongodb

@@ -1,0 +1,166 @@
+#include "publisher.hpp"
+
+namespace mqb::mongodb {
+
+namespace {
+
+constexpr std::size_t bulk_bytes = 4 << 20;
+constexpr std::int64_t life_of_replies = 3600;  // seconds: who has asked may be gone
+
+parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json_value& number, sdk::message_view message) try {
+    std::string text;
+    if (!host.render({number.as_integer<std::uint32_t>()}, message.raw(), text))
+        throw sdk::rejected("the message has not what the template asks for");
+    return parsed_json(text);
+} catch (const sdk::failure& why) { throw sdk::rejected(field, ": ", why.what()); }
+
+}  // namespace
+
+sdk::promises publisher::promise(const config& with) {
+    sdk::promises all = broker::publisher::promise(with);
+    if (config::is_set(with.id_field) && with.ignores_duplicates() && !with.looks_up()) all.idempotent();
+    return with.looks_up() || with.report_outcome ? all.responds() : all;
+}
+
+void publisher::open() {
+    pool_ = pool::of(config_.url, config_, config_.shared);
+    server().reach();
+    try {
+        prepare_collection();
+    } catch (const server_error& failed) {
+        if (failed.answer != sdk::status::rejected) throw;
+        throw sdk::bad_config(config_.name(), ": ", failed.what());
+    }
+    end_turn();
+}
+
+void publisher::prepare_collection() {
+    try {
+        if (config_.capped_size_bytes)
+            server().write({{"create", config_.collection}, {"capped", true}, {"size", *config_.capped_size_bytes}});
+    } catch (const server_error& failed) {
+        if (failed.code != codes::namespace_exists) throw;
+    }
+    if (config_.ttl_seconds) server().create_index(config_.collection, {{"created_at", 1}}, *config_.ttl_seconds);
+    if (!config_.request_reply) return;
+    server().create_index(replies_, {{"metadata.correlation_id", 1}});
+    server().create_index(replies_, {{"created_at", 1}}, config_.ttl_seconds.value_or(life_of_replies));
+}
+
+void publisher::try_permissions() {
+    server().require_actions(config_.collection, {config::is_set(config_.update) ? "update" : config_.looks_up() ? "find" : "insert"});
+}
+
+void publisher::end_turn() noexcept {
+    bulk_.reset();
+    tickets_.clear();
+    bytes_ = 0;
+    client_.reset();
+}
+
+bool publisher::publish(broker::ticket number, sdk::message_view message) {
+    if (config_.looks_up() ? turn_.is_due(tick) : bytes_ >= bulk_bytes) return hurry(), false;
+    if (config_.looks_up()) return look_up(number, message), true;
+    std::optional<broker::addressing> address;
+    if (config_.request_reply) address = {replies_, correlation_of(number)};
+    const document& stored = writer_.of(message, address ? &*address : nullptr);
+    if (!bulk_)
+        bulk_.reset(mongoc_collection_create_bulk_operation_with_opts(server().collection(config_.collection).get(),
+                                                                      document{{"ordered", false}}.get()));
+    static const document as_it_is{{"validate", false}};  // the server knows better what it takes
+    if (bson_error_t error; !mongoc_bulk_operation_insert_with_opts(bulk_.get(), stored.get(), as_it_is.get(), &error)) fail(error);
+    tickets_.push_back(number);
+    bytes_ += stored.get()->len;
+    return true;
+}
+
+void publisher::flush() {
+    if (!tickets_.empty()) write_bulk();
+    end_turn();
+}
+
+// Without the write concern not even a duplicate is sure to stay.
+void publisher::write_bulk() {
+    reply_room room;
+    bson_error_t error{};
+    mongoc_bulk_operation_execute(bulk_.get(), &room.raw, &error);
+    const value answer(&room.raw);
+    if (const value concern = answer["writeConcernErrors.0"]; concern.exists()) throw server_error(concern);
+    std::map<std::size_t, value> errors;
+    answer["writeErrors"].each([&](std::string_view, value one) { errors.emplace(one["index"].number(), one); });
+    if (answer["nInserted"].number() + std::ssize(errors) != std::ssize(tickets_)) fail(error);
+    for (std::size_t i = 0; i < tickets_.size(); ++i) errors.contains(i) ? take_error(tickets_[i], errors[i]) : written(tickets_[i], true);
+}
+
+void publisher::take_error(broker::ticket number, value said) {
+    const server_error error(said);
+    if (error.answer == sdk::status::bad_config) throw error;
+    if (error.code == codes::duplicate_key && config_.ignores_duplicates() && exists(number, said)) return written(number, false);
+    error.answer == sdk::status::rejected ? refused(number, error.what()) : put_off(number, error.what());
+}
+
+// The server names only one index that is violated. Where nobody has said what a duplicate is, another payload under that id is none.
+bool publisher::exists(broker::ticket number, value error) {
+    const bool compares = config_.on_duplicate == duplicates::automatic && !config::is_set(config_.id_field);
+    if (!compares && error["keyPattern._id"].exists()) return true;
+    const document& ours = writer_.of(*message_of(number), nullptr);
+    if (!ours["_id"].exists()) return false;
+    try {
+        cursor found =
+            server().find(config_.collection, {{"_id", document{{"$eq", ours["_id"]}}}}, {{"projection", document{{"payload", 1}}}});
+        const value theirs = found.next();
+        return theirs.exists() && (!compares || document{{"p", theirs["payload"]}} == document{{"p", ours["payload"]}});
+    } catch (const server_error& failed) {
+        if (failed.answer == sdk::status::disconnected) throw;
+        return false;  // a user who may only insert
+    }
+}
+
+void publisher::written(broker::ticket number, bool is_new) {
+    const std::uint64_t as = is_new ? MQB_DELIVERED : MQB_DUPLICATE;
+    if (!config_.report_outcome) return confirmed(number, as);
+    const sdk::message_view message = *message_of(number);
+    respond(number, "mongodb.outcome", is_new ? "inserted" : "existed", message.is_null() ? std::nullopt : std::optional(message.text()),
+            as);
+}
+
+void publisher::respond(broker::ticket number, std::string_view key, std::string_view text, std::optional<std::string_view> payload,
+                        std::uint64_t as) {
+    sdk::metadata_block metadata;
+    metadata.append_without(message_of(number)->metadata(), [&](std::string_view other) { return other == key; }).text(key, text);
+    responded(number, metadata.view(), payload, as);
+}
+
+void publisher::look_up(broker::ticket number, sdk::message_view message) {
+    const auto answer = [&](value found) {
+        respond(number, "mongodb.found", found.has_members() ? "true" : "false",
+                found.has_members() ? json_of(found, config_.extended_json) : "");
+    };
+    if (config::is_set(config_.aggregate_query)) {
+        const parsed_json stages = rendered(host(), "aggregate_query", config_.aggregate_query, message);
+        if (!stages.get().is(BSON_TYPE_ARRAY)) throw sdk::rejected("aggregate_query: it is no array of stages");
+        return answer(cursor(mongoc_collection_aggregate(server().collection(config_.collection).get(), MONGOC_QUERY_NONE,
+                                                         document{{"pipeline", stages.get()}}.get(), nullptr, nullptr))
+                          .next());
+    }
+    const document filter = document::copy_of(rendered(host(), "find", config_.find, message).object());
+    if (!config::is_set(config_.update)) return answer(server().find(config_.collection, filter, {{"limit", 1}}).next());
+    const parsed_json change = rendered(host(), "update", config_.update, message);
+    answer(server().write(
+        {{"findAndModify", config_.collection}, {"query", filter}, {"update", change.get()}, {"upsert", true}, {"new", true}})["value"]);
+}
+
+void publisher::serve() {
+    turn_.restart();
+    if (!config_.request_reply) return;
+    const std::chrono::milliseconds period(config_.reply_polling_ms);
+    hurry(period);
+    if (!polled_.is_due(period)) return;
+    document ids = document::array();
+    cursor ours =
+        server().find(replies_, {{"metadata.correlation_id", document{{"$gt", name()}, {"$lt", name() + '~'}}}}, {{"limit", 10'000}});
+    for (value one; (one = ours.next()).exists(); ids.push(one["_id"])) reader_.read(one), answered(reader_.head, reader_.payload);
+    if (!ids.is_empty()) server().delete_all(replies_, {{"_id", document{{"$in", ids}}}});
+}
+
+}  // namespace mqb::mongodb

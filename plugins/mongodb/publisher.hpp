@@ -1,0 +1,49 @@
+// publisher: inserts what its sends have as one unordered bulk, with an outcome for each document; or answers each message by a query.
+#pragma once
+
+#include "client.hpp"
+#include "stored_form.hpp"
+
+#include <mqb/sdk/broker/publisher.hpp>
+
+namespace mqb::mongodb {
+
+class publisher final : public broker::publisher {
+public:
+    publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with.in_route(made)) {}
+    ~publisher() override { stop(); }
+    static sdk::promises promise(const config& with);
+
+private:
+    void open() override;
+    void close() noexcept override { end_turn(), pool_.reset(); }
+    void serve() override;
+    pollfd watched() override { return {-1, 0, 0}; }
+    void try_permissions() override;
+    bool publish(broker::ticket number, sdk::message_view message) override;
+    void flush() override;
+
+    client& server() { return client_ ? *client_ : client_.emplace(pool_, config_.database); }
+    void end_turn() noexcept;
+    void prepare_collection();
+    void write_bulk();
+    void take_error(broker::ticket number, value said);
+    bool exists(broker::ticket number, value error);
+    void written(broker::ticket number, bool is_new);
+    void look_up(broker::ticket number, sdk::message_view message);
+    void respond(broker::ticket number, std::string_view key, std::string_view text, std::optional<std::string_view> payload,
+                 std::uint64_t as = MQB_DELIVERED);
+
+    const config config_;
+    const std::string replies_ = config_.collection + "_replies";
+    std::shared_ptr<pool> pool_;
+    std::optional<client> client_;  // for one turn
+    broker::owned<mongoc_bulk_operation_t, mongoc_bulk_operation_destroy> bulk_;
+    std::vector<broker::ticket> tickets_;  // of its documents
+    std::size_t bytes_ = 0;
+    document_writer writer_{host(), config_};
+    document_reader reader_{host(), config_};
+    broker::pace polled_, turn_;
+};
+
+}  // namespace mqb::mongodb

@@ -1,0 +1,98 @@
+#include "queue.hpp"
+
+namespace mqb::mongodb {
+
+namespace {
+
+constexpr std::size_t most_id_bytes = 4 << 20;  // in one command
+
+}  // namespace
+
+void queue::open(const client& with) {
+    if (std::exchange(client_, &with)) release({{"claim_token", token_}});
+    try {
+        with.create_index(config_.collection, order_);
+    } catch (const server_error& failed) {
+        if (failed.answer == sdk::status::disconnected) throw;
+        host_.warning("without an index of insert_order and _id each batch sorts the collection: ", failed.what());
+    }
+}
+
+document queue::not_ours() const { return {{"$and", document::array({filter_})}, {"claim_token", document{{"$ne", token_}}}}; }
+
+document queue::free_ones() const { return std::move(not_ours().add("locked_until", document{{"$not", document{{"$gte", now()}}}})); }
+
+void queue::release(const document& filter) {
+    client_->update_all(config_.collection, filter, {{"$unset", document{{"locked_until", 1}, {"claim_token", 1}}}});
+}
+
+void queue::serve() {
+    if (!renewed_.is_due(std::chrono::milliseconds(std::chrono::seconds(config_.lease_seconds)) / 3)) return;
+    for (auto at = held_.begin(); at != held_.end();) {
+        document ids = document::array();
+        for (; at != held_.end() && ids.get()->len < most_id_bytes; ++at) ids.push(at->second["_id"]);
+        client_->update_all(config_.collection, ours_among(ids), lease());
+    }
+}
+
+// The ids that were tried; competitors may have been faster with some.
+document queue::claim(std::uint32_t count) {
+    document ids = document::array();
+    cursor found = client_->find(
+        config_.collection, free_ones(),
+        {{"sort", order_}, {"projection", document{{"_id", 1}}}, {"limit", std::int64_t{count}}, {"batchSize", std::int64_t{count} + 1}});
+    for (value one; ids.get()->len < most_id_bytes && (one = found.next()).exists();) ids.push(one["_id"]);
+    try {
+        if (!ids.is_empty()) client_->update_all(config_.collection, free_ones().add("_id", document{{"$in", ids}}), lease());
+    } catch (const server_error& failed) {
+        if (failed.answer != sdk::status::rejected) throw;
+        host_.warning("a batch is read without a claim, so a competing input may repeat it: ", failed.what());
+        has_unclaimed_ = true;
+    }
+    return ids;
+}
+
+std::chrono::milliseconds queue::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    const std::chrono::milliseconds interval(config_.polling_interval_ms);
+    if ((has_unclaimed_ = has_unclaimed_ && !held_.empty())) return interval;  // they would be found again
+    if (was_empty_ && !polled_.is_due(interval)) return interval;
+    const document ids = claim(std::min(call.max_messages(), 2 * fitting_));
+    if ((was_empty_ = ids.is_empty())) return polled_.restart(), interval;
+    cursor claimed =
+        client_->find(config_.collection, taken_among(ids),
+                      {{"sort", order_}, {"hint", document{{"_id", 1}}}, {"batchSize", std::int64_t{call.max_messages()} + 1}});
+    for (value one; (one = claimed.next()).exists();) {
+        if (returned_.is_empty()) reader_.read(one);
+        if (!returned_.is_empty() || !to.takes(call, reader_.payload.size())) {
+            returned_.push(one["_id"]);
+            continue;
+        }
+        if (!reader_.head.id) reader_.head.id = sdk::id_from_text(sdk::join(config_.name(), reader_.payload));
+        if (config_.source_metadata) reader_.head.text("mqb.src.mongodb_namespace", config_.name());
+        reader_.head.add_to(to, reader_.payload);
+        held_.emplace(receipts.emplace_back(next_++), document{{"_id", one["_id"]}});
+    }
+    fitting_ = returned_.is_empty() ? std::max(fitting_, to.size()) : to.size();
+    flush();
+    return {};
+}
+
+// What others hold is either deleted by them, or ours when their leases end.
+bool queue::is_drained() {
+    return !client_->find(config_.collection, not_ours(), {{"limit", 1}, {"projection", document{{"_id", 1}}}}).next().exists();
+}
+
+void queue::flush() {
+    if (!settled_.is_empty()) client_->delete_all(config_.collection, taken_among(settled_));
+    if (!returned_.is_empty()) release(ours_among(returned_)), was_empty_ = false;
+    settled_.clear();
+    returned_.clear();
+}
+
+// From the statistics of the collection: counting by a filter would read all of it.
+std::optional<std::uint64_t> queue::lag() {
+    if (config_.receive_query) return {};
+    return std::max<std::int64_t>(0, client_->read({{"count", config_.collection}})["n"].number() - std::ssize(held_));
+}
+
+}  // namespace mqb::mongodb

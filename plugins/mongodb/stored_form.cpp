@@ -1,0 +1,109 @@
+#include "stored_form.hpp"
+
+#include <mqb/sdk/broker/envelope.hpp>
+
+namespace mqb::mongodb {
+
+namespace {
+
+namespace keys = broker::keys;
+
+constexpr broker::dialect dialect{"mongodb.", {}};
+constexpr std::size_t largest_document = 16 << 20, room_for_a_claim = 64;
+
+// One with other members is somebody's document, which would lose them.
+bool is_wrapped(value stored) {
+    constexpr std::string_view ours[] = {"_id", "payload", "metadata", "insert_order", "locked_until", "claim_token", "created_at"};
+    bool is = (stored["_id"].is_uuid() || stored["insert_order"].is_uuid()) && stored["payload"].exists() &&
+              stored["metadata"].is(BSON_TYPE_DOCUMENT);
+    if (is) stored.each([&](std::string_view key, value) { is = is && std::ranges::count(ours, key) != 0; });
+    if (is) stored["metadata"].each([&](std::string_view, value one) { is = is && one.is(BSON_TYPE_UTF8); });
+    return is;
+}
+
+void require_size(std::size_t bytes, std::size_t limit) {
+    if (bytes > limit) throw sdk::rejected(bytes, " bytes are more than a document takes, ", largest_document);
+}
+
+}  // namespace
+
+const document& document_writer::of(sdk::message_view message, const broker::addressing* address) {
+    const bool is_bare =
+        config_.format == form::raw && !address && !message.metadata().get(keys::correlation_id) && !message.metadata().get(keys::reply_to);
+    const bool needs_json = is_bare || config_.id_field.is(sdk::json_kind::text);
+    require_size(message.payload().size(), 8 * largest_document);  // JSON may be that much longer
+    std::optional<parsed_json> parsed;
+    try {
+        if (needs_json || config_.format == form::json) parsed.emplace(message.text());
+    } catch (const sdk::failure&) {
+        if (needs_json) throw;
+    }
+    whole_.clear();
+    add_id(message, parsed);
+    if (is_bare)
+        parsed->object().each(
+            [&, has_id = !whole_.is_empty()](std::string_view key, value one) { whole_.add(key, has_id && key == "_id" ? value() : one); });
+    else
+        wrap(message, address, parsed);
+    require_size(whole_.get()->len + (is_bare ? 0 : room_for_a_claim), largest_document);
+    return whole_;
+}
+
+void document_writer::add_id(sdk::message_view message, const std::optional<parsed_json>& parsed) {
+    if (const auto number = config_.id_field.as_integer<std::uint32_t>()) {
+        if (!host_.render({number}, message.raw(), text_)) throw sdk::rejected("id_field: the message has not what the template asks for");
+        whole_.add("_id", text_);
+    } else if (config::is_set(config_.id_field)) {
+        const value id = parsed->object()[config_.id_field.text.c_str()];
+        if (!id.exists() || id.is(BSON_TYPE_NULL)) throw sdk::rejected("id_field: the payload has no \"", config_.id_field.text, '"');
+        whole_.add("_id", id);
+    }
+}
+
+void document_writer::wrap(sdk::message_view message, const broker::addressing* address, const std::optional<parsed_json>& parsed) {
+    broker::text_headers headers = broker::text_headers_of(dialect, message, address);
+    if (address) headers[broker::id_header] = broker::hex_of(message.id().data());
+    // The `type` of a message stays. What would be read back as something else beside it is stored as bytes.
+    value payload = value::binary(message.payload());
+    if (config_.format == form::json && parsed && !parsed->get().is(BSON_TYPE_BINARY)) {
+        if (headers.emplace(keys::type, "json").first->second == "json" || !parsed->get().is(BSON_TYPE_UTF8)) payload = parsed->get();
+    } else if (config_.format == form::text && sdk::is_utf8(message.text())) {
+        if (headers.emplace(keys::type, "text").first->second != "json") payload = message.text();
+    }
+    metadata_.clear();
+    for (const auto& [name, text] : headers) metadata_.add(name, text);
+    sdk::message_id order;
+    sdk::make_uuid(order.data());
+    const value unique = value::binary(order, BSON_SUBTYPE_UUID);
+    if (whole_.is_empty()) whole_.add("_id", address || !message.has_id() ? unique : value::binary(message.id(), BSON_SUBTYPE_UUID));
+    whole_.add("payload", payload).add("metadata", metadata_).add("insert_order", unique).add("locked_until", nullptr);
+    whole_.add("created_at", value::date(static_cast<std::int64_t>(host_.wall() / 1'000'000)));
+}
+
+void document_reader::read(value stored) try {
+    head.clear();
+    if (is_wrapped(stored)) return unwrap(stored);
+    head.text(keys::original_format, "raw");
+    if (config_.reading() == mode::queue && stored["claim_token"].exists()) {
+        document own;
+        stored.each([&](std::string_view key, value one) { own.add(key, key == "locked_until" || key == "claim_token" ? value() : one); });
+        payload = text_ = json_of(own, config_.extended_json);
+    } else {
+        payload = text_ = json_of(stored, config_.extended_json);
+    }
+} catch (const sdk::failure& why) {
+    payload = stored.bytes();
+    head.set_fault(sdk::join("the BSON of a document of ", config_.name(), ": ", why.what()));
+}
+
+void document_reader::unwrap(value stored) {
+    std::ranges::copy(sdk::bytes_of(stored[stored["_id"].is_uuid() ? "_id" : "insert_order"].bytes()), head.id.emplace().begin());
+    stored["metadata"].each([&](std::string_view name, value one) { head.header(dialect, name, one.bytes(), left_out_); });
+    const value body = stored["payload"];
+    const bool is_plain = body.is(BSON_TYPE_BINARY) || (body.is(BSON_TYPE_UTF8) && stored["metadata.type"].bytes() != "json");
+    // It was JSON before, whose numbers others store as int64.
+    payload = is_plain ? body.bytes()
+                       : (text_ = json_of(body, config_.extended_json == json_style::exact ? json_style::relaxed : config_.extended_json));
+}
+
+}  // namespace mqb::mongodb

@@ -1,0 +1,45 @@
+// stored_form: a message as a document, and a document as a message.
+#pragma once
+
+#include "extended_json.hpp"
+
+#include <mqb/sdk/broker/headers.hpp>
+
+namespace mqb::mongodb {
+
+// Threads: one.
+class document_writer {
+public:
+    document_writer(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
+    // Valid until the next call. With an address it has an `_id` of its own. Throws rejected.
+    const document& of(sdk::message_view message, const broker::addressing* address);
+
+private:
+    void add_id(sdk::message_view message, const std::optional<parsed_json>& parsed);
+    void wrap(sdk::message_view message, const broker::addressing* address, const std::optional<parsed_json>& parsed);
+
+    const sdk::host_ref host_;
+    const config& config_;
+    document whole_, metadata_;
+    std::string text_;
+};
+
+// Threads: one.
+class document_reader {
+public:
+    document_reader(sdk::host_ref host, const config& with) : config_(with), left_out_(host) {}
+    // One that cannot be a text is a broken record, with its BSON. The payload may borrow from the document.
+    void read(value stored);
+
+    broker::arrival head;
+    std::string_view payload;
+
+private:
+    void unwrap(value stored);
+
+    const config& config_;
+    broker::omissions left_out_;
+    std::string text_;
+};
+
+}  // namespace mqb::mongodb
