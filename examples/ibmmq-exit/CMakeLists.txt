@@ -1,0 +1,8 @@
+# A plugin with user exits for the endpoint ibmmq. Builds alone too, against an installation.
+if(NOT TARGET mqb::sdk)
+    cmake_minimum_required(VERSION 3.25)
+    project(mqb_transaction_code LANGUAGES C)
+    find_package(mqbridge-sdk REQUIRED)
+endif()
+set(MQB_PLUGIN_OUTPUT_DIR "${CMAKE_CURRENT_BINARY_DIR}")
+mqb_add_plugin(transaction_code SOURCES transaction_code.c LIBS $<TARGET_NAME_IF_EXISTS:mqb_mqi> NO_INSTALL)

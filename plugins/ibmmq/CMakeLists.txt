@@ -1,0 +1,14 @@
+# ibmmq: IBM MQ, through its client library, which is opened at run time: no file of IBM is needed here. Builds alone too, against the installed SDK.
+if(NOT TARGET mqb::sdk)
+    cmake_minimum_required(VERSION 3.25)
+    project(mqb_ibmmq LANGUAGES CXX)
+    find_package(mqbridge-sdk REQUIRED)
+endif()
+
+# Our declarations of the MQI, which authors of exits need too.
+add_library(mqb_mqi INTERFACE)
+target_include_directories(mqb_mqi INTERFACE include)
+install(DIRECTORY include/ DESTINATION include COMPONENT development)
+
+mqb_add_plugin(ibmmq LIBS mqb_mqi ${CMAKE_DL_LIBS}
+    SOURCES code_page.cpp config.cpp connection.cpp consumer.cpp library.cpp message_reader.cpp message_writer.cpp plugin.cpp properties.cpp publisher.cpp reason.cpp user_exit.cpp)

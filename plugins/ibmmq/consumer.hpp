@@ -1,0 +1,67 @@
+// consumer: gets from a queue or a subscription. A batch is one unit of work, together with its replies and what it moves to the backout queue.
+#pragma once
+
+#include "connection.hpp"
+#include "message.hpp"
+
+#include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/promises.hpp>
+
+namespace mqb::ibmmq {
+
+// A message as it came. Its properties and data only where there is a backout queue.
+struct receipt {
+    MQMD descriptor;
+    std::vector<property> properties;
+    std::string data;
+};
+
+class consumer final : public broker::consumer<receipt> {
+public:
+    consumer(const sdk::context& made, const config& with)
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), exits_(made, config_) {}
+    ~consumer() override { stop(); }
+    static sdk::promises promise(const config& with);
+
+private:
+    enum class ending { none, commit, back_out };
+
+    void open() override;
+    void close() noexcept override;
+    void serve() override {}
+    pollfd watched() override { return {-1, 0, 0}; }
+    void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
+    bool is_drained() override { return is_empty_; }
+    bool record(const receipt& of, const sdk::settle_entry& entry) override;
+    void reply(const receipt& of, sdk::message_view, sdk::message_view answer) override;
+    void give_back(const receipt&) override { ending_ = ending::back_out; }
+    void flush() override;
+    std::optional<std::uint64_t> lag() override;
+
+    void open_attributes(std::string_view name);
+    MQGMO get_options(bool waits) const;
+    void note_no_message(MQLONG reason, bool is_in_group);
+    void add(sdk::batch& to, std::vector<receipt>& receipts, const MQGMO& options, completion got);
+    std::string move_to_backout_queue(const wire_message& message);
+    void send_back(const MQMD& question, wire_message& answer, const MQPMO& options);
+    void report_action(const MQMD& of, bool is_positive);
+    void require_unit_of_work(completion done);
+
+    const config config_;
+    user_exit exits_;
+    std::optional<connection> connection_;
+    MQHOBJ queue_ = MQHO_NONE;
+    std::optional<MQHOBJ> attributes_;
+    MQLONG threshold_ = 0;
+    std::optional<std::string> backout_queue_;
+    wire_message got_;
+    message_reader reader_{host(), config_};
+    message_writer writer_{host(), config_};
+    ending ending_ = ending::none;  // of the unit of work, at the next flush
+    std::uint32_t taken_ = 0, most_in_unit_ = UINT32_MAX;
+    bool is_empty_ = false, is_inhibited_ = false, has_moved_ = false;
+    std::string stuck_;  // why a message that was rejected could go nowhere
+    broker::clock::time_point not_before_;
+};
+
+}  // namespace mqb::ibmmq

@@ -1,0 +1,138 @@
+#include "message.hpp"
+
+namespace mqb::ibmmq {
+
+namespace {
+
+constexpr std::string_view fields[] = {keys::correlation_id, keys::reply_to,  keys::priority,       keys::persistent,
+                                       keys::expiry,         keys::timestamp, keys::original_format};
+constexpr broker::dialect dialect{"ibmmq.", fields};
+// The first hop has sent these: who has asked for one report gets one.
+constexpr MQLONG reports_of_a_hop = MQRO_COA_WITH_FULL_DATA | MQRO_COD_WITH_FULL_DATA;
+
+// "ID:" and 48 digits, or the bytes themselves.
+bool fill_id(unsigned char (&id)[24], std::string_view text) {
+    std::string bytes;
+    for (std::size_t at = 3; text.starts_with("ID:") && text.size() == 51 && at < text.size(); at += 2)
+        if (const auto byte = broker::number_in<std::uint8_t>(text.substr(at, 2), 16)) bytes += static_cast<char>(*byte);
+    return bytes.size() == sizeof id ? fill(id, bytes) : !text.empty() && !text.ends_with('\0') && fill(id, text);
+}
+
+void fill_put_time(MQMD& to, sdk::time_point time) {
+    std::string digits;
+    sdk::append_rfc3339(digits, time);
+    std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
+    digits.resize(16, '0');
+    fill(to.PutDate, digits.substr(0, 8));
+    fill(to.PutTime, digits.substr(8));
+}
+
+}  // namespace
+
+wire_message& message_writer::of(sdk::message_view message, const MQMD* question) {
+    MQMD& to = made_.descriptor = {
+        .Version = 2, .CodedCharSetId = ccsid_utf8, .Persistence = config_.persistent ? MQPER_PERSISTENT : MQPER_NOT_PERSISTENT};
+    made_.properties.clear();
+    made_.data = message.text();
+    if (config_.format) fill(to.Format, *config_.format);
+    if (!config_.format && question && text_in(question->Format) == "MQSTR") fill(to.Format, "MQSTR");
+    if (message.has_id()) fill(to.MsgId, id_mark), std::ranges::copy(message.id(), to.MsgId + id_mark.size());
+    if (config_.pass_context) fill_put_time(to, sdk::time_point::from_ns(static_cast<std::int64_t>(host_.wall())));
+    const bool is_from_mq = message.metadata().get(keys::message_id).has_value(), is_addressed = question || config_.request_reply;
+    const auto field = [&](const sdk::metadata_entry& entry) {
+        if (entry.key().starts_with(dialect.prefix)) return take_own(entry), true;
+        return (is_addressed && broker::addressing::replaces(entry.key())) || take_canonical(entry, is_from_mq);
+    };
+    broker::each_header(dialect, message, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
+        if (config_.properties) made_.properties.push_back(property_of(name, entry));
+    });
+    if (config_.properties && broker::is_tombstone(message))
+        made_.properties.push_back(
+            property_of(keys::tombstone, *sdk::metadata_block().text(keys::tombstone, "true").view().get(keys::tombstone)));
+    if (config_.reply_queue) fill(to.ReplyToQ, *config_.reply_queue), fill(to.ReplyToQMgr, "");
+    if (config_.reply_queue_manager) fill(to.ReplyToQMgr, *config_.reply_queue_manager);
+    to.Report = (to.Report & ~reports_of_a_hop) | reports_;
+    if (config_.segmentation) to.MsgFlags |= MQMF_SEGMENTATION_ALLOWED;
+    convert_text();
+    if (std::ssize(made_.data) > config_.max_message_size)
+        throw sdk::rejected(made_.data.size(), " bytes are more than max_message_size, ", config_.max_message_size);
+    if (question) answer_to(*question, MQMT_REPLY, to);
+    return made_;
+}
+
+// False: its field does not take the value.
+bool message_writer::take_canonical(const sdk::metadata_entry& entry, bool is_from_mq) {
+    MQMD& to = made_.descriptor;
+    const std::string_view key = entry.key();
+    if (key == keys::original_format) return true;  // no reason for an MQRFH2
+    if (std::string scratch; key == keys::correlation_id) return fill_id(to.CorrelId, broker::bytes_form(entry, scratch));
+    if (key == keys::reply_to) return is_object_name(entry.value()) && fill(to.ReplyToQ, entry.value());
+    if (key == keys::priority) {
+        const std::int64_t priority = broker::number_of(entry).value_or(-1);
+        if (priority >= 0) to.Priority = static_cast<MQLONG>(std::min<std::int64_t>(priority, 9));
+        return priority >= 0 && priority <= 9;
+    }
+    if (key == keys::persistent) {
+        const auto flag = broker::flag_of(entry);
+        if (flag) to.Persistence = *flag ? MQPER_PERSISTENT : MQPER_NOT_PERSISTENT;
+        return flag.has_value();
+    }
+    const auto time = broker::time_of(entry);
+    if (!time) return false;
+    if (key == keys::timestamp) return config_.pass_context ? (fill_put_time(to, *time), true) : is_from_mq;
+    to.Expiry = static_cast<MQLONG>(
+        std::clamp<std::int64_t>((time->ms() - static_cast<std::int64_t>(host_.wall() / 1'000'000)) / 100, 1, 999'999'999));
+    return true;
+}
+
+void message_writer::take_own(const sdk::metadata_entry& entry) {
+    MQMD& to = made_.descriptor;
+    const std::string_view key = entry.key(), text = entry.value();
+    const auto set = [&](MQLONG& field) {
+        const auto number = broker::number_of(entry);
+        return number && std::in_range<MQLONG>(*number) && (field = static_cast<MQLONG>(*number), true);
+    };
+    bool fits = true;
+    if (const auto* found = std::ranges::find(number_fields, key, &number_field::key); found != std::end(number_fields))
+        fits = set(to.*found->member);
+    if (key == keys::ccsid) fits = set(to.CodedCharSetId);
+    if (key == keys::encoding) fits = set(to.Encoding);
+    if (key == keys::message_id) fits = fill_id(to.MsgId, text);
+    if (key == keys::group_id) fits = fill_id(to.GroupId, text);
+    if (key == keys::format) fits = text.empty() || fill(to.Format, text);
+    if (key == keys::reply_manager) fits = fill(to.ReplyToQMgr, text);
+    if (key == keys::user) fits = fill(to.UserIdentifier, text);
+    if (key == keys::application) fits = fill(to.PutApplName, text);
+    if (key == keys::identity) fits = fill(to.ApplIdentityData, text);
+    if (key.starts_with(folder_prefix) && config_.properties) made_.properties.push_back(property_of(key, entry));
+    if (!fits) throw sdk::rejected("its field does not take the value of the metadata ", key);
+}
+
+void message_writer::convert_text() {
+    MQMD& to = made_.descriptor;
+    if (!config_.ccsid || to.CodedCharSetId != ccsid_utf8 || text_in(to.Format) != "MQSTR") return;
+    const auto text = converter_.convert(made_.data, ccsid_utf8, *config_.ccsid);
+    if (!text) throw sdk::rejected("it is no UTF-8, or has a character that the code page ", *config_.ccsid, " lacks");
+    made_.data = *text;
+    to.CodedCharSetId = *config_.ccsid;
+    to.Encoding = MQENC_NATIVE;
+}
+
+void answer_to(const MQMD& question, MQLONG type, MQMD& answer) {
+    const bool passes_expiry = (question.Report & MQRO_PASS_DISCARD_AND_EXPIRY) != 0;
+    MQMD made{.Version = 2,
+              .Report = passes_expiry ? question.Report & MQRO_DISCARD_MSG : 0,
+              .MsgType = type,
+              .Expiry = passes_expiry ? question.Expiry : MQEI_UNLIMITED,
+              .Feedback = answer.Feedback,
+              .Encoding = answer.Encoding,
+              .CodedCharSetId = answer.CodedCharSetId,
+              .Priority = question.Priority,
+              .Persistence = question.Persistence};
+    fill(made.Format, text_in(answer.Format));
+    if (question.Report & MQRO_PASS_MSG_ID) fill(made.MsgId, bytes_in(question.MsgId));
+    fill(made.CorrelId, bytes_in(question.Report & MQRO_PASS_CORREL_ID ? question.CorrelId : question.MsgId));
+    answer = made;
+}
+
+}  // namespace mqb::ibmmq

@@ -1,0 +1,46 @@
+// publisher: puts to a queue or a topic. A batch is one unit of work, whose commit confirms its messages.
+#pragma once
+
+#include "connection.hpp"
+#include "message.hpp"
+
+#include <mqb/sdk/broker/publisher.hpp>
+
+namespace mqb::ibmmq {
+
+class publisher final : public broker::publisher {
+public:
+    publisher(const sdk::context& made, const config& with)
+        : broker::publisher(made, with), config_(with.in_route(made)), exits_(made, config_) {}
+    ~publisher() override { stop(); }
+
+private:
+    void open() override;
+    void close() noexcept override;
+    void serve() override;
+    pollfd watched() override { return {-1, 0, 0}; }
+    bool publish(broker::ticket number, sdk::message_view message) override;
+    void flush() override;
+
+    void make_question(MQMD& descriptor, MQPMO& options) const;
+    void remember(broker::ticket number, const MQMD& question);
+    bool take_answer(std::string_view correlation, bool waits);
+
+    const config config_;
+    user_exit exits_;
+    std::optional<connection> connection_;
+    MQHOBJ target_ = MQHO_NONE, answers_ = MQHO_NONE;
+    message_writer writer_{host(), config_};
+    message_reader reader_{host(), config_};
+    std::vector<broker::ticket> uncommitted_;
+    bool is_held_up_ = false;  // by a queue that is full or inhibited
+
+    std::string reply_queue_;
+    bool owns_reply_queue_ = false;
+    std::map<std::string, broker::ticket, std::less<>> tickets_;  // by the CorrelId of their answers
+    std::vector<std::string> unanswered_;                         // keys of that, the oldest first
+    std::deque<std::string> ended_;                               // the latest others, so that what comes late or twice is counted
+    broker::pace swept_;
+};
+
+}  // namespace mqb::ibmmq
