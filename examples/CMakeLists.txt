@@ -29,3 +29,6 @@ mqb_add_example(embed-endpoint embed_endpoint "order 1\norder 2\norder 3\nbillin
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME example.quoted COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/quoted_test.py" "${PROJECT_SOURCE_DIR}")
 set_tests_properties(example.quoted PROPERTIES LABELS unit TIMEOUT 30)
+if(TARGET mqb_mqi)
+    add_subdirectory(ibmmq-exit)
+endif()

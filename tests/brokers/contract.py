@@ -9,9 +9,7 @@ import servers
 from routes import LONG, file, numbers, route
 
 
-class Contract:
-    takes_locked_keys = True
-
+class Queues:
     def competitor(self, number):
         """An input that shares the queue with those of other numbers."""
         return self.server.input(self.name)
@@ -97,41 +95,24 @@ class Contract:
     def after_competitors(self, names):
         pass
 
-    def test_C106_answers_reach_their_caller_and_late_ones_nobody(self):
-        def responder(number, condition, *more):
-            return route(self.subscriber(number) | {"middlewares": [{"filter": condition}]},
-                         {"response": {}, "middlewares": [{"transform": {"expression": "{echo: n}"}}, *more]})
+    def test_C106_nothing_grows_with_the_calls(self):
+        def memory_after(calls):
+            self.append(numbers(calls))
+            wanted.extend(numbers(calls))
+            self.until(lambda: len(self.lines()) >= len(wanted))
+            return self.memory_of(asker)
 
         self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)
-        responders = self.host(once=responder(1, "n % 10 > 1"), twice=responder(2, "n % 10 > 7"),
-                               late=responder(3, "n == 1", {"delay": {"delay_ms": 3500}}))
-        for name in ("once", "twice", "late"):
-            self.until_state(responders, name=name)
-        self.until_subscribed(responders)
-        self.append(json.dumps({"message_id": n + 1, "payload": f'{{"n":{n}}}', "metadata": {"correlation_id": f"c{n % 2}"}}) for n in range(100))
-        ask = {"to": self.asker(request_reply=True, request_timeout_ms=3000), "forward_to": file("out", format="text")}
-        asker = self.host(r=route(file("in", format="text"), {"request": ask}, batch_size=1, send_window=100))
-        self.assertTrue(asker.wait_for("an answer came too late"))
-        self.until(lambda: len(self.lines()) == 100)
+        self.until_subscribed(self.until_state(self.host(r=route(self.subscriber(1), {"response": {}}))), ["r"])
+        ask, wanted = {"to": self.asker(request_reply=True), "forward_to": file("out")}, []
+        asker = self.host(r=route(self.append([]), {"request": ask}, batch_size=50))
+        before, after = memory_after(5000), memory_after(50000 if LONG else 10000)
         self.stop(asker)
-        self.assertIn("answers that were dropped: 1 late, 20 repeated", asker.text)
-        for row in map(json.loads, self.lines()):
-            n = int(row["message_id"].replace("-", ""), 16) - 1
-            self.assertEqual((json.loads(row["payload"]), row["metadata"]["correlation_id"]), ({"echo" if n % 10 > 1 else "n": n}, f"c{n % 2}"))
-            self.assertEqual("no answer within 3000 ms" in row["metadata"].get("mqb.request.error", ""), n % 10 <= 1, row)
+        self.assertEqual((sorted(self.lines()), asker.ledgers()["r"].get("counts")), (sorted(wanted), None))
+        self.assertLess(after - before, 4096, "KiB")
 
-    def until_subscribed(self, responders):
+    def until_subscribed(self, responders, names):
         pass
-
-    def test_C036_a_stop_does_not_wait_for_a_server_that_never_answers(self):
-        with socket.create_server(("127.0.0.1", 0)) as mute:
-            url = self.server.url(port=mute.getsockname()[1])
-            running = self.host(r=route(self.server.input(self.name, url=url), self.server.output(self.name, url=url)))
-            mute.settimeout(60)
-            with mute.accept()[0]:
-                began = time.monotonic()
-                self.stop(running)
-                self.assertLess(time.monotonic() - began, 5)
 
     def test_C016_a_stop_with_the_broker_down_ends_and_loses_nothing(self):
         source, target = self.prepare()
@@ -144,6 +125,44 @@ class Contract:
             self.assertEqual(running.ledgers()["r"]["returned"], 100, running.text)
         self.drain(self.append([]), target)
         self.assert_all(self.received(source), numbers(100))
+
+
+class Contract(Queues):
+    """And where there is a socket, and questions can be broadcast."""
+    takes_locked_keys = True
+
+    def test_C106_answers_reach_their_caller_and_late_ones_nobody(self):
+        def responder(number, condition, *more):
+            return route(self.subscriber(number) | {"middlewares": [{"filter": condition}]},
+                         {"response": {}, "middlewares": [{"transform": {"expression": "{echo: n}"}}, *more]})
+
+        self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)
+        responders = self.host(once=responder(1, "n % 10 > 1"), twice=responder(2, "n % 10 > 7"),
+                               late=responder(3, "n == 1", {"delay": {"delay_ms": 3500}}))
+        for name in ("once", "twice", "late"):
+            self.until_state(responders, name=name)
+        self.until_subscribed(responders, ("once", "twice", "late"))
+        self.append(json.dumps({"message_id": n + 1, "payload": f'{{"n":{n}}}', "metadata": {"correlation_id": f"c{n % 2}"}}) for n in range(100))
+        ask = {"to": self.asker(request_reply=True, request_timeout_ms=3000), "forward_to": file("out", format="text")}
+        asker = self.host(r=route(file("in", format="text"), {"request": ask}, batch_size=1, send_window=100))
+        self.assertTrue(asker.wait_for("an answer came too late"))
+        self.until(lambda: len(self.lines()) == 100)
+        self.stop(asker)
+        self.assertEqual(asker.ledgers()["r"]["counts"], {"answers_late": 1, "answers_repeated": 20})
+        for row in map(json.loads, self.lines()):
+            n = int(row["message_id"].replace("-", ""), 16) - 1
+            self.assertEqual((json.loads(row["payload"]), row["metadata"]["correlation_id"]), ({"echo" if n % 10 > 1 else "n": n}, f"c{n % 2}"))
+            self.assertEqual("no answer within 3000 ms" in row["metadata"].get("mqb.request.error", ""), n % 10 <= 1, row)
+
+    def test_C036_a_stop_does_not_wait_for_a_server_that_never_answers(self):
+        with socket.create_server(("127.0.0.1", 0)) as mute:
+            url = self.server.url(port=mute.getsockname()[1])
+            running = self.host(r=route(self.server.input(self.name, url=url), self.server.output(self.name, url=url)))
+            mute.settimeout(60)
+            with mute.accept()[0]:
+                began = time.monotonic()
+                self.stop(running)
+                self.assertLess(time.monotonic() - began, 5)
 
     def test_C107_tls_and_passwords_are_checked_and_never_shown(self):
         server = self.enterContext(type(self.server)(is_secure=True))

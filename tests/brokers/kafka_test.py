@@ -21,8 +21,8 @@ class Kafka(contract.Contract, routes.Case):
     def subscriber(self, number):
         return self.server.input(self.name, group_id=f"{self.name}-{number}")
 
-    def until_subscribed(self, responders):
-        for name in ("once", "twice", "late"):
+    def until_subscribed(self, responders, names):
+        for name in names:
             self.assertTrue(responders.wait_for(f"{name}.*partitions assigned"))
 
     def administer(self, what, *items):
@@ -56,6 +56,25 @@ class Kafka(contract.Contract, routes.Case):
     def committed(self):
         return self.reader().committed([kafka.TopicPartition(self.name, 0)], bridge.PATIENCE)[0].offset
 
+    def test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(self):
+        window, sent = {"middlewares": [{"buffer": {"max_messages": 10000, "max_delay_ms": 5000 if LONG else 1000}}]}, []
+
+        def grows(name):
+            size = len(self.lines(name))
+            self.until(lambda: sent.extend(more := numbers(10, len(sent))) or self.append(more) and len(self.lines(name)) > size)
+
+        self.until_state(self.host(r=route(self.append([]), self.server.output(self.name, partitions=8))))
+        hosts = []
+        for name in "ab":
+            hosts.append(self.host(r=route(self.server.input(self.name), file(name) | window, send_window=1000)))
+            grows(name)
+        self.stop(hosts[1])
+        grows("a")
+        self.until(lambda: len(set(self.lines("a", "b"))) == len(sent))
+        self.stop(hosts[0])
+        self.assertIn("partitions revoked: 4", hosts[0].text)
+        self.assert_all(self.lines("a", "b"), sent, most_repeats=len(sent) // 2)
+
     def test_C003_nothing_is_committed_past_a_message_that_fails(self):
         source = self.server.input(self.topic(), consumer_options=[["group.instance.id", "one"]])
         self.produce(numbers(10))
@@ -77,6 +96,12 @@ class Kafka(contract.Contract, routes.Case):
         self.assertEqual(self.records(self.name + "-out"), wanted)
         self.drain(file("envelopes", format="normal"), self.server.output(self.topic("-back")))
         self.assertEqual([one[:3] for one in self.records(self.name + "-back")], [one[:3] for one in wanted])
+
+    def test_a_record_with_more_headers_than_a_message_takes_is_a_dead_letter(self):
+        source = self.server.input(self.topic())
+        self.produce([{"value": "many", "headers": [("h", b"")] * 5000}, "behind it"])
+        (letter,) = self.dead_letters(self.drain(source, file("out")))
+        self.assertEqual((self.lines(), "more than 4080 headers" in letter["error"]), (["behind it"], True))
 
     def test_C010_a_record_that_is_too_large_fails_alone(self):
         lines = [f"{n:0100}" for n in range(9)]

@@ -1,5 +1,6 @@
 """mqtt against Mosquitto, in 3.1.1 and 5."""
 import json
+import socket
 import subprocess
 
 from paho.mqtt import client as paho
@@ -132,6 +133,16 @@ class Mqtt(contract.Contract, routes.Case):
             for key, is_right in (("c0ffee00c0ffee", True), ("c0ffee00c0ffef", False)):
                 done = self.check(server.input(self.name, url=server.url(port=port), psk=key, psk_identity="ada"), None, "--connect")
                 self.assertEqual(done.returncode == 0, is_right, done.stdout + done.stderr)
+
+    def test_an_older_broker_is_named(self):
+        with socket.create_server(("127.0.0.1", 0)) as older:
+            running = self.host("--drain", r=route(self.server.input(self.name, url=self.server.url(port=older.getsockname()[1])), None))
+            older.settimeout(bridge.PATIENCE)
+            with older.accept()[0] as link:
+                link.recv(1000)
+                link.sendall(b"\x20\2\0\1")  # CONNACK of 3.1.1: unacceptable protocol version
+                self.assertEqual(running.end(), 1)
+        self.assertIn("protocol: v3", running.text)
 
     def test_bad_input(self):
         self.assert_refused([("output", {"topic": "a/+"}, "is none to publish to"), ("input", {"topic": "a/#/b"}, "is no filter"),

@@ -56,13 +56,13 @@ class Nats(contract.Contract, routes.Case):
     def test_C021_attempts_are_spaced_and_hold_nobody_up(self):
         self.send(numbers(6), self.server.output(self.name))
         target = {"switch": {"when": [{"if": "$root == 0", "to": self.scripted(*[{"answer": "again"}] * 9)}], "default": file("out")}}
-        running = self.drain(self.server.input(self.name, durable="d", source_metadata=True), target | {"middlewares": [{"retry": {"max_attempts": 5, "jitter": 0}}]}, max_deliveries=1)
+        running = self.drain(self.server.input(self.name, durable="d", source_metadata=True), target, max_deliveries=5)
         times = [at for at, _ in self.sends()]
         self.assertEqual((len(times), self.lines()), (5, numbers(5, 1)))
         for n in range(4):
             self.assertGreaterEqual(times[n + 1] - times[n], 100 * (n + 1))
         (letter,) = self.dead_letters(running)
-        self.assertIn("after 5 attempts", letter["error"])
+        self.assertEqual(letter["attempts"], 5)
         self.assertIn(f"{self.name}.all", self.bridge("dlq", "show", letter["id"], "--json", "--state-dir", running.state).stdout)
         self.until(lambda: self.consumer()["num_ack_pending"] == 0)
 
@@ -79,6 +79,7 @@ class Nats(contract.Contract, routes.Case):
         running = self.drain(file("in", format="text"), self.server.output(self.name, deduplicate=True))
         self.assertEqual(running.ledgers()["r"]["duplicate"], 1)
         self.assertEqual(running.text.count("is left out"), 1, running.text)
+        self.assertEqual(running.ledgers()["r"]["counts"], {"headers_left_out": 4})
         self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "text")], [{"a": "1", "nats.msg_id": f"{7:032}@{self.name}.all"}])
 
     def test_a_copy_within_one_stream_is_no_duplicate_whatever_its_headers(self):
@@ -118,6 +119,10 @@ class Nats(contract.Contract, routes.Case):
                 running = self.send(["x"], server.output(self.name, no_jetstream=True, **fields), code=1 if error else 0)
                 self.assertIn(error or "", running.text)
                 self.assertEqual(running.ledgers()["r"]["delivered"], 0 if error else 1)
+
+    def test_an_older_server_is_named(self):
+        with servers.Nats("no_header_support: true") as server:
+            self.assertIn("needs NATS 2.2", self.send(["x"], server.output(self.name, no_jetstream=True), code=1).text)
 
     def test_bad_input(self):
         self.assert_refused([("output", {"subject": "a.*"}, '"a.*" is none'), ("input", {"subject": "a b"}, '"a b" is none'),

@@ -1,7 +1,15 @@
 """`mqbridge copy` from each broker to each: payloads, ids and canonical keys arrive as they were."""
+import contextlib
+import datetime
 import json
+import subprocess
 import urllib.parse
 import uuid
+from unittest import mock
+
+import confluent_kafka
+import pika
+import zmq
 
 import bridge
 import routes
@@ -20,8 +28,45 @@ def uri(endpoint):
 
 
 class Pairs(routes.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.all = {kind.type: cls.enterClassContext(kind()) for kind in (servers.Rabbit, servers.Kafka, servers.Mosquitto, servers.Nats)}
+
+    def headers_in_kafka(self, source):
+        kafka = self.all["kafka"]
+        self.assertNotIn("counts", self.drain(source, kafka.output(self.name, partitions=1, message_id_header="never")).ledgers()["r"])
+        with contextlib.closing(confluent_kafka.Consumer({"bootstrap.servers": kafka.url(), "group.id": "g", "enable.auto.commit": False})) as reader:
+            reader.assign([confluent_kafka.TopicPartition(self.name, 0, 0)])
+            return reader.poll(bridge.PATIENCE).headers()
+
+    def test_C031_headers_of_amqp_have_their_text_forms_in_kafka(self):
+        source, _ = self.prepare(server=self.all["amqp"])
+        forms = {"void": (None, None), "bool": (True, b"true"), "int": (-3, b"-3"), "time": (datetime.datetime(2020, 1, 2), b"2020-01-02T00:00:00Z"),
+                 "bytes": (b"\xff\0", b"\xff\0"), "table": ({"a": {"b": "c"}}, b'{"a":{"b":"c"}}'), "array": ([None, None], b"[null,null]")}
+        with pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.all["amqp"].port)) as link:
+            link.channel().basic_publish("", self.name, b"x", pika.BasicProperties(headers={k: v[0] for k, v in forms.items()}, priority=5, type="t"))
+        self.assertEqual(dict(self.headers_in_kafka(source)), {k: v[1] for k, v in forms.items()} | {"priority": b"5", "type": b"t"})
+
+    def test_C039_properties_of_mqtt_are_headers_in_kafka(self):
+        source, _ = self.prepare(server=self.all["mqtt"])
+        properties = [["content-type", "text/plain"], ["response-topic", "back"], ["correlation-data", b"\xff\x10"], ["payload-format-indicator", "1"],
+                      ["message-expiry-interval", "600"], ["user-property", "k", "1"], ["user-property", "k", "2"], ["user-property", "x", ""]]
+        subprocess.run(["mosquitto_pub", "-L", f"{self.all['mqtt'].url()}/{self.name}", "-V", "5", "-q", "1", "-m", "x",
+                        *(word for one in properties for word in ("-D", "publish", *one))], check=True)
+        headers = self.headers_in_kafka(source)
+        self.assertEqual(headers[-3:], [("k", b"1"), ("k", b"2"), ("x", b"")])
+        self.assertEqual(dict(headers[:-3]), {"content_type": b"text/plain", "reply_to": b"back", "correlation_id": b"\xff\x10", "mqtt.payload_format": b"1", "expiry": mock.ANY})
+
+    def test_C053_the_parts_of_zeromq_are_headers_in_kafka(self):
+        with zmq.Context() as context, context.socket(zmq.PUSH) as writer:
+            writer.linger = 0
+            writer.connect(url := f"ipc://{self.folder}/socket")
+            writer.send_multipart([b"topic", b"", b"\0\xff", b"body"])
+            self.assertEqual(self.headers_in_kafka({"zeromq": {"url": url, "bind": True, "format": "multipart"}}),
+                             [("zeromq.parts", b"4"), ("zeromq.part.0", b"topic"), ("zeromq.part.1", b""), ("zeromq.part.2.base64", b"AP8=")])
+
     def test_all_sixteen(self):
-        running = [self.enterContext(kind()) for kind in servers.ALL]
+        running = self.all.values()
         self.append(map(json.dumps, ROWS))
         firsts, seconds = ([self.prepare(name, server) for server in running] for name in ("first", "second"))
         for source, before in firsts:

@@ -2,6 +2,8 @@
 import itertools
 import json
 import os
+import pathlib
+import re
 import uuid
 
 import bridge
@@ -84,6 +86,10 @@ class Case(bridge.Case):
     def status(self, running, name="r"):
         done = self.bridge("status", "--json", "--state-dir", running.state)
         return json.loads(done.stdout)["routes"].get(name, {}) if done.returncode == 0 else {}
+
+    def memory_of(self, running):
+        """KiB."""
+        return int(re.search(r"RssAnon:\s*(\d+)", pathlib.Path(f"/proc/{running.process.pid}/status").read_text())[1])
 
     def until_state(self, running, state="running", name="r"):
         self.until(lambda: self.status(running, name).get("state") == state)

@@ -1,16 +1,19 @@
 """servers: real brokers on free ports, in scratch folders, and how a route file names a queue on each."""
 import contextlib
+import fcntl
 import os
 import pathlib
 import random
 import shutil
 import signal
 import socket
+import sqlite3
 import subprocess
 import tempfile
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
+CACHE = os.environ.get("MQB_BROKER_CACHE") or os.environ.get("XDG_CACHE_HOME", os.path.expanduser("~/.cache")) + "/mqbridge-brokers"
 PASSWORD = "S3cr3t%21+x"
 
 
@@ -30,6 +33,7 @@ def make_certificates(folder):
     signed = "-CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:localhost"
     for name, how in (("ca", ""), ("stranger", ""), ("server", signed), ("client", signed)):
         openssl(f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN={name} -keyout {name}.key -out {name}.pem {how}")
+        (folder / f"{name}.both").write_text((folder / f"{name}.key").read_text() + (folder / f"{name}.pem").read_text())
     openssl(f"pkey -in client.key -aes128 -passout pass:{PASSWORD} -out locked.key")
 
 
@@ -37,9 +41,10 @@ class Server:
     """A context manager. `port` is its own; `front` the one that clients are told, where a proxy or TLS stands there."""
     type = script = program = None
     keeps_all_when_killed = True
+    has_socket = True
 
     def __init__(self, extra="", front=None, is_secure=False):
-        if not shutil.which(self.program, path=os.environ["PATH"] + ":/usr/sbin"):
+        if self.program and not shutil.which(self.program, path=os.environ["PATH"] + f":/usr/sbin:{CACHE}/mongodb/bin"):
             raise unittest.SkipTest(f"needs {self.program}: ./dev setup")
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix=f"mqb-{self.type}-"))
         self.port, self.environ = free_port(), {}
@@ -112,7 +117,6 @@ class Kafka(Server):
         return f"advertised.listeners=PLAINTEXT://127.0.0.1:{self.front}\n"
 
     def secured(self):
-        (self.folder / "both.pem").write_text((self.folder / "server.key").read_text() + (self.folder / "server.pem").read_text())
         self.environ["MQB_KAFKA_LISTENER"] = f"SAFE://127.0.0.1:{self.front}"
         return f"""advertised.listeners=PLAINTEXT://127.0.0.1:{self.port},SAFE://localhost:{self.front}
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SAFE:SASL_SSL
@@ -120,7 +124,7 @@ sasl.enabled.mechanisms=PLAIN
 listener.name.safe.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_ada="{PASSWORD}";
 listener.name.safe.ssl.client.auth=required
 ssl.keystore.type=PEM
-ssl.keystore.location={self.folder}/both.pem
+ssl.keystore.location={self.folder}/server.both
 ssl.truststore.type=PEM
 ssl.truststore.location={self.folder}/ca.pem
 """
@@ -180,4 +184,79 @@ require_certificate true
 """
 
 
-ALL = (Rabbit, Kafka, Mosquitto, Nats)
+class MongoDb(Server):
+    type, script, program = "mongodb", "mongodb", "mongod"
+
+    def url(self, host="127.0.0.1", port=None):
+        return super().url(host, port) + "/?directConnection=true"
+
+    def queue(self, name):
+        both = {"database": "d", "collection": name}
+        return both | {"consume": "delete", "lease_seconds": 3}, both
+
+    def secured(self):
+        self.front, self.environ["MQB_MONGODB_ALONE"] = self.port, "1"
+        return f"--auth --tlsMode requireTLS --tlsCertificateKeyFile {self.folder}/server.both --tlsCAFile {self.folder}/ca.pem"
+
+    def client(self, **login):
+        """Of one that is secured."""
+        import pymongo
+        return pymongo.MongoClient(self.url("localhost"), tls=True, tlsCAFile=f"{self.folder}/ca.pem", tlsCertificateKeyFile=f"{self.folder}/client.both", **login)
+
+    def __enter__(self):
+        self.start()
+        if "MQB_MONGODB_ALONE" in self.environ:
+            with self.client() as client:
+                client.admin.command("createUser", "ada", pwd=PASSWORD, roles=["root"])
+        return self
+
+
+class MongoDbChanges(MongoDb):
+    def queue(self, name):
+        both = super().queue(name)[1]
+        return both | {"consume": "capture_new", "cursor_id": "c"}, both
+
+
+class QueueManager(Server):
+    """That of tests/mqi. Programs find the one that was started last."""
+    type, script, has_socket = "ibmmq", "mqi", False
+
+    def start(self):
+        os.environ.update(MQB_TEST_MQI=str(self.folder), MQB_IBMMQ_LIBRARY=os.environ["MQB_TEST_BUILD"] + "/tests/mqi/libmqic_r.so")
+        super().start()
+
+    def stop(self, *how):
+        self.sql("UPDATE manager SET state = ?", 2059 if how else 2161)
+        if how:
+            self.sql("UPDATE connections SET is_broken = 1")
+        self.sql("DELETE FROM messages WHERE NOT is_persistent")
+
+    def sql(self, statement, *values):
+        with open(self.folder / "locks", "a") as locks, contextlib.closing(sqlite3.connect(self.folder / "manager.db", 60, isolation_level=None)) as manager:
+            fcntl.lockf(locks, fcntl.LOCK_EX, 1)
+            manager.execute("PRAGMA synchronous = OFF")
+            return manager.execute(statement, values).fetchall()
+
+    def url(self, host="127.0.0.1", port=None):
+        return f"{host}({port or self.port})"
+
+    def queue(self, name):
+        self.sql("INSERT OR IGNORE INTO queues (name) VALUES (?)", name)
+        return ({"queue_manager": "QM1", "channel": "APP.SVRCONN", "queue": name, "wait_timeout_ms": 100},) * 2
+
+
+class ZeroMq(Server):
+    """Only an address."""
+    type = "zeromq"
+
+    def start(self):
+        pass
+
+    def url(self, host="127.0.0.1", port=None):
+        return f"tcp://{host}:{port or self.port}"
+
+    def queue(self, name):
+        return {"bind": True}, {}
+
+
+ALL = (Rabbit, Kafka, Mosquitto, Nats, MongoDb, QueueManager)  # that keep messages

@@ -2,6 +2,7 @@
 # start-kafka.sh DIR PORT: one Apache Kafka node (KRaft, broker and controller).
 # MQB_KAFKA_HEAP   heap, default 384m (give benchmarks 1g)
 # MQB_KAFKA_LISTENER  one more entry of `listeners`
+# MQB_KAFKA_SCRAM  a user, as SCRAM-SHA-512=[name=…,password=…]
 # MQB_KAFKA_JAVA   extra JVM options
 set -euo pipefail
 # shellcheck source=common.sh
@@ -45,7 +46,7 @@ java=(java "-Xmx${MQB_KAFKA_HEAP:-384m}" -XX:+UseSerialGC -Xshare:auto -cp "$jar
 java+=(${MQB_KAFKA_JAVA:-})
 
 if [ ! -e "$DIR/data/meta.properties" ]; then
-  "${java[@]}" kafka.tools.StorageTool format -t MQBridgeTestCluster_AAA -c "$DIR/server.properties" \
+  "${java[@]}" kafka.tools.StorageTool format -t MQBridgeTestCluster_AAA -c "$DIR/server.properties" ${MQB_KAFKA_SCRAM:+--add-scram "$MQB_KAFKA_SCRAM"} \
     >>"$DIR/log" 2>&1 || { cat "$DIR/log" >&2; die "cannot format $DIR/data"; }
 fi
 launch "${java[@]}" kafka.Kafka "$DIR/server.properties"

@@ -23,7 +23,7 @@ export ERL_EPMD_PORT RABBITMQ_DIST_PORT
 
 mkdir -p "$HOME" "$DIR/data" "$DIR/logs"
 : >"$DIR/none"
-echo '[].' >"$DIR/enabled_plugins"
+echo '[rabbitmq_auth_mechanism_ssl].' >"$DIR/enabled_plugins"
 cat >"$DIR/rabbitmq.conf" <<EOF
 vm_memory_high_watermark.absolute = 512MB
 disk_free_limit.absolute = 50MB

@@ -1,7 +1,10 @@
 """Each broker as source and as sink, against a file, under each fault at random moments: nothing is missing. README.md says how to add yours."""
+import ctypes
 import json
 import os
 import random
+import shutil
+import subprocess
 import time
 
 import bridge
@@ -11,13 +14,39 @@ import servers
 from routes import LONG, file, route
 
 SEED = int(os.environ.get("MQB_SEED", random.randrange(1 << 32)))
-MESSAGES, KEYS = 1_000_000 if LONG else 20_000, 16
+MESSAGES, KEYS = int(os.environ.get("MQB_MESSAGES", 1_000_000 if LONG else 20_000)), 16
 RECOVERY = 30  # seconds
-# The method of Chaos, and how often. Finding a half-open connection takes two heartbeats.
-FAULTS = {"kill_bridge": 50, "restart_broker": 5, "kill_broker": 5, "cut": 3, "freeze_broker": 2, "slow_down": 2, "half_open": 1} if LONG else \
+# The method of Chaos, and how often. Finding a half-open connection takes two heartbeats, 40 s in MQTT.
+FAULTS = {"kill_bridge": 50, "restart_broker": 5, "kill_broker": 5, "cut": 3, "freeze_broker": 2, "slow_down": 2, "half_open": 1, "fill_disk": 1} if LONG else \
          {"kill_bridge": 3, "kill_broker": 1, "cut": 1, "freeze_broker": 1, "slow_down": 1}
+if "MQB_FAULTS" in os.environ:
+    FAULTS = json.loads(os.environ["MQB_FAULTS"])
 # A static member takes its partitions over at once; else each kill costs a session timeout.
 INPUT_FIELDS = {"kafka": {"consumer_options": [["group.instance.id", "one"]]}}
+
+
+class Disk:
+    """A context manager: a file system in memory, which only this process and its children see."""
+
+    def __init__(self, folder):
+        self.folder = folder
+
+    @staticmethod
+    def is_possible():
+        own_mounts = 0x20000  # CLONE_NEWNS
+        return ctypes.CDLL(None).unshare(own_mounts) == 0 and subprocess.run(["mount", "--make-rprivate", "/"]).returncode == 0
+
+    def __enter__(self):
+        subprocess.run(["mount", "--mkdir", "-t", "tmpfs", "tmpfs", self.folder], check=True)
+        return self
+
+    def __exit__(self, *_):
+        subprocess.run(["umount", "--lazy", self.folder], check=True)
+
+    def resize(self, size):
+        """It may have grown since it was measured."""
+        while subprocess.run(["mount", "-o", f"remount,size={size or 4096}", self.folder], capture_output=True).returncode:
+            size = shutil.disk_usage(self.folder).used + (256 << 10)
 
 
 class Chaos(routes.Case):
@@ -48,6 +77,15 @@ class Chaos(routes.Case):
         time.sleep(0.5)
         self.proxy.delay = 0
 
+    def fill_disk(self):
+        """Kafka and JetStream give up then, and need a restart."""
+        if not self.disk:
+            return print("\nfill_disk is left out: it needs root")
+        self.disk.resize(shutil.disk_usage(self.disk.folder).used)
+        time.sleep(3)
+        self.disk.resize("50%")
+        self.restart_broker()
+
     def progress(self):
         """Bytes of the file that are acknowledged, or written."""
         if "file" in self.route["output"]:
@@ -61,11 +99,11 @@ class Chaos(routes.Case):
 
     def suffer(self, source, target):
         """Runs the route through all faults, at a pace that leaves work for each, then to its end. The longest wait for it to go on."""
-        faults = [name for name, count in FAULTS.items() for _ in range(count)]
+        faults = [name for name, count in FAULTS.items() for _ in range(count) if self.server.has_socket or name.startswith(("kill", "restart"))]
         self.random.shuffle(faults)
         if not LONG:  # the route may get through all that is left while a broker starts
             faults.sort(key="kill_broker".__eq__)
-        self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": 20000 if LONG else 2000}}]}, target, batch_size=100 if LONG else 20)
+        self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": MESSAGES // 50 if LONG else 2000}}]}, target, batch_size=100 if LONG else 20)
         self.running, longest = self.host(r=self.route), 0
         for fault in faults:
             self.until_moved(self.random.randrange(1, 100 * MESSAGES // len(faults) // 2))
@@ -93,19 +131,24 @@ class Chaos(routes.Case):
         self.random, self.proxy = random.Random(SEED), self.enterContext(proxy.Proxy())
         self.server = kind(front=self.proxy.port)
         self.proxy.target = self.server.port
-        self.enterContext(self.server)
+        self.addCleanup(self.server.__exit__)
+        self.disk = "fill_disk" in FAULTS and Disk.is_possible() and self.enterContext(Disk(self.server.folder / "data"))
+        self.server.start()
         self.append(json.dumps({"message_id": n + 1, "payload": f"{n:099}", "metadata": {"key": str(n % KEYS)}}) for n in range(MESSAGES))
         source, target = self.prepare()
         recovery = self.suffer(file("in", format="text", mode="group_subscribe", group_id="g"), target)
         self.drain(source, file("out"))
         self.count(f"file -> {kind.type}", recovery)
         self.write("out", "")
+        self.name += "2"
+        _, target = self.prepare()
         self.drain(file("in", format="text"), target)
         self.count(f"{kind.type} -> file", self.suffer(self.server.input(self.name, **INPUT_FIELDS.get(kind.type, {})), file("out")))
 
 
 for one in servers.ALL:
     setattr(Chaos, f"test_{one.type}", lambda self, kind=one: self.run_all(kind))
+Chaos.test_mongodb_changes = lambda self: self.run_all(servers.MongoDbChanges)
 
 if __name__ == "__main__":
     bridge.PATIENCE *= 10 if LONG else 1

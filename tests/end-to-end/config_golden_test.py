@@ -23,6 +23,7 @@ LOADS = {
     "12-dir-spool.yaml": [],
     "14-memory-forms.yaml": [],
     "33-brokers-kafka-nats.yaml": [],
+    "34-brokers-amqp-mqtt-zmq.yaml": [],
     "15-ipc.yaml": [],
     "16-fanout-switch.yaml": [],
     "17-request-static.yaml": [],
@@ -111,7 +112,7 @@ class Golden(bridge.Case):
                 if code != 0:
                     self.assertEqual(code, 2)
                     self.assertNotEqual([line for line in lines if ": warning: " not in line], [])
-        self.assertEqual(count, 15)
+        self.assertEqual(count, 14)
 
     def test_bad_files_are_refused_at_the_right_place(self):
         names = sorted(p.name for p in GOLDEN.glob("bad/*.yaml"))

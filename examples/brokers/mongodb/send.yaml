@@ -1,0 +1,4 @@
+send:
+  input: { file: { path: orders.csv, format: csv } }
+  output:
+    mongodb: { url: "mongodb://127.0.0.1:${PORT}", database: shop, collection: orders, format: json }

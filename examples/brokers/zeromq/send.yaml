@@ -1,0 +1,4 @@
+send:
+  input: { file: { path: orders.csv, format: csv } }
+  output:
+    zeromq: { url: "tcp://127.0.0.1:${PORT}", socket_type: dealer, ack: true }

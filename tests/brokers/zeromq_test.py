@@ -1,0 +1,181 @@
+"""zeromq against the sockets of pyzmq, and against itself."""
+import json
+import socket
+import time
+
+import zmq
+
+import bridge
+import routes
+import servers
+from routes import LONG, file, numbers, route
+
+MULTIPART = [[b"topic", b"", b"\0\xff\x10"], [b"single"], [b""], [bytes([n * 13]) for n in range(20)]]
+
+
+class Case(routes.Case):
+    def setUp(self):
+        super().setUp()
+        self.server, self.context = self.enterContext(servers.ZeroMq()), zmq.Context()
+        self.addCleanup(self.context.destroy, 0)
+
+    def at(self, kind, **more):
+        return {"zeromq": {"url": self.server.url(), "socket_type": kind} | more}
+
+
+class ZeroMq(Case):
+    def peer(self, kind, binds=False, url=None, **options):
+        made = self.context.socket(kind)
+        self.addCleanup(made.close)
+        for name, value in ({"rcvtimeo": 1000 * bridge.PATIENCE, "sndtimeo": 1000 * bridge.PATIENCE, "linger": 0, "reconnect_ivl": 10} | options).items():
+            setattr(made, name, value)
+        (made.bind if binds else made.connect)(url or self.server.url())
+        return made
+
+    def rows(self, count):
+        self.until(lambda: len(self.lines()) >= count)
+        return [(row["payload"], row.get("metadata", {})) for row in map(json.loads, self.lines())]
+
+    def test_C050_a_publisher_waits_for_its_subscriber_or_counts_what_nobody_heard(self):
+        ledger = self.send(numbers(3), self.at("pub", bind=True)).ledgers()["r"]
+        self.assertEqual((ledger["delivered"], ledger["discarded"], ledger["counts"]), (0, 3, {"sent_without_subscriber": 3}))
+        self.peer(zmq.SUB, subscribe=b"another topic", reconnect_ivl=1)
+        subscriber = self.peer(zmq.SUB, subscribe=b"t")
+        for _ in range(50 if LONG else 10):
+            running = self.host("--drain", r=route(self.append(numbers(3)), self.at("pub", bind=True, topic="to", wait_for_subscribers=1)))
+            self.assertEqual(([subscriber.recv_multipart() for _ in range(3)], running.end()), ([[b"to", b"{}", b"%d" % n] for n in range(3)], 0))
+
+    def test_C052_the_high_water_mark_pushes_back_or_its_drops_are_counted(self):
+        lines = [f"{n:0200}" for n in range(100000)]
+        for policy in ("wait", "drop"):
+            with self.peer(zmq.SUB, subscribe=b"", rcvbuf=1 << 16) as subscriber:
+                running = self.host(r=route(self.append(lines), self.at("pub", bind=True, format="raw", wait_for_subscribers=1, on_full=policy)))
+                got = [time.sleep(0.001) or subscriber.recv_string() for _ in range(500)]
+                if policy == "wait":
+                    self.assertLess(self.status(running)["received"], len(lines) // 2)
+                    self.assertLess(self.memory_of(running), 50 << 10)
+                else:
+                    self.until(lambda: (now := self.status(running))["delivered"] + now["discarded"] == len(lines))
+                dropped = self.status(running).get("counts", {}).get("dropped_at_high_water_mark", 0)
+                got += [subscriber.recv_string() for _ in range(len(lines) - dropped - len(got))]
+                self.stop(running)
+                self.assertEqual((got == sorted(set(got)), dropped > 0, subscriber.poll(100)), (True, policy == "drop", 0))
+
+    def test_C053_parts_are_neither_cut_nor_glued(self):
+        out = f"ipc://{self.folder}/out.sock"
+        reader, target = self.peer(zmq.PULL, True, out, rcvhwm=0), self.at("push", url=out, format="multipart")
+        running = self.host(r=route(self.at("pull", bind=True, format="multipart"), {"fanout": [target, file("out", format="normal")]}))
+        senders = [self.peer(zmq.PUSH), self.peer(zmq.PUSH)]
+        for parts in MULTIPART * 250:
+            for sender in senders:
+                sender.send_multipart(parts)
+        self.assertEqual(sorted(got := [reader.recv_multipart() for _ in range(2000)]), sorted(MULTIPART * 500))
+        self.stop(running)
+        self.host(r=route(file("out", format="normal"), target))
+        self.assertEqual([reader.recv_multipart() for _ in range(2000)], got)
+
+    def test_the_formats_on_the_wire_and_a_drain_flushes(self):
+        row = {"message_id": "0199f3ab-0000-7000-8000-000000000001", "payload": '{"v":[1,"]"]}', "metadata": {"order": "o1"}}
+        self.append([json.dumps(row)])
+        with self.peer(zmq.PULL, True) as reader:
+            for form, frames in (("raw_framed", [row["metadata"], {"v": [1, "]"]}]), ("raw", [{"v": [1, "]"]}]), ("json", [[row]])):
+                done = self.bridge("copy", "file:in?format=text", f"zmq://127.0.0.1:{self.server.port}?format={form}", "--drain")
+                self.assertEqual((done.returncode, list(map(json.loads, reader.recv_multipart()))), (0, frames))
+        opened = row["payload"], row["metadata"]
+        for form, sent, wanted in (("raw_framed", [['{"a":"1"}', "x"], ["y"], ["{}", "m", "z"]], [("x", {"a": "1"}), ("y", {}), ("z", {"zeromq.parts": "2", "zeromq.part.0": "m"})]),
+                                   ("raw", [["a", "b"]], [("a", {}), ("b", {})]),
+                                   ("json", [[json.dumps([row] * 5000)], ["[]"], [json.dumps(row)], ["[1,2]"]], [opened] * 5001 + [("[1,2]", {})])):
+            self.write("out", "")
+            running = self.host(r=route(self.at("sub", bind=True, topic="t", format=form), file("out", format="text")))
+            with self.peer(zmq.XPUB) as writer:
+                self.assertEqual(writer.recv(), b"\1t")
+                for frames in sent:
+                    writer.send_multipart([b"topic", *map(str.encode, frames)])
+                self.assertEqual(self.rows(len(wanted)), wanted)
+            self.stop(running)
+
+    def test_C106_req_and_rep_speak_with_those_of_libzmq_and_a_late_answer_reaches_nobody(self):
+        running = self.host(r=route(self.at("rep", bind=True) | {"middlewares": [{"filter": "n > 0"}]}, {"response": {}}))
+        with self.peer(zmq.REQ) as asker:
+            for question, answers in (('{"n":1}', ['{"n":1}']), ('{"n":0}', [])):
+                asker.send_string(question)
+                self.assertEqual([one["payload"] for one in asker.recv_json()], answers)
+        self.stop(running)
+        responder, ask = self.peer(zmq.REP, True), {"to": self.at("req", format="raw", request_timeout_ms=3000), "forward_to": file("out")}
+        running = self.host(r=route(self.append(numbers(3)), {"request": ask}))
+        responder.send_json([{"message_id": "1", "payload": "re " + responder.recv_string()}])
+        responder.send(b"plain " + responder.recv())
+        self.until(lambda: len(self.lines()) == 3)
+        responder.send(b"late " + responder.recv())
+        self.append(["3"])
+        responder.send(b"plain " + responder.recv())
+        self.until(lambda: len(self.lines()) == 4)
+        self.assertEqual((self.lines(), self.status(running)["counts"]["answers_late"]), (["re 0", "plain 1", "2", "plain 3"], 1))
+
+    def test_a_probe_of_the_port_repeats_no_question(self):
+        running, responder = self.host(r=route(self.append(["x"]), self.at("req", bind=True))), self.peer(zmq.REP)
+        responder.recv_multipart()
+        socket.create_connection(("127.0.0.1", self.server.port)).close()
+        self.until(lambda: "peers_gone" in self.status(running).get("counts", {}))
+        responder.send(b"[]")
+        self.until(lambda: self.status(running)["delivered"] == 1)
+
+    def test_a_router_answers_and_addresses_by_routing_id(self):
+        out = f"ipc://{self.folder}/out.sock"
+        self.host(r=route(self.at("router", bind=True, format="raw"), {"fanout": [self.at("router", url=out, bind=True), {"response": {}}]}),
+                  **{name: route(self.at("dealer", url=out, routing_id=name), file(name)) for name in "ab"})
+        for name in (b"a", b"b"):
+            (dealer := self.peer(zmq.DEALER, routing_id=name)).send(b"of " + name)
+            self.assertEqual(dealer.recv_multipart(), [b"of " + name])
+        self.until(lambda: (self.lines("a"), self.lines("b")) == (["of a"], ["of b"]))
+
+    def test_C107_curve_and_plain_let_only_the_right_ones_in(self):
+        (server, server_secret), (client, secret), (stranger, other) = ([key.decode() for key in zmq.curve_keypair()] for _ in range(3))
+        plain = {"username": "ada", "password": servers.PASSWORD}
+        for own, right, wrong in (({"curve": {"secret_key": server_secret, "client_keys": [client]}}, {"curve": {"secret_key": secret, "server_key": server}},
+                                   [({"curve": {"secret_key": other, "server_key": server}}, "refused"), ({"curve": {"secret_key": secret, "server_key": stranger}}, "handshake")]),
+                                  (plain, plain, [(plain | {"password": servers.PASSWORD * 2}, "refused"), ({}, "handshake")])):
+            self.write("out", "")
+            running, said = self.until_state(self.host("--log-level", "debug", r=route(self.at("pull", bind=True, **own), file("out")))), ""
+            for fields, text in wrong:
+                done = self.check({"static": "x"}, self.at("push", **fields), "--connect")
+                self.assertEqual((done.returncode, text in (said := done.stdout + done.stderr)), (1, True), said)
+            self.send(["x"], self.at("push", **right))
+            self.until(lambda: self.lines() == ["x"])
+            self.stop(running)
+            self.assertGreaterEqual(running.ledgers()["r"]["counts"]["peers_refused"], 2)
+            self.assertFalse([text for text in (server_secret, secret, servers.PASSWORD) if text in said + running.text])
+
+    def test_nothing_counts_as_sent_without_a_peer_of_the_right_pattern(self):
+        with self.peer(zmq.PUB, True):
+            running = self.host(r=route(self.append(numbers(3)), self.at("push", format="raw")))
+            self.assertTrue(running.wait_for("socket_type|another pattern"))
+            self.assertEqual(self.status(running)["delivered"], 0)
+        reader = self.host(r=route(self.at("pull", bind=True), file("out")))
+        self.until(lambda: self.lines() == numbers(3))
+        self.until_state(running), self.stop(reader), self.until_state(running, "reconnecting"), self.stop(running)
+
+    def test_what_is_too_large_is_told_and_the_rest_goes_on(self):
+        writer, megabyte = self.peer(zmq.PUSH, True), bytes(1 << 20)
+        running = self.host(r=route(self.at("pull", max_message_size="2 MiB"), file("out")))
+        count = 1024 if LONG else 32
+        for parts in ([megabyte] * count, [b""] * 2000, [megabyte * 3], [b"behind"]):
+            writer.send_multipart(parts, copy=False)
+        self.until(lambda: self.status(running).get("dead_lettered") == 3 and self.lines() == ["behind"])
+        self.assertIn(f"{count << 20} bytes: max_message_size is 2097152", str(self.dead_letters(running)))
+        writer.send(megabyte * 67)
+        self.assertTrue(running.wait_for("exceeded max_message_size"))
+        self.until(lambda: writer.send(b"again") or "again" in self.lines())
+
+    def test_the_end_waits_for_a_peer_that_reads_nothing_only_as_long_as_linger(self):
+        self.peer(zmq.PULL, True, rcvhwm=1, rcvbuf=4096)
+        self.assertIn("within linger_ms, 300, is lost", self.send(["x" * 100000] * 200, self.at("push", linger_ms=300)).text)
+
+    def test_bad_input(self):
+        self.assert_refused([("input", {"socket_type": "push"}, "an input is"), ("output", {"ack": True}, "needs socket_type: dealer"),
+                             ("output", {"curve": {"secret_key": "short"}}, "40 characters"), ("output", {"on_full": "drop"}, "need socket_type: pub")])
+        self.assertIn("cannot connect to http://a", self.drain(self.at("pull", url="http://a"), None, code=1).text)
+
+
+if __name__ == "__main__":
+    bridge.main()
