@@ -85,7 +85,7 @@ class Bench:
         return str(self.out)
 
     def compare(self, title, **runs):
-        rounds = [{name: run() for name, run in runs.items() if run} for _ in range(ROUNDS)]
+        rounds = [{name: run() for name, run in runs.items() if run} for _ in range(ROUNDS + 1)][1:]  # the first one warms the server up
         print(f"{title}, {self.count} messages, median of {ROUNDS}")
         for name in rounds[0]:
             wall, cpu, peak = map(statistics.median, zip(*(one[name] for one in rounds)))

@@ -46,8 +46,8 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
     if (!is_collection_name(to) || !to.ends_with("replies") || to == config_.collection)
         throw sdk::rejected("its reply_to names no collection that ends with \"replies\"");
     const auto address = broker::addressing::of_answer_to(question);
-    const document& stored = writer_.of(answer, &address);
-    if (to != reply_collection_ || replies_.get()->len + stored.get()->len > 4 << 20) write_replies();
+    const value stored = writer_.of(answer, &address);
+    if (to != reply_collection_ || replies_.get()->len + stored.bytes().size() > 4 << 20) write_replies();
     reply_collection_ = to;
     replies_.push(stored);
 }

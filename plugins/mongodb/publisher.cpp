@@ -4,7 +4,7 @@ namespace mqb::mongodb {
 
 namespace {
 
-constexpr std::size_t bulk_bytes = 4 << 20;
+constexpr std::size_t bulk_bytes = 480 << 10;   // the library copies it twice, into fresh memory: 4 MiB cost a third more time
 constexpr std::int64_t life_of_replies = 3600;  // seconds: who has asked may be gone
 
 parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json_value& number, sdk::message_view message) try {
@@ -63,14 +63,16 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (config_.looks_up()) return look_up(number, message), true;
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {replies_, correlation_of(number)};
-    const document& stored = writer_.of(message, address ? &*address : nullptr);
+    const sdk::byte_view bytes = sdk::bytes_of(writer_.of(message, address ? &*address : nullptr).bytes());
+    bson_t stored;
+    bson_init_static(&stored, bytes.data(), bytes.size());
     if (!bulk_)
         bulk_.reset(mongoc_collection_create_bulk_operation_with_opts(server().collection(config_.collection).get(),
                                                                       document{{"ordered", false}}.get()));
     static const document as_it_is{{"validate", false}};  // the server knows better what it takes
-    if (bson_error_t error; !mongoc_bulk_operation_insert_with_opts(bulk_.get(), stored.get(), as_it_is.get(), &error)) fail(error);
+    if (bson_error_t error; !mongoc_bulk_operation_insert_with_opts(bulk_.get(), &stored, as_it_is.get(), &error)) fail(error);
     tickets_.push_back(number);
-    bytes_ += stored.get()->len;
+    bytes_ += bytes.size();
     return true;
 }
 
@@ -103,7 +105,7 @@ void publisher::take_error(broker::ticket number, value said) {
 bool publisher::exists(broker::ticket number, value error) {
     const bool compares = config_.on_duplicate == duplicates::automatic && !config::is_set(config_.id_field);
     if (!compares && error["keyPattern._id"].exists()) return true;
-    const document& ours = writer_.of(*message_of(number), nullptr);
+    const value ours = writer_.of(*message_of(number), nullptr);
     if (!ours["_id"].exists()) return false;
     try {
         cursor found =

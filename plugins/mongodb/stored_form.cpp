@@ -1,7 +1,5 @@
 #include "stored_form.hpp"
 
-#include <mqb/sdk/broker/envelope.hpp>
-
 namespace mqb::mongodb {
 
 namespace {
@@ -27,7 +25,7 @@ void require_size(std::size_t bytes, std::size_t limit) {
 
 }  // namespace
 
-const document& document_writer::of(sdk::message_view message, const broker::addressing* address) {
+value document_writer::of(sdk::message_view message, const broker::addressing* address) {
     const bool is_bare =
         config_.format == form::raw && !address && !message.metadata().get(keys::correlation_id) && !message.metadata().get(keys::reply_to);
     const bool needs_json = is_bare || config_.id_field.is(sdk::json_kind::text);
@@ -40,13 +38,18 @@ const document& document_writer::of(sdk::message_view message, const broker::add
     }
     whole_.clear();
     add_id(message, parsed);
-    if (is_bare)
-        parsed->object().each(
-            [&, has_id = !whole_.is_empty()](std::string_view key, value one) { whole_.add(key, has_id && key == "_id" ? value() : one); });
-    else
+    if (!is_bare) {
         wrap(message, address, parsed);
-    require_size(whole_.get()->len + (is_bare ? 0 : room_for_a_claim), largest_document);
-    return whole_;
+    } else if (whole_.is_empty()) {
+        whole_.add_members(parsed->object());
+    } else {
+        document rest;
+        parsed->object().each([&](std::string_view key, value one) { rest.add(key, key == "_id" ? value() : one); });
+        whole_.add_members(rest);
+    }
+    const value made = whole_.whole();
+    require_size(made.bytes().size() + (is_bare ? 0 : room_for_a_claim), largest_document);
+    return made;
 }
 
 void document_writer::add_id(sdk::message_view message, const std::optional<parsed_json>& parsed) {
@@ -60,24 +63,49 @@ void document_writer::add_id(sdk::message_view message, const std::optional<pars
     }
 }
 
+// As texts; of repeated ones the last. The answer is its `type`.
+std::optional<std::string> document_writer::add_metadata(sdk::message_view message, const broker::addressing* address) {
+    headers_.clear();
+    broker::each_header(
+        dialect, message, [](const sdk::metadata_entry&) { return false; },
+        [&](std::string_view name, const sdk::metadata_entry& entry) {
+            std::erase_if(headers_, [&](const auto& earlier) { return earlier.first == name; });
+            if (name.find('\0') == name.npos && (!address || !address->replaces(name))) headers_.emplace_back(name, entry);
+        });
+    std::optional<std::string> type;
+    metadata_.clear();
+    for (const auto& [name, entry] : headers_) {
+        const std::string_view text = entry.as_text() ? entry.value() : (text_ = sdk::text_form(entry));
+        metadata_.add(name, text);
+        if (name == keys::type) type = text;
+    }
+    if (broker::is_tombstone(message)) metadata_.add(keys::tombstone, "true");
+    if (address && address->reply_to) metadata_.add(keys::reply_to, *address->reply_to);
+    if (address && address->correlation_id) metadata_.add(keys::correlation_id, *address->correlation_id);
+    if (address && broker::carries_id(message, broker::id_policy::always))
+        metadata_.add(broker::id_header, broker::hex_of(message.id().data()));
+    return type;
+}
+
 void document_writer::wrap(sdk::message_view message, const broker::addressing* address, const std::optional<parsed_json>& parsed) {
-    broker::text_headers headers = broker::text_headers_of(dialect, message, address);
-    if (address) headers[broker::id_header] = broker::hex_of(message.id().data());
+    const std::optional<std::string> type = add_metadata(message, address);
     // The `type` of a message stays. What would be read back as something else beside it is stored as bytes.
     value payload = value::binary(message.payload());
     if (config_.format == form::json && parsed && !parsed->get().is(BSON_TYPE_BINARY)) {
-        if (headers.emplace(keys::type, "json").first->second == "json" || !parsed->get().is(BSON_TYPE_UTF8)) payload = parsed->get();
+        if (!type) metadata_.add(keys::type, "json");
+        if (!type || type == "json" || !parsed->get().is(BSON_TYPE_UTF8)) payload = parsed->get();
     } else if (config_.format == form::text && sdk::is_utf8(message.text())) {
-        if (headers.emplace(keys::type, "text").first->second != "json") payload = message.text();
+        if (!type) metadata_.add(keys::type, "text");
+        if (type != "json") payload = message.text();
     }
-    metadata_.clear();
-    for (const auto& [name, text] : headers) metadata_.add(name, text);
     sdk::message_id order;
     sdk::make_uuid(order.data());
     const value unique = value::binary(order, BSON_SUBTYPE_UUID);
     if (whole_.is_empty()) whole_.add("_id", address || !message.has_id() ? unique : value::binary(message.id(), BSON_SUBTYPE_UUID));
-    whole_.add("payload", payload).add("metadata", metadata_).add("insert_order", unique).add("locked_until", nullptr);
-    whole_.add("created_at", value::date(static_cast<std::int64_t>(host_.wall() / 1'000'000)));
+    whole_.add("payload", payload).add("metadata", metadata_.whole()).add("insert_order", unique).add("locked_until", nullptr);
+    std::int64_t ms = 0;  // with which a UUIDv7 begins
+    for (const std::uint8_t byte : std::span(order).first<6>()) ms = ms << 8 | byte;
+    whole_.add("created_at", value::date(ms));
 }
 
 void document_reader::read(value stored) try {

@@ -1,6 +1,7 @@
 // stored_form: a message as a document, and a document as a message.
 #pragma once
 
+#include "element_list.hpp"
 #include "extended_json.hpp"
 
 #include <mqb/sdk/broker/headers.hpp>
@@ -12,15 +13,17 @@ class document_writer {
 public:
     document_writer(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
     // Valid until the next call. With an address it has an `_id` of its own. Throws rejected.
-    const document& of(sdk::message_view message, const broker::addressing* address);
+    value of(sdk::message_view message, const broker::addressing* address);
 
 private:
     void add_id(sdk::message_view message, const std::optional<parsed_json>& parsed);
+    std::optional<std::string> add_metadata(sdk::message_view message, const broker::addressing* address);
     void wrap(sdk::message_view message, const broker::addressing* address, const std::optional<parsed_json>& parsed);
 
     const sdk::host_ref host_;
     const config& config_;
-    document whole_, metadata_;
+    element_list whole_, metadata_;
+    std::vector<std::pair<std::string_view, sdk::metadata_entry>> headers_;
     std::string text_;
 };
 
