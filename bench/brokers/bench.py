@@ -9,6 +9,7 @@ import itertools
 import json
 import os
 import pathlib
+import signal
 import statistics
 import subprocess
 import sys
@@ -28,7 +29,7 @@ COUNTS = {"kafka": 1_000_000, "nats": 200_000, "amqp": 30_000, "mqtt": 100_000, 
 NAMES = (f"q{n}" for n in itertools.count())
 
 
-def measure(*command, until=None, **environ):
+def measure(*command, until=None, end_by=signal.SIGKILL, **environ):
     """Wall seconds, CPU seconds, peak MiB. until: of a program that does not end, whether its work is done."""
     with tempfile.TemporaryFile() as said:
         began = time.monotonic()
@@ -36,7 +37,7 @@ def measure(*command, until=None, **environ):
         while until and not until() and time.monotonic() - began < LIMIT:
             time.sleep(0.02)
         if until:
-            child.kill()
+            os.kill(child.pid, end_by)
         _, status, usage = os.wait4(child.pid, 0)
         wall = time.monotonic() - began
         if wall >= LIMIT if until else status:
@@ -54,10 +55,10 @@ class Bench:
         (self.server.folder / "routes.json").write_text(json.dumps({"r": {"input": source, "output": target}}))
         return self.server.folder / "routes.json"
 
-    def drain(self, source, target, times=1):
+    def drain(self, source, target):
         summary = self.server.folder / "summary"
         result = measure(BIN / "mqbridge", "run", "--drain", "--state-dir", self.server.folder / "state", "--summary", summary, self.routes(source, target))
-        assert json.loads(summary.read_text())["routes"]["r"]["delivered"] == times * self.count
+        assert json.loads(summary.read_text())["routes"]["r"]["delivered"] == self.count
         return result
 
     def write(self, name, **fields):
@@ -123,12 +124,14 @@ class Bench:
                      floor=lambda: pair(lambda: self.loop("pull"), lambda: self.loop("push")))
 
     def memory(self):
+        """Of the first ten seconds at each backlog."""
+        name = self.empty()
         for times in (1, 5):
-            name = self.empty()
             for _ in range(times):
                 self.full(name)
-            peak = self.drain(self.server.input(name), self.server.output(self.empty()), times)[2]
-            print(f"{self.server.type}, a backlog of {times * self.count}: peak {peak:.1f} MiB", flush=True)
+            routes, end = self.routes(self.server.input(name), self.server.output(self.empty())), time.monotonic() + 10
+            _, cpu, peak = measure(BIN / "mqbridge", "run", "--state-dir", self.server.folder / "state", routes, until=lambda: time.monotonic() > end, end_by=signal.SIGTERM)
+            print(f"{self.server.type}, a backlog of at least {times * self.count}: peak {peak:.1f} MiB, in {cpu:.1f} CPU s", flush=True)
 
     def peers_of_kafka(self, topic):
         """Those into Kafka, and those into a file."""
@@ -181,7 +184,7 @@ class Bench:
 if __name__ == "__main__":
     os.environ.update(MQB_KAFKA_HEAP="1g", MQB_TEST_BUILD=str(BIN.parent))
     for kind in (*servers.ALL, servers.ZeroMq):
-        if kind.type in (set(sys.argv[2:]) - {"--memory"} or COUNTS):
+        if kind.type in (set(sys.argv[2:]) - {"--memory"} or ("kafka nats amqp mqtt".split() if "--memory" in sys.argv else COUNTS)):
             with kind("set_tcp_nodelay true" if kind.type == "mqtt" else "") as running:
                 if "--memory" in sys.argv:
                     Bench(running, 1_000_000).memory()

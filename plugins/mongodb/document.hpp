@@ -106,14 +106,16 @@ public:
     void push(value one) { add(std::to_string(pushed_++), one); }
     void clear() noexcept { bson_reinit(get()), pushed_ = 0; }
 
-    bson_t* get() const noexcept { return raw_.get(); }
+    bson_t* get() const noexcept { return static_cast<bson_t*>(raw_.get()); }
     bool is_empty() const noexcept { return bson_empty(get()); }
     operator value() const noexcept { return value(get(), type_); }
     value operator[](const char* path) const noexcept { return value(get())[path]; }
     bool operator==(const document& other) const noexcept { return bson_equal(get(), other.get()); }
 
 private:
-    sdk::broker::owned<_bson_t, bson_destroy> raw_;  // a template would drop the alignment of the typedef
+    static void destroy(void* raw) noexcept { bson_destroy(static_cast<bson_t*>(raw)); }
+
+    sdk::broker::owned<void, destroy> raw_;  // a template would drop the alignment of bson_t
     bson_type_t type_ = BSON_TYPE_DOCUMENT;
     std::uint32_t pushed_ = 0;
 };

@@ -111,6 +111,16 @@ class MongoDb(contract.Contract, routes.Case):
             self.until(lambda: self.status(running, "h")["in_flight"] == 1)
             self.stop(running, code=1)
 
+    def test_C049_eight_writers_share_two_connections(self):
+        """Under ThreadSanitizer a report is another exit code."""
+        target = self.raw(url=self.server.url() + "&maxPoolSize=2&waitQueueTimeoutMS=60000")
+        source = {"static": {"body": "{}", "raw": True}, "middlewares": [{"limiter": {"messages_per_second": 50}}]}
+        running = self.host(**{name: route(source, target, batch_size=10) for name in "abcdefgh"})
+        for seconds in range(2, 302 if LONG else 3):
+            self.until(lambda: running.wait_a_moment() and self.own.estimated_document_count() >= 400 * seconds or time.sleep(0.2))
+        self.stop(running)
+        self.assertEqual(self.own.count_documents({}), sum(one["delivered"] for one in running.ledgers().values()))
+
     def test_stored_forms(self):
         row = {"message_id": str(uuid.uuid4()), "payload": '{"a":1}', "metadata": {"k": "v"}}
         self.append([json.dumps(row)])

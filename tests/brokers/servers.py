@@ -42,6 +42,7 @@ class Server:
     type = script = program = None
     keeps_all_when_killed = True
     has_socket = True
+    least_disk = 0  # bytes that a full disk leaves it
 
     def __init__(self, extra="", front=None, is_secure=False):
         if self.program and not shutil.which(self.program, path=os.environ["PATH"] + f":/usr/sbin:{CACHE}/mongodb/bin"):
@@ -146,6 +147,7 @@ tls {{cert_file: "{self.folder}/server.pem", key_file: "{self.folder}/server.key
 
 class Rabbit(Server):
     type, script, program = "amqp", "rabbitmq", "rabbitmq-server"
+    least_disk = 45_000_000  # below its alarm. With nothing left it tears the index of a queue, and never starts again
 
     def queue(self, name):
         return {"queue": name}, {"queue": name}

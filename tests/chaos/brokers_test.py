@@ -81,8 +81,8 @@ class Chaos(routes.Case):
         """Kafka and JetStream give up then, and need a restart."""
         if not self.disk:
             return print("\nfill_disk is left out: it needs root")
-        self.disk.resize(shutil.disk_usage(self.disk.folder).used)
-        time.sleep(3)
+        self.disk.resize(shutil.disk_usage(self.disk.folder).used + self.server.least_disk)
+        time.sleep(12 if self.server.least_disk else 3)  # RabbitMQ looks every ten seconds
         self.disk.resize("50%")
         self.restart_broker()
 
