@@ -157,10 +157,9 @@ void add_element(document& to, std::string_view key, element from, int depth) {
 }  // namespace
 
 parsed_json::parsed_json(std::string_view text) {
-    thread_local simdjson::dom::parser kept;
-    simdjson::dom::parser for_a_large_one;
+    simdjson::dom::parser parser;
     element root;
-    if (const auto error = (text.size() <= 64 << 10 ? kept : for_a_large_one).parse(text.empty() ? "" : text.data(), text.size()).get(root))
+    if (const auto error = parser.parse(text.empty() ? "" : text.data(), text.size()).get(root))
         throw sdk::rejected("it is no Extended JSON: ", error == simdjson::NUMBER_ERROR ? "a number is none, or has more than 64 bits"
                                                                                         : simdjson::error_message(error));
     add_element(around_, "v", root, 0);

@@ -10,6 +10,9 @@ namespace {
 
 using uri = broker::owned<mongoc_uri_t, mongoc_uri_destroy>;
 
+// When it is loaded the library makes a file for its counters, which would stay after each crash.
+[[gnu::constructor]] void unlink_counters() { ::shm_unlink(sdk::join("/mongoc-", ::getpid()).c_str()); }
+
 // The library prints what it does not return, such as an option that it does not know.
 thread_local bool has_complained = false;
 

@@ -1,6 +1,7 @@
 """mongodb against mongod."""
 import datetime
 import json
+import os
 import struct
 import time
 import uuid
@@ -100,6 +101,7 @@ class MongoDb(contract.Contract, routes.Case):
 
         write(0)
         self.until(lambda: self.own.count_documents({}) == 8)
+        self.assertFalse(os.path.exists(f"/dev/shm/mongoc-{running.process.pid}"))
         with self.server.frozen():
             write(1)
             self.assertTrue(running.wait_for("busy for waitQueueTimeoutMS"))
