@@ -96,11 +96,12 @@ void lent_consumer::fill(mqb_receive* r) {
 mqb_status lent_consumer::on_receive(mqb_consumer* c, mqb_receive* r) {
     lent_consumer& self = of(c);
     std::lock_guard lock(self.guard_);
-    if (self.asked_) note(rules::receive, "a middleware started a second receive on its inner side");
+    if (self.is_receiving_) note(rules::receive, "a middleware started a second receive on its inner side");
     if (r->max_messages == 0) note(rules::receive_limits, "a middleware asked its inner side for at most 0 messages");
     if (self.how_ == answering::at_once && !self.queue_.empty()) return self.fill(r), MQB_OK;
     if (self.how_ == answering::at_once && (self.ended_ || r->drain)) return MQB_END;
     self.asked_ = r;
+    self.is_receiving_ = true;
     self.cancelled_ = false;
     self.changed_.notify_all();
     return MQB_PENDING;
@@ -120,6 +121,9 @@ void lent_consumer::work() {
         std::this_thread::sleep_for(200us);
         {
             std::lock_guard turn(*serial_);
+            lock.lock();
+            is_receiving_ = false;
+            lock.unlock();
             r->call.done(&r->call, status);
         }
         lock.lock();

@@ -53,6 +53,7 @@ private:
     std::deque<letter> queue_;
     std::set<load*> out_;
     mqb_receive* asked_ = nullptr;
+    bool is_receiving_ = false;  // until its completion begins, which is later than asked_ is taken
     bool cancelled_ = false, ended_ = false;
     std::size_t acknowledged_ = 0, given_ = 0;
 };
