@@ -14,6 +14,8 @@ function_errand::function_errand(std::shared_ptr<const handler_function> functio
     deliver = [](mail& m) noexcept {
         auto& self = static_cast<function_errand&>(m);
         const auto kept = self.shared_from_this();
+        // Who has put it may still be waking the threads of the route, which must not end before that.
+        { std::lock_guard lock{self.mutex_}; }
         self.on_answered_(self);
     };
     messages_.reserve(messages.count);
