@@ -105,6 +105,7 @@ add_library(mqb_core STATIC
     readable.cpp
     reconnecting_consumer.cpp
     reconnecting_publisher.cpp
+    reconnecting_store.cpp
     route.cpp
     route_chain.cpp
     route_lag.cpp
@@ -116,7 +117,25 @@ add_library(mqb_core STATIC
     route_worker.cpp
     route_loop.cpp
     route_state.cpp
+    sha256_sum.cpp
     source_lag.cpp
+    stateful/aggregate.cpp
+    stateful/aggregate_fields.cpp
+    stateful/aggregate_stage.cpp
+    stateful/attachments.cpp
+    stateful/batch_stage.cpp
+    stateful/batch_stage_consumer.cpp
+    stateful/batch_stage_publisher.cpp
+    stateful/deduplication.cpp
+    stateful/deduplication_consumer.cpp
+    stateful/holding_consumer.cpp
+    stateful/join_consumer.cpp
+    stateful/lookup.cpp
+    stateful/lookup_stage.cpp
+    stateful/payload_path.cpp
+    stateful/stateful_factory.cpp
+    stateful/store_batch.cpp
+    stateful/weak_join.cpp
     status.cpp
     templates/renderer.cpp
     templates/template_parser.cpp

@@ -76,6 +76,8 @@ struct settle_entry {
 
 // The reason of a NACK that a handler asked for: the source gets it, where it takes any.
 inline constexpr std::string_view given_back = "given_back";
+// The reason of a NACK of a message that nobody has tried to deliver: it is presented again, and that is no attempt.
+inline constexpr std::string_view put_off = "put_off";
 
 enum class settle_result : std::int32_t { retry = 0, ok = 1, gone = 2 };
 enum class send_result : std::int32_t { unsent = 0, done = 1, again = 2, refused = 3, uncertain = 4, give_back = 5 };

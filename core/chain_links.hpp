@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 namespace mqb::core {
@@ -30,6 +31,24 @@ public:
 
 protected:
     ~pausing() = default;
+};
+
+// A middleware of an input that keeps messages or settlements beyond the call in which it got them.
+class holding {
+public:
+    // It has to be read although the source may give no more.
+    [[nodiscard]] virtual bool has_messages() const = 0;
+    // Settlements that it has taken and not passed on yet. Each keeps its place in the send window: a crash would repeat its messages.
+    [[nodiscard]] virtual std::size_t settling() const = 0;
+    // Nothing more is read: it frees what it has not handed on.
+    virtual void give_back() = 0;
+    // At a stop: it has messages that the source would not give again. It gets one more receive.
+    [[nodiscard]] virtual bool would_lose() const { return false; }
+    // The time of the stop is over: it cancels what it waits for.
+    virtual void give_up() = 0;
+
+protected:
+    ~holding() = default;
 };
 
 // All that live. Belongs to whoever runs the chain, a route or one of its workers, and outlives the chain. Like the links used in
@@ -60,12 +79,29 @@ public:
         for (pausing* who : pausing_) who->end_pauses();
     }
 
+    // Innermost first.
+    void add(holding& who) { holding_.insert(holding_.begin(), &who); }
+    void remove(holding& who) { std::erase(holding_, &who); }
+    [[nodiscard]] bool hold_messages() const { return std::ranges::any_of(holding_, &holding::has_messages); }
+    [[nodiscard]] bool would_lose() const { return std::ranges::any_of(holding_, &holding::would_lose); }
+    // Whether the ledger has messages that it will present again, although its source may be at its end.
+    std::function<bool()> more_will_come = [] { return false; };
+    [[nodiscard]] std::size_t settling() const {
+        std::size_t out = 0;
+        for (const holding* who : holding_) out += who->settling();
+        return out;
+    }
+    void give_back() {
+        for (holding* who : holding_) who->give_back();
+    }
+
     // Also those that come later.
     void stop() {
         stopped_ = true;
         for (nested_link* link : all_) link->stop();
+        for (holding* who : holding_) who->give_up();
     }
-    [[nodiscard]] bool is_at_rest() const { return std::ranges::all_of(all_, &nested_link::is_at_rest); }
+    [[nodiscard]] bool is_at_rest() const { return settling() == 0 && std::ranges::all_of(all_, &nested_link::is_at_rest); }
     [[nodiscard]] bool are_connected() const { return std::ranges::all_of(all_, &nested_link::is_connected); }
     // The first of them.
     [[nodiscard]] std::uint64_t next_try_ns() const {
@@ -78,6 +114,7 @@ public:
 private:
     std::vector<nested_link*> all_;
     std::vector<pausing*> pausing_;
+    std::vector<holding*> holding_;  // outermost first
     bool stopped_ = false;
     bool is_pace_over_ = false;
     bool hurries_ = false;

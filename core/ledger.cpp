@@ -138,6 +138,7 @@ status ledger::book(status answer) {
         if (is_empty()) return status::end;
         slot.upper = &upper;
         slot.parked = true;
+        if (slot.cancelled || has_due_) wake_parked_receive();  // the end has crossed a cancel
         return status::pending;
     }
     if (answer != status::ok || slot.messages.empty()) return answer;

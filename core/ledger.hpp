@@ -51,6 +51,7 @@ public:
     void note(const message& about, failure_note what) { notes_.put(about.id, std::move(what)); }
     // Messages wait to be presented again, and it is time: a receive gets them at once.
     [[nodiscard]] bool has_due() const noexcept { return has_due_; }
+    [[nodiscard]] bool has_waiting() const noexcept { return !waiting_.empty(); }
     // The leaf has said that nothing is left, for now or for good.
     [[nodiscard]] bool leaf_is_at_end() const noexcept { return at_end_; }
     // After a pause for dead letters: counts those in a row anew.

@@ -39,7 +39,7 @@ void ledger::nacked(ledger_batch& b, const settle_entry& entry) {
     if (is_ending(b.messages[index].lane)) return return_one(b, index);
     if (std::string_view{entry.reason} == given_back && (promised_.dispositions & bit(disposition::nack)))
         return decide(b, entry, fate::nacked);
-    const bool was_tried = take_note(b, entry);
+    const bool was_tried = std::string_view{entry.reason} != put_off && take_note(b, entry);
     redelivery& r = b.redelivery_of(index);
     if (was_tried && policy_.max_deliveries && r.presentations >= policy_.max_deliveries) return die(b, index, death::max_deliveries);
     const std::uint64_t pause = std::max(entry.delay_ns, pause_before(r.presentations));

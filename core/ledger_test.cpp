@@ -249,6 +249,16 @@ TEST_CASE("messages of a lane that ended are returned though they were accepted 
     }
 }
 
+TEST_CASE("a cancel that crosses the end of the source is answered while messages are unsettled") {
+    ledger_bench b{settle_unit::message};
+    (void)b.receive({1});
+    REQUIRE(b.book->receive(b.upper) == status::pending);
+    b.book->cancel(b.upper);
+    b.leaf->receiving->done(*b.leaf->receiving, status::end);
+    b.box.deliver_all();
+    CHECK(b.upper.answers == std::vector{status::ok, status::cancelled});
+}
+
 TEST_CASE("after it was given up nothing is given again: what is refused counts as returned") {
     for (settle_unit unit : {settle_unit::message, settle_unit::prefix, settle_unit::batch}) {
         ledger_bench b{unit};

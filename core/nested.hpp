@@ -4,6 +4,7 @@
 #include "core/promises.hpp"
 #include "core/publisher.hpp"
 #include "core/result.hpp"
+#include "core/store.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -35,6 +36,8 @@ public:
     [[nodiscard]] virtual std::string path(std::string_view where) const = 0;
     virtual boost::asio::awaitable<result<std::unique_ptr<publisher>>> make_publisher(std::string where) = 0;
     virtual boost::asio::awaitable<result<std::unique_ptr<consumer>>> make_consumer(std::string where) = 0;
+    // Stores are not among all().
+    virtual boost::asio::awaitable<result<std::unique_ptr<store>>> make_store(std::string where) = 0;
 };
 
 }  // namespace mqb::core

@@ -11,7 +11,7 @@ namespace mqb::core {
 
 namespace {
 
-// What a nested input and a nested output have in common. Link: the reconnecting one; Stage: its interface.
+// What nested inputs, outputs and stores have in common. Link: the reconnecting one; Stage: its interface.
 template <class Stage, class Link>
 class nested_end : public Stage, private nested_link, protected event_relay {
 public:
@@ -83,6 +83,12 @@ public:
     status send(send_call& c) override { return top().send(c); }
 };
 
+class nested_store final : public nested_end<store, reconnecting_store> {
+public:
+    using nested_end::nested_end;
+    status apply(store_call& c) override { return link_->apply(c); }
+};
+
 class nested_input final : public nested_end<consumer, reconnecting_consumer> {
 public:
     using nested_end::nested_end;
@@ -104,11 +110,7 @@ public:
     nested_chain(chain_parts parts, std::string path, const std::vector<nested_definition>& all)
         : parts_(parts), path_(std::move(path)), all_(all) {}
 
-    std::vector<std::string> all() const override {
-        std::vector<std::string> out;
-        for (const nested_definition& n : all_) out.push_back(n.where);
-        return out;
-    }
+    std::vector<std::string> all() const override { return places_of_endpoints(all_); }
     result<promises> promise(std::string_view where, side which) const override {
         return promise_of_nested(all_, path_, where, which, parts_.endpoints, parts_.middlewares);
     }
@@ -127,6 +129,10 @@ public:
     boost::asio::awaitable<result<std::unique_ptr<consumer>>> make_consumer(std::string where) override {
         const nested_definition* n = find(where);
         return n ? make_input_of(parts_, n->endpoint) : refuse<consumer>(none_at(where));
+    }
+    boost::asio::awaitable<result<std::unique_ptr<store>>> make_store(std::string where) override {
+        const nested_definition* n = find(where);
+        return n && n->store ? make_store_of(parts_, *n) : refuse<store>({status::bad_config, path_ + ": has no store at " + where});
     }
 
 private:
@@ -169,6 +175,12 @@ private:
         co_await std::move(closing);
         co_return wrapped.error();
     }
+    static boost::asio::awaitable<result<std::unique_ptr<store>>> make_store_of(chain_parts parts, const nested_definition& n) {
+        auto making = make_store_link(parts, n);
+        auto link = co_await std::move(making);
+        if (!link) co_return link.error();
+        co_return std::unique_ptr<store>{std::make_unique<nested_store>(n.endpoint.path, std::move(*link), parts.links)};
+    }
 
     const chain_parts parts_;
     const std::string path_;
@@ -209,5 +221,7 @@ boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<publishe
 boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<consumer> what) {
     return close_and_wait<consumer>(box, std::move(what));
 }
+
+boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<store> what) { return close_and_wait<store>(box, std::move(what)); }
 
 }  // namespace mqb::core

@@ -25,5 +25,6 @@ namespace mqb::core {
 // For whoever gives up half-way through making: closes what is not in use and waits for it, delivering mail meanwhile.
 boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<publisher> what);
 boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<consumer> what);
+boost::asio::awaitable<void> close_unused(mailbox& box, std::unique_ptr<store> what);
 
 }  // namespace mqb::core

@@ -13,10 +13,10 @@
 
 namespace mqb::core {
 
-// Leaf: consumer or publisher. connect is pending until the first connection holds; nothing above sees `disconnected`, but for who
+// Leaf: consumer, publisher or store. connect is pending until the first connection holds; nothing above sees `disconnected`, but for who
 // asked a control that found the connection lost. Used by one route.
 template <class Leaf>
-class reconnecting : public Leaf, private connection::owner, private event_relay {
+class reconnecting : public Leaf, private connection::owner, protected event_relay {
 public:
     reconnecting(std::unique_ptr<Leaf> leaf, mailbox& box, timers& clock, std::uint64_t longest_pause_ns)
         : leaf_(std::move(leaf)), box_(box), link_(*this, clock, longest_pause_ns) {

@@ -34,6 +34,8 @@ struct instance_context {
     std::shared_ptr<nested_endpoints> nested = {};   // the endpoints inside its configuration; null: there are none
     class chain_links* links = nullptr;              // of its chain: who pauses adds itself; null: nobody asks
     std::uint32_t input_flags = 0;                   // what the input of the route promises
+    bool keeps_order = false;                        // the route was asked to: no message may overtake one that has failed
+    std::uint32_t max_deliveries = 0;                // of the route
 };
 
 // Makes the consumers and publishers of one endpoint name. Configurations are JSON texts that are valid against the schema.
@@ -74,12 +76,30 @@ public:
     [[nodiscard]] virtual bool stands_next_to_source() const noexcept { return false; }
     // On an output the workers of a route have one of it together, and so one of each of its middlewares.
     [[nodiscard]] virtual bool serves_all_workers() const noexcept { return false; }
+    // It needs answers from the endpoints in its configuration.
+    [[nodiscard]] virtual bool asks() const noexcept { return false; }
+    // What it adds to the cost of a route, for people; a text is empty where there is nothing to say.
+    struct footprint {
+        std::uint64_t most_bytes = 0;  // of its own, beside messages in flight
+        std::string after_a_crash;
+    };
+    [[nodiscard]] virtual footprint footprint_of(std::string_view config) const { return (void)config, footprint{}; }
     // With this configuration it makes calls go wrong on purpose: only a route that allows it takes it.
     [[nodiscard]] virtual bool injects_faults(std::string_view config) const { return (void)config, false; }
     virtual boost::asio::awaitable<result<std::unique_ptr<consumer>>> wrap(instance_context context, std::string config,
                                                                            consumer& inner) = 0;
     virtual boost::asio::awaitable<result<std::unique_ptr<publisher>>> wrap(instance_context context, std::string config,
                                                                             publisher& inner) = 0;
+};
+
+// Makes the stores of one scheme of URLs.
+class store_factory {
+public:
+    virtual ~store_factory() = default;
+    [[nodiscard]] virtual std::string_view schema() const noexcept = 0;
+    // What a schema cannot say.
+    [[nodiscard]] virtual result<void> check(std::string_view config) const = 0;
+    virtual boost::asio::awaitable<result<std::unique_ptr<store>>> make(instance_context context, std::string config) = 0;
 };
 
 // Names to factories; adding a name twice is refused.
@@ -103,5 +123,6 @@ private:
 
 using CustomEndpointFactory = factory_registry<endpoint_factory>;
 using CustomMiddlewareFactory = factory_registry<middleware_factory>;
+using CustomStoreFactory = factory_registry<store_factory>;
 
 }  // namespace mqb::core

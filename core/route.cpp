@@ -4,6 +4,23 @@
 
 namespace mqb::core {
 
+send_shape route_definition::sends_to(promises top) const noexcept {
+    send_shape out;
+    if (has_workers() || divides_by_key(top)) out.slots = concurrency;
+    out.one_by_one = keep_order && !top.has(promises::ordered_retry);
+    if (out.slots == 1 && !out.one_by_one && top.has(promises::concurrent | promises::ordered_retry))
+        out.window = concurrency > 1 && !keep_order ? concurrency : std::max(send_window, 1u);
+    // A key's share of a batch is small: on an output that takes long for each send, however large, the next ones go together. Not where
+    // what comes behind a failure has to wait for it.
+    out.joins = out.slots > 1 && !has_workers() && !out.one_by_one && !top.has(promises::ordered_retry);
+    if (out.joins) out.window = 2 * out.slots;
+    return out;
+}
+
+std::unique_ptr<timers> route_environment::clock_for(mailbox& box) const {
+    return clocks ? clocks(box) : std::make_unique<asio_timers>(executor, box);
+}
+
 route::route(route_definition definition, const route_environment& in)
     : running_(std::make_shared<running_route>(std::move(definition), in)) {}
 

@@ -38,10 +38,11 @@ struct endpoint_definition {
     std::vector<nested_definition> nested;
 };
 
-// An endpoint inside a configuration, at `where` (a JSON pointer).
+// An endpoint or a store inside a configuration, at `where` (a JSON pointer).
 struct nested_definition {
     std::string where;
     endpoint_definition endpoint;
+    std::shared_ptr<store_factory> store = {};  // set: it is a store, of the type and configuration of `endpoint`
 };
 
 // Where dead letters go.
@@ -49,6 +50,14 @@ struct dead_letters_definition {
     std::optional<endpoint_definition> endpoint;  // none: the host's store
     std::uint64_t max_bytes = std::uint64_t{1} << 30;
     std::uint32_t stop_after = 1000;  // so many in a row pause the route; 0: never
+};
+
+// How a route uses its output.
+struct send_shape {
+    std::uint32_t slots = 1;   // ways to it, side by side
+    std::uint32_t window = 1;  // sends under way on each
+    bool one_by_one = false;   // a send has one message
+    bool joins = false;        // the sends of a slot go together
 };
 
 struct route_definition {
@@ -86,6 +95,7 @@ struct route_definition {
     [[nodiscard]] bool divides_by_key(promises of_output) const noexcept {
         return order_by && concurrency > 1 && (has_workers() || of_output.has(promises::concurrent | promises::ordered_retry));
     }
+    [[nodiscard]] send_shape sends_to(promises of_output) const noexcept;
 };
 
 // What endpoints and middlewares count under names of their own.
@@ -130,6 +140,10 @@ struct route_environment {
     boost::asio::any_io_executor executor;       // runs the coroutine of the route and those of its workers
     dead_letter_stores* dead_letters = nullptr;  // none: a message that cannot be delivered stops its route
     instance_directories directory_of = {};
+    std::function<std::unique_ptr<timers>(mailbox&)> clocks = {};  // none: the real one
+
+    // For a route or one of its workers.
+    [[nodiscard]] std::unique_ptr<timers> clock_for(mailbox& box) const;
 };
 
 // start once. stop, pause, resume, abandon, snapshot, set_blocked, ask_lag: any thread.

@@ -58,6 +58,8 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     if (parts.directories && *parts.directories)
         out.directory = (*parts.directories)(d.name, parts.worker == 0 ? path : path + '#' + std::to_string(parts.worker));
     out.links = parts.links;
+    out.keeps_order = d.keep_order || d.order_by;
+    out.max_deliveries = d.max_deliveries;
     if (const auto input = promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares)) out.input_flags = input->top.flags;
     return out;
 }
@@ -75,11 +77,7 @@ class defined_promises final : public nested_promises {
 public:
     defined_promises(const endpoint_definition& e, const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares)
         : of_(e), endpoints_(endpoints), middlewares_(middlewares) {}
-    std::vector<std::string> all() const override {
-        std::vector<std::string> out;
-        for (const nested_definition& n : of_.nested) out.push_back(n.where);
-        return out;
-    }
+    std::vector<std::string> all() const override { return places_of_endpoints(of_.nested); }
     result<promises> promise(std::string_view where, side which) const override {
         return promise_of_nested(of_.nested, of_.path, where, which, endpoints_, middlewares_);
     }
@@ -125,6 +123,13 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
 }
 
 }  // namespace
+
+std::vector<std::string> places_of_endpoints(const std::vector<nested_definition>& all) {
+    std::vector<std::string> out;
+    for (const nested_definition& n : all)
+        if (!n.store) out.push_back(n.where);
+    return out;
+}
 
 result<promises> promise_of_nested(const std::vector<nested_definition>& all, const std::string& path, std::string_view where, side which,
                                    const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares) {
@@ -201,6 +206,15 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
         std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval), promised->has(promises::ordered_retry));
 }
 
+boost::asio::awaitable<result<std::unique_ptr<reconnecting_store>>> make_store_link(chain_parts parts, const nested_definition& n) {
+    const endpoint_definition& e = n.endpoint;
+    auto making = n.store->make(context_for(parts, e.path, e.type, e.nested), e.config);
+    auto leaf = co_await std::move(making);
+    if (!leaf) co_return at(e.path, leaf.error());
+    co_return std::make_unique<reconnecting_store>(std::move(*leaf), parts.box, parts.clock,
+                                                   nanoseconds(parts.definition.reconnect_interval));
+}
+
 boost::asio::awaitable<result<promises>> wrap_input(chain_parts parts, const endpoint_definition& e, promises inner, consumer& base,
                                                     std::vector<std::unique_ptr<consumer>>& into) {
     return wrap<consumer>(parts, e, consumer_side, inner, base, into);
@@ -230,6 +244,7 @@ boost::asio::awaitable<made_input> make_input(chain_parts parts) {
     chain.link = link->get();
     chain.book = std::make_unique<ledger>(std::move(*link), chain.leaf, parts.counters, parts.box, parts.clock,
                                           std::max(parts.definition.commit_concurrency_limit, 1u));
+    if (parts.links) parts.links->more_will_come = [book = chain.book.get()] { return book->has_waiting(); };
     auto wrapping = wrap_input(parts, e, promise_above_ledger(chain.leaf), *chain.book, chain.middlewares);
     const auto top = co_await std::move(wrapping);
     if (!top) out.why = top.error();

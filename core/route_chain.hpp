@@ -5,6 +5,7 @@
 #include "core/ledger.hpp"
 #include "core/reconnecting_consumer.hpp"
 #include "core/reconnecting_publisher.hpp"
+#include "core/reconnecting_store.hpp"
 #include "core/route.hpp"
 
 #include <boost/asio/awaitable.hpp>
@@ -38,6 +39,11 @@ struct input_chain {
     std::vector<std::unique_ptr<consumer>> middlewares;  // innermost first
     promises leaf;
     [[nodiscard]] consumer& top() const { return middlewares.empty() ? static_cast<consumer&>(*book) : *middlewares.back(); }
+    // Nothing more is read: the middlewares free what they have not handed on.
+    void give_back(chain_links& links) const {
+        for (const auto& one : middlewares) one->lanes_ending({}, 0);
+        links.give_back();
+    }
 };
 
 struct output_chain {
@@ -68,6 +74,7 @@ boost::asio::awaitable<made_output> make_output(chain_parts parts);
 // The leaf of an endpoint, which keeps itself connected.
 boost::asio::awaitable<result<std::unique_ptr<reconnecting_consumer>>> make_input_link(chain_parts parts, const endpoint_definition& e);
 boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_output_link(chain_parts parts, const endpoint_definition& e);
+boost::asio::awaitable<result<std::unique_ptr<reconnecting_store>>> make_store_link(chain_parts parts, const nested_definition& n);
 
 // The middlewares of an endpoint over a base that promises `inner`, innermost first. What is made is in `into` also after a
 // failure. The answer: what the whole promises.
@@ -80,6 +87,9 @@ struct promised_chain {
     promises leaf;
     promises top;
 };
+
+// Where the endpoints among these stand.
+[[nodiscard]] std::vector<std::string> places_of_endpoints(const std::vector<nested_definition>& all);
 
 // What the endpoint at `where` among these promises, with its middlewares. `path`: of the configuration that they stand in.
 [[nodiscard]] result<promises> promise_of_nested(const std::vector<nested_definition>& all, const std::string& path, std::string_view where,

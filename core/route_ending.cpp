@@ -17,13 +17,15 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     if (startup_.pending) clock_.cancel(startup_);
     while (!is_too_late_ && (receive_.pending || under_way_ != 0 || !ready_.empty() || queued_ != 0 || is_flush_pending())) {
         send_next();
-        if (go_on_.empty() && (under_way_ != 0 || receive_.pending || is_flush_pending())) co_await until_mail();
+        if (go_on_.empty() && (under_way_ != 0 || receive_.pending || is_flush_pending() || links_.settling() != 0)) co_await until_mail();
     }
     if (!is_too_late_) {
         std::vector<flushing*> outputs;
         for (route_slot& s : slots_) outputs.push_back(&s.flush);
         auto finishing = finish(std::move(outputs));
         co_await std::move(finishing);
+        input_->give_back(links_);
+        while (!is_too_late_ && links_.settling() != 0) co_await until_mail();
         input_->book->return_waiting();
     }
     while (!is_late_ && input_->book->unrecorded() != 0 && !input_->link->has_given_up()) co_await until_mail();

@@ -27,7 +27,7 @@ std::uint64_t coarse_now() noexcept {
 }  // namespace
 
 running_route::running_route(route_definition definition, const route_environment& in)
-    : definition_(std::move(definition)), in_(in), log_(in.log), clock_(in.executor, box_), since_(std::chrono::system_clock::now()),
+    : definition_(std::move(definition)), in_(in), log_(in.log), own_clock_(in.clock_for(box_)), since_(std::chrono::system_clock::now()),
       started_(std::chrono::steady_clock::now()) {
     receive_.self = this;
     receive_.done = [](call& c, status answer) noexcept {
@@ -171,7 +171,7 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
 bool running_route::is_over() const noexcept {
     if (is_too_late_) return true;
     if (receive_.pending || is_flush_pending() || !ready_.empty() || queued_ != 0 || under_way_ != 0) return false;
-    return stopping_ || (input_ended_ && input_->book->is_empty());
+    return stopping_ || (input_ended_ && input_->book->is_empty() && !links_.hold_messages());
 }
 
 boost::asio::awaitable<void> running_route::move_messages() {

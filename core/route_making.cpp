@@ -133,19 +133,13 @@ boost::asio::awaitable<bool> running_route::make_dead_letters() {
 void running_route::set_up() {
     const auto promised = promises_of(definition_, in_.endpoints, in_.middlewares);
     const promises top = promised ? promised->output : output_->top_promises;
-    const bool takes_several = top.has(promises::concurrent | promises::ordered_retry);
-    const std::uint32_t slots = definition_.has_workers() || definition_.divides_by_key(top) ? definition_.concurrency : 1;
-    if (slots == 1 && takes_several)
-        window_ = definition_.concurrency > 1 && !definition_.keep_order ? definition_.concurrency : std::max(definition_.send_window, 1u);
-    may_flush_ = takes_several;
-    one_by_one_ = definition_.keep_order && !top.has(promises::ordered_retry);
-    if (one_by_one_) window_ = 1;
+    const auto [slots, window, one_by_one, joins] = definition_.sends_to(top);
+    window_ = window;
+    one_by_one_ = one_by_one;
+    joins_ = joins;
+    may_flush_ = top.has(promises::concurrent | promises::ordered_retry);
     keeps_order_ = slots == 1 && window_ > 1 && top.has(promises::ordered_retry);
     in_place_ = top.has(promises::ordered_retry) || definition_.keep_order || definition_.order_by != nullptr;
-    // A key's share of a batch is small: on an output that takes long for each send, however large, the next ones go together. Not where
-    // what comes behind a failure has to wait for it.
-    joins_ = slots > 1 && !definition_.has_workers() && !one_by_one_ && !top.has(promises::ordered_retry);
-    if (joins_) window_ = 2 * slots;
     if (promised) {
         can_nack_ = (promised->input.dispositions & bit(disposition::nack)) != 0;
         can_reject_ = (promised->input.dispositions & bit(disposition::reject)) != 0;
@@ -183,7 +177,7 @@ boost::asio::awaitable<bool> running_route::make_workers() {
     for (route_slot& s : slots_) {
         publisher& door = gate_->add_door();
         for (;;) {
-            auto worker = std::make_shared<route_worker>(door, box_, in_.executor);
+            auto worker = std::make_shared<route_worker>(door, box_, in_);
             const chain_parts its{definition_, in_.endpoints,    in_.middlewares,   log_,    worker->box(), worker->clock(),
                                   counters_,   &worker->links(), &in_.directory_of, s.number};
             std::vector<std::unique_ptr<publisher>> stack;

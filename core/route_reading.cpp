@@ -15,20 +15,26 @@ bool running_route::has_nothing_unsettled() const noexcept {
 }
 
 bool running_route::may_read() const noexcept {
-    if (receive_.pending || poll_.pending || stopping_ || paused_) return false;
+    if (stopping_) return !receive_.pending && !has_read_last_ && !failing_ && !is_late_ && links_.would_lose();
+    if (receive_.pending || poll_.pending || paused_) return false;
     // One batch is read ahead of what can be sent at once.
     const std::size_t at_once = window_ * slots_.size();
     if (ready_.size() + queued_ + under_way_ > (definition_.order_by && !joins_ ? 2 * at_once : at_once)) return false;
-    const bool has_due = input_->book->has_due();
+    const bool has_due = input_->book->has_due() || links_.hold_messages();
     if (input_ended_) return has_due;
     if (waits_for_empty_) return has_due || has_nothing_unsettled();
-    return has_due || input_->book->has_room_for_bytes();
+    // What fills the budget may wait in a middleware, such as the rest of a packed message. If not, the ledger holds the receive.
+    const bool is_idle = !input_->middlewares.empty() && ready_.size() + queued_ + under_way_ == 0;
+    return has_due || is_idle || input_->book->has_room_for_bytes();
 }
 
 bool running_route::read() {
     if (!may_read()) return false;
+    has_read_last_ = stopping_;
     receive_.max_messages = definition_.batch_size;
     receive_.max_bytes = input_->book->room_for(definition_.batch_bytes);
+    if (!input_->middlewares.empty() && !input_->book->has_room_for_bytes())
+        receive_.max_bytes = std::min(definition_.batch_bytes, definition_.max_in_flight_bytes);
     receive_.drain = drains();
     receive_.texts.clear();
     asked_when_empty_ = has_nothing_unsettled();

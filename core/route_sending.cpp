@@ -46,8 +46,9 @@ bool running_route::send_next() {
         moved = true;
         start_send(f);
     }
+    const auto has_room = [this] { return under_way_ + links_.settling() < window_ * slots_.size(); };
     for (route_slot& s : slots_)
-        while (s.busy < (joins_ && s.failed ? 1 : window_) && may_send()) {
+        while (s.busy < (joins_ && s.failed ? 1 : window_) && has_room() && may_send()) {
             flight* f = next_for(s);
             if (!f) break;
             moved = true;

@@ -9,8 +9,8 @@
 
 namespace mqb::core {
 
-route_worker::route_worker(publisher& leaf, mailbox& home, boost::asio::any_io_executor executor)
-    : home_(home), executor_(std::move(executor)), clock_(executor_, box_), to_leaf_(leaf, home, box_) {
+route_worker::route_worker(publisher& leaf, mailbox& home, const route_environment& in)
+    : home_(home), executor_(in.executor), own_clock_(in.clock_for(box_)), to_leaf_(leaf, home, box_) {
     stop_.self = has_ended_.self = end_paces_.self = end_pauses_.self = stop_links_.self = links_are_at_rest_.self = next_try_.self = this;
     end_paces_.deliver = [](mail& m) noexcept { static_cast<end_mail&>(m).self->links_.end_paces(); };
     end_pauses_.deliver = [](mail& m) noexcept { static_cast<end_mail&>(m).self->links_.end_pauses(); };

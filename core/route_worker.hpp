@@ -5,7 +5,7 @@
 #include "core/chain_links.hpp"
 #include "core/crossing_publisher.hpp"
 #include "core/middleware_stack.hpp"
-#include "core/timers.hpp"
+#include "core/route.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -21,7 +21,7 @@ namespace mqb::core {
 class route_worker final : public std::enable_shared_from_this<route_worker> {
 public:
     // `leaf` is used on the route's side, through `home`.
-    route_worker(publisher& leaf, mailbox& home, boost::asio::any_io_executor executor);
+    route_worker(publisher& leaf, mailbox& home, const route_environment& in);
 
     // What its middlewares are made with.
     [[nodiscard]] mailbox& box() noexcept { return box_; }
@@ -55,7 +55,8 @@ private:
     mailbox& home_;
     boost::asio::any_io_executor executor_;
     mailbox box_;
-    asio_timers clock_;
+    const std::unique_ptr<timers> own_clock_;
+    timers& clock_ = *own_clock_;
     crossing_publisher to_leaf_;
     chain_links links_;  // before the middlewares, which leave it when they go
     std::optional<middleware_stack> stack_;

@@ -210,7 +210,8 @@ private:
     logger& log_;
     mailbox box_;
     std::uint64_t turn_began_ns_ = 0;
-    asio_timers clock_;
+    const std::unique_ptr<timers> own_clock_;
+    timers& clock_ = *own_clock_;
     ledger_counters counters_;
     counter bytes_in_flight_;
     std::function<void()> on_ended_;
@@ -251,6 +252,7 @@ private:
     bool is_connected_ = false;       // every handle was once
     bool input_ended_ = false;        // END: no more will come
     bool waits_for_empty_ = false;    // END in a drain: asked again when nothing is unsettled, since a message may come back
+    bool has_read_last_ = false;      // at the stop, what a middleware would lose
     bool asked_when_empty_ = false;   // the receive in flight was started with nothing unsettled
     std::uint32_t quiet_errors_ = 0;  // receives in a row that failed
     route_timer poll_;                // until the input is asked again

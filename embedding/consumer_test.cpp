@@ -91,6 +91,21 @@ TEST_CASE("what is dropped without a commit comes again, and so does what is not
     CHECK(got(from.receive(milliseconds{20})).empty());
 }
 
+TEST_CASE("a consumer may have middlewares that keep something") {
+    bridge b = opened(with_plugins());
+    send(b, "consumer_state", {"1", "1", "2", "3"});
+    consumer from = got(b.open_consumer(
+        channel("consumer_state")
+            .with(middleware{"weak_join", R"({"group_by": "g", "expected_count": 2, "timeout_ms": 600000})"})
+            .with(middleware{"deduplication", R"({"store": "memory://", "key": "${message:payload}", "ttl_seconds": 60})"})));
+    for (const bool works : {false, true}) {
+        received_batch batch = got(from.receive_batch(10, long_enough));
+        CHECK(texts_of(batch) == texts{"[1,2]"});
+        CHECK(batch.commit_one(0, works ? verdict::ack() : verdict::nack()).has_value());
+    }
+    CHECK(got(from.receive(milliseconds{20})).empty());
+}
+
 TEST_CASE("no more is given out than the application may hold uncommitted") {
     bridge b = opened(with_plugins());
     send(b, "consumer_bound", {"a", "b", "c", "d", "e"});

@@ -102,13 +102,13 @@ void open_consumer::go_on() {
     if (poll_.pending && is_closing_) clock_.cancel(poll_);
     receive();
     // What the source has answered, all of it.
-    if (accepted_.empty() || chain_->book->calls_in_flight() != 0) return;
+    if (accepted_.empty() || links_.settling() != 0 || chain_->book->calls_in_flight() != 0) return;
     for (const auto& each : std::exchange(accepted_, {})) done_with(each, [] {});
 }
 
 void open_consumer::receive() {
     while (is_ready_ && !is_closing_ && !receive_.pending && !poll_.pending && !receives_.empty() && uncommitted_ < most_uncommitted_) {
-        if (has_ended_ && !chain_->book->has_due()) {
+        if (has_ended_ && !chain_->book->has_due() && !links_.hold_messages()) {
             const auto asked = receives_.front();
             if (!chain_->book->is_empty()) return;  // what is given back comes again
             receives_.pop_front();
@@ -256,6 +256,8 @@ boost::asio::awaitable<void> open_consumer::finish_up() {
         held->is_freed_ = true;
         chain_->top().free_batch(held->batch_);
     }
+    chain_->give_back(links_);
+    while (!is_late_ && links_.settling() != 0) co_await until_mail();
     chain_->book->return_waiting();
     while (!is_late_ && (chain_->book->unrecorded() != 0 || chain_->book->calls_in_flight() != 0) && !chain_->link->has_given_up()) {
         go_on();

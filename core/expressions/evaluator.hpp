@@ -23,7 +23,9 @@ public:
     // true nor false, such as a field that is missing.
     [[nodiscard]] outcome<bool> holds(const program& p, const buffer& payload, const buffer& metadata);
     // The result as JSON text, which lives until the next evaluation. What came in the payload stands in it byte for byte.
-    [[nodiscard]] outcome<std::string_view> json(const program& p, const buffer& payload, const buffer& metadata);
+    // `state`: JSON, for a fold; empty: null.
+    [[nodiscard]] outcome<std::string_view> json(const program& p, const buffer& payload, const buffer& metadata,
+                                                 std::string_view state = {});
 
 private:
     std::unique_ptr<workspace> work_;

@@ -91,6 +91,7 @@ outcome<program> compile(std::string_view source, purpose meant_for) {
     const auto made = std::make_shared<code>();
     made->source = source;
     made->meant_for = meant_for;
+    if (meant_for == purpose::fold) made->locals.emplace_back("state");
     if (!simdjson::validate_utf8(source.data(), source.size())) return mistake{0, 1, "the expression is not UTF-8"};
     try {
         parser{*made}.run();

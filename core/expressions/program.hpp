@@ -13,7 +13,8 @@ namespace mqb::core::expressions {
 // filter: for `filter` and `when`. The result is true or false; ordering with a missing field does not hold, arithmetic with one is
 // null; a field that holds a text is compared with a number as the number that the text says; `=` is a mistake.
 // transform: the result is any JSON value; a missing field in arithmetic or ordering is an error; `a = 1; a + 1` names values.
-enum class purpose { filter, transform };
+// fold: as transform, and `state` is what the evaluation is given.
+enum class purpose { filter, transform, fold };
 
 struct code;
 

@@ -12,6 +12,10 @@
 #include "core/middlewares/retry.hpp"
 #include "core/middlewares/timeout.hpp"
 #include "core/middlewares/transform.hpp"
+#include "core/stateful/aggregate.hpp"
+#include "core/stateful/deduplication.hpp"
+#include "core/stateful/lookup.hpp"
+#include "core/stateful/weak_join.hpp"
 
 namespace mqb::core {
 
@@ -28,6 +32,10 @@ void add_builtin(CustomMiddlewareFactory& middlewares) {
     middlewares.add("random_panic", std::make_shared<random_panic_factory>());
     middlewares.add("cookie_jar", std::make_shared<cookie_jar_factory>());
     middlewares.add("timeout", std::make_shared<timeout_factory>());
+    middlewares.add("aggregate", std::make_shared<aggregate_factory>());
+    middlewares.add("deduplication", std::make_shared<deduplication_factory>());
+    middlewares.add("lookup", std::make_shared<lookup_factory>());
+    middlewares.add("weak_join", std::make_shared<weak_join_factory>());
 }
 
 }  // namespace mqb::core

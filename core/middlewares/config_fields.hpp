@@ -59,6 +59,17 @@ public:
                 if (one.value().is_string()) out.emplace_back(std::string{one.key()}, std::string{one.value().get_string()});
         return out;
     }
+    // Of a list: what is a map.
+    [[nodiscard]] std::vector<config_fields> maps(std::string_view name) const {
+        std::vector<config_fields> out;
+        if (const boost::json::value* const v = find(name); v && v->is_array())
+            for (const boost::json::value& one : v->get_array())
+                if (one.is_object()) out.push_back(config_fields{one.get_object()});
+        return out;
+    }
+    // An endpoint or a store stands there.
+    [[nodiscard]] bool nests(std::string_view name) const { return find(name) && !has(name); }
+    [[nodiscard]] std::uint64_t count(std::string_view name) const { return static_cast<std::uint64_t>(number(name).value_or(0)); }
     // Valid as long as this.
     [[nodiscard]] std::string_view text(std::string_view name, std::string_view standard) const {
         const boost::json::value* const v = find(name);

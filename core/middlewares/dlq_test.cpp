@@ -307,7 +307,7 @@ TEST_CASE("retry, then dlq: what was retried in vain is a dead letter. dlq, then
         CHECK(x.results() == "dl");
         CHECK(s.inner.log == texts{"ab", "b2"});
         CHECK(nested.by.log == texts{"b"});  // as it reached the dlq: without the attempt
-        CHECK(nested.letters[0].error == "retryable error: Retries exhausted after 2 attempts: no a");
+        CHECK(nested.letters[0].error == "retryable error: Retries exhausted after 2 attempts: retryable error: no a");
     }
     setting s;
     retry_publisher retry{*s.dlq, *policy, s.clock, true};

@@ -77,7 +77,7 @@ TEST_CASE("when a message is given up, everything behind it goes back unsent, al
     CHECK(x.answers.empty());
     s.deliver();
     CHECK(x.results() + y.results() + z.results() == "euuu");
-    CHECK(x.texts.of(0) == "Retries exhausted after 2 attempts: no a");
+    CHECK(x.texts.of(0) == "Retries exhausted after 2 attempts: retryable error: no a");
     for (const named_send* each : {&x, &y, &z}) CHECK(each->answers == std::vector{status::ok});
     CHECK(s.inner.log.size() == 4);
     CHECK(s.clock.next() == UINT64_MAX);

@@ -178,7 +178,7 @@ void retry_send::exhaust(std::uint32_t i) {
     const std::uint32_t tries = states_[i].tries;
     std::string text = "Retries exhausted after " + std::to_string(tries) + (tries == 1 ? " attempt" : " attempts");
     const std::string_view why = upper->texts.best(i);
-    if (!why.empty()) (text += ": ") += why;
+    if (!why.empty()) (text += ": retryable error: ") += why;
     upper->texts.set(i, text);
 }
 

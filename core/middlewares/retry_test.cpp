@@ -44,7 +44,7 @@ TEST_CASE("C104: tries come at the times that were configured, and then it is gi
     CHECK(s.inner.log == texts{"x", "x2", "x3", "x4"});
     CHECK(x.results() == "e");
     CHECK(x.answers == std::vector{status::ok});
-    CHECK(x.texts.of(0) == "Retries exhausted after 4 attempts: no a");
+    CHECK(x.texts.of(0) == "Retries exhausted after 4 attempts: retryable error: no a");
 }
 
 TEST_CASE("C104: with a time limit the last try starts before it") {
@@ -54,7 +54,7 @@ TEST_CASE("C104: with a time limit the last try starts before it") {
     s.run(x);
     CHECK(s.inner.times == times{0, 1000, 3000});
     CHECK(x.results() == "e");
-    CHECK(x.texts.of(0) == "Retries exhausted after 3 attempts: no a");
+    CHECK(x.texts.of(0) == "Retries exhausted after 3 attempts: retryable error: no a");
 }
 
 TEST_CASE("C104: no attempts at all is one attempt") {
@@ -64,7 +64,7 @@ TEST_CASE("C104: no attempts at all is one attempt") {
     s.run(x);
     CHECK(s.inner.times == times{0});
     CHECK(x.results() == "e");
-    CHECK(x.texts.of(0) == "Retries exhausted after 1 attempt: no a");
+    CHECK(x.texts.of(0) == "Retries exhausted after 1 attempt: retryable error: no a");
 }
 
 TEST_CASE("C104: thousands of tries keep the longest pause") {

@@ -9,7 +9,10 @@ result<std::size_t> phase_cursor::load(std::size_t count) const {
     const auto found = in->load(store, key());
     if (!found) return failure{found.error().what, "checkpoint_store: " + found.error().text};
     if (!*found) return std::size_t{0};
-    const std::string& mark = **found;
+    return phase_of(**found, count);
+}
+
+result<std::size_t> phase_cursor::phase_of(const std::string& mark, std::size_t count) const {
     std::size_t phase = 0;
     const auto read = std::from_chars(mark.data(), mark.data() + mark.size(), phase);
     const std::string name = "\"" + key() + "\" in " + store;
@@ -24,7 +27,7 @@ result<std::size_t> phase_cursor::load(std::size_t count) const {
 
 result<void> phase_cursor::save(std::size_t phase) const {
     if (!in) return {};
-    return in->save(store, key(), std::to_string(phase) + ' ' + types);
+    return in->save(store, key(), mark_of(phase));
 }
 
 }  // namespace mqb::core

@@ -19,6 +19,7 @@ struct settings {
     std::size_t endpoints = 0;
     std::string cursor_id;  // empty: nothing is kept
     std::string store;
+    bool is_file = true;
 };
 
 std::string text_at(const json::object& from, const char* key) {
@@ -36,6 +37,7 @@ settings read(std::string_view config) {
     if (const json::value* list = all.if_contains("endpoints"); list && list->is_array()) out.endpoints = list->get_array().size();
     out.cursor_id = text_at(all, "cursor_id");
     out.store = text_at(all, "checkpoint_store");
+    if (out.store.empty() && all.contains("checkpoint_store")) out.store = "its checkpoint_store", out.is_file = false;
     return out;
 }
 
@@ -80,7 +82,7 @@ std::string_view sequence_factory::schema() const noexcept {
   "properties": {
     "endpoints": {"type": "array", "items": {"x-mqb-endpoint": "consumer"}, "description": "in the order in which they are read"},
     "cursor_id": {"type": "string", "minLength": 1, "description": "the name under which is kept how far the sequence is, so that the next start goes on there"},
-    "checkpoint_store": {"type": "string", "minLength": 1, "description": "where that is kept: file:///PATH, a file that several sequences may share"}
+    "checkpoint_store": {"type": "string", "x-mqb-store": "cursors", "description": "where that is kept: a store, or file:///PATH, a file that several sequences may share"}
   },
   "required": ["endpoints"],
   "additionalProperties": false
@@ -95,7 +97,7 @@ std::vector<failure> sequence_factory::mistakes(std::string_view config, side) c
         out.push_back({status::bad_config, "needs checkpoint_store beside it: the place where it is kept", {}, "/cursor_id"});
     if (s.cursor_id.empty() && !s.store.empty())
         out.push_back({status::bad_config, "needs cursor_id beside it: the name of what is kept there", {}, "/checkpoint_store"});
-    if (s.store.empty()) return out;
+    if (s.store.empty() || !s.is_file) return out;
     std::string fault = marks_ ? marks_->fault_of(s.store) : "nothing can be kept here";
     if (!fault.empty()) out.push_back({status::bad_config, std::move(fault), {}, "/checkpoint_store"});
     return out;
@@ -122,10 +124,14 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> sequence_factory::make
     if (!wrong.empty()) co_return wrong.front();
     if (!context.nested) co_return failure{status::bad_config, "names no endpoints"};
     const settings s = read(config);
-    phase_cursor cursor{s.store.empty() ? nullptr : marks_, s.store, s.cursor_id, {}};
+    phase_cursor cursor{s.store.empty() || !s.is_file ? nullptr : marks_, s.store, s.cursor_id, {}};
     for (const std::string& where : context.nested->all()) cursor.types += (cursor.types.empty() ? "" : ",") + context.nested->type(where);
     const auto reached = cursor.load(context.nested->all().size());
     if (!reached) co_return reached.error();
+    attachments kept;
+    auto opening = kept.make_store(context, s.is_file ? "" : "/checkpoint_store");
+    const auto opened = co_await std::move(opening);
+    if (!opened) co_return opened.error();
     std::vector<std::unique_ptr<consumer>> phases;
     for (const std::string& where : context.nested->all()) {
         auto making = context.nested->make_consumer(where);
@@ -139,9 +145,14 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> sequence_factory::make
             phases.pop_back();
             co_await std::move(closing);
         }
+        if (kept.store) {
+            auto closing = close_unused(context.box, std::move(kept.store));
+            co_await std::move(closing);
+        }
         co_return made.error();
     }
-    co_return std::unique_ptr<consumer>{std::make_unique<sequence_consumer>(std::move(phases), *reached, std::move(cursor), context.box)};
+    co_return std::unique_ptr<consumer>{
+        std::make_unique<sequence_consumer>(std::move(phases), *reached, std::move(cursor), context.box, std::move(kept))};
 }
 
 }  // namespace mqb::core

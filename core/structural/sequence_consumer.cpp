@@ -1,12 +1,15 @@
 #include "core/structural/sequence_consumer.hpp"
 
+#include "core/stateful/store_batch.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace mqb::core {
 
-sequence_consumer::sequence_consumer(std::vector<std::unique_ptr<consumer>> phases, std::size_t first, phase_cursor cursor, mailbox& box)
-    : phases_(std::move(phases)), at_(first), cursor_(std::move(cursor)), box_(box) {
+sequence_consumer::sequence_consumer(std::vector<std::unique_ptr<consumer>> phases, std::size_t first, phase_cursor cursor, mailbox& box,
+                                     attachments kept)
+    : phases_(std::move(phases)), at_(first), cursor_(std::move(cursor)), box_(box), kept_(std::move(kept)) {
     turn_.self = asked_.self = this;
     turn_.deliver = [](mail& m) noexcept {
         auto& now = static_cast<turn&>(m);
@@ -23,18 +26,52 @@ sequence_consumer::sequence_consumer(std::vector<std::unique_ptr<consumer>> phas
 }
 
 status sequence_consumer::connect(call& c) {
-    std::vector<consumer*> all;
-    for (std::size_t i = at_; i < phases_.size(); ++i) all.push_back(phases_[i].get());
-    return turns_.start(c, std::move(all), &consumer::connect, in_turn<consumer>::at_failure::stop);
+    connecting_ = &c;
+    errand_ = {};
+    const status answer = connect_all(c).start([this, &c](status came) { connecting_ = nullptr, c.done(c, came); });
+    if (answer != status::pending) connecting_ = nullptr;
+    return answer;
+}
+
+errand sequence_consumer::connect_all(call& c) {
+    status answer = co_await kept_.connect(c, errand_);
+    if (answer == status::ok && kept_.store) {
+        const std::string key = cursor_.key();
+        store_batch mark;
+        mark.get(key);
+        answer = co_await mark.apply(*kept_.store, errand_);
+        const auto reached = mark.is_ok(0) ? cursor_.phase_of(mark.value(0), phases_.size()) : result<std::size_t>{0u};
+        if (!reached) {
+            c.texts.set(whole_call, reached.error().text);
+            co_return status::bad_config;
+        }
+        at_ = *reached;
+    }
+    for (std::size_t i = at_; i < phases_.size() && answer == status::ok; ++i) answer = co_await connect_for(c, *phases_[i], errand_);
+    co_return answer;
 }
 
 status sequence_consumer::close(call& c) {
     closing_ = &c;
-    if (turn_.is_posted) return status::pending;
-    std::vector<consumer*> all;
-    for (const auto& phase : phases_) all.push_back(phase.get());
-    std::ranges::reverse(all);
-    return turns_.start(c, std::move(all), &consumer::close, in_turn<consumer>::at_failure::go_on);
+    return turn_.is_posted ? status::pending : close_all(c).start_for(c);
+}
+
+errand sequence_consumer::close_all(call& c) {
+    status answer = co_await kept_.close(c);
+    for (std::size_t i = phases_.size(); i-- > 0;) answer = co_await close_for(c, *phases_[i], answer);
+    co_return answer;
+}
+
+errand sequence_consumer::go_to_next() {
+    status answer = status::ok;
+    if (kept_.store) {
+        const std::string key = cursor_.key(), value = cursor_.mark_of(at_ + 1);
+        store_batch mark;
+        mark.put(key, value);
+        answer = co_await mark.apply(*kept_.store, errand_);
+    }
+    if (answer == status::ok) ++at_;
+    co_return answer;
 }
 
 status sequence_consumer::receive(receive_call& c) {
@@ -81,9 +118,10 @@ status sequence_consumer::heard(status answer, bool& goes_on) {
         upper_->texts.set(whole_call, "the end of a phase cannot be kept: " + saved.error().text);
         return status::retry;
     }
-    ++at_;
-    goes_on = true;
-    return status::ok;
+    errand_ = {};
+    answer = go_to_next().start([this](status came) { came == status::ok ? post() : finish(came); });
+    goes_on = answer == status::ok;
+    return answer;
 }
 
 void sequence_consumer::free_batch(void* batch) {
@@ -102,7 +140,7 @@ void sequence_consumer::take_turn() {
         if (answer != status::pending) c.done(c, answer);
         return;
     }
-    if (!upper_ || is_asked_) return;
+    if (!upper_ || is_asked_ || errand_.ends_wait) return;
     const status answer = is_cancelled_ ? status::cancelled : open_ == 0 ? ask() : status::pending;
     if (answer != status::pending) finish(answer);
 }
@@ -113,10 +151,13 @@ void sequence_consumer::finish(status answer) {
 }
 
 void sequence_consumer::cancel(call& c) {
-    if (turns_.works_for(c)) return turns_.cancel();
+    if (&c == connecting_) return errand_.request();
+    if (&c == closing_) return;
     if (&c != upper_) return now().cancel(c);
     is_cancelled_ = true;
-    if (is_asked_)
+    if (errand_.ends_wait)
+        errand_.request();
+    else if (is_asked_)
         now().cancel(asked_);
     else
         post();
@@ -124,6 +165,7 @@ void sequence_consumer::cancel(call& c) {
 
 void sequence_consumer::listen(event_sink* sink) {
     for (const auto& phase : phases_) phase->listen(sink);
+    kept_.listen(sink);
 }
 
 }  // namespace mqb::core

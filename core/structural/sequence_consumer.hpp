@@ -2,8 +2,8 @@
 #pragma once
 
 #include "core/consumer.hpp"
-#include "core/in_turn.hpp"
 #include "core/mailbox.hpp"
+#include "core/stateful/attachments.hpp"
 #include "core/structural/phase_cursor.hpp"
 
 #include <cstdint>
@@ -17,7 +17,9 @@ namespace mqb::core {
 class sequence_consumer final : public consumer {
 public:
     // first: the one to begin with; those before it are not connected. The inputs keep themselves connected.
-    sequence_consumer(std::vector<std::unique_ptr<consumer>> phases, std::size_t first, phase_cursor cursor, mailbox& box);
+    // kept: a store that knows the first one instead.
+    sequence_consumer(std::vector<std::unique_ptr<consumer>> phases, std::size_t first, phase_cursor cursor, mailbox& box,
+                      attachments kept = {});
     ~sequence_consumer() override = default;
 
     status connect(call& c) override;
@@ -44,6 +46,9 @@ private:
     status ask();
     // What the input has said. pending: it waits until all is settled; retry with `goes_on`: it is to be asked, or the next one.
     status heard(status answer, bool& goes_on);
+    errand connect_all(call& c);
+    errand close_all(call& c);
+    errand go_to_next();
     void take_turn();
     void post();
     void finish(status answer);
@@ -52,7 +57,9 @@ private:
     std::size_t at_;
     const phase_cursor cursor_;
     mailbox& box_;
-    in_turn<consumer> turns_;
+    attachments kept_;
+    cancellation errand_;  // of connect, and of a receive while it writes to the store
+    call* connecting_ = nullptr;
     turn turn_;
     asking asked_;
     receive_call* upper_ = nullptr;  // of the receive that is open

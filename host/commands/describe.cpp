@@ -125,7 +125,8 @@ int describe(const describe_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     config::known_types types;
     add_built_in(types);
-    look_up({{options.name}, {options.name}, {options.name}}, catalogue, types);
+    const std::string scheme = options.name.substr(0, options.name.find("://"));  // tells a store from the endpoint of its name
+    look_up({{options.name}, {options.name}, {options.name}, {scheme}}, catalogue, types);
     subject found;
     std::string file;
     if (const auto endpoint = types.endpoints.find(options.name)) {
@@ -138,6 +139,9 @@ int describe(const describe_options& options) {
     } else if (const auto handler = types.handlers.find(options.name)) {
         const auto* plugin = dynamic_cast<const loading::plugin_factory*>(handler.get());
         found = {"handler", plugin ? plugin->from().file().string() : "", std::string{handler->schema()}, 0, nullptr};
+    } else if (const auto store = types.stores.find(scheme)) {
+        found = {"store", dynamic_cast<const loading::plugin_factory&>(*store).from().file().string(), std::string{store->schema()}, 0,
+                 nullptr};
     } else {
         const bool is_broken = types.broken_endpoints.contains(options.name);
         std::cerr << (is_broken ? types.broken_endpoints : types.missing_endpoints).begin()->second << '\n';

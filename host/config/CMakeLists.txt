@@ -1,5 +1,6 @@
 # config: reads, checks and plans route files. Knows core and the keys of the contract; its tests are those of the host.
 add_library(mqb_config STATIC
+    ../uri/uri_text.cpp
     document.cpp
     dotenv.cpp
     endpoint_planner.cpp
@@ -23,6 +24,8 @@ add_library(mqb_config STATIC
     schema.cpp
     secret_file.cpp
     settings.cpp
+    store_shape.cpp
+    test_schema.cpp
     tree_builder.cpp
     validation.cpp
     variables.cpp

@@ -2,7 +2,9 @@
 
 #include "core/call.hpp"
 #include "core/handlers/handler_stage.hpp"
+#include "core/route_chain.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/store_shape.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -46,7 +48,8 @@ config_place place_of(const typed_config& what, std::string_view pointer) {
         }
         std::size_t i = 0;
         const auto read = std::from_chars(key.data(), key.data() + key.size(), i);
-        if (read.ec != std::errc{} || i >= out.value->items.size()) break;
+        if (out.value->what == shape::map && pointer.empty()) out = {out.at, joined(out.path, key), nullptr};  // it is missing
+        if (!out.value || read.ec != std::errc{} || i >= out.value->items.size()) break;
         out = {out.value->items[i]->at, out.path + '[' + key + ']', out.value->items[i]};
     }
     return out;
@@ -67,6 +70,7 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     is_enabled_ = route.options.enabled;
     allows_faults_ = route.definition.allows_faults;
     count_ = 0;
+    stores_.clear();
     out_ = {};
     answered input = plan(route.input, core::consumer_side, {}, 0);
     answered output = plan(route.output, core::publisher_side, {}, 0);
@@ -181,7 +185,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
             to_.error(what.at, what.path, "injects faults, which needs \"allow_fault_injection: true\" in the route");
         note_uses(what, which);
         if (!wanted_) tell_all(what, factory->mistakes(made.config), may_ask(before));
-        made.nested = plan_nested(checks_.take_nested(), which, open, depth, true).definitions;
+        made.nested = plan_nested(checks_.take_nested(), which, open, depth, factory->asks() ? owner::asks : owner::puts_aside).definitions;
         // Where nobody can say what it stands on, it stands on everything that there is: its own mistakes are told all the same.
         const core::promises inner = into.chain.empty() ? everything() : into.chain.back().has;
         if (may_ask(before)) add_link(what, made.path + '.' + what.type, factory->promise(made.config, which, inner), into.chain);
@@ -198,7 +202,7 @@ void endpoint_planner::plan_handler(const typed_config& what, answered& output) 
     made.config = config(what, "", factory->schema(), core::publisher_side, core::publisher_side);
     note_uses(what, core::publisher_side);
     output.middlewares_write_alone |= uses_.size() != uses;
-    made.nested = plan_nested(checks_.take_nested(), core::publisher_side, {}, 0, true).definitions;
+    made.nested = plan_nested(checks_.take_nested(), core::publisher_side, {}, 0, owner::puts_aside).definitions;
     const core::promises inner = output.chain.empty() ? everything() : output.chain.back().has;
     if (may_ask(before))
         add_link(what, "handler." + what.type, made.made_by->promise(made.config, core::publisher_side, inner), output.chain);
@@ -206,16 +210,22 @@ void endpoint_planner::plan_handler(const typed_config& what, answered& output) 
 }
 
 endpoint_planner::inside endpoint_planner::plan_nested(std::vector<nested_value> values, core::side around,
-                                                       const std::vector<std::string>& open, std::size_t depth, bool is_of_middleware) {
+                                                       const std::vector<std::string>& open, std::size_t depth, owner of) {
     inside out;
     for (const nested_value& n : values) {
+        if (!n.store.empty()) {
+            if (auto made = plan_store(n); made.store) out.definitions.push_back(std::move(made)), out.has.emplace_back();
+            continue;
+        }
         endpoint_shape shape = read_endpoint(*n.value, n.at, n.path, to_);
-        shape.has_to_be_said = is_of_middleware;
+        shape.has_to_be_said = of != owner::endpoint;
         if (shape.what.type.empty()) out_.is_complete = false;
         const core::side which = n.side == 0 ? around : static_cast<core::side>(n.side);
         answered one = plan(std::move(shape), which, open, depth + 1);
         out.definitions.push_back({n.where, std::move(one.definition)});
-        if (is_of_middleware)
+        if (of == owner::asks && !one.chain.empty() && !one.chain.back().has.has(core::promises::responds))
+            to_.error(n.at, n.path, "never answers: an endpoint that responds is wanted here");
+        if (of == owner::puts_aside)
             refuse_responses(one.responses);
         else
             out.responses.insert(out.responses.end(), one.responses.begin(), one.responses.end());
@@ -224,11 +234,23 @@ endpoint_planner::inside endpoint_planner::plan_nested(std::vector<nested_value>
     return out;
 }
 
-std::vector<std::string> endpoint_planner::inside::all() const {
-    std::vector<std::string> out;
-    for (const core::nested_definition& n : definitions) out.push_back(n.where);
+core::nested_definition endpoint_planner::plan_store(const nested_value& given) {
+    const std::size_t before = to_.error_count();
+    typed_config what = read_store(given, to_);
+    const auto factory = find(types_.stores, what, types_.broken_stores, types_.missing_stores, "store", &type_names::stores);
+    if (!factory) return {};
+    const int number = ++stores_[given.store];
+    const std::string table = "mqb_" + given.store + (number == 1 ? "" : std::to_string(number)) + '_' + route_;
+    if (const auto schema = schema_of(factory->schema())) what.config = fields_of_store(what, **schema, table, to_);
+    core::nested_definition out{given.where, {what.type, "{}", inside_route(given.path), {}, {}}, factory};
+    if (to_.error_count() == before) out.endpoint.config = config(what, "", factory->schema(), core::consumer_side, core::consumer_side);
+    out.endpoint.nested = plan_nested(checks_.take_nested(), core::publisher_side, {}, deepest_endpoints, owner::puts_aside).definitions;
+    if (may_ask(before))
+        if (const auto checked = factory->check(out.endpoint.config); !checked) tell(what, checked.error());
     return out;
 }
+
+std::vector<std::string> endpoint_planner::inside::all() const { return core::places_of_endpoints(definitions); }
 
 core::result<core::promises> endpoint_planner::inside::promise(std::string_view where, core::side) const {
     for (std::size_t i = 0; i < definitions.size(); ++i)
@@ -324,6 +346,10 @@ void endpoint_planner::add_link(const typed_config& what, std::string name, cons
 }
 
 void endpoint_planner::tell(const typed_config& what, const core::failure& why) {
+    // A plugin has only its text to say where: "FIELD: …".
+    const std::string field = why.text.substr(0, why.text.find(": "));
+    if (why.where.empty() && field != why.text && what.config && what.config->find(field))
+        return tell(what, {why.what, why.text.substr(field.size() + 2), why.excerpt, '/' + field});
     const config_place place = place_of(what, why.where);
     const bool has_secret = place.value && holds_secret(*place.value);
     to_.error(place.at, place.path, why.text, has_secret ? std::string{} : why.excerpt);

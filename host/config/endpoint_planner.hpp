@@ -74,8 +74,11 @@ private:
         std::vector<core::promises> has;        // of each
         std::vector<response_place> responses;  // of all
     };
+    // Whose configuration it is, and what a middleware does with the endpoints in it.
+    enum class owner { endpoint, puts_aside, asks };
     inside plan_nested(std::vector<nested_value> values, core::side around, const std::vector<std::string>& open, std::size_t depth,
-                       bool is_of_middleware = false);
+                       owner of = owner::endpoint);
+    core::nested_definition plan_store(const nested_value& given);
     // A dead letter, or what else a middleware puts aside, would be gone without a word.
     void refuse_empty(const endpoint_shape& shape);
     // The same of an answer that nobody waits for.
@@ -110,6 +113,7 @@ private:
     bool is_enabled_ = true;
     bool allows_faults_ = true;
     std::size_t count_ = 0;
+    std::map<std::string, int> stores_;  // how many there are for each purpose
     planned_ends out_;
 };
 

@@ -4,6 +4,7 @@
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/settings.hpp"
+#include "host/config/test_schema.hpp"
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -65,7 +66,7 @@ private:
             if (side == 3) return {{"anyOf", json::array{reference("input"), reference("output")}}};
             return reference(side == core::consumer_side ? "input" : "output");
         }
-        if (from.is_store) return {};
+        if (!from.store.empty()) return {{"type", json::array{"string", "object"}}, {"description", view(from.description)}};
         if (from.is_size)
             return {
                 {"anyOf", json::array{json::object{{"type", "integer"}, {"minimum", 0}},
@@ -203,6 +204,7 @@ json::object setting_keys() {
          json::object{{"type", "object"},
                       {"description", "endpoints that `ref: NAME` stands for"},
                       {"additionalProperties", json::object{{"anyOf", json::array{reference("input"), reference("output")}}}}}}};
+    out["tests"] = json::object{{"anyOf", json::array{writer{3}.write(test_schema()), reference("route")}}};
     out["envVars"] = out["env_vars"];
     for (const std::string& name : ignored_setting_names())
         out[view(name)] = json::object{{"deprecated", true}, {"description", "has no meaning here"}};

@@ -1,4 +1,4 @@
-// known_types: what the names of endpoints, middlewares and handlers in route files stand for in this process.
+// known_types: what the names of endpoints, middlewares, handlers and stores in route files stand for in this process.
 #pragma once
 
 #include "core/handlers/handler_factory.hpp"
@@ -16,14 +16,17 @@ struct known_types {
     core::CustomEndpointFactory endpoints;
     core::CustomMiddlewareFactory middlewares;
     core::CustomHandlerFactory handlers;
+    core::CustomStoreFactory stores;
     // Offered by something that cannot be used: the routes that need it fail, the others run.
     std::map<std::string, std::string> broken_endpoints;  // name, why
     std::map<std::string, std::string> broken_middlewares;
     std::map<std::string, std::string> broken_handlers;
+    std::map<std::string, std::string> broken_stores;
     // Offered by nothing: an error of the file.
     std::map<std::string, std::string> missing_endpoints;  // name, where was looked and near matches
     std::map<std::string, std::string> missing_middlewares;
     std::map<std::string, std::string> missing_handlers;
+    std::map<std::string, std::string> missing_stores;
 };
 
 // Names that something is to be found for.
@@ -31,7 +34,8 @@ struct type_names {
     std::set<std::string> endpoints;
     std::set<std::string> middlewares;
     std::set<std::string> handlers;
-    [[nodiscard]] bool empty() const noexcept { return endpoints.empty() && middlewares.empty() && handlers.empty(); }
+    std::set<std::string> stores = {};
+    [[nodiscard]] bool empty() const noexcept { return endpoints.empty() && middlewares.empty() && handlers.empty() && stores.empty(); }
 };
 
 }  // namespace mqb::config

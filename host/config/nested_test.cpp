@@ -106,7 +106,7 @@ TEST_CASE("mistakes in nested endpoints are told like those of others") {
           lines{"f.yaml:1:34: r.output.pull: \"null\" cannot stand at an input: it is for outputs"});
     CHECK(complaints("r: {input: {queue: {}}, output: {spread: }}") == lines{"f.yaml:1:34: r.output.spread: null where list is wanted"});
     CHECK(complaints("r: {input: {queue: {}}, output: {keep: {store: 'memory://x'}}}") ==
-          lines{"f.yaml:1:41: r.output.keep.store: a store is not supported by this version"});
+          lines{"f.yaml:1:41: r.output.keep.store: no plugin offers the store \"memory\""});
 }
 
 TEST_CASE("where dead letters go, and what a middleware puts aside, an empty endpoint is a mistake and null: {} is not") {

@@ -22,6 +22,13 @@ void refuse_repeated_names(const std::vector<route_file>& files, findings& to) {
     }
 }
 
+// They are for `mqbridge test`. A map of that name is a route.
+node_ptr without_tests(const node_ptr& root) {
+    node out = *root;
+    std::erase_if(out.entries, [](const entry& e) { return e.key == "tests" && e.value->what == shape::list; });
+    return std::make_shared<const node>(std::move(out));
+}
+
 // `roots`: null where a file could not be read.
 route_set read(const std::vector<std::string>& names, const std::vector<node_ptr>& roots, const environment& from, findings& to,
                std::vector<std::string>& secrets) {
@@ -29,7 +36,7 @@ route_set read(const std::vector<std::string>& names, const std::vector<node_ptr
     std::vector<std::string> paths;
     for (std::size_t i = 0; i < names.size(); ++i) {
         to.in_file(names[i]);
-        const unwrapped inside = roots[i] ? unwrap(roots[i]) : unwrapped{};
+        const unwrapped inside = roots[i] ? unwrap(without_tests(roots[i])) : unwrapped{};
         trees.push_back(inside.root ? expand_variables(inside.root, inside.path, from, to, secrets) : nullptr);
         paths.push_back(inside.path);
     }

@@ -12,7 +12,8 @@ namespace fs = std::filesystem;
 
 bool is_route_file(const fs::path& file) {
     const std::string end = file.extension().string();
-    return !file.filename().string().starts_with('.') && (end == ".yaml" || end == ".yml" || end == ".json" || end == ".toml");
+    return file.stem().extension() != ".test" && !file.filename().string().starts_with('.') &&
+           (end == ".yaml" || end == ".yml" || end == ".json" || end == ".toml");
 }
 
 void list_directory(const std::string& name, std::vector<std::string>& into, findings& to) {

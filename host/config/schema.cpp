@@ -95,7 +95,7 @@ void read_extensions(const json::object& from, schema& to) {
     if (to.endpoint_side == 3) to.endpoint_side = 0;
     if (is_set(from, "x-mqb-exclusive"))
         to.exclusive = from.at("x-mqb-exclusive").is_string() ? text_of(from.at("x-mqb-exclusive")) : "text";
-    to.is_store = is_set(from, "x-mqb-store");
+    if (is_set(from, "x-mqb-store")) to.store = from.at("x-mqb-store").is_string() ? text_of(from.at("x-mqb-store")) : "state";
     if (const json::value* uri = from.if_contains("x-mqb-uri")) to.uri = text_of(*uri);
     if (const json::value* value = from.if_contains("x-mqb-uri-default")) to.uri_standard = text_of(*value);
     if (const json::value* sides = from.if_contains("x-mqb-sides")) to.sides = sides_of(*sides);

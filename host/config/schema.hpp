@@ -41,7 +41,7 @@ struct schema {
     bool is_path_template = false;  // one of the path of a file
     bool is_endpoint = false;
     std::uint32_t endpoint_side = 0;  // of a nested endpoint; 0: that of the endpoint around it
-    bool is_store = false;
+    std::string store;                // what the store that stands here is for, as one word; empty: it is none
     std::string exclusive;  // "path", "text": how two names of one thing are compared that has one writer; empty: it may have many
     std::string uri;        // the role of the field in a URI
     std::optional<std::string> uri_standard;  // its value in a URI that gives none, where that is not `standard`

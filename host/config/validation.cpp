@@ -106,8 +106,10 @@ std::string validation::check(const node& value, const schema& against, const pl
         nested_.push_back({where.pointer, std::make_shared<const node>(value), where.at, where.path, against.endpoint_side});
         return "null";
     }
-    if (against.is_store) {
-        to_.error(where.at, where.path, "a store is not supported by this version");
+    // Who also takes a text keeps a file by itself.
+    if (!against.store.empty() && !((against.types & is_string) != 0 && value.text.starts_with("file:"))) {
+        collect_password(value.text, secrets_);
+        nested_.push_back({where.pointer, std::make_shared<const node>(value), where.at, where.path, 0, against.store});
         return "null";
     }
     if (against.is_template && value.what == shape::scalar && !is_template(value, against, where)) return "null";
@@ -149,7 +151,7 @@ const entry* validation::pick(const node& value, const property& wanted, const p
         if (given) to_.error(e.at, joined(where.path, e.key), "the same as \"" + given->key + "\", which is here too");
         given = &e;
     }
-    const bool null_says_nothing = !wanted.what.takes(is_null) && !wanted.what.is_endpoint;
+    const bool null_says_nothing = (!wanted.what.takes(is_null) && !wanted.what.is_endpoint) || !wanted.what.store.empty();
     return given && given->value->what == shape::null && null_says_nothing ? nullptr : given;
 }
 

@@ -21,13 +21,14 @@ struct place {
     std::string pointer = {};  // JSON pointer of the value in its configuration
 };
 
-// An endpoint inside a configuration. In the JSON of that configuration null stands for it.
+// An endpoint or a store inside a configuration. In the JSON of that configuration null stands for it.
 struct nested_value {
     std::string where;  // JSON pointer
     node_ptr value;
     position at;
     std::string path;
     std::uint32_t side = 0;  // 0: the schema does not say
+    std::string store = {};  // as in the schema
 };
 
 // A name of something that one publisher has to itself.

@@ -142,9 +142,10 @@ TEST_CASE("an endpoint inside a configuration is taken out with its place, null 
     CHECK_FALSE(found.has_errors());
 }
 
-TEST_CASE("what this version cannot do is refused, not ignored") {
+TEST_CASE("null stands for a store, and a store that is null is none") {
     const char* schema = R"({"type":"object","properties":{"store":{"x-mqb-store":true}}})";
-    CHECK(check(schema, "{store: s}").lines == lines{"a.yaml:1:2: r.input.x.store: a store is not supported by this version"});
+    CHECK(check(schema, "{store: s}").json == R"({"store":null})");
+    CHECK(check(schema, "{store: null}").json == "{}");
 }
 
 TEST_CASE("the mistake of a template is told at its place, with an excerpt unless it is secret") {

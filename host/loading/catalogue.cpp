@@ -192,10 +192,10 @@ lookup_result<core::handler_factory> plugin_catalogue::find_handler(std::string_
     return std::shared_ptr<core::handler_factory>{std::make_shared<plugin_handler_factory>(*what, services_)};
 }
 
-lookup_result<store_factory> plugin_catalogue::find_store(std::string_view name) {
+lookup_result<plugin_store_factory> plugin_catalogue::find_store(std::string_view name) {
     auto what = find(offer_kind::store, name);
     if (!what) return what.error();
-    return std::make_shared<store_factory>(*what, services_);
+    return std::make_shared<plugin_store_factory>(*what, services_);
 }
 
 std::vector<std::filesystem::path> plugin_catalogue::files_that_offer(offer_kind kind, std::string_view name) {

@@ -81,7 +81,7 @@ public:
     [[nodiscard]] lookup_result<core::endpoint_factory> find_endpoint(std::string_view name);
     [[nodiscard]] lookup_result<core::middleware_factory> find_middleware(std::string_view name);
     [[nodiscard]] lookup_result<core::handler_factory> find_handler(std::string_view name);
-    [[nodiscard]] lookup_result<store_factory> find_store(std::string_view name);
+    [[nodiscard]] lookup_result<plugin_store_factory> find_store(std::string_view name);
 
     // The files that offer the name, broken ones left out. Opens none of them.
     [[nodiscard]] std::vector<std::filesystem::path> files_that_offer(offer_kind kind, std::string_view name);

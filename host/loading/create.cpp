@@ -5,6 +5,7 @@
 #include "host/loading/layout.hpp"
 #include "host/loading/lent_consumer.hpp"
 #include "host/loading/lent_publisher.hpp"
+#include "host/loading/lent_store.hpp"
 #include "host/loading/nested_fields.hpp"
 #include "host/loading/null_fill.hpp"
 #include "host/loading/plugin_consumer.hpp"
@@ -76,9 +77,15 @@ asio::awaitable<core::result<void>> creation::nest(std::shared_ptr<creation> sel
         return core::failure{core::status::bad_config, (f.path.empty() ? "" : f.path + ": ") + std::string{why}};
     };
     for (const nested_field& f : *fields) {
-        if (f.kind == offer_kind::store) co_return fault(f, "a store, which no route can lend yet");
         const std::shared_ptr<core::nested_endpoints> by = self->context_.nested;
         if (!by) co_return fault(f, "there is no endpoint here");
+        if (f.kind == offer_kind::store) {
+            auto making = by->make_store(f.path);
+            auto made = co_await std::move(making);
+            if (!made) co_return made.error();
+            self->lend<lent_store>(f.path, self->instance_->nested().add(std::move(*made)));
+            continue;
+        }
         const auto which = static_cast<core::side>(f.side ? f.side : self->side_ ? self->side_ : core::publisher_side);
         const core::result<core::promises> promised = by->promise(f.path, which);
         if (!promised) co_return promised.error();
@@ -218,7 +225,7 @@ core::result<std::unique_ptr<core::publisher>> creation::publisher(core::publish
                                               keeps_retry_order);
 }
 
-core::result<std::unique_ptr<loading::store>> creation::store() {
+core::result<std::unique_ptr<core::store>> creation::store() {
     auto table = checked_table<mqb_store_table, mqb_store>(face_.base.made, instance_->door(), "store");
     if (!table) {
         give_up(true);

@@ -3,10 +3,10 @@
 
 #include "core/publisher.hpp"
 #include "core/registry.hpp"
+#include "core/store.hpp"
 #include "host/loading/instance.hpp"
 #include "host/loading/library.hpp"
 #include "host/loading/services.hpp"
-#include "host/loading/store.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -35,7 +35,7 @@ public:
     [[nodiscard]] core::result<std::unique_ptr<core::consumer>> consumer(core::consumer* inner = nullptr);
     [[nodiscard]] core::result<std::unique_ptr<core::publisher>> publisher(core::publisher* inner = nullptr, bool is_handler = false,
                                                                            bool keeps_retry_order = false);
-    [[nodiscard]] core::result<std::unique_ptr<loading::store>> store();
+    [[nodiscard]] core::result<std::unique_ptr<core::store>> store();
     // After a failure of these.
     static boost::asio::awaitable<void> close_unused(std::shared_ptr<creation> self);
 

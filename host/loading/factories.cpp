@@ -41,8 +41,8 @@ awaitable<publisher_result> make_publisher_of(std::shared_ptr<creation> c, core:
     });
 }
 
-awaitable<core::result<std::unique_ptr<store>>> make_store_of(std::shared_ptr<creation> c) {
-    return made_by<core::result<std::unique_ptr<store>>>(std::move(c), [](creation& done) { return done.store(); });
+awaitable<core::result<std::unique_ptr<core::store>>> make_store_of(std::shared_ptr<creation> c) {
+    return made_by<core::result<std::unique_ptr<core::store>>>(std::move(c), [](creation& done) { return done.store(); });
 }
 
 }  // namespace
@@ -98,7 +98,12 @@ awaitable<publisher_result> plugin_handler_factory::make(core::instance_context 
     return make_publisher_of(std::make_shared<creation>(what_, services_, std::move(context), std::move(config), 0), nullptr, true);
 }
 
-awaitable<core::result<std::unique_ptr<store>>> store_factory::make(core::instance_context context, std::string config) {
+core::result<void> plugin_store_factory::check(std::string_view config) const {
+    const auto answer = ask(config, 0, {});
+    return answer ? core::result<void>{} : answer.error();
+}
+
+awaitable<core::result<std::unique_ptr<core::store>>> plugin_store_factory::make(core::instance_context context, std::string config) {
     return make_store_of(std::make_shared<creation>(what_, services_, std::move(context), std::move(config), 0));
 }
 

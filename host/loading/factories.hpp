@@ -3,9 +3,9 @@
 
 #include "core/handlers/handler_factory.hpp"
 #include "core/registry.hpp"
+#include "core/store.hpp"
 #include "host/loading/library.hpp"
 #include "host/loading/services.hpp"
-#include "host/loading/store.hpp"
 
 #include <functional>
 #include <map>
@@ -68,11 +68,12 @@ public:
                                                                                 std::string config) override;
 };
 
-class store_factory final : public plugin_factory {
+class plugin_store_factory final : public core::store_factory, public plugin_factory {
 public:
     using plugin_factory::plugin_factory;
-    [[nodiscard]] std::string_view schema() const noexcept { return what_.factory->schema; }
-    boost::asio::awaitable<core::result<std::unique_ptr<store>>> make(core::instance_context context, std::string config);
+    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema; }
+    [[nodiscard]] core::result<void> check(std::string_view config) const override;
+    boost::asio::awaitable<core::result<std::unique_ptr<core::store>>> make(core::instance_context context, std::string config) override;
 };
 
 }  // namespace mqb::loading

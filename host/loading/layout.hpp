@@ -4,7 +4,7 @@
 #include "core/broken_record.hpp"
 #include "core/call.hpp"
 #include "core/promises.hpp"
-#include "host/loading/store.hpp"
+#include "core/store.hpp"
 
 #include <mqb/plugin.h>
 
@@ -60,14 +60,16 @@ MQB_SAME_PLACE(core::promises, max_unsettled_batches, mqb_promises, max_unsettle
 MQB_SAME_PLACE(core::promises, holds_messages, mqb_promises, holds_messages);
 MQB_SAME_PLACE(core::promises, holds_batches, mqb_promises, holds_batches);
 
-static_assert(sizeof(store_entry) == sizeof(mqb_store_entry));
-MQB_SAME_PLACE(store_entry, verb, mqb_store_entry, verb);
-MQB_SAME_PLACE(store_entry, condition, mqb_store_entry, condition);
-MQB_SAME_PLACE(store_entry, version, mqb_store_entry, version);
-MQB_SAME_PLACE(store_entry, expiry_ns, mqb_store_entry, expiry_ns);
-MQB_SAME_PLACE(store_entry, key, mqb_store_entry, key);
-MQB_SAME_PLACE(store_entry, value, mqb_store_entry, value);
-MQB_SAME_PLACE(store_entry, limit, mqb_store_entry, limit);
+static_assert(sizeof(core::store_entry) == sizeof(mqb_store_entry));
+MQB_SAME_PLACE(core::store_entry, verb, mqb_store_entry, verb);
+MQB_SAME_PLACE(core::store_entry, condition, mqb_store_entry, condition);
+MQB_SAME_PLACE(core::store_entry, version, mqb_store_entry, version);
+MQB_SAME_PLACE(core::store_entry, expiry_ns, mqb_store_entry, expiry_ns);
+MQB_SAME_PLACE(core::store_entry, key, mqb_store_entry, key);
+MQB_SAME_PLACE(core::store_entry, value, mqb_store_entry, value);
+MQB_SAME_PLACE(core::store_entry, limit, mqb_store_entry, limit);
+MQB_SAME_PLACE(core::store_entry, flags, mqb_store_entry, flags);
+static_assert(core::store_entry::lease == MQB_LEASE);
 
 #undef MQB_SAME_PLACE
 

@@ -26,13 +26,13 @@ mqb_status lent_store::apply(mqb_apply* a) {
     apply_op& op = *taken;
     op.done = [](core::call& c, core::status answer) noexcept { ended(static_cast<apply_op&>(c), answer); };
     op.core::call::texts.clear();
-    op.store_call::entries = to_core<const store_entry>(a->entries);
+    op.core::store_call::entries = to_core<const core::store_entry>(a->entries);
     op.outcomes = to_core<core::outcome>(a->outcomes);
-    op.store_call::found = a->found ? &on_found : nullptr;
+    op.core::store_call::found = a->found ? &on_found : nullptr;
     return run(op, &a->call);
 }
 
-void lent_store::on_found(store_call& c, std::uint32_t index, std::string_view key, const core::buffer& value, std::uint64_t version,
+void lent_store::on_found(core::store_call& c, std::uint32_t index, std::string_view key, const core::buffer& value, std::uint64_t version,
                           std::uint64_t expires_in_ns) {
     auto& op = static_cast<apply_op&>(c);
     auto* theirs = reinterpret_cast<mqb_apply*>(op.theirs);

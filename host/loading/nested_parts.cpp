@@ -39,6 +39,11 @@ core::consumer& nested_parts::add(std::unique_ptr<core::consumer> one) {
     return put(std::move(one), parts_);
 }
 
+core::store& nested_parts::add(std::unique_ptr<core::store> one) {
+    is_connected_ = false;
+    return put(std::move(one), parts_);
+}
+
 std::vector<nested_part*> nested_parts::all() const {
     std::vector<nested_part*> out;
     for (const auto& p : parts_) out.push_back(p.get());

@@ -6,6 +6,7 @@
 #include "core/in_turn.hpp"
 #include "core/mailbox.hpp"
 #include "core/publisher.hpp"
+#include "core/store.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -16,7 +17,7 @@
 
 namespace mqb::loading {
 
-// One of them, an input or an output.
+// One of them: an input, an output or a store.
 class nested_part {
 public:
     virtual ~nested_part() = default;
@@ -38,6 +39,7 @@ public:
     // Before create; they end when this does.
     core::publisher& add(std::unique_ptr<core::publisher> one);
     core::consumer& add(std::unique_ptr<core::consumer> one);
+    core::store& add(std::unique_ptr<core::store> one);
 
     [[nodiscard]] bool is_connected() const noexcept { return is_connected_; }
     // One after the other. ok: all are; pending: `next` comes with the answer, once; else the answer. Texts are those of `asked`.

@@ -12,7 +12,7 @@ plugin_store::~plugin_store() { instance_->let_go(); }
 
 core::status plugin_store::connect(core::call& c) { return start_connect(*instance_, handle_, table_.connect, c, this); }
 
-core::status plugin_store::apply(store_call& c) {
+core::status plugin_store::apply(core::store_call& c) {
     operation& op = instance_->operations().take(entry_point::apply, c, this, &finish_apply, c.entries.count);
     mqb_apply& a = op.abi.apply;
     a = {op.head(sizeof a), instance_->lay(op, c.entries), instance_->lay(op, c.outcomes), &on_found};
@@ -22,7 +22,7 @@ core::status plugin_store::apply(store_call& c) {
 
 core::status plugin_store::finish_apply(operation& op, mqb_status answer) noexcept {
     auto& self = *static_cast<plugin_store*>(op.adapter);
-    auto& c = static_cast<store_call&>(*op.upper);
+    auto& c = static_cast<core::store_call&>(*op.upper);
     self.instance_->collect(op, to_abi(c.outcomes));
     check_results(op, c.outcomes, MQB_STORE_CONFLICT, MQB_STORE_NOT_DONE);
     for (const kept_answer& a : op.take_answers())
@@ -48,7 +48,7 @@ void plugin_store::take_found(operation& op, std::uint32_t index, mqb_text key, 
     std::unique_lock lock{op.notes_mutex};
     if (op.is_starting_here() && op.answers.empty()) {
         lock.unlock();
-        auto& c = static_cast<store_call&>(*op.upper);
+        auto& c = static_cast<core::store_call&>(*op.upper);
         if (c.found) c.found(c, index, view(key), bytes, version, expires_in_ns);
         return;
     }

@@ -1,8 +1,8 @@
 // plugin_store: the C table of a plugin's store behind the interface of store.hpp.
 #pragma once
 
+#include "core/store.hpp"
 #include "host/loading/instance.hpp"
-#include "host/loading/store.hpp"
 
 #include <mqb/store.h>
 
@@ -11,7 +11,7 @@
 namespace mqb::loading {
 
 // One owner, one call at a time. The table is complete: its required slots are set (create.hpp).
-class plugin_store final : public store {
+class plugin_store final : public core::store {
 public:
     plugin_store(std::shared_ptr<plugin_instance> instance, mqb_store* handle, const mqb_store_table& table);
     ~plugin_store() override;
@@ -19,7 +19,7 @@ public:
     plugin_store& operator=(const plugin_store&) = delete;
 
     core::status connect(core::call& c) override;
-    core::status apply(store_call& c) override;
+    core::status apply(core::store_call& c) override;
     void cancel(core::call& c) override;
     core::status close(core::call& c) override;
     void listen(core::event_sink* sink) override;

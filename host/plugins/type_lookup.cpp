@@ -62,6 +62,8 @@ void look_up(const config::type_names& names, loading::plugin_catalogue& in, con
         look_up_one(name, to.middlewares, to.missing_middlewares, to.broken_middlewares, [&] { return in.find_middleware(name); });
     for (const std::string& name : names.handlers)
         look_up_one(name, to.handlers, to.missing_handlers, to.broken_handlers, [&] { return in.find_handler(name); });
+    for (const std::string& name : names.stores)
+        look_up_one(name, to.stores, to.missing_stores, to.broken_stores, [&] { return in.find_store(name); });
 }
 
 }  // namespace mqb::host

@@ -96,7 +96,7 @@ result<void> write(const fs::path& path, const std::string& text) {
 
 std::string phase_mark_files::fault_of(const std::string& store) const {
     if (store.starts_with(scheme) && store.size() > scheme.size() && store.back() != '/') return {};
-    return '"' + store + "\" is no store of this version: it has to be file:///PATH";
+    return '"' + store + "\" names no file: it has to be file:///PATH";
 }
 
 result<std::optional<std::string>> phase_mark_files::load(const std::string& store, const std::string& key) {

@@ -57,7 +57,7 @@ TEST_CASE("a file of marks that is none is never replaced, and is told with what
 TEST_CASE("a store is a file by its URL") {
     const state::phase_mark_files marks;
     CHECK(marks.fault_of("file:///a/b.json").empty());
-    CHECK(marks.fault_of("sqlite:///a.db") == "\"sqlite:///a.db\" is no store of this version: it has to be file:///PATH");
+    CHECK(marks.fault_of("sqlite:///a.db") == "\"sqlite:///a.db\" names no file: it has to be file:///PATH");
     CHECK_FALSE(marks.fault_of("file://").empty());
     CHECK_FALSE(marks.fault_of("file:///a/").empty());
 }

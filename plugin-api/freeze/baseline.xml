@@ -522,7 +522,7 @@
         <var-decl name='limit' type-id='8f92235e' visibility='default'/>
       </data-member>
       <data-member access='public' layout-offset-in-bits='544'>
-        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+        <var-decl name='flags' type-id='8f92235e' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_store_table' size-in-bits='320' is-struct='yes' visibility='default' id='da20aed2'>

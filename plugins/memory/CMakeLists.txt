@@ -4,7 +4,7 @@ add_library(memory_parts OBJECT
     channel/admission.cpp channel/broadcast.cpp channel/channel.cpp channel/channel_reading.cpp channel/channel_sink.cpp channel/channel_source.cpp channel/delivery.cpp channel/parcel.cpp channel/ticket.cpp
     ipc/connection.cpp ipc/frame_reader.cpp ipc/frame_writer.cpp ipc/ipc_sink.cpp ipc/ipc_source.cpp ipc/listener.cpp
     ipc/outbox.cpp ipc/outgoing.cpp ipc/socket_place.cpp
-    stream/config.cpp stream/stream.cpp stream/stream_sink.cpp stream/stream_source.cpp)
+    store/store.cpp stream/config.cpp stream/stream.cpp stream/stream_sink.cpp stream/stream_source.cpp)
 target_link_libraries(memory_parts PUBLIC mqb::sdk)
 target_include_directories(memory_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(memory_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

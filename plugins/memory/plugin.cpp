@@ -1,8 +1,9 @@
 // memory: a bounded channel between routes of one process, by name; stream_buffer: the same in partitions, by correlation ids. What the
-// plugin offers; the parts are in config, channel, consumer, publisher and stream.
+// plugin offers; the parts are in config, channel, consumer, publisher, store and stream.
 #include "config.hpp"
 #include "consumer.hpp"
 #include "publisher.hpp"
+#include "store/store.hpp"
 #include "stream/endpoints.hpp"
 
 #include <mqb/sdk.hpp>
@@ -10,4 +11,5 @@
 using namespace mqb::memory;
 
 MQB_PLUGIN("memory", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"memory", config, consumer, publisher>,
-           mqb::sdk::offer_endpoint<"stream_buffer", stream_config, stream_consumer, stream_publisher>);
+           mqb::sdk::offer_endpoint<"stream_buffer", stream_config, stream_consumer, stream_publisher>,
+           mqb::sdk::offer_store<"memory", store_config, store>);

@@ -9,4 +9,4 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(mongodb_client REQUIRED IMPORTED_TARGET libmongoc-1.0)
 
 mqb_add_plugin(mongodb LIBS PkgConfig::mongodb_client simdjson::simdjson
-    SOURCES capture.cpp checkpoint.cpp client.cpp config.cpp consumer.cpp extended_json.cpp parsed_json.cpp plugin.cpp pool.cpp publisher.cpp queue.cpp stored_form.cpp)
+    SOURCES capture.cpp checkpoint.cpp client.cpp config.cpp consumer.cpp extended_json.cpp joint_query.cpp parsed_json.cpp plugin.cpp pool.cpp publisher.cpp queue.cpp store.cpp stored_form.cpp)

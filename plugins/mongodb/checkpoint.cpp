@@ -9,22 +9,16 @@ namespace mqb::mongodb {
 
 checkpoint::place checkpoint::place_of(const config& with) {
     const std::string text = with.checkpoint_store.value_or("mqb_cursors_" + with.collection);
-    if (text.starts_with("file://")) return {{}, {}, {}, text.substr(7)};
+    if (text.starts_with("file://")) return {{}, text.substr(7)};
     place out;
-    if (const std::size_t scheme = text.find("://"); scheme != text.npos) {
-        const std::size_t end = std::min(text.find('?'), text.size()), first = text.find('/', scheme + 3),
-                          second = text.find('/', first + 1);
-        if (!text.starts_with("mongodb") || first >= end || second >= end)
-            throw sdk::bad_config("checkpoint_store: is the name of a collection, file:///path or mongodb://host/database/collection");
-        out = {text.substr(0, second) + text.substr(end),
-               text.substr(first + 1, second - first - 1),
-               text.substr(second + 1, end - second - 1),
-               {}};
+    if (text.find("://") != text.npos) {
         try {
-            pool::check_url(out.url);
+            if (text.starts_with("mongodb")) out = {collection_url::read(text), {}};
         } catch (const sdk::failure& why) { throw sdk::bad_config("checkpoint_store: ", why.what()); }
+        if (out.collection.empty())
+            throw sdk::bad_config("checkpoint_store: is the name of a collection, file:///path or mongodb://host/database/collection");
     } else if (with.checkpoint_store && (text.find('/', 1) != text.npos || text.ends_with(".json"))) {
-        return {{}, {}, {}, text};
+        return {{}, text};
     } else {
         out.collection = text.substr(text.starts_with('/'));
     }

@@ -16,8 +16,8 @@ public:
     void save(const document& position) const;
 
 private:
-    struct place {
-        std::string url, database, collection, file;
+    struct place : collection_url {
+        std::string file;
     };
     static place place_of(const config& with);
     document read_file() const;

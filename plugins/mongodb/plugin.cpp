@@ -1,9 +1,11 @@
-// The endpoint mongodb. Its options stand in config.hpp.
+// The endpoint and the store mongodb. Their options stand in config.hpp and store.hpp.
 #include "consumer.hpp"
 #include "publisher.hpp"
+#include "store.hpp"
 
 #include <mqb/sdk/plugin.hpp>
 
 using namespace mqb::mongodb;
 
-MQB_PLUGIN("mongodb", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"mongodb", config, consumer, publisher>);
+MQB_PLUGIN("mongodb", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"mongodb", config, consumer, publisher>,
+           mqb::sdk::offer_store<"mongodb", store_config, store>);

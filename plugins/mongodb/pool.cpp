@@ -56,6 +56,15 @@ void set_defaults(mongoc_uri_t* in, int connect_timeout_ms) {
 
 }  // namespace
 
+collection_url collection_url::read(const std::string& text) {
+    const std::size_t end = std::min(text.find('?'), text.size()), first = std::min(text.find('/', text.find("://") + 3), end),
+                      second = std::min(text.find('/', first + 1), end);
+    const auto between = [&](std::size_t slash, std::size_t to) { return slash < to ? text.substr(slash + 1, to - slash - 1) : ""; };
+    collection_url out{text.substr(0, second) + text.substr(end), between(first, second), between(second, end)};
+    parse_uri(out.url);
+    return out;
+}
+
 void pool::check_url(const std::string& url) { parse_uri(url); }
 
 std::shared_ptr<pool> pool::of(const std::string& url, const broker::settings& with, bool is_shared) {

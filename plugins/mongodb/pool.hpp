@@ -9,6 +9,13 @@
 
 namespace mqb::mongodb {
 
+// mongodb://HOST/DATABASE/COLLECTION?OPTIONS; what it does not name is empty.
+struct collection_url {
+    std::string url, database, collection;  // url: without the collection
+    // Throws bad_config.
+    static collection_url read(const std::string& text);
+};
+
 // Threads: [any]. Errors: bad_config.
 class pool {
 public:

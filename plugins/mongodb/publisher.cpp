@@ -19,6 +19,7 @@ parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
     if (config::is_set(with.id_field) && with.ignores_duplicates() && !with.looks_up()) all.idempotent();
+    if (config::is_set(with.find) && !config::is_set(with.update)) all.idempotent();  // a pipeline may write
     return with.looks_up() || with.report_outcome ? all.responds() : all;
 }
 
@@ -55,11 +56,12 @@ void publisher::end_turn() noexcept {
     bulk_.reset();
     tickets_.clear();
     bytes_ = 0;
+    questions_ = {};
     client_.reset();
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
-    if (config_.looks_up() ? turn_.is_due(tick) : bytes_ >= bulk_bytes) return hurry(), false;
+    if (config_.looks_up() ? turn_.is_due(tick) || questions_.is_full() : bytes_ >= bulk_bytes) return hurry(), false;
     if (config_.looks_up()) return look_up(number, message), true;
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {replies_, correlation_of(number)};
@@ -78,6 +80,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
 
 void publisher::flush() {
     if (!tickets_.empty()) write_bulk();
+    if (!questions_.is_empty()) ask_jointly();
     end_turn();
 }
 
@@ -133,11 +136,20 @@ void publisher::respond(broker::ticket number, std::string_view key, std::string
     responded(number, metadata.view(), payload, as);
 }
 
+void publisher::answer_with(broker::ticket number, value found) try {
+    respond(number, "mongodb.found", found.has_members() ? "true" : "false",
+            found.has_members() ? json_of(found, config_.extended_json) : "");
+} catch (const sdk::failure& why) { refused(number, why.what()); }
+
+void publisher::ask_jointly() try {
+    questions_.run(server(), config_.collection, [this](broker::ticket number, value found) { answer_with(number, found); });
+} catch (const sdk::failure& why) {
+    if (why.answer != sdk::status::rejected) throw;
+    for (const broker::ticket number : questions_.numbers()) refused(number, why.what());
+}
+
 void publisher::look_up(broker::ticket number, sdk::message_view message) {
-    const auto answer = [&](value found) {
-        respond(number, "mongodb.found", found.has_members() ? "true" : "false",
-                found.has_members() ? json_of(found, config_.extended_json) : "");
-    };
+    const auto answer = [&](value found) { answer_with(number, found); };
     if (config::is_set(config_.aggregate_query)) {
         const parsed_json stages = rendered(host(), "aggregate_query", config_.aggregate_query, message);
         if (!stages.get().is(BSON_TYPE_ARRAY)) throw sdk::rejected("aggregate_query: it is no array of stages");
@@ -146,6 +158,7 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
                           .next());
     }
     const document filter = document::copy_of(rendered(host(), "find", config_.find, message).object());
+    if (!config::is_set(config_.update) && questions_.add(number, filter)) return;
     if (!config::is_set(config_.update)) return answer(server().find(config_.collection, filter, {{"limit", 1}}).next());
     const parsed_json change = rendered(host(), "update", config_.update, message);
     answer(server().write(

@@ -1,7 +1,7 @@
 // publisher: inserts what its sends have as one unordered bulk, with an outcome for each document; or answers each message by a query.
 #pragma once
 
-#include "client.hpp"
+#include "joint_query.hpp"
 #include "stored_form.hpp"
 
 #include <mqb/sdk/broker/publisher.hpp>
@@ -31,6 +31,8 @@ private:
     bool exists(broker::ticket number, value error);
     void written(broker::ticket number, bool is_new);
     void look_up(broker::ticket number, sdk::message_view message);
+    void answer_with(broker::ticket number, value found);
+    void ask_jointly();
     void respond(broker::ticket number, std::string_view key, std::string_view text, std::optional<std::string_view> payload,
                  std::uint64_t as = MQB_DELIVERED);
 
@@ -41,6 +43,7 @@ private:
     broker::owned<mongoc_bulk_operation_t, mongoc_bulk_operation_destroy> bulk_;
     std::vector<broker::ticket> tickets_;  // of its documents
     std::size_t bytes_ = 0;
+    joint_query questions_;
     document_writer writer_{host(), config_};
     document_reader reader_{host(), config_};
     broker::pace polled_, turn_;

@@ -36,12 +36,12 @@ protected:
     [[nodiscard]] virtual std::unique_ptr<one_send> make() const { return std::make_unique<one_send>(); }
     // Sends s.messages below, a copy of those above; outcomes, texts and answers are at the same places.
     static void copy_given(one_send& s);
+    // Outcomes and texts of the messages above. This one: those below are the same.
+    virtual void report(one_send& s) const;
 
 private:
     // Sets messages, outcomes and answer of s.below, as s.given is to be sent. May throw: then nothing is sent.
     virtual void change(one_send& s) = 0;
-    // Outcomes and texts of the messages above. This one: those below are the same.
-    virtual void report(one_send& s) const;
 
     one_send& free_one();
     static void ended(one_send& s, sdk::status answer);

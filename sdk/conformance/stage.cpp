@@ -21,7 +21,7 @@ const mqb_plugin* stage::plugin() {
     return p;
 }
 const mqb_factory* stage::factory() {
-    const mqb_factory* f = find_factory(plugin(), about.factory);
+    const mqb_factory* f = find_factory(plugin(), about);
     if (!f) fail(rules::factory, "no factory \"" + about.factory + "\"");
     return f;
 }

@@ -37,8 +37,13 @@ provocation read_provocation(const std::string& what, const json::object& how) {
 subject read(const json::object& o) {
     subject s;
     for (const auto& [key, value] : o) {
-        if (key == "endpoint" || key == "middleware" || key == "handler" || key == "store" || key == "factory")
-            s.factory = value.as_string();
+        const std::uint32_t kind = key == "endpoint"     ? MQB_ENDPOINT
+                                   : key == "middleware" ? MQB_MIDDLEWARE
+                                   : key == "handler"    ? MQB_HANDLER
+                                   : key == "store"      ? MQB_STORE
+                                                         : 0;
+        if (kind != 0 || key == "factory")
+            s.factory = value.as_string(), s.kind = kind;
         else if (key == "config")
             s.consumer = s.publisher = as_configuration(value);
         else if (key == "consumer")
@@ -81,10 +86,12 @@ std::vector<subject> subjects_of_file(const std::string& path) {
     } catch (const std::exception& e) { throw std::runtime_error(path + ": " + e.what()); }
 }
 
-const mqb_factory* find_factory(const mqb_plugin* p, const std::string& name) {
+const mqb_factory* find_factory(const mqb_plugin* p, const subject& of) {
+    const mqb_factory* found = nullptr;
     for (std::uint32_t i = 0; i < p->factory_count; ++i)
-        if (p->factories[i] && as_string(p->factories[i]->name) == name) return p->factories[i];
-    return nullptr;
+        if (p->factories[i] && as_string(p->factories[i]->name) == of.factory && (!found || p->factories[i]->kind == of.kind))
+            found = p->factories[i];
+    return found;
 }
 
 std::vector<subject> subjects_of_plugin(const mqb_plugin* p, std::vector<subject> given) {
@@ -98,11 +105,12 @@ std::vector<subject> subjects_of_plugin(const mqb_plugin* p, std::vector<subject
                 given.push_back(common);
                 given.back().derived = common.consumer.empty() && common.publisher.empty();
                 given.back().factory = as_string(known.factories[i]->name);
+                given.back().kind = known.factories[i]->kind;
             }
     }
     for (subject& s : given) {
         if (s.factory.empty() && known.factory_count && known.factories[0]) s.factory = as_string(known.factories[0]->name);
-        const mqb_factory* f = find_factory(p, s.factory);
+        const mqb_factory* f = find_factory(p, s);
         if (!f) throw std::runtime_error("the plugin has no factory \"" + s.factory + "\"");
         const mqb_factory factory = as_known(f);
         s.kind = factory.kind;

@@ -39,6 +39,7 @@ std::vector<subject> subjects_of_file(const std::string& path);
 // Completes subjects by what the plugin says: kind, sides, defaults; makes one for each factory when the file named none.
 std::vector<subject> subjects_of_plugin(const mqb_plugin*, std::vector<subject> from_file);
 
-const mqb_factory* find_factory(const mqb_plugin*, const std::string& name);
+// By its name; of several, that of its kind.
+const mqb_factory* find_factory(const mqb_plugin*, const subject& of);
 
 }  // namespace mqb::conformance

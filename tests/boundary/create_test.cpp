@@ -213,7 +213,7 @@ TEST_CASE_FIXTURE(factory_fixture, "a middleware gets its inner side as child 0;
 
     fake_store kept;
     test_factory::create = [&](mqb_create* create) { return create->made = &kept, MQB_OK; };
-    auto store = run(loading::store_factory{made_by.offered(loading::offer_kind::store), services}.make(side.context(), "{}"));
+    auto store = run(loading::plugin_store_factory{made_by.offered(loading::offer_kind::store), services}.make(side.context(), "{}"));
     REQUIRE(store.has_value());
     CHECK(close(side, **store) == status::ok);
 }

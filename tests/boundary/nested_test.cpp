@@ -75,6 +75,9 @@ struct inside_endpoints final : core::nested_endpoints {
     boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> make_consumer(std::string at) override {
         co_return make<inside_input, core::consumer>(at);
     }
+    boost::asio::awaitable<core::result<std::unique_ptr<core::store>>> make_store(std::string at) override {
+        co_return core::failure{status::bad_config, "no store at " + at};
+    }
     diary& all_of;
     lines where;
 };
@@ -224,7 +227,7 @@ TEST_CASE_FIXTURE(nesting_fixture, "whatever goes wrong while an instance is mad
 
 TEST_CASE_FIXTURE(nesting_fixture, "what cannot be nested is named with its place in the configuration") {
     CHECK(make(R"({"to":null})", {}).error().text == "nothing at /to");
-    CHECK(make(R"({"to":null,"counts":null})", {"/to"}).error().text == "/counts: a store, which no route can lend yet");
+    CHECK(make(R"({"to":null,"counts":null})", {"/to"}).error().text == "no store at /counts");
     CHECK(book.log == lines{"make /to", "close /to", "gone /to"});
     const auto alone = run(real("nesting").make_publisher(side.context(), R"({"to":null})"));
     CHECK(alone.error().text == "/to: there is no endpoint here");

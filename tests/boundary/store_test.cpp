@@ -12,23 +12,23 @@ using core::status;
 
 namespace {
 
-struct applying : recorded<loading::store_call> {
-    explicit applying(std::vector<loading::store_entry> e) : list_of_entries(std::move(e)), results(list_of_entries.size()) {
-        entries = std::span<const loading::store_entry>{list_of_entries};
+struct applying : recorded<core::store_call> {
+    explicit applying(std::vector<core::store_entry> e) : list_of_entries(std::move(e)), results(list_of_entries.size()) {
+        entries = std::span<const core::store_entry>{list_of_entries};
         outcomes = std::span<core::outcome>{results};
-        found = [](loading::store_call& c, std::uint32_t index, std::string_view key, const core::buffer& value, std::uint64_t version,
+        found = [](core::store_call& c, std::uint32_t index, std::string_view key, const core::buffer& value, std::uint64_t version,
                    std::uint64_t expires_in_ns) {
             static_cast<applying&>(c).seen.push_back(std::to_string(index) + " " + std::string{key} + "=" + std::string{value.text()} +
                                                      " v" + std::to_string(version) + " " + std::to_string(expires_in_ns));
         };
     }
-    std::vector<loading::store_entry> list_of_entries;
+    std::vector<core::store_entry> list_of_entries;
     std::vector<core::outcome> results;
     std::vector<std::string> seen;
 };
 
-loading::store_entry entry(loading::store_verb verb, const char* key) {
-    loading::store_entry e;
+core::store_entry entry(core::store_verb verb, const char* key) {
+    core::store_entry e;
     e.verb = verb;
     e.key = {key, std::char_traits<char>::length(key)};
     return e;
@@ -57,7 +57,7 @@ TEST_CASE("a plugin's store applies a batch: DONE at once, PENDING with what it 
     CHECK(store.connect(connect) == status::ok);
 
     fake.apply = &echo;
-    applying now{{entry(loading::store_verb::get, "a"), entry(loading::store_verb::put, "b")}};
+    applying now{{entry(core::store_verb::get, "a"), entry(core::store_verb::put, "b")}};
     CHECK(store.apply(now) == status::ok);
     CHECK(now.seen == std::vector<std::string>{"0 a=a v3 9"});
     CHECK(now.results[1].result == MQB_STORE_CONFLICT);
@@ -65,7 +65,7 @@ TEST_CASE("a plugin's store applies a batch: DONE at once, PENDING with what it 
 
     mqb_apply* pending = nullptr;
     fake.apply = [&](mqb_apply* a) { return pending = a, MQB_PENDING; };
-    applying later{{entry(loading::store_verb::get, "k")}};
+    applying later{{entry(core::store_verb::get, "k")}};
     CHECK(store.apply(later) == status::pending);
     std::thread other([&] {
         std::string value = "borrowed";
@@ -86,7 +86,7 @@ TEST_CASE("a plugin's store applies a batch: DONE at once, PENDING with what it 
         mqb_outcome_at(&a->outcomes, 0)->result = 50;
         return MQB_RETRY;
     };
-    applying failing{{entry(loading::store_verb::put, "k")}};
+    applying failing{{entry(core::store_verb::put, "k")}};
     CHECK(store.apply(failing) == status::retry);
     CHECK(failing.results[0].result == MQB_STORE_NOT_DONE);
     side.box.deliver_all();

@@ -50,7 +50,7 @@ b:
         rows = [("file: {path: a.txt}", ["buffer: {max_messages: 5, max_delay_ms: 5}"], [f"5:9: r.input.middlewares[0].buffer: {needs}"]),
                 ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 5}", "delay: {delay_ms: 1}"],
                  ["5:9: r.input.middlewares[0].buffer: has to be the last entry of the list: on an input it stands next to the source"]),
-                ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 0}"], ["5:9: r.input.middlewares[0].buffer: max_delay_ms: has to be more than 0 on an input"]),
+                ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 0}"], ["5:35: r.input.middlewares[0].buffer.max_delay_ms: has to be more than 0 on an input"]),
                 ("memory: {topic: t}", ["buffer: {max_messages: 0}"],
                  ["5:9: r.input.middlewares[0].buffer.max_delay_ms: missing", "5:32: r.input.middlewares[0].buffer.max_messages: has to be at least 1"])]
         for source, entries, said in rows:

@@ -17,7 +17,7 @@ BAD = {
     "r:\n  input: {file: {path: x}}\n  output: {fiel: {path: y}}\n": "f.yaml:3:12: r.output.fiel: ",
     "r:\n  input: {null: {}}\n  output: {file: {path: x}}\n": 'f.yaml:2:11: r.input.null: "null" cannot stand at an input',
     "r:\n  input: {file: {path: x}\n  output: null\n": "f.yaml:3:",
-    "r:\n  input: {file: {path: x, format: csv, csv: {header: false}}}\n": "f.yaml:2:11: r.input.file: csv: ",
+    "r:\n  input: {file: {path: x, format: csv, csv: {header: false}}}\n": "f.yaml:2:40: r.input.file.csv: ",
     "r:\n  required_delivery: effectively_once\n  input: {file: {path: x}}\n  output: {file: {path: y}}\n": "f.yaml:2:3: r.required_delivery: asks for effectively_once",
 }
 

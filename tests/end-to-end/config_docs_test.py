@@ -21,10 +21,10 @@ def table_of(schema):
     out = ["| Field | Type | Default | Meaning |", "|---|---|---|---|"]
     for name, field in schema.get("properties", {}).items():
         kinds = field.get("type", [])
-        kind = "endpoint" if "x-mqb-endpoint" in field else " or ".join(TYPES[k] for k in ([kinds] if isinstance(kinds, str) else kinds))
+        kind = "endpoint" if "x-mqb-endpoint" in field else "store" if "x-mqb-store" in field else "size" if "x-mqb-size" in field else " or ".join(TYPES[k] for k in ([kinds] if isinstance(kinds, str) else kinds))
         standard = "required" if name in schema.get("required", []) else f"`{json.dumps(field['default'])}`" if "default" in field else ""
         choices = ". One of " + ", ".join(f"`{c}`" for c in field["enum"]) if "enum" in field else ""
-        out.append(f"| `{name}` | {kind} | {standard} | {field['description']}{choices} |")
+        out.append(f"| `{name}` | {kind} | {standard} | {field['description'].rstrip('.')}{choices} |")
     return out
 
 
@@ -52,6 +52,13 @@ class Docs(bridge.Case):
 
     def test_examples_of_middlewares(self):
         self.check("middleware.md", 5)
+
+    def test_examples_and_tables_of_stores_and_otel(self):
+        for page, names in (("stores.md", ("embedded://", "memory://", "mongodb://")), ("../plugins/otel/README.md", ("otel",))):
+            self.check(page, 1)
+            for name in names:
+                said = json.loads(self.bridge("describe", name, "--json").stdout)
+                self.assertIn("\n".join(table_of(said["schema"])), (DOCS / page).read_text())
 
     def test_examples_of_templates(self):
         # The blocks of text there are templates and what they give, which templates_test tries.

@@ -63,14 +63,14 @@ class FileTemplates(dead_letters.Letters):
                 ("output: {file: {path: 'out/${message:x}'}}",
                  "r.yaml:1:56: r.output.file.path: unknown selector: ${message:…} knows id and payload\n  out/${message:x}\n                ^\n"),
                 ("output: {file: {path: '${payload:c}', name_by: source_position}}",
-                 "r.yaml:1:43: r.output.file: name_by: parts have one directory; its path is no template\n")):
+                 "r.yaml:1:72: r.output.file.name_by: parts have one directory; its path is no template\n")):
             with self.subTest(route):
                 self.write("r.yaml", "r: {input: {memory: {topic: t}}, " + route + "}\n")
                 done = self.bridge("check", "r.yaml")
                 self.assertEqual((done.stderr, done.returncode), (said, 2))
         self.write("r.yaml", "r: {input: {file: {path: 'in/${payload:c}'}}}\n")
         self.assertEqual(self.bridge("check", "r.yaml").stderr,
-                         "r.yaml:1:13: r.input.file: path: an input is no template: there is no message whose values it could have\n")
+                         "r.yaml:1:20: r.input.file.path: an input is no template: there is no message whose values it could have\n")
         self.write("r.yaml", "a: {input: {memory: {topic: t}}, output: {file: {path: 'out/${payload:c}'}}}\n"
                              "b: {input: {memory: {topic: u}}, output: {file: {path: 'out/${payload:c}'}}}\n")
         self.assertIn("out/${payload:c}", self.bridge("check", "r.yaml").stderr)

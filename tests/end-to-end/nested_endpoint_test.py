@@ -45,7 +45,7 @@ class NestedEndpoints(bridge.Case):
         for text, expected in (
                 ("{to: {nothing: {}}}", 'f.yaml:1:73: r.output.nesting.to.nothing: no plugin offers the endpoint "nothing"'),
                 ("{to: {file: {path: o}}, from: {file: {path: i}}}", "r.output.nesting.from: only for an input"),
-                ("{to: {file: {path: o}}, counts: {memory: {}}}", "r.output.nesting.counts: a store is not supported by this version")):
+                ("{to: {file: {path: o}}, counts: {memory: {tabel: t}}}", "r.output.nesting.counts.memory.tabel: unknown key")):
             with self.subTest(expected):
                 self.write("f.yaml", "r: {input: {file: {path: in.txt, format: raw}}, output: {nesting: " + text + "}}\n")
                 done = self.bridge("check", "f.yaml", "--plugin", NESTING)

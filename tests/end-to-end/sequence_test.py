@@ -103,8 +103,8 @@ r:
         for text, said in [("input: {sequence: {endpoints: []}}", "r.input.sequence.endpoints: names no endpoints"),
                            ("input: {sequence: {}}", "r.input.sequence.endpoints: missing"),
                            ("input: {sequence: {endpoints: [{file: {path: a}}], checkpoint_store: file:///m}}", "r.input.sequence.checkpoint_store: needs cursor_id beside it"),
-                           ("input: {sequence: {endpoints: [{file: {path: a}}], cursor_id: x, checkpoint_store: 'sqlite:///m'}}",
-                            'r.input.sequence.checkpoint_store: "sqlite:///m" is no store of this version: it has to be file:///PATH'),
+                           ("input: {sequence: {endpoints: [{file: {path: a}}], cursor_id: x, checkpoint_store: 'file:m'}}",
+                            'r.input.sequence.checkpoint_store: "file:m" names no file: it has to be file:///PATH'),
                            ("input: null\n  output: {sequence: {endpoints: [{file: {path: a}}]}}", 'r.output.sequence: "sequence" cannot stand at an output: it is for inputs'),
                            ("input: {sequence: {endpoints: [{file: {path: a}, middlewares: [{filter: 'true'}]}]}}",
                             '"filter" cannot stand at an input inside another endpoint: put it at the input of the route')]:

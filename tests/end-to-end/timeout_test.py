@@ -45,7 +45,7 @@ class Timeout(bridge.Case):
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (0, 1))
         letter = json.loads((self.folder / "dead.jsonl").read_text())
         self.assertEqual(letter["metadata"]["mq_bridge.dlq.error"],
-                         "retryable error: Retries exhausted after 2 attempts: timeout: no answer within 30 ms; it may have arrived")
+                         "retryable error: Retries exhausted after 2 attempts: retryable error: timeout: no answer within 30 ms; it may have arrived")
         self.assertEqual(self.sent(), ["m0", "m0"])
 
     def test_a_late_answer_is_told_and_changes_nothing(self):

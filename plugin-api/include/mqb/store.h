@@ -9,10 +9,14 @@ extern "C" {
 
 /* What an entry asks for. */
 enum { MQB_GET = 0, MQB_PUT = 1, MQB_RENEW = 2, MQB_DELETE = 3, MQB_SCAN = 4 };
-/* When a PUT or DELETE is carried out. */
+/* When a PUT, RENEW or DELETE is carried out. IF_VERSION of a key that is not there: ABSENT. Each PUT gives a version that is not 0
+   and that the key has not had before; RENEW keeps it. */
 enum { MQB_ALWAYS = 0, MQB_IF_ABSENT = 1, MQB_IF_VERSION = 2 };
 /* Result of an entry. The zero is what an entry has that nobody wrote. */
 enum { MQB_STORE_NOT_DONE = 0, MQB_STORE_OK = 1, MQB_STORE_ABSENT = 2, MQB_STORE_CONFLICT = 3 };
+/* Flags of a PUT. LEASE: the value stands for work of this process and need not outlive it, so a store that no other process uses may
+   keep it in memory. A store may ignore the flag. */
+enum { MQB_LEASE = 1 };
 
 typedef struct mqb_store_entry {
     int32_t verb;
@@ -22,7 +26,7 @@ typedef struct mqb_store_entry {
     mqb_text key;       /* any bytes, 1 to 65535 of them; SCAN: the prefix, may be empty */
     mqb_buffer value;   /* PUT; SCAN: the key after which to begin */
     uint32_t limit;     /* SCAN: at most so many; at least 1 */
-    uint32_t reserved;
+    uint32_t flags;
 } mqb_store_entry;
 static inline const mqb_store_entry *mqb_store_entry_at(const mqb_list *list, uint32_t i) {
     return (const mqb_store_entry *)mqb_at(list, i);

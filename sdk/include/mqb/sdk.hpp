@@ -4,6 +4,7 @@
 #include <mqb/sdk/batch_pool.hpp>
 #include <mqb/sdk/blocking_consumer_edge.hpp>
 #include <mqb/sdk/blocking_publisher_edge.hpp>
+#include <mqb/sdk/blocking_store.hpp>
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/metadata_text.hpp>
 #include <mqb/sdk/metadata_writer.hpp>

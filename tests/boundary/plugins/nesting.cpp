@@ -15,7 +15,7 @@ struct config {
     static constexpr auto options() {
         return sdk::options(sdk::option("from", &config::from).child_consumer().consumer_only().doc("Where from."),
                             sdk::option("to", &config::to).child_publisher().publisher_only().doc("Where to."),
-                            sdk::option("counts", &config::counts).child_store().doc("A store, which no host lends yet."));
+                            sdk::option("counts", &config::counts).child_store().doc("A store, which it does not use."));
     }
 };
 

@@ -25,8 +25,16 @@ public:
     std::string_view key() const noexcept { return view(raw_->key); }  // any bytes
     const mqb_buffer& value() const noexcept { return raw_->value; }
     std::uint32_t limit() const noexcept { return raw_->limit; }
+    bool is_lease() const noexcept { return (raw_->flags & MQB_LEASE) != 0; }
+
+    // Whether a PUT, RENEW or DELETE is to be carried out where the key has this version (0: it is absent). If not, that is its outcome.
+    bool is_admitted(std::uint64_t version_now) const noexcept {
+        if (version_now == 0) return (verb() == MQB_PUT && condition() != MQB_IF_VERSION) || (absent(), false);
+        return condition() == MQB_ALWAYS || (condition() == MQB_IF_VERSION && version() == version_now) || (conflict(version_now), false);
+    }
 
     void ok(std::uint64_t version_now = 0) const noexcept { set(MQB_STORE_OK, version_now); }
+    void not_done() const noexcept { set(MQB_STORE_NOT_DONE, 0); }  // after all: a transaction was rolled back
     void absent() const noexcept { set(MQB_STORE_ABSENT, 0); }
     void conflict(std::uint64_t version_now) const noexcept { set(MQB_STORE_CONFLICT, version_now); }
     // A value that GET or SCAN found.
@@ -85,8 +93,7 @@ struct store_edge : common_edge<T, store, mqb_store> {
 };
 
 template <class T>
-requires std::derived_from<T, store>
-struct edge_of<T> : store_edge<T> {
+requires(std::derived_from<T, store> && !has_own_edge<T>) struct edge_of<T> : store_edge<T> {
 };
 
 }  // namespace detail

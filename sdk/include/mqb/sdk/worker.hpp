@@ -12,7 +12,7 @@
 
 namespace mqb::sdk::detail {
 
-enum class job_kind : std::uint8_t { connect, receive, settle, send, control, free_batch, lanes_done };
+enum class job_kind : std::uint8_t { connect, receive, settle, send, apply, control, free_batch, lanes_done };
 
 struct job {
     job_kind kind;

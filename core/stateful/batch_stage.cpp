@@ -1,0 +1,74 @@
+#include "core/stateful/batch_stage.hpp"
+
+#include "core/stateful/store_batch.hpp"
+
+namespace mqb::core {
+
+namespace {
+
+// A source may give one id to several messages.
+std::string identity_of(const message& m) {
+    return std::string{m.id.begin(), m.id.end()} + std::to_string(std::hash<std::string_view>{}(m.payload.text()));
+}
+
+}  // namespace
+
+bool stage_item::put(const payload_path& into, std::string_view json, expressions::json_document& reader) {
+    const std::string_view now = change.payload ? *change.payload : given.payload.text();
+    const auto gap = reader.read(now).empty() ? into.gap_in(reader, now) : std::nullopt;
+    if (!gap) return what = verdict::refused, why = into.why_no_gap(), false;
+    std::string next;
+    into.fill(*gap, now, json, next);
+    change.payload = std::move(next);
+    return true;
+}
+
+message stage_item::changed() {
+    message out = given;
+    if (change.payload) out.payload = buffer_of(*change.payload);
+    if (change.metadata.empty()) return out;
+    std::vector<text_edit> edits;
+    for (const auto& [key, value] : change.metadata) edits.push_back({key, value});
+    metadata = edited(given.metadata, edits);
+    if (!metadata.get().is_null()) out.metadata = metadata.get();
+    return out;
+}
+
+batch_stage::batch_stage(std::string name, const instance_context& context)
+    : clock_(context.clock), log_(context.log, std::move(name), context.route, context.path), expected_(0, 4 * context.byte_budget) {}
+
+std::vector<stage_item> batch_stage::items_of(const message_list& all) {
+    std::vector<stage_item> out(all.count);
+    for (std::uint32_t i = 0; i < all.count; ++i) out[i].given = all.copy(i);
+    return out;
+}
+
+errand batch_stage::apply(std::vector<stage_item>& all, const attachments& with, cancellation& by) {
+    std::vector<stage_item*> open;
+    for (stage_item& one : all) {
+        if (one.what != verdict::untried && one.what != verdict::again) continue;
+        auto* const known = expected_.empty() ? nullptr : expected_.find(identity_of(one.given));
+        one.what = known ? verdict::goes_on : verdict::untried;
+        one.why.clear();
+        if (known)
+            one.change = std::move(known->value), expected_.erase(*known);
+        else
+            open.push_back(&one);
+    }
+    const status answer = co_await work(open, with, by);
+    for (stage_item* one : open) {
+        if (one->what == verdict::discarded && !std::exchange(has_told_, true))
+            log_.warn(one->why + "; the message is discarded, and others will only be counted");
+        if (!one->why.empty()) one->why.insert(0, name() + ": ");
+    }
+    co_return answer;
+}
+
+void batch_stage::expect_again(const stage_item& one) {
+    auto& kept = expected_[identity_of(one.given)];
+    kept.value = one.change;
+    expected_.weigh(kept, (one.change.payload ? one.change.payload->size() : 0) + one.change.metadata.size() * 96);
+    expected_.trim();
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,69 @@
+// batch_stage: a middleware that changes the payloads of a batch with the help of a store or of endpoints, whichever side it stands on.
+#pragma once
+
+#include "core/middlewares/metadata_edit.hpp"
+#include "core/middlewares/stage_log.hpp"
+#include "core/stateful/attachments.hpp"
+#include "core/stateful/lru_map.hpp"
+#include "core/stateful/stateful_factory.hpp"
+
+namespace mqb::core {
+
+// untried: nothing is known of it. again: it has failed, and may work later.
+enum class verdict { untried, goes_on, again, refused, discarded };
+
+// What a stage makes of a message.
+struct stage_change {
+    std::optional<std::string> payload;
+    std::vector<std::pair<std::string, std::string>> metadata;  // set beside what it has
+};
+
+struct stage_item {
+    message given;
+    verdict what = verdict::untried;
+    std::string why = {};
+    stage_change change = {};
+    counted_block metadata = {};
+
+    // Puts a value into the payload as it is by now. False: it is refused.
+    bool put(const payload_path& into, std::string_view json, expressions::json_document& reader);
+    // Of one that goes on; lives as long as this.
+    [[nodiscard]] message changed();
+};
+
+// Never two calls at a time.
+class batch_stage {
+public:
+    batch_stage(std::string name, const instance_context& context);
+    virtual ~batch_stage() = default;
+
+    [[nodiscard]] const std::string& name() const noexcept { return log_.name(); }
+    [[nodiscard]] static std::vector<stage_item> items_of(const message_list& all);
+    // Works on those that are untried, or to be tried again.
+    errand apply(std::vector<stage_item>& all, const attachments& with, cancellation& by);
+    // It went on, and has failed there. When it comes again it gets the same change: it is not counted, or asked for, a second time.
+    void expect_again(const stage_item& one);
+
+protected:
+    virtual errand work(std::span<stage_item* const> items, const attachments& with, cancellation& by) = 0;
+
+    timers& clock_;
+    stage_log log_;
+
+private:
+    lru_map<stage_change> expected_;
+    bool has_told_ = false;
+};
+
+class batch_stage_factory : public stateful_factory {
+public:
+    [[nodiscard]] std::uint32_t sides() const noexcept final { return consumer_side | publisher_side; }
+    boost::asio::awaitable<result<std::unique_ptr<consumer>>> wrap(instance_context context, std::string config, consumer& inner) final;
+    boost::asio::awaitable<result<std::unique_ptr<publisher>>> wrap(instance_context context, std::string config, publisher& inner) final;
+
+private:
+    virtual boost::asio::awaitable<result<std::unique_ptr<batch_stage>>> make(const instance_context& context, const std::string& config,
+                                                                              attachments& with) = 0;
+};
+
+}  // namespace mqb::core

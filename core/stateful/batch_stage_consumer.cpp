@@ -1,0 +1,101 @@
+// batch_stage_consumer: a batch stage at an input. What goes no further is settled at once.
+#include "core/connection.hpp"
+#include "core/stateful/batch_stage.hpp"
+#include "core/stateful/holding_consumer.hpp"
+
+#include <algorithm>
+
+namespace mqb::core {
+
+namespace {
+
+class batch_stage_consumer final : public holding_consumer {
+public:
+    batch_stage_consumer(consumer& inner, const instance_context& context, attachments with, std::unique_ptr<batch_stage> stage)
+        : holding_consumer(inner, context, stage->name(), std::move(with)), stage_(std::move(stage)), keeps_order_(context.keeps_order),
+          pauses_(100'000'000, context.longest_pause_ns) {}
+
+private:
+    struct changed_batch : given_batch {
+        taken_ptr from;
+        std::vector<stage_item> items;
+        std::vector<std::uint32_t> indexes;  // of those that go on
+    };
+
+    errand fill(receive_call& c) override {
+        for (;;) {
+            if (!next_) {
+                auto batch = std::make_unique<changed_batch>();
+                const status answer = co_await take(c, batch->from);
+                if (!batch->from) co_return answer;
+                batch->items = batch_stage::items_of(batch->from->messages);
+                next_ = std::move(batch);
+                pauses_.reset();
+            }
+            const status answer = co_await apply_to(next_->items);
+            if (answer != status::ok) co_return status::cancelled;
+            sort_out(*next_);
+            if (auto batch = std::move(next_); !batch->messages.empty()) co_return give(c, std::move(batch));
+        }
+    }
+    bool has_messages() const override { return next_ != nullptr; }
+    void give_back() override { next_.reset(); }
+
+    // Where nothing may overtake what has failed, that is tried again in its place.
+    errand apply_to(std::vector<stage_item>& items) {
+        for (;;) {
+            const status answer = co_await stage_->apply(items, with_, deadline_);
+            if (answer != status::ok || deadline_.is_requested) co_return status::cancelled;
+            const auto failed = std::ranges::find(items, verdict::again, &stage_item::what);
+            if (failed != items.end()) log_.warn("a message will be tried again:" + failed->why.substr(failed->why.find(' ')));
+            if (failed == items.end() || !keeps_order_) co_return status::ok;
+            co_await pause_.after(pauses_.next(), &reading_);
+            if (reading_.is_requested) co_return status::cancelled;
+        }
+    }
+
+    void sort_out(changed_batch& batch) {
+        settlements below;
+        batch.messages.reserve(batch.items.size());
+        for (std::uint32_t i = 0; i < batch.items.size(); ++i) {
+            stage_item& one = batch.items[i];
+            switch (one.what) {
+                case verdict::goes_on: batch.messages.push_back(one.changed()), batch.indexes.push_back(i); break;
+                case verdict::untried: below.add(batch.from, i, disposition::nack, put_off); break;
+                case verdict::again: below.add(batch.from, i, disposition::nack, one.why); break;
+                case verdict::refused: below.add(batch.from, i, disposition::reject, one.why); break;
+                case verdict::discarded: below.add(batch.from, i, disposition::ack, "discarded"); break;
+            }
+        }
+        pass_on(std::move(below));
+    }
+
+    void settled(given_batch& given, std::span<const settle_entry> entries) override {
+        const auto& of = static_cast<changed_batch&>(given);
+        settlements below;
+        for (const settle_entry& e : entries) {
+            if (e.what == disposition::nack) stage_->expect_again(of.items[of.indexes[e.index]]);
+            below.add(of.from, of.indexes[e.index], e);
+        }
+        pass_on(std::move(below));
+    }
+
+    const std::unique_ptr<batch_stage> stage_;
+    const bool keeps_order_;
+    std::unique_ptr<changed_batch> next_;  // read, and not through the stage yet
+    backoff pauses_;
+    alarm_clock pause_{clock_};
+};
+
+}  // namespace
+
+boost::asio::awaitable<result<std::unique_ptr<consumer>>> batch_stage_factory::wrap(instance_context context, std::string config,
+                                                                                    consumer& inner) {
+    attachments with;
+    auto making = make(context, config, with);
+    auto stage = co_await std::move(making);
+    if (!stage) co_return stage.error();
+    co_return std::unique_ptr<consumer>{std::make_unique<batch_stage_consumer>(inner, context, std::move(with), std::move(*stage))};
+}
+
+}  // namespace mqb::core

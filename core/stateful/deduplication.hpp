@@ -1,0 +1,18 @@
+// deduplication: lets one message of each key through.
+#pragma once
+
+#include "core/stateful/stateful_factory.hpp"
+
+namespace mqb::core {
+
+class deduplication_factory final : public stateful_factory {
+public:
+    [[nodiscard]] std::string_view schema() const noexcept override;
+    [[nodiscard]] std::vector<failure> mistakes(std::string_view config) const override;
+    [[nodiscard]] result<promises> promise(std::string_view config, side which, promises inner) const override;
+    [[nodiscard]] footprint footprint_of(std::string_view config) const override;
+    using stateful_factory::wrap;
+    boost::asio::awaitable<result<std::unique_ptr<consumer>>> wrap(instance_context context, std::string config, consumer& inner) override;
+};
+
+}  // namespace mqb::core

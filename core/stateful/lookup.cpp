@@ -1,0 +1,88 @@
+#include "core/stateful/lookup.hpp"
+
+#include "core/stateful/lookup_stage.hpp"
+
+#include <algorithm>
+
+namespace mqb::core {
+
+namespace {
+
+constexpr std::uint64_t most_questions = 1000;  // of one send to an endpoint that only reads
+
+lookup_rules lookup_rules_of(std::string_view config, std::vector<failure>& mistakes) {
+    const config_part all{config, mistakes};
+    lookup_rules out{{}, all.count("cache_max_bytes")};
+    std::vector<payload_path> taken;
+    for (const config_part& part : all.with_entries({"from", "into", "payload", "cache_ttl_ms"})) {
+        lookup_entry& made = out.entries.emplace_back();
+        if (!part.nests("from")) part.complain("from", "missing: the endpoint that is asked");
+        made.where = part.pointer() + "/from";
+        made.into = part.target(taken);
+        if (part.has("payload")) made.payload = part.template_of("payload", part.text("payload", {}));
+        bool is_repeatable = made.payload && !made.payload->generates();
+        for (const auto& [key, source] : part.text_map("metadata")) {
+            if (key.empty() || key.size() > UINT16_MAX) part.complain("metadata", "a key has 1 to 65535 bytes");
+            if (const auto one = part.template_of("metadata", source))
+                is_repeatable &= !made.metadata.emplace_back(key, *one).second.generates();
+        }
+        made.at_once = std::max<std::uint64_t>(all.count("concurrency"), 1);
+        made.cache_ns = part.count("cache_ttl_ms") * 1'000'000;
+        if (made.cache_ns != 0 && !is_repeatable)
+            part.complain("cache_ttl_ms", "needs \"payload\" beside it, and no ${gen:…}: only the same question has the same answer");
+    }
+    return out;
+}
+
+}  // namespace
+
+std::string_view lookup_factory::schema() const noexcept {
+    static const std::string entry = R"(
+    "from": {"x-mqb-endpoint": "publisher", "description": "who is asked: an endpoint that responds"},
+    "into": {"type": "string", "description": "the field that gets the answer, with dots between names; `$`: the answer is the new payload"},
+    "payload": {"type": "string", "x-mqb-template": true, "description": "of the question; without it the question has the payload and the metadata of the message"},
+    "metadata": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "of the question"},
+    "cache_ttl_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "for so long the same question is not asked again, where something was found"})";
+    static const std::string all = R"({
+  "type": "object",
+  "description": "asks endpoints about each message, and puts their answers into its payload",
+  "properties": {)" + entry + R"(,
+    "entries": {"type": "array", "description": "more questions, asked side by side", "items": {"type": "object", "additionalProperties": false, "properties": {)" +
+                                   entry + R"(}}},
+    "concurrency": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 16, "description": "questions that one endpoint has at a time; 1000 where it only reads"},
+    "cache_max_bytes": {"x-mqb-size": true, "type": "integer", "maximum": 1e15, "default": 16777216, "description": "of all answers that are kept"}
+  },
+  "additionalProperties": false
+})";
+    return all;
+}
+
+std::vector<failure> lookup_factory::mistakes(std::string_view config) const {
+    std::vector<failure> out;
+    (void)lookup_rules_of(config, out);
+    return out;
+}
+
+middleware_factory::footprint lookup_factory::footprint_of(std::string_view config) const {
+    std::vector<failure> none;
+    const lookup_rules all = lookup_rules_of(config, none);
+    return {std::ranges::any_of(all.entries, &lookup_entry::cache_ns) ? all.cache_bytes : 0, "what comes again is asked about again"};
+}
+
+boost::asio::awaitable<result<std::unique_ptr<batch_stage>>> lookup_factory::make(const instance_context& context,
+                                                                                  const std::string& config, attachments& with) {
+    auto making = make_branches(context);
+    auto made = co_await std::move(making);
+    if (!made) co_return made.error();
+    with.endpoints = std::move(*made);
+    std::vector<failure> none;
+    lookup_rules all = lookup_rules_of(config, none);
+    const std::vector<std::string> places = context.nested->all();
+    for (lookup_entry& one : all.entries) {
+        one.from = &with.endpoints.at(static_cast<std::size_t>(std::ranges::find(places, one.where) - places.begin()));
+        if (context.nested->promise(one.where, publisher_side).value().has(promises::idempotent)) one.at_once = most_questions;
+    }
+    co_return std::unique_ptr<batch_stage>{std::make_unique<lookup_stage>(context, std::move(all))};
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,147 @@
+#include "core/stateful/lookup_stage.hpp"
+
+#include "core/stateful/store_batch.hpp"
+
+#include <algorithm>
+
+namespace mqb::core {
+
+struct lookup_stage::asking : errand_call<send_call> {
+    std::vector<question*> questions;
+    std::vector<message> sent;
+    std::vector<outcome> came;
+};
+
+errand lookup_stage::work(std::span<stage_item* const> given, const attachments& with, cancellation& by) {
+    std::vector<stage_item*> items;
+    std::ranges::copy_if(given, std::back_inserter(items), [this](stage_item* one) { return has_room(*one); });
+    std::vector<inquiry> inquiries(rules_.entries.size());
+    std::vector<errand> under_way;
+    for (std::size_t e = 0; e < inquiries.size(); ++e) {
+        inquiries[e].by.is_requested = by.is_requested;
+        prepare(inquiries[e], rules_.entries[e], items);
+        under_way.push_back(ask(inquiries[e], rules_.entries[e], with));
+    }
+    by.ends_wait = [&inquiries] {
+        for (inquiry& one : inquiries) one.by.request();
+    };
+    for (errand& one : under_way) co_await one;
+    by.ends_wait = nullptr;
+    for (std::size_t i = 0; i < items.size(); ++i) enrich(*items[i], i, inquiries);
+    document_.shrink();
+    co_return status::ok;
+}
+
+// Nobody is asked about a message that cannot take the answer.
+bool lookup_stage::has_room(stage_item& item) {
+    if (rules_.entries.front().into.is_whole()) return true;
+    const std::string_view payload = item.given.payload.text();
+    const bool is_json = !payload.empty() && document_.read(payload).empty();
+    for (const lookup_entry& entry : rules_.entries)
+        if (!is_json || !entry.into.gap_in(document_, payload))
+            return item.what = verdict::refused, item.why = entry.into.why_no_gap(), false;
+    return true;
+}
+
+lookup_stage::question lookup_stage::question_about(const message& m, const lookup_entry& entry) {
+    std::vector<std::string> texts;
+    texts.reserve(entry.metadata.size() + 1);
+    bool fits = true;
+    const auto rendered = [&](const templates::text_template& from) -> std::string_view {
+        fits &= renderer_.append(texts.emplace_back(), from, m).what != templates::rendered::too_long;
+        return texts.back();
+    };
+    // What says where the message was going, and who waits for it, is not for the one who is asked.
+    std::vector<text_edit> edits{{"http_path"}, {"http_method"}, {"http_query"}, {"reply_to"}};
+    for (const auto& [key, from] : entry.metadata) edits.push_back({key, rendered(from)});
+    const counted_block metadata = edited(entry.payload ? buffer{} : m.metadata, edits);
+    question out{
+        owned_message{message{m.id, m.lane, 0, 0, entry.payload ? buffer_of(rendered(*entry.payload)) : m.payload, metadata.get()}}};
+    if (!fits || (metadata.get().is_null() && !entry.metadata.empty())) out.what = verdict::refused, out.why = "the question is too large";
+    if (entry.cache_ns == 0 || out.what == verdict::refused) return out;
+    out.key = entry.where;
+    for (const std::string& text : texts) out.key += std::to_string(text.size()) + ':' + text;
+    shorten_key(out.key);
+    return out;
+}
+
+void lookup_stage::prepare(inquiry& all, const lookup_entry& entry, std::span<stage_item* const> items) {
+    const std::uint64_t now = clock_.now_steady();
+    std::unordered_map<std::string, std::size_t> seen;
+    for (const stage_item* item : items) {
+        question one = question_about(item->given, entry);
+        const std::size_t next = all.questions.size();
+        if (all.of_item.emplace_back(one.key.empty() ? next : seen.try_emplace(one.key, next).first->second) != next) continue;
+        if (const auto* known = cache_.find(one.key); known && known->value.until_ns > now)
+            one.what = verdict::goes_on, one.answer = known->value.answer;
+        all.questions.push_back(std::move(one));
+    }
+}
+
+errand lookup_stage::ask(inquiry& all, const lookup_entry& entry, const attachments& with) {
+    for (std::size_t first = 0; !all.by.is_requested;) {
+        while (first < all.questions.size() && all.questions[first].what != verdict::untried) ++first;
+        asking now;
+        for (std::size_t next = first; next < all.questions.size() && now.sent.size() < entry.at_once; ++next)
+            if (question& one = all.questions[next]; one.what == verdict::untried)
+                now.questions.push_back(&one), now.sent.push_back(one.asked.get());
+        if (now.sent.empty()) break;
+        now.came.resize(now.sent.size());
+        now.messages = std::span<const message>{now.sent};
+        now.outcomes = std::span<outcome>{now.came};
+        now.answer = [](send_call& c, std::uint32_t k, const message& response) {
+            const auto& questions = static_cast<asking&>(c).questions;
+            if (k < questions.size())
+                questions[k]->answer = text_of(response.metadata, "http_status_code") == "404" ? "" : response.payload.text();
+        };
+        with.count("lookup.asked", now.sent.size());
+        const status answer = co_await now.started(entry.from->to->send(now)).ended(*entry.from->to, all.by);
+        if (answer == status::bad_config && with.events) with.events->on_bad_config(entry.from->placed(now.texts.best(whole_call)));
+        take_outcomes(now, all.by.is_requested, entry);
+    }
+    co_return status::ok;
+}
+
+void lookup_stage::take_outcomes(const asking& of, bool is_cancelled, const lookup_entry& entry) {
+    const std::uint64_t until = later(clock_.now_steady(), entry.cache_ns);
+    bool is_behind_failure = false;  // what an endpoint holds back for its order is asked once more
+    for (std::uint32_t k = 0; k < of.came.size(); ++k) {
+        question& one = *of.questions[k];
+        const send_result became = of.came[k].sent();
+        if (became == send_result::done && one.answer) {
+            one.what = verdict::goes_on;
+            if (one.key.empty() || one.answer->empty() || *one.answer == "null") continue;
+            auto& kept = cache_[one.key];
+            kept.value = {*one.answer, until};
+            cache_.weigh(kept, kept.value.answer.capacity());
+        } else if (!is_cancelled && !(is_behind_failure && became == send_result::unsent)) {
+            is_behind_failure |= became != send_result::unsent;
+            one.what = became == send_result::done || became == send_result::refused ? verdict::refused : verdict::again;
+            one.why = entry.from->placed(of.texts.best(k).empty() ? "gave no answer" : of.texts.best(k));
+        }
+    }
+    cache_.trim();
+}
+
+void lookup_stage::enrich(stage_item& item, std::size_t number, const std::vector<inquiry>& inquiries) {
+    item.what = verdict::goes_on;
+    for (const inquiry& all : inquiries)
+        if (const question& one = all.questions[all.of_item[number]]; one.what != verdict::goes_on && item.what != verdict::refused)
+            item.what = one.what, item.why = one.why;
+    if (item.what != verdict::goes_on) return;
+    bool has_all = true;
+    for (std::size_t e = 0; e < inquiries.size(); ++e) {
+        const payload_path& into = rules_.entries[e].into;
+        const std::string& answer = *inquiries[e].questions[inquiries[e].of_item[number]].answer;
+        std::string json = answer.empty() ? "null" : as_json(buffer_of(answer), document_);
+        has_all &= json != "null";
+        if (!into.is_whole()) item.change.metadata.emplace_back("lookup." + into.text() + ".found", json == "null" ? "false" : "true");
+        if (into.is_whole())
+            item.change.payload = std::move(json);
+        else if (!item.put(into, json, document_))
+            return;
+    }
+    item.change.metadata.emplace_back("lookup.found", has_all ? "true" : "false");
+}
+
+}  // namespace mqb::core

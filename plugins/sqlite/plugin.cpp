@@ -1,0 +1,38 @@
+// The stores embedded (also as sled, the name in files of others) and sqlite. Their options stand in config.hpp.
+#include "store_file.hpp"
+
+#include <mqb/sdk/blocking_store.hpp>
+#include <mqb/sdk/plugin.hpp>
+
+namespace mqb::sqlite {
+
+// IsAlone: a folder of one host. Else a file that the hosts of one machine share.
+template <bool IsAlone>
+class store : public sdk::blocking_store {
+public:
+    store(const sdk::context& made, const config& with) : blocking_store(made), config_(with) { set_idle_period(std::chrono::seconds(1)); }
+
+    void connect() {
+        if (!file_) file_ = store_file::open(IsAlone ? config_.path + "/store.sqlite" : config_.path, config_, IsAlone, host());
+        prefix_ = file_->prefix_of(config_.table, host());
+    }
+    void apply(sdk::apply_call& call) {
+        if (prefix_.empty()) throw sdk::disconnected("is not open");
+        file_->apply(prefix_, call, host());
+    }
+    void idle() {
+        if (file_) file_->tidy(host());
+    }
+
+private:
+    const config config_;
+    std::shared_ptr<store_file> file_;
+    std::string prefix_;
+};
+
+}  // namespace mqb::sqlite
+
+using namespace mqb::sqlite;
+
+MQB_PLUGIN("sqlite", "0.1.0", "Apache-2.0", mqb::sdk::offer_store<"embedded", config, store<true>>,
+           mqb::sdk::offer_store<"sled", config, store<true>>, mqb::sdk::offer_store<"sqlite", config, store<false>>);
