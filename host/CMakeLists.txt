@@ -45,10 +45,13 @@ add_library(mqb_host STATIC
     commands/loaded_routes.cpp
     commands/mistyped.cpp
     commands/new_plugin.cpp
+    commands/new_route.cpp
+    commands/outline.cpp
     commands/pause.cpp
     commands/plugins.cpp
     commands/run.cpp
     commands/run_plan.cpp
+    commands/run_tests.cpp
     commands/schema.cpp
     commands/state_option.cpp
     commands/state_place.cpp
@@ -61,16 +64,23 @@ add_library(mqb_host STATIC
     completion/zsh.cpp
     logs/line_logger.cpp
     logs/patient_write.cpp
+    outline/drawing.cpp
+    outline/explanation.cpp
+    outline/station.cpp
+    outline/svg.cpp
     routes/host_state.cpp
     routes/replay.cpp
     routes/report.cpp
     routes/supervisor.cpp
     routes/supervisor_requests.cpp
     terminal.cpp
+    testing/differences.cpp
+    testing/mocks.cpp
+    testing/test_case.cpp
+    testing/trial.cpp
     tool_words.cpp
     uri/uri_branches.cpp
     uri/uri_reader.cpp
-    uri/uri_text.cpp
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
 target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")

@@ -127,7 +127,7 @@ int run_command_line(int count, char** arguments) {
                             {app.get_subcommand("check"), [&] { return check(to.check); }},
                             {app.get_subcommand("plugins"), [&] { return list_plugins(to.plugins); }},
                             {app.get_subcommand("describe"), [&] { return describe(to.describe); }},
-                            {app.get_subcommand("new"), [&] { return new_plugin(to.plugin); }}};
+                            {app.get_subcommand("new")->get_subcommand("plugin"), [&] { return new_plugin(to.plugin); }}};
     add_tool_commands(app, actions);
     std::vector<std::string> given = arguments_of(count, arguments);
     try {
@@ -145,7 +145,7 @@ int run_command_line(int count, char** arguments) {
     }
     if (const auto code = run_state_command(app, to.state)) return *code;
     for (const command_action& a : actions)
-        if (app.got_subcommand(a.command)) return a.act();
+        if (a.command->parsed()) return a.act();
     return exit_bad_input;
 }
 

@@ -1,8 +1,9 @@
-// tool_words: the options of copy, eval, schema and completion.
+// tool_words: the options of copy, test, explain, graph, new route, eval, schema and completion.
 #include "host/command_words.hpp"
 #include "host/commands/completion.hpp"
 #include "host/commands/copy.hpp"
 #include "host/commands/eval.hpp"
+#include "host/commands/route_tools.hpp"
 #include "host/commands/schema.hpp"
 
 #include <memory>
@@ -37,6 +38,49 @@ void add_copy(CLI::App& app, command_actions& to) {
     command.add_flag("--quiet", into->quiet, "Show no progress on a terminal");
     add_log_options(command, into->log_level, into->log_format);
     to.push_back({&command, [into] { return copy(*into); }});
+}
+
+void add_test(CLI::App& app, command_actions& to) {
+    const auto into = std::make_shared<test_options>();
+    CLI::App& command = add_command(app, "test", "Run the tests in and beside route files, with mocks for their endpoints",
+                                    "mqbridge test routes.yaml --junit report.xml");
+    command.add_option("files", into->files, "Route files, each by itself; the files of a folder together")->required()->type_name("FILE");
+    add_plugin_options(command, into->plugins);
+    command.add_option("--only", into->only, "Only tests that have this in their names")->type_name("TEXT");
+    command.add_option("--junit", into->junit, "Write the results as JUnit XML too")->type_name("FILE");
+    to.push_back({&command, [into] { return run_tests(*into); }});
+}
+
+void add_outlines(CLI::App& app, command_actions& to) {
+    const auto into = std::make_shared<outline_options>();
+    CLI::App& in_words =
+        add_command(app, "explain", "Say what routes guarantee, what a message passes, their memory, and what a crash repeats",
+                    "mqbridge explain routes.yaml");
+    CLI::App& drawn = add_command(app, "graph", "Draw routes, as DOT, Mermaid or SVG", "mqbridge graph routes.yaml --output routes.svg");
+    for (CLI::App* command : {&in_words, &drawn}) {
+        command->add_option("files", into->files, "Route files, or folders of them")->required()->type_name("FILE");
+        add_plugin_options(*command, into->plugins);
+        command->add_option("--route", into->route, "Only this one")->type_name("NAME");
+    }
+    in_words.add_flag("--json", into->json, "For a script");
+    drawn.add_option("--format", into->format, "If unset, by the end of the output's name (.svg, .mmd), else dot")
+        ->type_name("FORMAT")
+        ->check(CLI::IsMember({"dot", "mermaid", "svg"}));
+    drawn.add_option("--output", into->output, "Write it here; -: to standard output")->type_name("FILE");
+    to.push_back({&in_words, [into] { return explain(*into); }});
+    to.push_back({&drawn, [into] { return graph(*into); }});
+}
+
+void add_new_route(CLI::App& beginnings, command_actions& to) {
+    const auto into = std::make_shared<new_route_options>();
+    CLI::App& command = add_command(beginnings, "route", "Write a route file with a test, and all options of its endpoints as comments",
+                                    "mqbridge new route orders --from dir_spool --to file");
+    command.add_option("name", into->name, "Of the route")->required()->type_name("NAME");
+    command.add_option("file", into->file, "One that is not there yet, or - for standard output; NAME.yaml if unset")->type_name("FILE");
+    command.add_option("--from", into->from, "The endpoint of a plugin that is its input; file if unset")->type_name("TYPE");
+    command.add_option("--to", into->to, "The same for its output")->type_name("TYPE");
+    add_plugin_options(command, into->plugins);
+    to.push_back({&command, [into] { return new_route(*into); }});
 }
 
 void add_eval(CLI::App& app, command_actions& to) {
@@ -88,6 +132,9 @@ void add_completion(CLI::App& app, command_actions& to) {
 
 void add_tool_commands(CLI::App& app, command_actions& to) {
     add_copy(app, to);
+    add_test(app, to);
+    add_outlines(app, to);
+    add_new_route(*app.get_subcommand("new"), to);
     add_eval(app, to);
     add_schema(app, to);
     add_completion(app, to);

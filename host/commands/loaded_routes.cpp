@@ -20,9 +20,10 @@ void refuse_no_routes(const config::route_set& set, config::findings& to) {
 
 }  // namespace
 
-loaded_routes load_routes(const std::vector<std::string>& names, plugin_options plugins) {
+loaded_routes load_routes(const std::vector<std::string>& names, plugin_options plugins, const stand_ins& instead) {
     loaded_routes out;
-    config::environment variables = config::process_environment();
+    config::environment variables = instead.variables;
+    variables.merge(config::process_environment());
     config::read_dotenv_file(".env", variables, out.found);
     const config::route_set set = config::read_route_set(names, variables, out.found, out.secrets);
     refuse_no_routes(set, out.found);
@@ -34,6 +35,7 @@ loaded_routes load_routes(const std::vector<std::string>& names, plugin_options 
     while (true) {
         const config::type_names unknown = set.unknown_names(out.types);
         if (unknown.empty()) break;
+        if (instead.add_types) instead.add_types(unknown, out.types);
         look_up(unknown, catalogue, out.types);
     }
     out.warnings = catalogue.warnings();

@@ -18,7 +18,13 @@ struct loaded_routes {
     std::vector<std::string> warnings;  // of the search for plugins
 };
 
-[[nodiscard]] loaded_routes load_routes(const std::vector<std::string>& files, plugin_options plugins);
+// What a test puts in the place of the world.
+struct stand_ins {
+    config::environment variables;                                                            // before all others
+    void (*add_types)(const config::type_names& unknown, config::known_types& to) = nullptr;  // before those of plugins
+};
+
+[[nodiscard]] loaded_routes load_routes(const std::vector<std::string>& files, plugin_options plugins, const stand_ins& instead = {});
 // Prints what was found; true if there was no error.
 [[nodiscard]] bool tell_findings(const loaded_routes& loaded);
 

@@ -43,11 +43,13 @@ foreach(name IN ITEMS
         nested_endpoint
         new_plugin
         order_by
+        otel
         pace
         pack
         random_panic
         reader
         request
+        route_tools
         schema
         sequence
         shape_faults

@@ -105,7 +105,7 @@ class Manual(bridge.Case):
         self.assertEqual(self.complete_in_bash("mqbridge run r"), ["routes.yaml"])
         self.assertEqual(self.complete_in_bash("mqbridge run --plugin-dir f"), ["folder"])
         self.assertEqual(self.complete_in_bash("mqbridge completion z"), ["zsh"])
-        self.assertEqual(self.complete_in_bash("mqbridge new "), ["plugin"])
+        self.assertEqual(self.complete_in_bash("mqbridge new "), ["plugin", "route"])
 
     def test_fish(self):
         script = self.script("fish")
@@ -126,7 +126,7 @@ class Manual(bridge.Case):
         self.assertEqual(offered("mqbridge "), {c for c in commands if c and " " not in c})
         self.assertLessEqual(commands["copy"], offered("mqbridge copy --"))
         self.assertNotIn("--connect", offered("mqbridge copy --"))
-        self.assertEqual(offered("mqbridge new "), {"plugin"})
+        self.assertEqual(offered("mqbridge new "), {"plugin", "route"})
         self.assertEqual(offered("mqbridge run --log-format "), {"human", "json"})
 
     def test_zsh(self):

@@ -53,6 +53,10 @@ class Docs(bridge.Case):
     def test_examples_of_middlewares(self):
         self.check("middleware.md", 5)
 
+    def test_the_example_of_a_test_passes(self):
+        self.check("testing.md", 1)
+        self.assertIn("1 passed, 0 failed", self.bridge("test", "routes.yaml").stdout)
+
     def test_examples_and_tables_of_stores_and_otel(self):
         for page, names in (("stores.md", ("embedded://", "memory://", "mongodb://")), ("../plugins/otel/README.md", ("otel",))):
             self.check(page, 1)

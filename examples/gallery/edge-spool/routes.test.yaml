@@ -1,0 +1,15 @@
+tests:
+  - name: a reading that the disk does not take stays with the broker
+    route: collect
+    input: [payload: {celsius: 21.5}]
+    mocks:
+      output: [{fail: retryable, error: no space left}]
+    expect:
+      settled: [unsettled]
+  - name: after an outage the readings arrive in their order
+    route: upload
+    input: &readings [payload: {n: 1}, payload: {n: 2}, payload: {n: 3}]
+    mocks:
+      output: [{fail: retryable, times: 100}]
+    expect:
+      sent: {output: *readings}

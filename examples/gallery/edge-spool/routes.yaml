@@ -1,0 +1,14 @@
+routes:
+  collect:
+    input:
+      mqtt: {url: "${MQTT_URL:-mqtt://localhost:1883}", topic: "sensors/#", client_id: edge}
+    output:
+      dir_spool: {path: spool}
+  upload:
+    require: [at_least_once, ordered]
+    input:
+      dir_spool: {path: spool}
+    output:
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: readings}
+      middlewares:
+        - limiter: {messages_per_second: 500}

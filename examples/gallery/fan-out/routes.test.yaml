@@ -1,0 +1,19 @@
+tests:
+  - name: only the branch that fails gets the order again
+    input: &order [payload: {id: 1}]
+    mocks:
+      output.fanout[0]: [{fail: retryable, times: 12}]
+    expect:
+      sent:
+        output.fanout[0]: *order
+        output.fanout[1]: *order
+        output.fanout[2]: *order
+  - name: an index that does not answer is given up
+    input: *order
+    mocks:
+      output.fanout[1]: [delay_ms: 60000]
+    expect:
+      sent:
+        output.fanout[0]: *order
+        output.fanout[1]: []
+        output.fanout[1].middlewares[2].dlq.endpoint: *order

@@ -1,0 +1,11 @@
+routes:
+  events:
+    input:
+      file: {path: events.jsonl, format: raw}
+      middlewares:
+        - deduplication:
+            store: seen           # a folder
+            key: "${payload:source}/${payload:id}"
+            ttl_seconds: 604800   # a week
+    output:
+      file: {path: notifications.jsonl, format: raw}

@@ -1,0 +1,46 @@
+// test_case: one test of a route, as its file says it. Its nodes are valid against the schema of tests.
+#pragma once
+
+#include "core/expressions/program.hpp"
+#include "core/owned_message.hpp"
+#include "host/config/plan.hpp"
+
+#include <map>
+
+namespace mqb::host {
+
+struct mock_answer {
+    config::position at;
+    std::optional<core::expressions::program> when;
+    std::uint64_t times = 0;
+    std::uint64_t delay_ms = 0;
+    core::send_result result = core::send_result::done;
+    std::string error;
+    config::node_ptr reply;
+};
+
+struct test_input {
+    std::string from;
+    std::uint64_t at_ms = 0;
+    config::node_ptr message;
+};
+
+struct test_case {
+    std::string name;
+    config::position at;
+    const config::planned_route* route = nullptr;
+    std::uint64_t until_ms = 0;
+    std::vector<test_input> input;
+    std::map<std::string, std::vector<mock_answer>> mocks;
+    config::node_ptr expect;
+};
+
+// Tells what is wrong with the list `tests`, and what it expects that its route can never do.
+[[nodiscard]] std::vector<test_case> read_tests(const config::entry& tests, const std::vector<config::planned_route>& routes,
+                                                const config::known_types& types, config::findings& to);
+
+// The value of a key; an empty one where it is missing.
+[[nodiscard]] const config::node& field_of(const config::node& map, std::string_view key);
+[[nodiscard]] core::owned_message message_of(const config::node& written);
+
+}  // namespace mqb::host

@@ -1,0 +1,104 @@
+"""Each example of the gallery, as it stands there: its tests, its drawing, and a run against servers."""
+import functools
+import json
+import os
+import shutil
+
+import bridge
+import routes
+import servers
+from routes import file, route
+
+GALLERY = servers.HERE / "../../examples/gallery"
+
+
+class Gallery(routes.Case):
+    @classmethod
+    @functools.cache
+    def up(cls, kind):
+        server = cls.enterClassContext(kind())
+        os.environ[f"{kind.type.upper()}_URL"] = server.url()
+        return server
+
+    def example(self, *options):
+        """That of the name of the test."""
+        shutil.copytree(GALLERY / self.id().split(".test_")[-1].replace("_", "-"), self.folder, dirs_exist_ok=True)
+        tested, drawn = self.bridge("test", "routes.yaml"), self.bridge("graph", "routes.yaml", "--format", "svg")
+        self.assertEqual((tested.returncode, tested.stderr + drawn.stderr), (0, ""), tested.stdout)
+        self.assertEqual(drawn.stdout, (self.folder / "routes.svg").read_text())
+        running = self.start("run", "routes.yaml", *options)
+        running.state = "state"
+        return running
+
+    def drained(self, *names):
+        running = self.example("--drain")
+        self.assertEqual(running.end(), 0, running.text)
+        return [list(map(json.loads, self.lines(name))) for name in names]
+
+    def service(self, source):
+        self.until_state(self.host(r=route(source, {"static": {"body": "done ${gen:counter}", "raw": True}})))
+
+    def test_none_is_left_out(self):
+        names = [one.name for one in GALLERY.iterdir() if (one / "README.md").exists()]
+        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 10)
+
+    def test_etl_dead_letters(self):
+        good, bad = self.drained("orders.jsonl", "rejected.jsonl")
+        self.assertEqual(([(row["id"], row["total"]) for row in good], [row["payload"]["id"] for row in bad]), ([(1, 19.9), (4, 120)], ["3"]))
+
+    def test_once_only(self):
+        for _ in range(2):
+            self.assertEqual([tuple(row.values()) for row in self.drained("notifications.jsonl")[0]], [("shop", 1), ("app", 1), ("shop", 2)])
+
+    def test_anomaly_alerts(self):
+        self.assertEqual([(row["sensor"], row["celsius"]) for row in self.drained("alerts.jsonl")[0]], [("fridge", 19)])
+
+    def test_order_join(self):
+        self.assertEqual(self.drained("ship.jsonl", "follow-up.jsonl"),
+                         [[{"order": {"item": "book"}, "payment": {"amount": 20}}], [{"order": {"item": "lamp"}}]])
+
+    def test_fan_out(self):
+        kafka, rabbit, nats = map(self.up, (servers.Kafka, servers.Rabbit, servers.Nats))
+        self.send(["1"], kafka.output("orders"))
+        self.assertEqual(self.drained("archive.jsonl", "not-indexed.jsonl"), [[1], []])
+        self.assertEqual(self.received(rabbit.input("billing")) + self.received(nats.input("search", subject="search.orders")), ["1", "1"])
+
+    def test_request_gateway(self):
+        self.service(self.up(servers.Rabbit).input("charges"))
+        caller = self.up(servers.Nats).output("gateway", subject="payments.charge", no_jetstream=True, request_reply=True)
+        self.until_state(self.example(), name="payments")
+        for payment in "aab":
+            self.send([json.dumps({"payment_id": payment})], {"request": {"to": caller, "forward_to": file("out")}})
+        self.assertEqual(self.lines(), ["done 0", "done 0", "done 1"])
+
+    def test_idempotent_load(self):
+        loaded = self.up(servers.MongoDb).input("invoices", database="shop", consume="snapshot")
+        self.send(['{"number":17,"total":"2.5"}'] * 2, self.up(servers.Kafka).output("invoices"))
+        self.drained()
+        self.assertEqual(list(map(json.loads, self.received(loaded))), [{"_id": "17", "number": "17", "total": 2.5, "currency": "EUR"}])
+
+    def test_kafka_to_ibmmq(self):
+        self.service(self.up(servers.QueueManager).input("TRANSFERS"))
+        self.send(["TRANSFER"], self.up(servers.Kafka).output("transfers"))
+        self.drained()
+        self.assertEqual(self.received(self.up(servers.Kafka).input("transfer-results")), ["done 0"])
+
+    def test_edge_spool(self):
+        kafka, mqtt = self.up(servers.Kafka), self.up(servers.Mosquitto)
+        with kafka.frozen():
+            running = self.until_state(self.example(), name="collect")
+            self.send("123", mqtt.output("sensors/hall"))
+            self.until(lambda: self.status(running, "collect")["delivered"] == 3)
+        self.until(lambda: self.status(running, "upload")["delivered"] == 3)
+        self.assert_all(self.received(kafka.input("readings")), list("123"))
+
+    def test_enrichment(self):
+        nats = self.up(servers.Nats)
+        self.send(['{"_id":"ada"}'], self.up(servers.MongoDb).output("customers", database="shop", format="raw"))
+        self.send(['{"customer_id":"ada"}', '{"customer_id":"\\"bo"}'], nats.output("placed", subject="placed.orders"))
+        self.assertEqual(self.drained("unknown-customers.jsonl"), [[{"customer_id": '"bo', "customer": None}]])
+        self.assertEqual(self.received(nats.input("enriched", subject="enriched.orders")), ['{"customer_id":"ada","customer":{"_id":"ada"}}'])
+
+
+if __name__ == "__main__":
+    bridge.main()

@@ -1,0 +1,68 @@
+routes:
+  by_id: &plain
+    input: {queue: {}, middlewares: [deduplication: {store: keys, ttl_seconds: 60}]}
+    output: {sink: {}}
+  workers:
+    <<: *plain
+    concurrency: 2
+    batch_size: 1
+    max_deliveries: 1
+    output: {sink: {}, middlewares: [delay: {delay_ms: 10}]}
+  with_dlq:
+    <<: *plain
+    output: {sink: {}, middlewares: [dlq: {endpoint: {aside: {}}}]}
+  by_key:
+    input: {queue: {}, middlewares: [deduplication: {store: keys, ttl_seconds: 60, key: "${payload:k}", replay_response: true}]}
+    output: {sink: {}}
+
+tests:
+  - name: C099 each id fails twice and is accepted once
+    route: by_id
+    input: [{id: 1, payload: 1}, {id: 2, payload: 2}, {id: 3, payload: 3}, {id: 4, payload: 4}, {id: 5, payload: 5},
+            {id: 6, payload: 6}, {id: 7, payload: 7}, {id: 8, payload: 8}, {id: 9, payload: 9}, {id: 10, payload: 10}]
+    mocks: {output: [{fail: retryable, times: 20}]}
+    expect:
+      sent:
+        output: [{payload: 1, at_ms: 300}, payload: 2, payload: 3, payload: 4, payload: 5, payload: 6, payload: 7, payload: 8, payload: 9, payload: 10]
+  - name: C099 two workers get the same id, and one delivers it
+    route: workers
+    input: &twice [{id: a, payload: first}, {id: a, payload: second}]
+    expect: {sent: {output: [payload: first]}, settled: [delivered, duplicate]}
+  - name: C099 where that one fails the other is not lost, and its wait was no delivery
+    route: workers
+    input: *twice
+    mocks: {output: [{fail: permanent, times: 1}]}
+    expect: &second {sent: {output: [payload: second]}, settled: [dead_lettered, delivered]}
+  - name: what a dlq took is not known
+    route: with_dlq
+    input: *twice
+    mocks: {output: [{fail: permanent, times: 1}]}
+    expect: *second
+  - name: a copy is not acknowledged while the first one is in flight
+    route: by_id
+    until_ms: 20000
+    input: *twice
+    mocks: {output: [delay_ms: 30000]}
+    expect: {settled: [unsettled, unsettled]}
+  - name: a key is known for its time after the delivery, and a duplicate does not prolong that
+    route: by_id
+    input: [{id: a}, {id: a, at_ms: 89999}, {id: a, at_ms: 90000}]
+    mocks: {output: [{delay_ms: 30000, times: 1}]}
+    expect: {settled: [delivered, duplicate, delivered]}
+  - name: without its key a message is known by its id
+    route: by_key
+    input: [payload: {k: 1}, payload: {k: 1}, {id: a, payload: {}}, {id: b, payload: {}}, {id: a, payload: {}}]
+    expect: {settled: [delivered, duplicate, delivered, delivered, duplicate]}
+  - name: a request that comes again gets the same reply, under its own correlation id
+    route: by_key
+    input:
+      - {payload: {k: 1}, metadata: {correlation_id: a}}
+      - {payload: {k: 1}, metadata: {correlation_id: b}}
+      - {payload: {k: 1}, at_ms: 5000}
+    mocks: {output: [reply: {payload: "12:paid", metadata: {correlation_id: a, by: bank}}]}
+    expect:
+      sent: {output: [{}]}
+      replies:
+        - {payload: "12:paid", metadata: {correlation_id: a}}
+        - {payload: "12:paid", metadata: {correlation_id: b, by: bank}}
+        - {payload: "12:paid", metadata: {correlation_id: null, by: bank}}

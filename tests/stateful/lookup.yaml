@@ -1,0 +1,70 @@
+routes:
+  at_input: &plain
+    input: {queue: {}, middlewares: [lookup: &ask {from: {service: {}}, into: a.b, concurrency: 2}]}
+    output: {sink: {}}
+  in_order: {<<: *plain, require: [ordered]}
+  cached:
+    input: {queue: {}, middlewares: [lookup: {<<: *ask, payload: '{"id": ${payload:id}}', cache_ttl_ms: 1000}]}
+    output: {sink: {}}
+  at_output:
+    input: {queue: {}}
+    output:
+      sink: {}
+      middlewares:
+        - lookup: {entries: [{from: {one: {}}, into: x, payload: q, metadata: {id: "${payload:id}"}}, {from: {two: {}}, into: y}]}
+        - timeout: {timeout_ms: 500}
+
+tests:
+  - name: the answer is put in, and all else stays byte for byte
+    route: at_input
+    input: [payload: '{ "n": 1.50 }', payload: "{}", payload: '{"a":null}', payload: '{"a":{"b":[0], "c":2}}', payload: '{"a":1}', payload: text]
+    mocks:
+      input.middlewares[0].lookup.from: [{reply: {payload: " 7 "}, delay_ms: 10}]
+    expect:
+      sent:
+        output:
+          - {payload: '{ "n": 1.50 ,"a":{"b":7}}', metadata: {lookup.found: "true", lookup.a.b.found: "true"}, at_ms: 20}
+          - payload: '{"a":{"b":7}}'
+          - payload: '{"a":{"b":7}}'
+          - payload: '{"a":{"b":7, "c":2}}'
+      dead_letters: [error: 'lookup: the payload is no JSON object all the way to "a.b"', payload: text]
+  - name: a failure is that of one message
+    route: at_input
+    input: &three [payload: {id: 1}, payload: {id: 2}, payload: {id: 3}]
+    mocks: &failures
+      input.middlewares[0].lookup.from: [{when: id == 1, fail: retryable, times: 2}, {when: id == 2, fail: permanent, error: unknown}]
+    expect:
+      sent: {output: [payload_has: {id: 3}, payload_has: {id: 1}]}
+      dead_letters: [{payload: {id: 2}, error: "lookup.from: unknown"}]
+  - name: where order is required nothing overtakes it
+    route: in_order
+    input: *three
+    mocks: *failures
+    expect: {sent: {output: [payload_has: {id: 1}, payload_has: {id: 3}]}, settled: [delivered, dead_lettered, delivered]}
+  - name: what was found is kept for its time, and what was not is asked again
+    route: cached
+    input: [payload: {id: 1}, payload: {id: 1}, payload: {id: 2}, {payload: {id: 1}, at_ms: 999}, payload: {id: 2}, {payload: {id: 1}, at_ms: 1000}]
+    mocks:
+      input.middlewares[0].lookup.from: [{when: id == 1, reply: {payload: Ada}}]
+    expect:
+      sent:
+        input.middlewares[0].lookup.from: [payload: {id: 1}, payload: {id: 2}, {payload: {id: 2}, at_ms: 999}, {payload: {id: 1}, at_ms: 1000}]
+        output: [&ada {payload_has: {a: {b: Ada}}}, *ada, &none {payload_has: {a: {b: null}}}, *ada, *none, *ada]
+  - name: entries are asked side by side, and once although the output fails
+    route: at_output
+    input: [{payload: {id: 1}, metadata: {own: m, http_path: /p}}]
+    mocks:
+      output.middlewares[0].lookup.entries[0].from: [{reply: {payload: {v: 1}}, delay_ms: 300}]
+      output.middlewares[0].lookup.entries[1].from: [{reply: {payload: gone, metadata: {http_status_code: 404}}, delay_ms: 300}]
+      output: [{fail: retryable, times: 1}]
+    expect:
+      sent:
+        output.middlewares[0].lookup.entries[0].from: [{payload: q, metadata: {id: 1, own: null}}]
+        output.middlewares[0].lookup.entries[1].from: [{payload: {id: 1}, metadata: {own: m, http_path: null}}]
+        output: [{payload: {id: 1, x: {v: 1}, y: null}, metadata: {lookup.found: "false", lookup.x.found: "true"}, at_ms: 400}]
+  - name: a timeout above it ends a question
+    route: at_output
+    input: [payload: {id: 1}]
+    mocks:
+      output.middlewares[0].lookup.entries[1].from: [{delay_ms: 9000, times: 1}]
+    expect: {sent: {output: [at_ms: 600]}}
