@@ -1,0 +1,50 @@
+"""Section 10 of behaviour.md: exit codes."""
+import signal
+
+from rows import Like, Row, saying
+from scratch import IN, file
+
+SOURCE, TARGET = "file:in.jsonl?format=raw", "file:out?format=raw"
+
+
+def mistakes(s):
+    return {
+        "one positional argument": s.command("copy", SOURCE).code,
+        "unknown parameter": s.copy(SOURCE + "&nope=1", TARGET).code,
+        "unknown scheme": s.copy("nope://x", TARGET).code,  # ipc:// is a known one here
+        "missing source": s.copy("file:none", TARGET).code,
+    }
+
+
+def refused_rows(s):
+    copy = ["copy", f"file:{s.put('in', ['not json'])}?format=raw", "file:out?format=csv", "--drain"]
+    return [s.command(*copy, *options).code for options in ([], ["--state-dir", "state"], ["--state-dir", "state", "--strict"])]
+
+
+def terminated(s):
+    running = s.start("copy", SOURCE, "-?format=raw")
+    assert running.wait_until(lambda: running.output_size == len(s.bytes("in.jsonl"))), running.text
+    running.process.send_signal(signal.SIGTERM)
+    return running.end(), running.text
+
+
+def effectively_once(s):
+    ends = file("in.jsonl", source_metadata=True), file("${PWD}/parts", name_by="source_position")
+    return s.attempt(*ends, required_delivery="effectively_once")
+
+
+ROWS = [
+    Row("drained copy / run", lambda s: (s.copy(SOURCE, TARGET).code, s.attempt(file("in.jsonl"), file("out")).code, s.lines()),
+        (0, 0, IN + IN)),
+    Row("bad flag", lambda s: s.command("copy", SOURCE, TARGET, "--nope"), (2, saying("--nope"))),
+    Row("one positional argument", mistakes,
+        {"one positional argument": 2, "unknown parameter": 2, "unknown scheme": 2, "missing source": 1},
+        differs="2 for every mistake of the command line, 1 for the missing source; `ipc://` is known"),
+    Row("rows dropped", refused_rows, [1, 0, 3],
+        differs="none is dropped; a copy stops with 1, or with `--state-dir` keeps dead letters and ends with 0, with `--strict` 3"),
+    Row("SIGTERM", terminated, (0, Like(r"stopped +5 +5 "))),
+    Row("required_delivery", effectively_once, (2, saying("another id")),
+        differs="**refused here too**, and `copy` says at least once as well: the lines of a file have no stable id"),
+    Row("errors print a stack backtrace", lambda s: s.copy(SOURCE + "&formt=raw", TARGET),
+        (2, 'SOURCE: "file" has no parameter "formt" (did you mean "format"?)\n'), differs="the message alone"),
+]
