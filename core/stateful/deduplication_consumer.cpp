@@ -161,11 +161,8 @@ void deduplication_consumer::settled(given_batch& given, std::span<const settle_
         claim& one = of.claims[e.index]->second;
         below.add(of.from, one.index, e);
         if (e.what == disposition::reply_more) continue;
-        keyed_claim* const decided = std::exchange(of.claims[e.index], nullptr);
-        if (has_succeeded(e))
-            delivered.push_back(decided);
-        else
-            e.what == disposition::nack || one.copies.empty() ? failed.push_back(decided) : promote_copy(*decided);
+        one.is_refused = !has_succeeded(e) && e.what != disposition::nack;
+        (has_succeeded(e) ? delivered : failed).push_back(std::exchange(of.claims[e.index], nullptr));
         if (!rules_.replays || !e.reply) continue;
         if (e.reply->payload.size + e.reply->metadata.size <= largest_stored_value)
             one.value = stored_reply(*e.reply);
@@ -173,14 +170,15 @@ void deduplication_consumer::settled(given_batch& given, std::span<const settle_
             log_.warn("a reply of more than 1 MiB is not kept: if its request comes again, it gets none");
     }
     settle_later(conclude(std::move(delivered), std::move(failed), std::move(below)));
-    if (is_taking_ && !promoted_.empty()) reading_.interrupt();
 }
 
-// It is handed on from here, with the lease. Were it given back, a packed message with both would come again for ever.
+// It is handed on from here. Were it given back, a packed message with both would come again for ever.
 void deduplication_consumer::promote_copy(keyed_claim& of) {
     const taken_message next = of.second.copies.front();
     of.second.copies.erase(of.second.copies.begin());
     of.second.index = next.index;
+    of.second.lease = 0;
+    of.second.is_refused = false;
     if (promoted_.empty() || promoted_.back()->from != next.in) promoted_.emplace_back(std::make_unique<claimed_batch>())->from = next.in;
     promoted_.back()->claims.push_back(&of);
 }
@@ -194,11 +192,16 @@ errand deduplication_consumer::conclude(claim_list delivered, claim_list failed,
     const status answer = co_await changes.apply(*with_.store);
     if (answer != status::ok) with_.count("deduplication.unconfirmed", delivered.size());
     for (keyed_claim* one : delivered) drop_copies(*one, entries);
-    for (const keyed_claim* one : failed) {
+    for (keyed_claim* one : failed) {
+        if (one->second.is_refused && !one->second.copies.empty() && !has_given_back_) {
+            promote_copy(*one);
+            continue;
+        }
         for (const taken_message& copy : one->second.copies) entries.add(copy.in, copy.index, disposition::nack, put_off);
         claims_.erase(claims_.find(one->first));
     }
     pass_on(std::move(entries));
+    if (is_taking_ && !promoted_.empty()) reading_.interrupt();
     co_return answer;
 }
 
@@ -209,6 +212,7 @@ void deduplication_consumer::freed(given_batch& given) {
 }
 
 void deduplication_consumer::give_back() {
+    has_given_back_ = true;
     if (next_) freed(*std::exchange(next_, nullptr));
     for (const auto& one : std::exchange(promoted_, {})) freed(*one);
 }

@@ -27,6 +27,7 @@ private:
         std::uint32_t index = 0;  // of that message, in its inner batch
         std::uint64_t lease = 0;  // its version; 0: there is none yet
         std::uint64_t renewed_ns = 0;
+        bool is_refused = false;            // its message has failed for good
         std::string value;                  // for the store, once it is delivered
         std::vector<taken_message> copies;  // unsettled, until it is known what becomes of the first
     };
@@ -61,7 +62,7 @@ private:
     std::deque<std::unique_ptr<claimed_batch>> promoted_;  // copies whose first has failed for good
     alarm_clock pause_{clock_}, renewal_{clock_};
     std::optional<errand> renewing_;
-    bool is_taking_ = false, has_warned_ = false;
+    bool is_taking_ = false, has_given_back_ = false, has_warned_ = false;
 };
 
 }  // namespace mqb::core

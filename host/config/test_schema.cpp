@@ -11,7 +11,7 @@ const schema& test_schema() {
         const std::string ms = R"("type": "integer", "minimum": 0, "maximum": 1e10)";
         const std::string message = R"(
             "payload": {"additionalProperties": true, "description": "a text as it is; a map or a list as JSON; null: there is none"},
-            "metadata": {"type": "object", "additionalProperties": {"type": ["string", "null"]}, "description": "null: not this key"})";
+            "metadata": {"type": "object", "additionalProperties": {"type": ["string", "number", "boolean", "null"]}, "description": "null: not this key"})";
         const std::string timed = message + R"(, "at_ms": {)" + ms + R"(, "description": "after the start"})";
         const std::string expected = timed + R"(,
             "payload_has": {"type": "object", "additionalProperties": true, "description": "these fields, among others"})";

@@ -25,7 +25,7 @@ text { font: 12px monospace; fill: #1f2328; text-anchor: middle } .type, .title 
 // Characters of three bytes or more count twice: many of them are wide.
 std::size_t width_of(std::string_view text) {
     std::size_t cells = 0;
-    for (const unsigned char byte : text) cells += byte >= 0xe3 ? 2 : (byte & 0xc0) != 0x80;
+    for (const char byte : text) cells += (byte & 0xff) >= 0xe3 ? 2 : (byte & 0xc0) != 0x80;
     return cells * 73 / 10;
 }
 

@@ -16,6 +16,7 @@ public:
 
     [[nodiscard]] std::unique_ptr<core::timers> timers_for(core::mailbox& box) { return std::make_unique<hand>(*this, box); }
     [[nodiscard]] std::uint64_t elapsed_ms() const noexcept { return (now_ - start_ns) / 1'000'000; }
+    void skip(std::uint64_t ms) noexcept { now_ += ms * 1'000'000; }
     // Goes to the next timer and lets it end. False: there is none until `latest_ns`.
     bool advance(std::uint64_t latest_ns) {
         if (waiting_.empty() || waiting_.begin()->first > latest_ns) return false;

@@ -72,8 +72,15 @@ public:
         }
         stage_.is_over = true;
         route_->stop();
-        while (goes_on())
-            if (!io_.poll_one() && !stage_.clock.advance(test_clock::ns_at(endless_shutdown.count() / 2))) io_.run_one_for(1ms);
+        // What never ends by itself is cancelled by the first deadline of the stop. The second one, for plugins that are slow to free, never comes.
+        const auto half = static_cast<std::uint64_t>(endless_shutdown.count() / 2);
+        for (int timers = 0; goes_on();) {
+            if (io_.poll_one()) continue;
+            if (!stage_.clock.advance(test_clock::ns_at(std::max(half, stage_.clock.elapsed_ms()))))
+                io_.run_one_for(1ms);
+            else if (++timers == 1000)
+                stage_.clock.skip(2 * half);
+        }
         if (route_->snapshot().state == core::route_state::failed) out.end = route_->snapshot();
         if (!has_ended_) out.end.state = core::route_state::failed, out.end.cause = "has not come to an end within a minute";
         return out;

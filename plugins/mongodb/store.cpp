@@ -9,9 +9,9 @@ constexpr std::size_t bytes_of_a_query = 4 << 20;
 // Each byte as the character of that number: ASCII stays readable, and the order is that of the bytes, which that of binaries is not.
 std::string id_of(std::string_view key) {
     std::string out;
-    for (const unsigned char byte : key)
-        byte < 0x80 ? out += static_cast<char>(byte)
-                    : (out += static_cast<char>(0xc0 | byte >> 6)) += static_cast<char>(0x80 | (byte & 0x3f));
+    for (const char byte : key)
+        out += byte & 0x80 ? std::string{static_cast<char>(0xc0 | (byte >> 6 & 3)), static_cast<char>(0x80 | (byte & 0x3f))}
+                           : std::string{byte};
     return out;
 }
 

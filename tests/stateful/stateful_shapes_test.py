@@ -105,6 +105,8 @@ class Shapes(shape_broker.Case, routes.Case):
     def test_a_packed_message_with_two_copies_of_what_is_refused_comes_to_an_end(self):
         self.drain(self.packed("aab", once("keys")), through(file("out"), {"filter": "n > 1"}, {"dlq": {"endpoint": file("aside")}}))
         self.assertEqual(self.lines("aside"), list("aba"))
+        source = through(file("packs", format="normal"), counted("sums"), once("keys"), {"unpack": {}})
+        self.assertEqual(self.drain(source, None, batch_size=1).ledgers()["r"]["dead_lettered"], 1)
 
     def test_the_rest_of_a_packed_message_is_read_beyond_the_budget_and_given_back_at_a_stop(self):
         source = self.packed(routes.numbers(100))
