@@ -63,15 +63,21 @@ class Kafka(contract.Contract, routes.Case):
             size = len(self.lines(name))
             self.until(lambda: sent.extend(more := numbers(10, len(sent))) or self.append(more) and len(self.lines(name)) > size)
 
+        def stop(running):
+            """A commit that crosses a rebalance is refused for its generation: then messages go back, which the exit code says."""
+            running.process.terminate()
+            code, ledger = running.end(), running.ledgers()["r"]
+            self.assertEqual((code, ledger["state"]), (int(ledger["returned"] > 0), "stopped"), running.text)
+
         self.until_state(self.host(r=route(self.append([]), self.server.output(self.name, partitions=8))))
         hosts = []
         for name in "ab":
             hosts.append(self.host(r=route(self.server.input(self.name), file(name) | window, send_window=1000)))
             grows(name)
-        self.stop(hosts[1])
+        stop(hosts[1])
         grows("a")
         self.until(lambda: len(set(self.lines("a", "b"))) == len(sent))
-        self.stop(hosts[0])
+        stop(hosts[0])
         self.assertIn("partitions revoked: 4", hosts[0].text)
         self.assert_all(self.lines("a", "b"), sent, most_repeats=len(sent) // 2)
 
