@@ -102,7 +102,7 @@ public:
     // Whether this start has taken an operation and has not returned.
     bool is_starting(const mqb_call* call) const noexcept { return starting_.load(std::memory_order_relaxed) == call; }
     void began_later(mqb_call* call) noexcept {
-        starter_ = pthread_self();
+        starter_.store(pthread_self(), std::memory_order_relaxed);
         early_ = MQB_PENDING;
         starting_.store(call, std::memory_order_release);
     }
@@ -119,7 +119,7 @@ public:
             misuse("an operation was completed with `pending`; taken as retry");
             answer = MQB_RETRY;
         }
-        if (starting_.load(std::memory_order_acquire) == call && pthread_equal(starter_, pthread_self())) {
+        if (starting_.load(std::memory_order_acquire) == call && pthread_equal(starter_.load(std::memory_order_relaxed), pthread_self())) {
             if (checks_maximal && !dropped) misuse("an operation was completed inside its own start: return the status instead");
             early_ = answer;
             return;
@@ -138,7 +138,7 @@ public:
 private:
     host_ref host_;
     std::atomic<mqb_call*> starting_{nullptr};  // the start that took an operation and has not returned; starts are [serial]
-    pthread_t starter_{};
+    std::atomic<pthread_t> starter_{};          // who completes one start may read it while the next one begins
     mqb_status early_ = MQB_PENDING;
 };
 
