@@ -115,7 +115,7 @@ class Encryption(dead_letters.Letters):
 
     def test_keys_are_never_shown(self):
         secret = base64.b64encode(b"no 32 bytes, but secret").decode()
-        for key, said in ((secret, "base64 of exactly 32 bytes was expected"), (OTHER_KEY, None)):
+        for key, said in ((secret, "decrypt_keys: base64 of exactly 32 bytes was expected"), (OTHER_KEY, None)):
             self.lines([b"one"])
             entry = f"[encryption: {{key: {KEY}, decrypt_keys: {{old: {key}}}}}]"
             self.write("routes.yaml", f"orders:\n  exit_on_empty: true\n  input: {{file: {{path: orders.txt, format: raw}}, middlewares: {entry}}}\n"
@@ -128,7 +128,7 @@ class Encryption(dead_letters.Letters):
                     for value in (key, KEY):
                         self.assertNotIn(value, text)
                     if said and command[0] in ("check", "run"):
-                        self.assertIn(said, text)
+                        self.assertIn(said.replace(": ", '","text":"') if "--json" in command else said, text)
 
     def test_wrong_settings(self):
         rows = [("encryption: {}", "r.output.middlewares[0].encryption.key: missing"),
