@@ -244,6 +244,7 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given) 
     if (const auto schema = schema_of(factory->schema())) what.config = fields_of_store(what, **schema, table, to_);
     core::nested_definition out{given.where, {what.type, "{}", inside_route(given.path), {}, {}}, factory};
     if (to_.error_count() == before) out.endpoint.config = config(what, "", factory->schema(), core::consumer_side, core::consumer_side);
+    note_uses({}, core::consumer_side);
     out.endpoint.nested = plan_nested(checks_.take_nested(), core::publisher_side, {}, deepest_endpoints, owner::puts_aside).definitions;
     if (may_ask(before))
         if (const auto checked = factory->check(out.endpoint.config); !checked) tell(what, checked.error());

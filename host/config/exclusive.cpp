@@ -69,6 +69,12 @@ void refuse_shared(const std::vector<exclusive_use>& uses, findings& to) {
         all.push_back(one);
     }
     for (const auto& [reader, same] : readers) {
+        if (reader.use->type.empty()) {
+            for (const auto& [what, all] : writers)
+                if (const known_use& writer = all.front(); what.second == same)
+                    to.error(writer.use->value.at, writer.use->value.path,
+                             shared_text(writer, reader, "the store of " + reader.use->value.path, to));
+        }
         const auto at = writers.find({reader.use->type, same});
         if (at == writers.end()) continue;
         for (const known_use& writer : at->second)

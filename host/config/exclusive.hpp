@@ -12,7 +12,7 @@ namespace mqb::config {
 // A field that its schema marks with `x-mqb-exclusive`, in a route that is run.
 struct exclusive_use {
     exclusive_value value;
-    std::string type;  // of the endpoint; other types mean other things by the same name
+    std::string type;  // of the endpoint; other types mean other things by the same name. Empty: a store, which no output may write
     core::side which = core::consumer_side;
     std::string route;
 };

@@ -17,6 +17,7 @@ struct config {
                 .required()
                 .not_empty()
                 .uri_path()
+                .exclusive_path()
                 .doc("A folder; with `sqlite://` a file. It is made if it is missing."),
             option("table", &config::table).doc("Who names the same one has the same keys. Unset: one for each route and purpose."),
             option("durable", &config::durable)

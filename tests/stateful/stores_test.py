@@ -109,6 +109,11 @@ class Bounds(routes.Case):
                 self.stop(running)
                 self.assertLessEqual(peak, (8 + 20) * 1024, "KiB")
 
+    def test_no_output_writes_into_a_store(self):
+        done = self.check(through(file("in"), once("sqlite://out")), file("./out"))
+        self.assertEqual(done.returncode, 2)
+        self.assertIn('r.output.file.path: "./out" is the store of r.input.middlewares[0].deduplication.store.path', done.stderr)
+
     def test_check_names_the_place_and_opens_nothing(self):
         ask = {"from": {"static": "1"}, "into": "a"}
         for middleware, text in (
