@@ -171,7 +171,7 @@ class Claims(Case):
     def started(self, text, claim, state):
         self.write(state + ".yaml", text)
         running = self.start("run", state + ".yaml", "--state-dir", state)
-        self.until(lambda: (self.spool / claim).exists())
+        self.until(lambda: (self.spool / claim).exists() and (self.spool / claim).read_text())  # it is made, locked, then written
         return running
 
     def test_a_second_one_of_a_role_is_refused_by_name_and_a_kill_makes_room(self):
