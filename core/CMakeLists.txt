@@ -7,9 +7,9 @@ foreach(name IN ITEMS null static)
 endforeach()
 add_library(mqb_core STATIC
     call.cpp
-    crossing_publisher.cpp
-    connection.cpp
-    endpoint_dead_letters.cpp
+    route/crossing_publisher.cpp
+    reconnect/connection.cpp
+    ledger/endpoint_dead_letters.cpp
     expressions/date_methods.cpp
     expressions/date_text.cpp
     expressions/dates.cpp
@@ -49,27 +49,27 @@ add_library(mqb_core STATIC
     handlers/kind_dispatch.cpp
     handlers/typed_handlers.cpp
     handlers/whole_answers.cpp
-    leaf_gate.cpp
-    ledger.cpp
-    ledger_accept.cpp
-    ledger_again.cpp
-    ledger_batch.cpp
-    ledger_dead.cpp
-    ledger_lanes.cpp
-    ledger_settle.cpp
+    route/leaf_gate.cpp
+    ledger/ledger.cpp
+    ledger/ledger_accept.cpp
+    ledger/ledger_again.cpp
+    ledger/ledger_batch.cpp
+    ledger/ledger_dead.cpp
+    ledger/ledger_lanes.cpp
+    ledger/ledger_settle.cpp
     mailbox.cpp
     message_view.cpp
-    near_match.cpp
+    text/near_match.cpp
     owned_message.cpp
-    middlewares/buffer.cpp
-    middlewares/buffer_consumer.cpp
-    middlewares/buffer_publisher.cpp
+    middlewares/buffer/buffer.cpp
+    middlewares/buffer/buffer_consumer.cpp
+    middlewares/buffer/buffer_publisher.cpp
     middlewares/builtin.cpp
-    middlewares/cookie_jar.cpp
-    middlewares/cookie_stage.cpp
-    middlewares/cookie_store.cpp
-    middlewares/cookie_text.cpp
-    middlewares/delay.cpp
+    middlewares/cookie_jar/cookie_jar.cpp
+    middlewares/cookie_jar/cookie_stage.cpp
+    middlewares/cookie_jar/cookie_store.cpp
+    middlewares/cookie_jar/cookie_text.cpp
+    middlewares/pacing/delay.cpp
     middlewares/dlq.cpp
     middlewares/dlq_publisher.cpp
     middlewares/fault.cpp
@@ -77,46 +77,46 @@ add_library(mqb_core STATIC
     middlewares/faulty_publisher.cpp
     middlewares/filter.cpp
     middlewares/id.cpp
-    middlewares/limiter.cpp
-    middlewares/merged_batch.cpp
-    middlewares/message_stage.cpp
-    middlewares/metadata_edit.cpp
+    middlewares/pacing/limiter.cpp
+    middlewares/buffer/merged_batch.cpp
+    middlewares/stage/message_stage.cpp
+    metadata_edit.cpp
     middlewares/metrics.cpp
-    middlewares/ordered_retry_publisher.cpp
-    middlewares/pace.cpp
-    middlewares/paced_consumer.cpp
-    middlewares/paced_publisher.cpp
+    middlewares/retry/ordered_retry_publisher.cpp
+    middlewares/pacing/pace.cpp
+    middlewares/pacing/paced_consumer.cpp
+    middlewares/pacing/paced_publisher.cpp
     middlewares/random_panic.cpp
-    middlewares/retry.cpp
-    middlewares/retry_policy.cpp
-    middlewares/retry_publisher.cpp
-    middlewares/retry_send.cpp
-    middlewares/stage_consumer.cpp
-    middlewares/stage_factory.cpp
-    middlewares/stage_publisher.cpp
+    middlewares/retry/retry.cpp
+    middlewares/retry/retry_policy.cpp
+    middlewares/retry/retry_publisher.cpp
+    middlewares/retry/retry_send.cpp
+    middlewares/stage/stage_consumer.cpp
+    middlewares/stage/stage_factory.cpp
+    middlewares/stage/stage_publisher.cpp
     middlewares/timed_send.cpp
     middlewares/timeout.cpp
     middlewares/timeout_publisher.cpp
-    middlewares/transform.cpp
-    middlewares/transform_coercion.cpp
-    middlewares/transform_mapping.cpp
-    middlewares/transform_schema.cpp
-    nested_chain.cpp
-    readable.cpp
-    reconnecting_consumer.cpp
-    reconnecting_publisher.cpp
-    reconnecting_store.cpp
+    middlewares/transform/transform.cpp
+    middlewares/transform/transform_coercion.cpp
+    middlewares/transform/transform_mapping.cpp
+    middlewares/transform/transform_schema.cpp
+    route/nested_chain.cpp
+    text/readable.cpp
+    reconnect/reconnecting_consumer.cpp
+    reconnect/reconnecting_publisher.cpp
+    reconnect/reconnecting_store.cpp
     route.cpp
-    route_chain.cpp
-    route_lag.cpp
-    route_ending.cpp route_flush.cpp
-    route_making.cpp
-    route_reading.cpp
-    route_sending.cpp
-    route_settling.cpp
-    route_worker.cpp
-    route_loop.cpp
-    route_state.cpp
+    route/route_chain.cpp
+    route/route_lag.cpp
+    route/route_ending.cpp route/route_flush.cpp
+    route/route_making.cpp
+    route/route_reading.cpp
+    route/route_sending.cpp
+    route/route_settling.cpp
+    route/route_worker.cpp
+    route/route_loop.cpp
+    route/route_state.cpp
     sha256_sum.cpp
     source_lag.cpp
     stateful/aggregate.cpp
@@ -166,29 +166,29 @@ target_include_directories(mqb_core PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DI
 target_link_libraries(mqb_core PUBLIC mqb::asio PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz)
 set_target_properties(mqb_core PROPERTIES EXPORT_NAME core)
 # tests/chaos links an object of its own in the place of this one.
-set_source_files_properties(ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(ledger/ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp connection_test.cpp leaf_gate_test.cpp mailbox_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_ledger LABEL unit SOURCES ledger_test.cpp ledger_again_test.cpp ledger_dead_test.cpp ledger_late_test.cpp ledger_prefix_test.cpp ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_reconnecting LABEL unit SOURCES reconnecting_consumer_test.cpp reconnecting_control_test.cpp reconnecting_order_test.cpp
-    reconnecting_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_expressions LABEL unit SOURCES near_match_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
+mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_ledger LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_reconnecting LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp
+    reconnect/reconnecting_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_expressions LABEL unit SOURCES text/near_match_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
     expressions/compile_test.cpp expressions/date_test.cpp expressions/decimal_test.cpp expressions/evaluator_test.cpp
     expressions/golden_test.cpp expressions/json_document_test.cpp LIBS mqb::core TIMEOUT 120)
 mqb_add_test(core_templates LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
-mqb_add_test(core_route_chain LABEL unit SOURCES nested_chain_test.cpp route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_route_chain LABEL unit SOURCES route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_structural LABEL unit SOURCES structural/branching_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
     structural/switch_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_middlewares LABEL unit
-             SOURCES middlewares/dlq_test.cpp middlewares/filter_test.cpp middlewares/id_test.cpp middlewares/metadata_edit_test.cpp middlewares/ordered_retry_test.cpp
-                     middlewares/retry_test.cpp middlewares/stage_test.cpp middlewares/stage_warning_test.cpp middlewares/transform_test.cpp
+             SOURCES middlewares/dlq_test.cpp middlewares/filter_test.cpp middlewares/id_test.cpp metadata_edit_test.cpp middlewares/retry/ordered_retry_test.cpp
+                     middlewares/retry/retry_test.cpp middlewares/stage/stage_test.cpp middlewares/stage/stage_warning_test.cpp middlewares/transform/transform_test.cpp
              LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_cookies LABEL unit SOURCES middlewares/cookie_jar_test.cpp middlewares/cookie_text_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_pacing LABEL unit SOURCES middlewares/pace_test.cpp middlewares/paced_consumer_test.cpp middlewares/paced_publisher_test.cpp
+mqb_add_test(core_cookies LABEL unit SOURCES middlewares/cookie_jar/cookie_jar_test.cpp middlewares/cookie_jar/cookie_text_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_pacing LABEL unit SOURCES middlewares/pacing/pace_test.cpp middlewares/pacing/paced_consumer_test.cpp middlewares/pacing/paced_publisher_test.cpp
                      middlewares/random_panic_test.cpp middlewares/timeout_test.cpp
              LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_handlers LABEL unit SOURCES handlers/function_handlers_test.cpp handlers/handling_publisher_test.cpp
                      handlers/json_binding_test.cpp handlers/typed_handlers_test.cpp owned_message_test.cpp
              LIBS mqb::core TIMEOUT 60)
-mqb_add_test(core_buffer LABEL unit SOURCES middlewares/buffer_consumer_test.cpp middlewares/buffer_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_buffer LABEL unit SOURCES middlewares/buffer/buffer_consumer_test.cpp middlewares/buffer/buffer_publisher_test.cpp LIBS mqb::core TIMEOUT 30)

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/message.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 #include <cstring>
 #include <string_view>

@@ -1,6 +1,6 @@
 #include "core/message_view.hpp"
 
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 namespace mqb::core {
 

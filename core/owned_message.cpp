@@ -1,6 +1,6 @@
 #include "core/owned_message.hpp"
 
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 #include <stdexcept>
 

@@ -1,6 +1,6 @@
 #include "core/route.hpp"
 
-#include "core/running_route.hpp"
+#include "core/route/running_route.hpp"
 
 namespace mqb::core {
 

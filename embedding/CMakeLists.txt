@@ -3,20 +3,20 @@ add_library(mqb_embedding STATIC
     bridge.cpp
     consumer.cpp
     deployment.cpp
-    direct_endpoint.cpp
+    detail/direct_endpoint.cpp
     endpoint.cpp
-    engine.cpp
-    engine_checks.cpp
-    function_log.cpp
-    json_text.cpp
+    detail/engine.cpp
+    detail/engine_checks.cpp
+    detail/function_log.cpp
+    detail/json_text.cpp
     message.cpp
-    occupant.cpp
+    detail/occupant.cpp
     one_by_one.cpp
-    open_consumer.cpp
-    open_publisher.cpp
+    detail/open_consumer.cpp
+    detail/open_publisher.cpp
     publisher.cpp
     route.cpp
-    running_route.cpp
+    detail/running_route.cpp
     simple_endpoint.cpp)
 add_library(mqb::embedding ALIAS mqb_embedding)
 target_compile_features(mqb_embedding PUBLIC cxx_std_20)

@@ -1,9 +1,9 @@
 #include "embedding/bridge.hpp"
 
-#include "embedding/engine.hpp"
-#include "embedding/open_consumer.hpp"
-#include "embedding/open_publisher.hpp"
-#include "embedding/running_route.hpp"
+#include "embedding/detail/engine.hpp"
+#include "embedding/detail/open_consumer.hpp"
+#include "embedding/detail/open_publisher.hpp"
+#include "embedding/detail/running_route.hpp"
 
 #include <atomic>
 #include <utility>

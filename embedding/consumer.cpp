@@ -1,7 +1,7 @@
 #include "embedding/consumer.hpp"
 
-#include "embedding/awaiting.hpp"
-#include "embedding/open_consumer.hpp"
+#include "embedding/detail/awaiting.hpp"
+#include "embedding/detail/open_consumer.hpp"
 
 #include <utility>
 

@@ -1,7 +1,7 @@
 #include "embedding/deployment.hpp"
 
-#include "embedding/engine.hpp"
-#include "embedding/running_route.hpp"
+#include "embedding/detail/engine.hpp"
+#include "embedding/detail/running_route.hpp"
 
 #include <stdexcept>
 #include <utility>

@@ -1,7 +1,7 @@
 #include "embedding/message.hpp"
 
 #include "core/message_ids.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 #include <chrono>
 #include <mutex>

@@ -1,7 +1,7 @@
 #include "embedding/publisher.hpp"
 
-#include "embedding/awaiting.hpp"
-#include "embedding/open_publisher.hpp"
+#include "embedding/detail/awaiting.hpp"
+#include "embedding/detail/open_publisher.hpp"
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "embedding/route.hpp"
 
-#include "embedding/json_text.hpp"
+#include "embedding/detail/json_text.hpp"
 
 namespace mqb::embedding {
 

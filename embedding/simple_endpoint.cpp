@@ -1,6 +1,6 @@
 #include "embedding/simple_endpoint.hpp"
 
-#include "embedding/function_call.hpp"
+#include "embedding/detail/function_call.hpp"
 
 #include <boost/asio/this_coro.hpp>
 

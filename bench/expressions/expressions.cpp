@@ -6,7 +6,7 @@
 //
 //   bench_expressions [ROUNDS [NAME]]   ns per message, the median of the rounds, and the ratio; of the comparisons with NAME in theirs
 #include "core/expressions/evaluator.hpp"
-#include "core/middlewares/transform.hpp"
+#include "core/middlewares/transform/transform.hpp"
 
 #include <simdjson.h>
 

@@ -2,7 +2,7 @@
 // same values that are at hand already.
 //
 //   bench_templates [ROUNDS]      ns per message, the median of the rounds
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "core/templates/renderer.hpp"
 
 #include <algorithm>

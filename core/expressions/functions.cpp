@@ -1,6 +1,6 @@
 #include "core/expressions/functions.hpp"
 
-#include "core/near_match.hpp"
+#include "core/text/near_match.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "core/expressions/metadata_value.hpp"
 
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 #include <simdjson.h>
 

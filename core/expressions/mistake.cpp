@@ -1,6 +1,6 @@
 #include "core/expressions/mistake.hpp"
 
-#include "core/readable.hpp"
+#include "core/text/readable.hpp"
 
 #include <algorithm>
 #include <stdexcept>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/expressions/evaluator.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 #include <string>
 #include <string_view>

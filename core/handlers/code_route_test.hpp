@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/handlers/handler_stage.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "core/owned_message.hpp"
 #include "core/route.hpp"
 

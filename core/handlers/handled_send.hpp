@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/call.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "core/owned_message.hpp"
 
 #include <algorithm>

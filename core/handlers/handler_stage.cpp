@@ -2,7 +2,7 @@
 
 #include "core/handlers/handling_publisher.hpp"
 #include "core/handlers/whole_answers.hpp"
-#include "core/nested_chain.hpp"
+#include "core/route/nested_chain.hpp"
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "core/handlers/kind_dispatch.hpp"
 
-#include "core/near_match.hpp"
+#include "core/text/near_match.hpp"
 
 #include <boost/asio/this_coro.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "core/publisher.hpp"
 #include "core/timers.hpp"
 

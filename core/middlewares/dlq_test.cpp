@@ -1,7 +1,7 @@
 #include "core/middlewares/dlq.hpp"
 
 #include "core/middlewares/dlq_publisher.hpp"
-#include "core/middlewares/retry_publisher.hpp"
+#include "core/middlewares/retry/retry_publisher.hpp"
 #include "core/middlewares/scripted_publisher_test.hpp"
 
 #include <memory>

@@ -3,7 +3,7 @@
 
 #include "core/middlewares/fault.hpp"
 #include "core/middlewares/panic_mail.hpp"
-#include "core/middlewares/passing.hpp"
+#include "core/passing.hpp"
 
 #include <memory>
 #include <string>

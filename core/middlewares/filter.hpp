@@ -1,7 +1,7 @@
 // filter: the middleware that lets through only messages of which an expression holds.
 #pragma once
 
-#include "core/middlewares/stage_factory.hpp"
+#include "core/middlewares/stage/stage_factory.hpp"
 
 namespace mqb::core {
 

@@ -1,7 +1,7 @@
 // id: the middleware that gives a message the identity that its business knows it by, in the metadata `mqb.id`.
 #pragma once
 
-#include "core/middlewares/stage_factory.hpp"
+#include "core/middlewares/stage/stage_factory.hpp"
 
 namespace mqb::core {
 

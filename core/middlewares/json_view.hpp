@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/expressions/json_document.hpp"
-#include "core/middlewares/transform_coercion.hpp"
+#include "core/middlewares/transform/transform_coercion.hpp"
 
 #include <optional>
 #include <string>

@@ -1,6 +1,6 @@
 #include "core/middlewares/metrics.hpp"
 
-#include "core/middlewares/passing.hpp"
+#include "core/passing.hpp"
 
 namespace mqb::core {
 

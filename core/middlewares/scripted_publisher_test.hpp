@@ -1,7 +1,7 @@
 // scripted_publisher: for tests, a publisher whose answers are written down before, or given by hand, and a send to put into it.
 #pragma once
 
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "core/publisher.hpp"
 #include "core/timers.hpp"
 

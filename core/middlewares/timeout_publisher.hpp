@@ -3,7 +3,7 @@
 
 #include "core/call_pool.hpp"
 #include "core/mailbox.hpp"
-#include "core/middlewares/stage_log.hpp"
+#include "core/middlewares/stage/stage_log.hpp"
 #include "core/middlewares/timed_send.hpp"
 #include "core/timers.hpp"
 

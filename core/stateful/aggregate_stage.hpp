@@ -4,7 +4,7 @@
 // folded again. So a single writer never reads what it has written, and several lose no update.
 #pragma once
 
-#include "core/connection.hpp"
+#include "core/reconnect/connection.hpp"
 #include "core/expressions/evaluator.hpp"
 #include "core/stateful/aggregate_fields.hpp"
 #include "core/stateful/batch_stage.hpp"

@@ -1,7 +1,7 @@
 // attachments: the store and the endpoints that a middleware works with; they are connected and closed with it.
 #pragma once
 
-#include "core/stateful/errand.hpp"
+#include "core/errand.hpp"
 #include "core/structural/branch.hpp"
 
 namespace mqb::core {

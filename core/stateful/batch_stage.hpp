@@ -1,8 +1,8 @@
 // batch_stage: a middleware that changes the payloads of a batch with the help of a store or of endpoints, whichever side it stands on.
 #pragma once
 
-#include "core/middlewares/metadata_edit.hpp"
-#include "core/middlewares/stage_log.hpp"
+#include "core/metadata_edit.hpp"
+#include "core/middlewares/stage/stage_log.hpp"
 #include "core/stateful/attachments.hpp"
 #include "core/stateful/lru_map.hpp"
 #include "core/stateful/stateful_factory.hpp"

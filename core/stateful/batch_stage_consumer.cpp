@@ -1,5 +1,5 @@
 // batch_stage_consumer: a batch stage at an input. What goes no further is settled at once.
-#include "core/connection.hpp"
+#include "core/reconnect/connection.hpp"
 #include "core/stateful/batch_stage.hpp"
 #include "core/stateful/holding_consumer.hpp"
 

@@ -1,5 +1,5 @@
 // batch_stage_publisher: a batch stage at an output. Sends pass it one after the other and are started below in that order.
-#include "core/middlewares/passing.hpp"
+#include "core/passing.hpp"
 #include "core/stateful/batch_stage.hpp"
 
 #include <algorithm>

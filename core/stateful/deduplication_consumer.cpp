@@ -1,6 +1,6 @@
 #include "core/stateful/deduplication_consumer.hpp"
 
-#include "core/connection.hpp"
+#include "core/reconnect/connection.hpp"
 #include "core/stateful/store_batch.hpp"
 
 #include <algorithm>

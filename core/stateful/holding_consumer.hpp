@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/chain_links.hpp"
-#include "core/middlewares/stage_log.hpp"
+#include "core/middlewares/stage/stage_log.hpp"
 #include "core/owned_message.hpp"
 #include "core/stateful/attachments.hpp"
 

@@ -1,7 +1,7 @@
 // store_batch: the entries of one apply, and what the store has said to each.
 #pragma once
 
-#include "core/stateful/errand.hpp"
+#include "core/errand.hpp"
 #include "core/store.hpp"
 
 #include <string>

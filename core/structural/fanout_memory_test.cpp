@@ -1,5 +1,5 @@
 // What a fanout remembers: which messages are the same, for how long, how much, and with which responses.
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "core/structural/branches_test.hpp"
 #include "core/structural/fanout_publisher.hpp"
 

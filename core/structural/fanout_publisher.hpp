@@ -1,7 +1,7 @@
 // fanout_publisher: sends each message to all of several endpoints.
 #pragma once
 
-#include "core/middlewares/stage_log.hpp"
+#include "core/middlewares/stage/stage_log.hpp"
 #include "core/structural/branching_publisher.hpp"
 #include "core/structural/partly_sent.hpp"
 

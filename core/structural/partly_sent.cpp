@@ -1,7 +1,7 @@
 #include "core/structural/partly_sent.hpp"
 
 #include "core/message_ids.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 #include <algorithm>
 #include <functional>

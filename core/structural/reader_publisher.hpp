@@ -4,8 +4,8 @@
 #include "core/call_pool.hpp"
 #include "core/chain_links.hpp"
 #include "core/event_relay.hpp"
-#include "core/middlewares/metadata_edit.hpp"
-#include "core/middlewares/stage_log.hpp"
+#include "core/metadata_edit.hpp"
+#include "core/middlewares/stage/stage_log.hpp"
 #include "core/publisher.hpp"
 #include "core/timers.hpp"
 

@@ -1,6 +1,6 @@
 #include "core/structural/sequence.hpp"
 
-#include "core/nested_chain.hpp"
+#include "core/route/nested_chain.hpp"
 #include "core/structural/sequence_consumer.hpp"
 
 #include <boost/json/parse.hpp>

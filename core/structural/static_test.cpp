@@ -1,7 +1,7 @@
 #include "core/structural/static.hpp"
 
 #include "core/expressions/trial_test.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "core/owned_message.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 #include "core/templates/renderer.hpp"
 
 #include "core/expressions/json_text.hpp"
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "core/templates/text_forms.hpp"
 
 #include <simdjson.h>

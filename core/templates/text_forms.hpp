@@ -1,7 +1,7 @@
 // text_forms: what values are as text in a template: ids, times, metadata, bytes. Functions without state; any thread.
 #pragma once
 
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 #include <array>
 #include <cstdint>

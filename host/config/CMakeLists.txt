@@ -1,6 +1,6 @@
 # config: reads, checks and plans route files. Knows core and the keys of the contract; its tests are those of the host.
 add_library(mqb_config STATIC
-    ../uri/uri_text.cpp
+    uri_text.cpp
     document.cpp
     dotenv.cpp
     endpoint_planner.cpp

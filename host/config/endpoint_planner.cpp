@@ -2,7 +2,7 @@
 
 #include "core/call.hpp"
 #include "core/handlers/handler_stage.hpp"
-#include "core/route_chain.hpp"
+#include "core/route/route_chain.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/store_shape.hpp"
 

@@ -1,6 +1,6 @@
 #include "host/config/finding.hpp"
 
-#include "core/readable.hpp"
+#include "core/text/readable.hpp"
 
 #include <algorithm>
 #include <map>

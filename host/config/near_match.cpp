@@ -1,6 +1,6 @@
 #include "host/config/near_match.hpp"
 
-#include "core/near_match.hpp"
+#include "core/text/near_match.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "host/config/route_file.hpp"
 
-#include "core/readable.hpp"
+#include "core/text/readable.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/settings.hpp"
 

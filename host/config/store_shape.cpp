@@ -1,6 +1,6 @@
 #include "host/config/store_shape.hpp"
 
-#include "host/uri/uri_text.hpp"
+#include "host/config/uri_text.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // abi_text: texts across the boundary.
 #pragma once
 
-#include "core/readable.hpp"
+#include "core/text/readable.hpp"
 
 #include <mqb/status.h>
 

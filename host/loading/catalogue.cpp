@@ -1,6 +1,6 @@
 #include "host/loading/catalogue.hpp"
 
-#include "core/near_match.hpp"
+#include "core/text/near_match.hpp"
 #include "host/loading/elf_file.hpp"
 #include "host/loading/sha256.hpp"
 #include "host/loading/sidecar.hpp"

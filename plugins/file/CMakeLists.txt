@@ -1,31 +1,31 @@
 # file: one file as a source or a target of messages.
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
 add_library(file_parts OBJECT
-    base64.cpp batch_packer.cpp block.cpp byte_pieces.cpp config.cpp consumer.cpp csv_cell.cpp csv_dialect.cpp csv_file_header.cpp
-    csv_header.cpp csv_reader.cpp csv_row_end.cpp csv_type.cpp csv_writer.cpp encryption_config.cpp envelope_reader.cpp envelope_writer.cpp
-    file_look.cpp file_name.cpp file_order.cpp file_start.cpp followed_path.cpp followed_path_cut.cpp followed_path_start.cpp
-    group_position.cpp held_file.cpp input_file.cpp intake.cpp json_check.cpp json_delimiter.cpp json_leaves.cpp json_string.cpp
-    json_walk.cpp line_splitter.cpp matched_files.cpp output_claim.cpp output_file.cpp packed_input.cpp packing.cpp part_directory.cpp
-    part_sender.cpp path_pattern.cpp periodic_sync.cpp place_table.cpp plain_envelope.cpp publisher.cpp read_mark.cpp record_writer.cpp
-    rolled_files.cpp rolling.cpp rotation.cpp sealed_pieces.cpp shared_front.cpp small_file.cpp source_position.cpp target.cpp
-    target_files.cpp utf8.cpp)
+    base64.cpp formats/batch_packer.cpp input/block.cpp formats/byte_pieces.cpp config.cpp input/consumer.cpp formats/csv/csv_cell.cpp formats/csv/csv_dialect.cpp formats/csv/csv_file_header.cpp
+    formats/csv/csv_header.cpp formats/csv/csv_reader.cpp formats/csv/csv_row_end.cpp formats/csv/csv_type.cpp formats/csv/csv_writer.cpp encryption_config.cpp formats/envelope_reader.cpp formats/envelope_writer.cpp
+    file_look.cpp file_name.cpp input/file_order.cpp input/file_start.cpp input/followed_path.cpp input/followed_path_cut.cpp input/followed_path_start.cpp
+    checkpoint/group_position.cpp held_file.cpp input/input_file.cpp input/intake.cpp formats/json/json_check.cpp formats/json/json_delimiter.cpp formats/json/json_leaves.cpp formats/json/json_string.cpp
+    formats/json/json_walk.cpp formats/line_splitter.cpp input/matched_files.cpp output/output_claim.cpp output/output_file.cpp formats/packed_input.cpp formats/packing.cpp output/part_directory.cpp
+    output/part_sender.cpp input/path_pattern.cpp output/periodic_sync.cpp checkpoint/place_table.cpp formats/plain_envelope.cpp output/publisher.cpp checkpoint/read_mark.cpp formats/record_writer.cpp
+    output/rolled_files.cpp output/rolling.cpp input/rotation.cpp formats/sealed_pieces.cpp checkpoint/shared_front.cpp small_file.cpp output/source_position.cpp output/target.cpp
+    output/target_files.cpp utf8.cpp)
 target_link_libraries(file_parts PUBLIC mqb::sdk mqb::codec Boost::json)
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(file SOURCES plugin.cpp LIBS file_parts CONFORMANCE conformance.json)
+mqb_add_plugin(file SOURCES plugin.cpp LIBS file_parts CONFORMANCE testing/conformance.json)
 if(COMMAND mqb_add_test)
     # Hundreds of real files, under sanitizers, beside other tests.
     mqb_add_test(file_test LABEL unit LIBS file_parts TIMEOUT 400 SOURCES plugin.cpp
-        base64_test.cpp batch_packer_test.cpp block_test.cpp config_test.cpp consumer_test.cpp csv_dialect_test.cpp csv_file_header_test.cpp
-        csv_header_test.cpp csv_reader_test.cpp csv_round_trip_test.cpp csv_row_end_test.cpp csv_type_test.cpp csv_writer_test.cpp
-        cut_moment_test.cpp encryption_config_test.cpp envelope_reader_test.cpp envelope_writer_test.cpp file_name_test.cpp
-        file_start_test.cpp followed_many_test.cpp followed_path_start_test.cpp followed_path_test.cpp group_position_test.cpp
-        json_check_test.cpp json_delimiter_test.cpp json_leaves_test.cpp json_string_test.cpp json_walk_test.cpp line_splitter_test.cpp
-        matched_files_test.cpp matched_start_test.cpp output_claim_test.cpp packed_input_test.cpp packing_test.cpp part_directory_test.cpp
-        path_pattern_test.cpp periodic_sync_test.cpp place_table_test.cpp pread_under_test.cpp publisher_csv_test.cpp
-        publisher_parts_test.cpp publisher_rolling_test.cpp publisher_sync_test.cpp publisher_test.cpp random_test.cpp read_mark_test.cpp
-        rolled_files_test.cpp rotation_test.cpp sealed_pieces_test.cpp shared_front_test.cpp source_numbers_test.cpp sync_under_test.cpp
-        target_test.cpp utf8_test.cpp)
+        base64_test.cpp formats/batch_packer_test.cpp input/block_test.cpp config_test.cpp input/consumer_test.cpp formats/csv/csv_dialect_test.cpp formats/csv/csv_file_header_test.cpp
+        formats/csv/csv_header_test.cpp formats/csv/csv_reader_test.cpp formats/csv/csv_round_trip_test.cpp formats/csv/csv_row_end_test.cpp formats/csv/csv_type_test.cpp formats/csv/csv_writer_test.cpp
+        input/cut_moment_test.cpp encryption_config_test.cpp formats/envelope_reader_test.cpp formats/envelope_writer_test.cpp file_name_test.cpp
+        input/file_start_test.cpp input/followed_many_test.cpp input/followed_path_start_test.cpp input/followed_path_test.cpp checkpoint/group_position_test.cpp
+        formats/json/json_check_test.cpp formats/json/json_delimiter_test.cpp formats/json/json_leaves_test.cpp formats/json/json_string_test.cpp formats/json/json_walk_test.cpp formats/line_splitter_test.cpp
+        input/matched_files_test.cpp input/matched_start_test.cpp output/output_claim_test.cpp formats/packed_input_test.cpp formats/packing_test.cpp output/part_directory_test.cpp
+        input/path_pattern_test.cpp output/periodic_sync_test.cpp checkpoint/place_table_test.cpp testing/pread_under_test.cpp output/publisher_csv_test.cpp
+        output/publisher_parts_test.cpp output/publisher_rolling_test.cpp output/publisher_sync_test.cpp output/publisher_test.cpp random_test.cpp checkpoint/read_mark_test.cpp
+        output/rolled_files_test.cpp input/rotation_test.cpp formats/sealed_pieces_test.cpp checkpoint/shared_front_test.cpp input/source_numbers_test.cpp testing/sync_under_test.cpp
+        output/target_test.cpp utf8_test.cpp)
 endif()
 # By themselves: a case that one subject of a file skips is skipped for all of its endpoint.
 if(TARGET mqbridge AND MQB_BUILD_TESTS)

@@ -5,9 +5,9 @@
 
 #include <mqb/plugin.h>
 
-#include "json_delimiter.hpp"
-#include "path_pattern.hpp"
-#include "rolling_period.hpp"
+#include "formats/json/json_delimiter.hpp"
+#include "input/path_pattern.hpp"
+#include "output/rolling_period.hpp"
 
 namespace mqb::file {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <mqb/sdk/option.hpp>
 
-#include "csv_dialect.hpp"
+#include "formats/csv/csv_dialect.hpp"
 #include "encryption_config.hpp"
-#include "packing.hpp"
-#include "record_format.hpp"
+#include "formats/packing.hpp"
+#include "formats/record_format.hpp"
 
 namespace mqb::file {
 

@@ -5,7 +5,7 @@
 #include <mqb/sdk/option_schema.hpp>
 
 #include "config.hpp"
-#include "packed_test.hpp"
+#include "formats/packed_test.hpp"
 
 using namespace mqb::file;
 using namespace mqb::file::testing;

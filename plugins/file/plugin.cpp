@@ -1,6 +1,6 @@
 // The file endpoint: what it offers. Its options stand in config.hpp.
-#include "consumer.hpp"
-#include "target.hpp"
+#include "input/consumer.hpp"
+#include "output/target.hpp"
 
 #include <mqb/sdk/plugin.hpp>
 

@@ -7,10 +7,10 @@
 #include <random>
 #include <regex>
 
-#include "csv_reader.hpp"
-#include "envelope_reader.hpp"
-#include "envelope_writer.hpp"
-#include "json_string.hpp"
+#include "formats/csv/csv_reader.hpp"
+#include "formats/envelope_reader.hpp"
+#include "formats/envelope_writer.hpp"
+#include "formats/json/json_string.hpp"
 #include "utf8.hpp"
 
 using namespace mqb::file;

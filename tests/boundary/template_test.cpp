@@ -1,7 +1,7 @@
 // Templates of a plugin's configuration: numbers in what it gets, and render.
 #include "factory_fixture.hpp"
 
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 #include "host/loading/services.hpp"
 
 #include <cstring>

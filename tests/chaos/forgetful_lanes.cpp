@@ -3,7 +3,7 @@
 #ifndef MQB_TEST_FORGETS_A_MESSAGE
 #error "this is for the program that loses a message on purpose"
 #endif
-#include "core/ledger_ops.hpp"
+#include "core/ledger/ledger_ops.hpp"
 
 #include <algorithm>
 
@@ -25,4 +25,4 @@ forgetful_counter forgetful(ledger_counters& all, fate why) noexcept { return {c
 }  // namespace mqb::core
 
 #define counter_of forgetful
-#include "core/ledger_lanes.cpp"
+#include "core/ledger/ledger_lanes.cpp"

@@ -1,6 +1,6 @@
 // Reads bytes as a metadata block, as a plugin does and as core does. Both see the same entries; a block that is valid is the same bytes again when
 // it is written entry by entry, and core's edits leave all others as they were.
-#include "core/middlewares/metadata_edit.hpp"
+#include "core/metadata_edit.hpp"
 
 #include <mqb/sdk/metadata_text.hpp>
 #include <mqb/sdk/metadata_writer.hpp>

@@ -1,6 +1,6 @@
 // Reads the bytes as a payload, beside another reader, and puts them through transforms: what comes out is JSON, and what a schema has made
 // once it leaves alone the second time.
-#include "core/middlewares/transform.hpp"
+#include "core/middlewares/transform/transform.hpp"
 #include "core/expressions/json_document.hpp"
 
 #include <boost/json/parse.hpp>

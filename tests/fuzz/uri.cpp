@@ -1,6 +1,6 @@
 // Reads the bytes as a URI of `mqbridge copy`: a mistake has a text; parts that were read, put together again, are read as the same parts; a part
 // whose bytes are written as %XX is those bytes.
-#include "host/uri/uri_text.hpp"
+#include "host/config/uri_text.hpp"
 #include "tests/fuzz/check.hpp"
 
 #include <cstdint>

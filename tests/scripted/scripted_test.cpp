@@ -1,7 +1,7 @@
 // The scripted endpoints keep to their scripts.
 #include "tests/scripted/scripted.hpp"
 
-#include "core/ledger.hpp"
+#include "core/ledger/ledger.hpp"
 
 #include <doctest/doctest.h>
 

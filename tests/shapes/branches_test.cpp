@@ -1,5 +1,5 @@
 // Outputs made of outputs: a fanout, a switch and a request over two fake sinks that fail, lose their connections and are stopped at any moment.
-#include "core/middlewares/stage_factory.hpp"
+#include "core/middlewares/stage/stage_factory.hpp"
 #include "core/structural/fanout.hpp"
 #include "core/structural/request.hpp"
 #include "core/structural/switch.hpp"

@@ -1,6 +1,6 @@
 #include "tests/shapes/decorators.hpp"
 
-#include "core/middlewares/stage_factory.hpp"
+#include "core/middlewares/stage/stage_factory.hpp"
 #include "tests/shapes/sink.hpp"
 
 #include <algorithm>

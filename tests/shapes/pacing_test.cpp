@@ -1,6 +1,6 @@
 // Limits and delays in both chains: nothing is lost, repeated without need or out of order because it had to wait.
-#include "core/middlewares/delay.hpp"
-#include "core/middlewares/limiter.hpp"
+#include "core/middlewares/pacing/delay.hpp"
+#include "core/middlewares/pacing/limiter.hpp"
 #include "tests/shapes/decorators.hpp"
 #include "tests/shapes/rig.hpp"
 

@@ -1,8 +1,8 @@
 // Sends that are given up on: nothing is lost, no buffer is used after its end, and no more is in flight than was promised.
 #include "core/middlewares/timeout.hpp"
 #include "core/call_pool.hpp"
-#include "core/middlewares/limiter.hpp"
-#include "core/middlewares/retry.hpp"
+#include "core/middlewares/pacing/limiter.hpp"
+#include "core/middlewares/retry/retry.hpp"
 #include "tests/shapes/decorators.hpp"
 #include "tests/shapes/rig.hpp"
 

@@ -1,0 +1,40 @@
+// stage_factory: what the factories of stages have in common.
+#pragma once
+
+#include "core/middlewares/stage/message_stage.hpp"
+#include "core/registry.hpp"
+
+#include <memory>
+#include <string>
+
+namespace mqb::core {
+
+// For inputs and outputs.
+class stage_factory : public middleware_factory {
+public:
+    // Whether a stage may keep messages from going on. On an input only the ledger of a route takes that.
+    enum class removes { some, nothing };
+    // name: as in a route file.
+    explicit stage_factory(std::string name, removes what = removes::some);
+    [[nodiscard]] std::uint32_t sides() const noexcept override { return consumer_side | publisher_side; }
+    [[nodiscard]] bool needs_ledger() const noexcept final { return removes_ == removes::some; }
+    [[nodiscard]] result<promises> promise(std::string_view config, side which, promises inner) const override;
+    boost::asio::awaitable<result<std::unique_ptr<consumer>>> wrap(instance_context context, std::string config, consumer& inner) override;
+    boost::asio::awaitable<result<std::unique_ptr<publisher>>> wrap(instance_context context, std::string config,
+                                                                    publisher& inner) override;
+    // config: JSON that is valid against the schema. The failure is one of the configuration.
+    [[nodiscard]] virtual result<std::unique_ptr<message_stage>> make(std::string_view config, side which) const = 0;
+
+protected:
+    // That of one instance.
+    [[nodiscard]] virtual result<std::unique_ptr<message_stage>> make_at(const instance_context& context, std::string_view config,
+                                                                         side which) {
+        return (void)context, make(config, which);
+    }
+
+private:
+    const std::string name_;
+    const removes removes_;
+};
+
+}  // namespace mqb::core

@@ -1,0 +1,16 @@
+// transform: the middleware that makes another payload of each message.
+#pragma once
+
+#include "core/middlewares/stage/stage_factory.hpp"
+
+namespace mqb::core {
+
+class transform_factory final : public stage_factory {
+public:
+    transform_factory() : stage_factory("transform") {}
+    [[nodiscard]] std::string_view schema() const noexcept override;
+    [[nodiscard]] std::vector<failure> mistakes(std::string_view config) const override;
+    [[nodiscard]] result<std::unique_ptr<message_stage>> make(std::string_view config, side which) const override;
+};
+
+}  // namespace mqb::core

@@ -1,0 +1,106 @@
+// engine: what a bridge consists of: threads, types, plugins, state, and whatever runs. Private.
+#pragma once
+
+#include "core/result.hpp"
+#include "core/route.hpp"
+#include "embedding/bridge.hpp"
+#include "embedding/detail/function_log.hpp"
+#include "embedding/detail/occupant.hpp"
+#include "host/config/finding.hpp"
+#include "host/config/known_types.hpp"
+#include "host/config/plan.hpp"
+#include "host/loading/catalogue.hpp"
+#include "host/loading/watchdog.hpp"
+#include "host/runtime/thread_pool.hpp"
+#include "host/state/sqlite_dead_letters.hpp"
+#include "host/state/state_directory.hpp"
+
+#include <condition_variable>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <vector>
+
+namespace mqb::embedding {
+
+struct checked_routes {
+    std::vector<config::planned_route> routes;
+    std::shared_ptr<const config::known_types> types;
+};
+
+// Any thread, but for shut_down: none of its own.
+class engine final : public std::enable_shared_from_this<engine> {
+public:
+    [[nodiscard]] static core::result<std::shared_ptr<engine>> open(bridge_options options);
+    ~engine();
+
+    template <class Factory>
+    [[nodiscard]] core::result<void> add(core::factory_registry<Factory> config::known_types::*to, loading::offer_kind kind,
+                                         const std::string& name, std::shared_ptr<Factory> factory);
+
+    // Every check of a route file. `own`: for a route that has a handler of its own; may be null. The failure tells all findings, a line each.
+    [[nodiscard]] core::result<checked_routes> check_text(const std::string& file_name, const std::string& text);
+    [[nodiscard]] core::result<checked_routes> check(const route& what);
+
+    // Takes all names or none.
+    [[nodiscard]] core::result<void> admit(const std::vector<std::shared_ptr<occupant>>& all);
+    [[nodiscard]] std::shared_ptr<occupant> find(std::string_view name) const;
+    [[nodiscard]] std::vector<std::shared_ptr<occupant>> all() const;
+    void forget(const occupant& ended);
+    void look_at_limits();
+    // Stops everything and waits. Where something does not come back from a plugin, its threads and this are kept for ever.
+    void shut_down();
+
+    [[nodiscard]] function_log& log() noexcept { return log_; }
+    [[nodiscard]] boost::asio::any_io_executor executor() { return pool_->executor(); }
+    [[nodiscard]] core::dead_letter_stores* dead_letters() noexcept { return letters_.get(); }
+    [[nodiscard]] std::string instance_directory(std::string_view route, std::string_view path);
+
+private:
+    enum class origin : bool { code, text };
+    explicit engine(bridge_options options);
+    [[nodiscard]] core::result<void> open_state(const std::filesystem::path& path);
+    [[nodiscard]] core::result<checked_routes> check(origin from, const std::string& file_name, const std::string& text,
+                                                     const std::shared_ptr<core::handler_factory>& own);
+    void keep_limits();
+    void end_threads();
+
+    function_log log_;
+    std::optional<state::state_directory> directory_;
+    std::unique_ptr<state::sqlite_dead_letters> letters_;
+
+    std::mutex types_mutex_;  // guards what follows
+    loading::plugin_catalogue catalogue_;
+    std::size_t warnings_told_ = 0;
+    config::known_types own_types_;  // built in, and the application's
+
+    mutable std::mutex mutex_;  // guards what follows
+    std::condition_variable limits_changed_;
+    std::map<std::string, std::shared_ptr<occupant>, std::less<>> all_;
+    bool is_closing_ = false;
+    bool is_closed_ = false;
+
+    std::unique_ptr<host::thread_pool> pool_;
+    std::optional<loading::watchdog> watchdog_;
+    std::thread keeper_;
+};
+
+template <class Factory>
+core::result<void> engine::add(core::factory_registry<Factory> config::known_types::*to, loading::offer_kind kind, const std::string& name,
+                               std::shared_ptr<Factory> factory) {
+    const std::string what = "the " + std::string{loading::to_text(kind)} + " \"" + name + "\"";
+    const auto refusal = [](std::string text) { return core::failure{core::status::rejected, std::move(text)}; };
+    if (name.empty() || name == "middlewares" || name == "custom") return refusal(what + ": is no name that a route can use");
+    if (!factory) return refusal(what + ": has no factory");
+    std::lock_guard lock{types_mutex_};
+    if (const auto files = catalogue_.files_that_offer(kind, name); !files.empty())
+        return refusal(what + " is offered by the plugin " + files.front().string() + " already: take another name");
+    if (!(own_types_.*to).add(name, std::move(factory))) return refusal(what + " is here already: take another name");
+    return {};
+}
+
+}  // namespace mqb::embedding

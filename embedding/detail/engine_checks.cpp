@@ -1,0 +1,91 @@
+// engine_checks: from what an application has written to routes that can run, through the checks of a route file.
+#include "embedding/detail/engine.hpp"
+#include "embedding/route.hpp"
+#include "host/config/route_set.hpp"
+#include "host/runtime/type_lookup.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace mqb::embedding {
+
+namespace {
+
+using core::failure;
+using core::result;
+using core::status;
+
+// Variables as in a route file. The overrides of single keys (MQB__…) are for the program, which has all its routes at once.
+config::environment variables() {
+    config::environment out = config::process_environment();
+    std::erase_if(out, [](const auto& each) { return each.first.starts_with("MQB__"); });
+    return out;
+}
+
+void refuse_settings(const config::settings& set, const std::string& file_name, config::findings& to) {
+    to.in_file(file_name);
+    const auto refuse = [&](bool is_set, const char* key) {
+        if (is_set) to.error({}, key, "belongs to the bridge here: set it in its options");
+    };
+    refuse(!set.plugins.empty(), "plugins");
+    refuse(!set.state_dir.empty(), "state_dir");
+    refuse(!set.log_level.empty(), "log_level");
+    refuse(!set.log_format.empty(), "logger");
+}
+
+std::string all_lines(const std::vector<std::string>& lines) {
+    std::string out;
+    for (const std::string& line : lines) out += (out.empty() ? "" : "\n") + line;
+    return out;
+}
+
+}  // namespace
+
+result<checked_routes> engine::check_text(const std::string& file_name, const std::string& text) {
+    return check(origin::text, file_name, text, nullptr);
+}
+
+result<checked_routes> engine::check(const route& what) {
+    const std::vector<std::string> faults = what.faults();
+    if (!faults.empty()) return failure{status::bad_config, all_lines(faults)};
+    return check(origin::code, "route.json", what.json(), what.own_handler());
+}
+
+result<checked_routes> engine::check(origin from, const std::string& file_name, const std::string& text,
+                                     const std::shared_ptr<core::handler_factory>& own) {
+    config::findings found;
+    std::vector<std::string> secrets;
+    const config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets);
+    if (from == origin::text) refuse_settings(set.all_settings(), file_name, found);
+    auto types = std::make_shared<config::known_types>();
+    checked_routes out;
+    {
+        std::lock_guard lock{types_mutex_};
+        *types = own_types_;
+        if (own) types->handlers.add(route::own_handler_name, own);
+        // Each round knows the types of one more level of endpoints in endpoints.
+        for (auto unknown = set.unknown_names(*types); !unknown.empty(); unknown = set.unknown_names(*types))
+            host::look_up(unknown, catalogue_, *types);
+        for (; warnings_told_ < catalogue_.warnings().size(); ++warnings_told_)
+            log_.write(core::log_level::warning, "", "", catalogue_.warnings()[warnings_told_]);
+    }
+    out.routes = config::plan_routes(set, *types, found, secrets);
+    log_.add_secrets(secrets);
+    std::vector<std::string> errors;
+    for (config::finding& f : found.sorted()) {
+        if (from == origin::code) f.file.clear(), f.at = {};  // no place that somebody has written
+        if (f.how == config::severity::error)
+            errors.push_back(log_.without_secrets(f.line()));
+        else
+            log_.write(core::log_level::warning, "", "", f.line());
+    }
+    for (const config::planned_route& r : out.routes)
+        if (!r.broken.empty()) errors.push_back(log_.without_secrets(r.definition.name + ": " + r.broken));
+    if (!errors.empty()) return failure{status::bad_config, all_lines(errors)};
+    std::erase_if(out.routes, [](const config::planned_route& r) { return !r.is_enabled; });
+    out.types = std::move(types);
+    return out;
+}
+
+}  // namespace mqb::embedding

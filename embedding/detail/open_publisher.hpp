@@ -1,0 +1,63 @@
+// open_publisher: what stands behind a publisher of an application. Private.
+#pragma once
+
+#include "embedding/detail/direct_endpoint.hpp"
+#include "embedding/publisher.hpp"
+
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace mqb::embedding {
+
+// One send. Its messages stay in place until the output has answered, whoever has been told something else before.
+class send_request final : public request {
+public:
+    explicit send_request(std::vector<message> all);
+    std::vector<sent> result;  // when it is done
+
+private:
+    friend class open_publisher;
+    struct part : core::send_call {
+        send_request* of = nullptr;
+        class open_publisher* by = nullptr;
+    };
+    void on_failed(const std::string& why) override;
+
+    const std::vector<message> messages_;
+    std::vector<core::message> raw_;
+    std::vector<core::outcome> outcomes_;
+    std::vector<std::optional<message>> answers_;
+    part call_;
+    std::atomic<bool> is_in_flight_{false};
+    bool is_cancel_passed_on_ = false;
+};
+
+class open_publisher final : public direct_endpoint {
+public:
+    using direct_endpoint::direct_endpoint;
+
+private:
+    boost::asio::awaitable<std::optional<core::failure>> make() override;
+    void take(std::shared_ptr<request> what) override;
+    void go_on() override;
+    [[nodiscard]] bool is_idle() const override { return waiting_.empty() && in_flight_.empty(); }
+    void begin_closing() override {}
+    void cancel_in_flight() override;
+    boost::asio::awaitable<void> finish_up() override;
+    [[nodiscard]] bool is_at_rest() const override { return !chain_ || !chain_->link || chain_->link->is_at_rest(); }
+    void stop_link() override;
+    void drop() override { chain_.reset(); }
+
+    void start_one(const std::shared_ptr<send_request>& what);
+    void ended(send_request& what, core::status answer);
+    void unsent(const std::shared_ptr<send_request>& what);
+
+    std::optional<core::output_chain> chain_;
+    std::deque<std::shared_ptr<send_request>> waiting_;
+    std::vector<std::shared_ptr<send_request>> in_flight_;
+};
+
+}  // namespace mqb::embedding

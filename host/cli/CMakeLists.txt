@@ -1,0 +1,133 @@
+# host: the program mqbridge. mqb_host is all of it but main(), so that tests reach its parts.
+mqb_add_room(host/loading)
+mqb_add_room(host/state)
+mqb_add_room(host/config)
+mqb_add_room(sdk/conformance)
+
+set(starter "${PROJECT_SOURCE_DIR}/sdk/template")
+file(GLOB_RECURSE starter_files CONFIGURE_DEPENDS "${starter}/*")
+add_custom_command(OUTPUT starter_files.cpp
+    COMMAND "${CMAKE_COMMAND}" "-DFOLDER=${starter}" "-DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp" -P "${CMAKE_CURRENT_SOURCE_DIR}/templates/embed.cmake"
+    DEPENDS templates/embed.cmake ${starter_files}
+    VERBATIM)
+
+# running: what the program and the applications that embed routes have in common: the threads of routes, the search for types, the
+# scrubber of secrets.
+add_library(mqb_running STATIC
+    ../runtime/scrubber.cpp
+    ../runtime/type_lookup.cpp
+    ../runtime/thread_pool.cpp)
+target_compile_features(mqb_running PUBLIC cxx_std_20)
+target_link_libraries(mqb_running PUBLIC mqb_config mqb_loading mqb_state mqb_core)
+
+add_library(mqb_host STATIC
+    admin/address.cpp
+    admin/client.cpp
+    admin/host_requests.cpp
+    admin/server.cpp
+    command_line.cpp
+    command_words.cpp
+    command_line_state.cpp
+    commands/check.cpp
+    commands/check_connect.cpp
+    commands/check_report.cpp
+    commands/completion.cpp
+    commands/copy.cpp
+    commands/copy_meter.cpp
+    commands/copy_plan.cpp
+    commands/copy_progress.cpp
+    commands/describe.cpp
+    commands/dlq.cpp
+    commands/dlq_replay.cpp
+    commands/dlq_selection.cpp
+    commands/dlq_text.cpp
+    commands/eval.cpp
+    commands/loaded_routes.cpp
+    commands/mistyped.cpp
+    commands/new_plugin.cpp
+    commands/new_route.cpp
+    commands/outline.cpp
+    commands/pause.cpp
+    commands/plugins.cpp
+    commands/run.cpp
+    commands/run_plan.cpp
+    commands/run_tests.cpp
+    commands/schema.cpp
+    commands/state_option.cpp
+    commands/state_place.cpp
+    commands/status.cpp
+    completion/bash.cpp
+    completion/command_tree.cpp
+    completion/fish.cpp
+    completion/man_page.cpp
+    completion/markdown.cpp
+    completion/zsh.cpp
+    logs/line_logger.cpp
+    logs/patient_write.cpp
+    outline/drawing.cpp
+    outline/explanation.cpp
+    outline/station.cpp
+    outline/svg.cpp
+    routes/host_state.cpp
+    routes/replay.cpp
+    routes/report.cpp
+    routes/supervisor.cpp
+    routes/supervisor_requests.cpp
+    terminal.cpp
+    testing/differences.cpp
+    testing/mocks.cpp
+    testing/test_case.cpp
+    testing/trial.cpp
+    tool_words.cpp
+    uri/uri_branches.cpp
+    uri/uri_reader.cpp
+    "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
+target_compile_features(mqb_host PUBLIC cxx_std_20)
+target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")
+target_link_libraries(mqb_host PUBLIC mqb_running mqb_config mqb_loading mqb_state mqb_core PRIVATE CLI11::CLI11 simdjson::simdjson Boost::json)
+if(TARGET mqb_conformance)
+    target_compile_definitions(mqb_host PRIVATE MQB_HAS_CONFORMANCE)
+    target_link_libraries(mqb_host PRIVATE mqb_conformance)
+endif()
+
+add_executable(mqbridge main.cpp)
+target_link_libraries(mqbridge PRIVATE mqb_host mqb::allocator)
+
+# Man pages and completion scripts: the program writes them from its own options.
+if(NOT CMAKE_CROSSCOMPILING)
+    set(manual "${PROJECT_BINARY_DIR}/manual")
+    add_custom_command(OUTPUT "${manual}/made"
+        COMMAND "${CMAKE_COMMAND}" -E rm -rf "${manual}"
+        COMMAND mqbridge manual files --output "${manual}"
+        COMMAND "${CMAKE_COMMAND}" -E touch "${manual}/made"
+        DEPENDS mqbridge
+        VERBATIM)
+    add_custom_target(manual ALL DEPENDS "${manual}/made")
+    install(DIRECTORY "${manual}/man/" DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" OPTIONAL)
+    install(FILES "${manual}/completion/mqbridge" DESTINATION "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" OPTIONAL)
+    install(FILES "${manual}/completion/_mqbridge" DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/site-functions" OPTIONAL)
+    install(FILES "${manual}/completion/mqbridge.fish" DESTINATION "${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d" OPTIONAL)
+endif()
+
+mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_DIR}/docs" LIBS mqb_host SOURCES
+    ../config/document_test.cpp
+    ../config/dotenv_test.cpp
+    ../config/exclusive_test.cpp
+    ../config/guarantee_test.cpp
+    ../config/json_schema_test.cpp
+    ../config/key_table_test.cpp
+    ../config/near_match_test.cpp
+    ../config/nested_test.cpp
+    ../config/order_key_test.cpp
+    ../config/overrides_test.cpp
+    ../config/plan_test.cpp
+    ../config/references_test.cpp
+    ../config/route_set_test.cpp
+    ../config/scalar_test.cpp
+    ../config/validation_test.cpp
+    ../config/variables_test.cpp)
+mqb_add_test(host_copy_test LABEL unit LIBS mqb_host SOURCES commands/copy_progress_test.cpp uri/uri_reader_test.cpp ../config/uri_text_test.cpp)
+mqb_add_test(host_admin_test LABEL unit LIBS mqb_host SOURCES admin/server_test.cpp ../state/state_test.cpp)
+mqb_add_test(host_dlq_test LABEL unit LIBS mqb_host SOURCES commands/dlq_test.cpp ../state/state_test.cpp)
+mqb_add_test(host_logs_test LABEL unit LIBS mqb_host SOURCES logs/line_logger_test.cpp ../runtime/scrubber_test.cpp)
+mqb_add_test(host_routes_test LABEL unit LIBS mqb_host SOURCES routes/report_test.cpp routes/supervisor_test.cpp ../runtime/thread_pool_test.cpp)

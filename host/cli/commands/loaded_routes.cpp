@@ -1,0 +1,53 @@
+#include "host/cli/commands/loaded_routes.hpp"
+
+#include "host/config/dotenv.hpp"
+#include "host/runtime/scrubber.hpp"
+
+#include <algorithm>
+#include <iostream>
+
+namespace mqb::host {
+
+namespace {
+
+// A file may be empty beside others; to run nothing at all and call it done would hide a file that was lost.
+void refuse_no_routes(const config::route_set& set, config::findings& to) {
+    const auto has_none = [](const config::route_file& file) { return file.routes.empty(); };
+    if (to.has_errors() || set.files.empty() || !std::ranges::all_of(set.files, has_none)) return;
+    to.in_file(set.files.front().name);
+    to.error({}, "", std::string{"no routes in it"} + (set.files.size() == 1 ? "" : ", nor in the other files") + ": nothing would run");
+}
+
+}  // namespace
+
+loaded_routes load_routes(const std::vector<std::string>& names, plugin_options plugins, const stand_ins& instead) {
+    loaded_routes out;
+    config::environment variables = instead.variables;
+    variables.merge(config::process_environment());
+    config::read_dotenv_file(".env", variables, out.found);
+    const config::route_set set = config::read_route_set(names, variables, out.found, out.secrets);
+    refuse_no_routes(set, out.found);
+    out.set = set.all_settings();
+    plugins.files.insert(plugins.files.end(), out.set.plugins.begin(), out.set.plugins.end());
+    add_built_in(out.types);
+    loading::plugin_catalogue catalogue = open_catalogue(plugins);
+    // Each round knows the types of one more level of endpoints in endpoints.
+    while (true) {
+        const config::type_names unknown = set.unknown_names(out.types);
+        if (unknown.empty()) break;
+        if (instead.add_types) instead.add_types(unknown, out.types);
+        look_up(unknown, catalogue, out.types);
+    }
+    out.warnings = catalogue.warnings();
+    out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
+    return out;
+}
+
+bool tell_findings(const loaded_routes& loaded) {
+    const scrubber clean{loaded.secrets};
+    for (const std::string& text : loaded.warnings) std::cerr << "warning: " << clean.clean(text) << '\n';
+    for (const config::finding& f : loaded.found.sorted()) std::cerr << clean.clean(f.line()) << '\n';
+    return !loaded.found.has_errors();
+}
+
+}  // namespace mqb::host

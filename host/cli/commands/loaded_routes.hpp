@@ -1,0 +1,31 @@
+// loaded_routes: route files read, their plugins opened and everything checked.
+#pragma once
+
+#include "host/config/plan.hpp"
+#include "host/runtime/type_lookup.hpp"
+
+#include <string>
+#include <vector>
+
+namespace mqb::host {
+
+struct loaded_routes {
+    config::known_types types;
+    std::vector<config::planned_route> routes;
+    config::settings set;  // of all files, the last one wins
+    config::findings found;
+    std::vector<std::string> secrets;
+    std::vector<std::string> warnings;  // of the search for plugins
+};
+
+// What a test puts in the place of the world.
+struct stand_ins {
+    config::environment variables;                                                            // before all others
+    void (*add_types)(const config::type_names& unknown, config::known_types& to) = nullptr;  // before those of plugins
+};
+
+[[nodiscard]] loaded_routes load_routes(const std::vector<std::string>& files, plugin_options plugins, const stand_ins& instead = {});
+// Prints what was found; true if there was no error.
+[[nodiscard]] bool tell_findings(const loaded_routes& loaded);
+
+}  // namespace mqb::host

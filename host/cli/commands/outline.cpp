@@ -1,0 +1,52 @@
+// outline: the commands explain and graph.
+#include "host/cli/commands/check_report.hpp"
+#include "host/cli/commands/commands.hpp"
+#include "host/cli/commands/route_tools.hpp"
+#include "host/config/near_match.hpp"
+#include "host/cli/outline/drawing.hpp"
+#include "host/cli/outline/explanation.hpp"
+
+#include <fstream>
+#include <iostream>
+
+namespace mqb::host {
+
+namespace {
+
+int write_outlines(const outline_options& options, const auto& text_of) {
+    const loaded_routes loaded = load_routes(options.files, options.plugins);
+    if (!is_good(loaded)) return print_check(loaded), exit_bad_input;
+    (void)tell_findings(loaded);
+    const scrubber clean{loaded.secrets};
+    std::vector<route_outline> all;
+    std::vector<std::string> names;
+    for (const config::planned_route& one : loaded.routes)
+        if (one.has && (names.emplace_back(one.definition.name) == options.route || options.route.empty()))
+            all.push_back(outline_of(one, loaded.types, clean));
+    if (!all.empty()) return write_text(options.output, text_of(all, loaded.types)) ? exit_done : exit_failed;
+    std::cerr << "there is no route" << (options.route.empty() ? "" : " \"" + options.route + '"') << " whose plugins are all here"
+              << config::did_you_mean(options.route, names) << '\n';
+    return exit_bad_input;
+}
+
+}  // namespace
+
+bool write_text(const std::string& file, std::string_view text) {
+    std::ofstream own;
+    if (file != "-") own.open(file, std::ios::binary);
+    if ((file == "-" ? std::cout : own) << text << std::flush) return true;
+    std::cerr << file << ": cannot be written: " << std::generic_category().message(errno) << '\n';
+    return false;
+}
+
+int explain(const outline_options& options) { return write_outlines(options, options.json ? explanation_json : explanation_text); }
+
+int graph(const outline_options& options) {
+    const std::string format = options.format.empty() ? options.output.substr(options.output.rfind('.') + 1) : options.format;
+    return write_outlines(options, [&](const std::vector<route_outline>& routes, const config::known_types&) {
+        const std::vector<drawing> all(routes.begin(), routes.end());
+        return format == "svg" ? as_svg(all) : format == "mermaid" || format == "mmd" ? as_mermaid(all) : as_dot(all);
+    });
+}
+
+}  // namespace mqb::host

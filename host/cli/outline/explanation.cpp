@@ -1,0 +1,145 @@
+#include "host/cli/outline/explanation.hpp"
+
+#include "core/route/route_chain.hpp"
+
+#include <boost/json/serialize.hpp>
+
+namespace mqb::host {
+
+namespace {
+
+using core::promises;
+
+struct route_facts {
+    std::string failure;
+    std::uint64_t most_bytes = 0, being_sent = 0;
+    std::vector<std::string> memory, crash;
+};
+
+std::string size_text(std::uint64_t bytes) {
+    if (bytes < 1024) return std::to_string(bytes) + " bytes";
+    return bytes < 1u << 20 ? std::to_string((bytes + 1023) >> 10) + " KiB" : std::to_string(((bytes - 1) >> 20) + 1) + " MiB";
+}
+
+// copies: how many instances there are of each middleware of the output.
+void add_costs(const station_line& line, std::uint64_t copies, route_facts& to) {
+    for (const station& one : line.stations) {
+        const std::string who = one.type + " at " + one.path;
+        const std::uint64_t bytes = one.costs.most_bytes * (one.path.starts_with("output.middlewares") ? copies : 1);
+        to.most_bytes += bytes;
+        if (bytes != 0) to.memory.push_back(size_text(bytes) + " for " + who);
+        if (!one.costs.after_a_crash.empty()) to.crash.push_back(who + ": " + one.costs.after_a_crash);
+        for (const station_line& branch : one.branches) add_costs(branch, copies, to);
+    }
+}
+
+std::string after_a_crash(const promises& source, const promises& output, const config::guarantee& has, std::uint64_t being_sent) {
+    if (has.how == config::delivery::at_most_once) return "what is in flight can be lost: " + has.weakness;
+    if (source.has(promises::emptied_at_stop))
+        return "what waits in the input is lost with the process, unless its sender waits for the acknowledgement";
+    std::string out = "nothing is lost; ";
+    if (!source.has(promises::keeps_position))
+        out += "the input keeps no position, so all that it has given may come again";
+    else if (source.max_unsettled_messages != 0)
+        out += "what the source has not recorded comes again: at most " + std::to_string(source.max_unsettled_messages) + " messages";
+    else
+        out += "what the source has not recorded comes again: up to " + std::to_string(being_sent) +
+               " messages that were being sent, and those whose acknowledgement was " +
+               (source.unit == core::settle_unit::message ? "on its way" : "on its way or waited for an earlier one");
+    return has.how == config::delivery::effectively_once ? out + "; the output recognises them"
+           : output.has(promises::idempotent)            ? out + "; the output recognises those that have the same key again"
+                                                         : out;
+}
+
+route_facts facts_of(const route_outline& outline, const config::known_types& types) {
+    const core::route_definition& d = outline.route->definition;
+    const promises source = core::promise_of_chain(d.input, core::consumer_side, types.endpoints, types.middlewares).value().leaf;
+    const promises output = core::promises_of(d, types.endpoints, types.middlewares).value().output;
+    route_facts out;
+    out.failure = "what may pass is tried again " +
+                  (d.max_deliveries == 0 ? "without end" : "up to delivery " + std::to_string(d.max_deliveries)) +
+                  "; a permanent one that no dlq takes ";
+    out.failure += d.on_error == core::error_policy::stop     ? "stops the route"
+                   : d.on_error == core::error_policy::reject ? "is rejected at the source"
+                                                              : "becomes a dead letter";
+    if (d.on_error == core::error_policy::dead_letter && d.dead_letters.stop_after != 0)
+        out.failure += ", and " + std::to_string(d.dead_letters.stop_after) + " in a row pause the route";
+    const core::send_shape sends = d.sends_to(output);
+    out.being_sent = std::uint64_t{sends.slots} * sends.window * (sends.one_by_one ? 1 : d.batch_size);
+    out.most_bytes = d.max_in_flight_bytes;
+    out.memory.push_back(size_text(out.most_bytes) + " for messages in flight, as the source gave them");
+    out.crash.push_back(after_a_crash(source, output, *outline.route->has, out.being_sent));
+    add_costs(outline.main, d.has_workers() ? d.concurrency : 1, out);
+    return out;
+}
+
+void add_way(const station_line& line, const std::string& indent, std::vector<std::string>& to) {
+    const std::size_t count = line.stations.size();
+    for (std::size_t i = 0; i < count; ++i) {
+        const station& one = line.stations[line.how == station_line::flow::toward ? count - 1 - i : i];
+        const std::string label = line.label.empty() ? "" : line.label + ": ";
+        const std::string head = indent.empty() ? std::to_string(i + 1) + ". " : indent + (i == 0 ? "- " + label : "  then ");
+        to.push_back(head + one.type + (one.detail.empty() ? "" : ' ' + one.detail) + "  (" + one.path + ')');
+        for (const station_line& branch : one.branches) add_way(branch, indent + "   ", to);
+    }
+}
+
+// Broken at blanks, unless its lines are a tree.
+void add_section(std::string name, const std::vector<std::string>& lines, std::string& to, std::size_t width = 100) {
+    for (std::string_view line : lines) {
+        for (bool is_first = true; !line.empty(); is_first = false, name.clear()) {
+            const std::size_t end = line.size() <= width ? line.size() : std::min(line.rfind(' ', width), line.size());
+            name.resize(is_first ? 10 : 12, ' ');
+            to.append("  " + name).append(line.substr(0, end)) += '\n';
+            line.remove_prefix(std::min(end + 1, line.size()));
+        }
+    }
+}
+
+boost::json::array way_json(const station_line& line) {
+    boost::json::array out;
+    for (const station& one : line.stations) {
+        boost::json::array branches;
+        for (const station_line& branch : one.branches)
+            branches.push_back(boost::json::object{{"label", branch.label}, {"way", way_json(branch)}});
+        out.insert(line.how == station_line::flow::toward ? out.begin() : out.end(),
+                   boost::json::object{{"type", one.type}, {"path", one.path}, {"detail", one.detail}, {"branches", std::move(branches)}});
+    }
+    return out;
+}
+
+}  // namespace
+
+std::string explanation_text(const std::vector<route_outline>& routes, const config::known_types& types) {
+    std::string out;
+    for (const route_outline& one : routes) {
+        route_facts facts = facts_of(one, types);
+        out += (out.empty() ? "" : "\n") + one.route->definition.name + (one.route->is_enabled ? "\n" : " (disabled)\n");
+        std::vector<std::string> way;
+        add_way(one.main, "", way);
+        facts.memory.push_back((facts.memory.size() > 1 ? size_text(facts.most_bytes) + " together; " : "") +
+                               "beside that, payloads that middlewares make and the buffers of plugins");
+        add_section("delivery", {one.route->has->text()}, out);
+        add_section("way", way, out, SIZE_MAX);
+        add_section("failure", {facts.failure}, out);
+        add_section("memory", facts.memory, out);
+        add_section("crash", facts.crash, out);
+    }
+    return out;
+}
+
+std::string explanation_json(const std::vector<route_outline>& routes, const config::known_types& types) {
+    boost::json::object all;
+    for (const route_outline& one : routes) {
+        const route_facts facts = facts_of(one, types);
+        const config::guarantee& has = *one.route->has;
+        all[one.route->definition.name] = {
+            {"enabled", one.route->is_enabled},   {"delivery", std::string{config::to_text(has.how)}},
+            {"ordered", has.is_ordered},          {"way", way_json(one.main)},
+            {"failure", facts.failure},           {"max_bytes", facts.most_bytes},
+            {"max_being_sent", facts.being_sent}, {"crash", boost::json::array(facts.crash.begin(), facts.crash.end())}};
+    }
+    return boost::json::serialize(boost::json::object{{"routes", std::move(all)}}) + '\n';
+}
+
+}  // namespace mqb::host

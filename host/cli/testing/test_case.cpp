@@ -1,0 +1,174 @@
+#include "host/cli/testing/test_case.hpp"
+
+#include "core/sha256_sum.hpp"
+#include "host/config/near_match.hpp"
+#include "host/config/test_schema.hpp"
+#include "host/cli/testing/mocks.hpp"
+
+#include <algorithm>
+
+namespace mqb::host {
+
+namespace {
+
+using config::joined;
+using config::node;
+
+std::uint64_t number_at(const node& map, std::string_view key, std::uint64_t standard = 0) {
+    return field_of(map, key).text.empty() ? standard : std::stoull(field_of(map, key).text);
+}
+
+std::string item_path(const std::string& path, std::size_t i) { return path + '[' + std::to_string(i) + ']'; }
+
+class test_reader {
+public:
+    test_reader(const node& written, std::string path, config::findings& to) : written_(written), path_(std::move(path)), to_(to) {}
+
+    test_case read(const std::vector<config::planned_route>& routes, const config::known_types& types) && {
+        out_.name = field_of(written_, "name").text;
+        out_.at = written_.at;
+        out_.until_ms = number_at(written_, "until_ms", std::stoull(*config::test_schema().items->find("until_ms")->what.standard));
+        out_.expect = written_.find("expect")->value;
+        const std::string& wanted = field_of(written_, "route").text;
+        std::vector<std::string> names;
+        for (const config::planned_route& one : routes)
+            if (names.emplace_back(one.definition.name) == wanted || (wanted.empty() && routes.size() == 1)) out_.route = &one;
+        if (!out_.route) return require_one_of(names, wanted, "route", written_.at, joined(path_, "route")), out_;
+        core::route_definition copy = out_.route->definition;
+        each_mock(copy, types,
+                  [&](core::endpoint_definition& e, mock_role role) { (role == mock_role::input ? inputs_ : outputs_).push_back(e.path); });
+        read_input();
+        for (const config::entry& one : field_of(written_, "mocks").entries) read_mock(one);
+        check_expectations(joined(path_, "expect"));
+        return std::move(out_);
+    }
+
+private:
+    void require_one_of(const std::vector<std::string>& known, const std::string& name, const std::string& kind, config::position at,
+                        const std::string& path) {
+        if (std::ranges::count(known, name) != 0) return;
+        std::string text = name.empty() ? "missing" : "there is no such " + kind + config::did_you_mean(name, known);
+        for (const std::string& one : known) text += (&one == known.data() ? "; known are " : ", ") + one;
+        to_.error(at, path, std::move(text));
+    }
+
+    void check_message(const node& one, const std::string& path) {
+        if (number_at(one, "at_ms") > out_.until_ms)
+            to_.error(one.at, joined(path, "at_ms"), "is never reached: the test ends at until_ms, " + std::to_string(out_.until_ms));
+        try {
+            (void)message_of(one);
+        } catch (const std::exception& why) { to_.error(one.at, joined(path, "metadata"), why.what()); }
+    }
+
+    void read_input() {
+        std::uint64_t last = 0;
+        for (const config::node_ptr& one : field_of(written_, "input").items) {
+            const std::string path = item_path(joined(path_, "input"), out_.input.size());
+            const test_input& made = out_.input.emplace_back(
+                test_input{one->find("from") ? field_of(*one, "from").text : inputs_.front(), number_at(*one, "at_ms", last), one});
+            require_one_of(inputs_, made.from, "input", one->at, joined(path, "from"));
+            if (made.at_ms < std::exchange(last, made.at_ms))
+                to_.error(one->at, joined(path, "at_ms"), "is before that of the message above");
+            check_message(*one, path);
+        }
+    }
+
+    void read_mock(const config::entry& mock) {
+        const std::string list = joined(joined(path_, "mocks"), mock.key);
+        require_one_of(outputs_, mock.key, "mocked output", mock.at, list);
+        std::vector<mock_answer>& all = out_.mocks[mock.key];
+        bool is_reached = true;
+        for (const config::node_ptr& one : mock.value->items) {
+            const std::string path = item_path(list, all.size());
+            const node &fail = field_of(*one, "fail"), &when = field_of(*one, "when");
+            mock_answer& made = all.emplace_back();
+            made.at = one->at;
+            made.times = number_at(*one, "times", UINT64_MAX);
+            made.delay_ms = number_at(*one, "delay_ms");
+            if (!fail.text.empty()) made.result = fail.text == "permanent" ? core::send_result::refused : core::send_result::again;
+            made.error = one->find("error") ? field_of(*one, "error").text : "the mock fails";
+            if (const config::entry* reply = one->find("reply")) check_message(*(made.reply = reply->value), joined(path, "reply"));
+            if (fail.text.empty() ? one->find("error") : one->find("reply"))
+                to_.error(one->at, path, "has either \"fail\", with its \"error\", or \"reply\"");
+            if (!is_reached) to_.error(one->at, path, "is never reached: an answer above it has neither \"when\" nor \"times\"");
+            is_reached &= !when.text.empty() || made.times != UINT64_MAX;
+            if (when.text.empty()) continue;
+            if (auto filter = core::expressions::compile(when.text, core::expressions::purpose::filter))
+                made.when = std::move(*filter);
+            else
+                to_.error(when.at, joined(path, "when"), filter.error().text, core::expressions::excerpt(when.text, filter.error()));
+        }
+    }
+
+    void check_expectations(const std::string& path) {
+        const node& expect = *out_.expect;
+        const auto check_all = [&](const node& list, const std::string& where) {
+            for (std::size_t i = 0; i < list.items.size(); ++i) check_message(*list.items[i], item_path(where, i));
+        };
+        if (expect.entries.empty()) to_.error(expect.at, path, "is empty: say what is sent, or how the messages are settled");
+        for (const config::entry& one : field_of(expect, "sent").entries) {
+            require_one_of(outputs_, one.key, "mocked output", one.at, joined(path, "sent." + one.key));
+            check_all(*one.value, joined(path, "sent." + one.key));
+        }
+        for (const char* list : {"replies", "dead_letters"}) check_all(field_of(expect, list), joined(path, list));
+        if (const config::entry* settled = expect.find("settled"); settled && settled->value->items.size() != out_.input.size())
+            to_.error(settled->at, joined(path, "settled"),
+                      "needs one word for each message of the input: " + std::to_string(out_.input.size()));
+        const core::route_definition& route = out_.route->definition;
+        if (const node& dead = field_of(expect, "dead_letters"); !dead.items.empty()) {
+            if (route.on_error != core::error_policy::dead_letter)
+                to_.error(dead.at, joined(path, "dead_letters"), "with its on_error the route has none");
+            else if (route.dead_letters.endpoint)
+                to_.error(dead.at, joined(path, "dead_letters"),
+                          "those of this route are \"sent\" to " + route.dead_letters.endpoint->path);
+        }
+    }
+
+    const node& written_;
+    const std::string path_;
+    config::findings& to_;
+    test_case out_;
+    std::vector<std::string> inputs_, outputs_;
+};
+
+}  // namespace
+
+const node& field_of(const node& map, std::string_view key) {
+    static const node nothing;
+    const config::entry* const found = map.find(key);
+    return found ? *found->value : nothing;
+}
+
+core::owned_message message_of(const node& written) {
+    core::owned_message out{""};
+    if (const config::entry* payload = written.find("payload"); payload && payload->value->what == config::shape::null)
+        out.set_no_payload();
+    else if (payload)
+        out.set_payload(payload->value->what == config::shape::scalar ? payload->value->text : config::free_json(*payload->value));
+    for (const config::entry& one : field_of(written, "metadata").entries)
+        if (one.value->what != config::shape::null) out.set(one.key, one.value->text);
+    if (const std::string& text = field_of(written, "id").text; !text.empty()) {
+        core::sha256_sum sum;
+        sum.add(text.data(), text.size());
+        std::array<std::uint8_t, 16> id;
+        std::memcpy(id.data(), sum.finish().data(), id.size());
+        out.set_id(id);
+    }
+    return out;
+}
+
+std::vector<test_case> read_tests(const config::entry& tests, const std::vector<config::planned_route>& routes,
+                                  const config::known_types& types, config::findings& to) {
+    std::vector<std::string> secrets;
+    config::validation checks{to, secrets};
+    std::vector<test_case> out;
+    for (std::size_t i = 0; i < tests.value->items.size(); ++i) {
+        const node& one = *tests.value->items[i];
+        const std::size_t before = to.error_count();
+        (void)checks.check(one, *config::test_schema().items, {one.at, item_path(tests.key, i)});
+        if (to.error_count() == before) out.push_back(test_reader{one, item_path(tests.key, i), to}.read(routes, types));
+    }
+    return out;
+}
+
+}  // namespace mqb::host

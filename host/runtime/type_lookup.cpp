@@ -1,0 +1,69 @@
+#include "host/runtime/type_lookup.hpp"
+
+#include "core/middlewares/builtin.hpp"
+#include "core/structural/fanout.hpp"
+#include "core/structural/null.hpp"
+#include "core/structural/reader.hpp"
+#include "core/structural/request.hpp"
+#include "core/structural/response.hpp"
+#include "core/structural/sequence.hpp"
+#include "core/structural/static.hpp"
+#include "core/structural/switch.hpp"
+#include "host/state/phase_mark_files.hpp"
+
+#include <filesystem>
+
+namespace mqb::host {
+
+namespace {
+
+using reasons = std::map<std::string, std::string>;
+
+// A name that nothing offers is an error of the file; one that something offers and cannot give fails its routes alone.
+template <class Factory, class Find>
+void look_up_one(const std::string& name, core::factory_registry<Factory>& known, reasons& missing, reasons& broken, Find find) {
+    if (known.find(name)) return;
+    if (auto found = find()) {
+        known.add(name, *found);
+    } else {
+        const loading::lookup_failure& failed = found.error();
+        (failed.why == loading::lookup_failure::reason::not_offered ? missing : broken).emplace(name, failed.text);
+    }
+}
+
+}  // namespace
+
+loading::plugin_catalogue open_catalogue(const plugin_options& options) {
+    loading::search_options search = loading::search_options::from_environment();
+    search.plugin_dirs.assign(options.dirs.begin(), options.dirs.end());
+    search.plugin_files.assign(options.files.begin(), options.files.end());
+    std::error_code failed;
+    const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", failed);
+    loading::describer children = failed ? loading::describer{} : loading::describer{{self.string(), loading::describe_argument}};
+    return {std::move(search), std::make_shared<loading::plugin_services>(), std::move(children)};
+}
+
+void add_built_in(config::known_types& to) {
+    to.endpoints.add("null", std::make_shared<core::null_factory>());
+    to.endpoints.add("static", std::make_shared<core::static_factory>());
+    to.endpoints.add("fanout", std::make_shared<core::fanout_factory>());
+    to.endpoints.add("reader", std::make_shared<core::reader_factory>());
+    to.endpoints.add("request", std::make_shared<core::request_factory>());
+    to.endpoints.add("response", std::make_shared<core::response_factory>());
+    to.endpoints.add("sequence", std::make_shared<core::sequence_factory>(std::make_shared<state::phase_mark_files>()));
+    to.endpoints.add("switch", std::make_shared<core::switch_factory>());
+    core::add_builtin(to.middlewares);
+}
+
+void look_up(const config::type_names& names, loading::plugin_catalogue& in, config::known_types& to) {
+    for (const std::string& name : names.endpoints)
+        look_up_one(name, to.endpoints, to.missing_endpoints, to.broken_endpoints, [&] { return in.find_endpoint(name); });
+    for (const std::string& name : names.middlewares)
+        look_up_one(name, to.middlewares, to.missing_middlewares, to.broken_middlewares, [&] { return in.find_middleware(name); });
+    for (const std::string& name : names.handlers)
+        look_up_one(name, to.handlers, to.missing_handlers, to.broken_handlers, [&] { return in.find_handler(name); });
+    for (const std::string& name : names.stores)
+        look_up_one(name, to.stores, to.missing_stores, to.broken_stores, [&] { return in.find_store(name); });
+}
+
+}  // namespace mqb::host
