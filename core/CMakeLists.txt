@@ -108,15 +108,9 @@ add_library(mqb_core STATIC
     reconnect/reconnecting_store.cpp
     route.cpp
     route/route_chain.cpp
-    route/route_lag.cpp
-    route/route_ending.cpp route/route_flush.cpp
-    route/route_making.cpp
-    route/route_reading.cpp
-    route/route_sending.cpp
-    route/route_settling.cpp
+    route/route_flow.cpp
     route/route_worker.cpp
-    route/route_loop.cpp
-    route/route_state.cpp
+    route/route_lifecycle.cpp
     sha256_sum.cpp
     source_lag.cpp
     stateful/aggregate.cpp

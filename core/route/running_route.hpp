@@ -94,7 +94,7 @@ private:
         bool pending = false;
     };
 
-    // route_loop.cpp: the life of a route
+    // Lifecycle (route_lifecycle.cpp)
     static boost::asio::awaitable<void> run(std::shared_ptr<running_route> self);
     boost::asio::awaitable<bool> make_chains();
     boost::asio::awaitable<bool> make_the_output();
@@ -136,7 +136,7 @@ private:
     void leave_behind();
     void finish();
 
-    // route_reading.cpp
+    // Receiving (route_flow.cpp)
     bool read();
     void poll_after(std::chrono::nanoseconds pause);
     void received(status answer);
@@ -147,12 +147,12 @@ private:
     void update_bytes() noexcept;
     flight& take_flight();
 
-    // route_lag.cpp
+    // Source lag (route_lifecycle.cpp)
     void ask_the_source();
     void lag_told(status answer);
     void answer_lag(std::optional<source_lag> now);
 
-    // route_sending.cpp
+    // Sending (route_flow.cpp)
     bool send_next();
     [[nodiscard]] flight* next_for(route_slot& s);
     void let_go_of_again();
@@ -165,7 +165,7 @@ private:
     void tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what);
     [[nodiscard]] failure_note note_of(const flight& f, std::uint32_t k) const;
 
-    // route_flush.cpp
+    // Flushing (route_flow.cpp)
     [[nodiscard]] bool is_flushing() const noexcept;
     [[nodiscard]] bool is_flush_pending() const noexcept;
     void set_up_flush(flushing& f, publisher& to, const char* path);
@@ -175,7 +175,7 @@ private:
     boost::asio::awaitable<void> finish(std::vector<flushing*> all);
     [[nodiscard]] bool can_answer(const flushing& f) const;
 
-    // route_settling.cpp
+    // Settling (route_flow.cpp)
     void add_responses(flight& f);
     void settle(flight& f);
     void settled(flight& f, status answer);

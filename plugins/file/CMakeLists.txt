@@ -3,7 +3,7 @@ find_package(Boost 1.81 REQUIRED COMPONENTS json)
 add_library(file_parts OBJECT
     base64.cpp formats/batch_packer.cpp input/block.cpp formats/byte_pieces.cpp config.cpp input/consumer.cpp formats/csv/csv_cell.cpp formats/csv/csv_dialect.cpp formats/csv/csv_file_header.cpp
     formats/csv/csv_header.cpp formats/csv/csv_reader.cpp formats/csv/csv_row_end.cpp formats/csv/csv_type.cpp formats/csv/csv_writer.cpp encryption_config.cpp formats/envelope_reader.cpp formats/envelope_writer.cpp
-    file_look.cpp file_name.cpp input/file_order.cpp input/file_start.cpp input/followed_path.cpp input/followed_path_cut.cpp input/followed_path_start.cpp
+    file_look.cpp file_name.cpp input/file_order.cpp input/file_start.cpp input/followed_path.cpp
     checkpoint/group_position.cpp held_file.cpp input/input_file.cpp input/intake.cpp formats/json/json_check.cpp formats/json/json_delimiter.cpp formats/json/json_leaves.cpp formats/json/json_string.cpp
     formats/json/json_walk.cpp formats/line_splitter.cpp input/matched_files.cpp output/output_claim.cpp output/output_file.cpp formats/packed_input.cpp formats/packing.cpp output/part_directory.cpp
     output/part_sender.cpp input/path_pattern.cpp output/periodic_sync.cpp checkpoint/place_table.cpp formats/plain_envelope.cpp output/publisher.cpp checkpoint/read_mark.cpp formats/record_writer.cpp

@@ -1,0 +1,576 @@
+// route_flow: how running_route receives, sends, settles and flushes batches.
+#include "core/route/running_route.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace mqb::core {
+
+// How a route gets its batches.
+
+namespace {
+constexpr std::chrono::nanoseconds first_pause = std::chrono::milliseconds{50};
+constexpr std::chrono::nanoseconds longest_pause = std::chrono::seconds{5};
+}  // namespace
+
+bool running_route::has_nothing_unsettled() const noexcept {
+    return ready_.empty() && queued_ == 0 && under_way_ == 0 && input_->book->is_empty();
+}
+
+bool running_route::may_read() const noexcept {
+    if (stopping_) return !receive_.pending && !has_read_last_ && !failing_ && !is_late_ && links_.would_lose();
+    if (receive_.pending || poll_.pending || paused_) return false;
+    // One batch is read ahead of what can be sent at once.
+    const std::size_t at_once = window_ * slots_.size();
+    if (ready_.size() + queued_ + under_way_ > (definition_.order_by && !joins_ ? 2 * at_once : at_once)) return false;
+    const bool has_due = input_->book->has_due() || links_.hold_messages();
+    if (input_ended_) return has_due;
+    if (waits_for_empty_) return has_due || has_nothing_unsettled();
+    // What fills the budget may wait in a middleware, such as the rest of a packed message. If not, the ledger holds the receive.
+    const bool is_idle = !input_->middlewares.empty() && ready_.size() + queued_ + under_way_ == 0;
+    return has_due || is_idle || input_->book->has_room_for_bytes();
+}
+
+bool running_route::read() {
+    if (!may_read()) return false;
+    has_read_last_ = stopping_;
+    receive_.max_messages = definition_.batch_size;
+    receive_.max_bytes = input_->book->room_for(definition_.batch_bytes);
+    if (!input_->middlewares.empty() && !input_->book->has_room_for_bytes())
+        receive_.max_bytes = std::min(definition_.batch_bytes, definition_.max_in_flight_bytes);
+    receive_.drain = drains();
+    receive_.texts.clear();
+    asked_when_empty_ = has_nothing_unsettled();
+    received_when_asked_ = counters_.received.get();
+    receive_.pending = true;
+    const status answer = input_->top().receive(receive_);
+    if (answer == status::pending) return false;
+    receive_.pending = false;
+    received(answer);
+    return true;
+}
+
+void running_route::received(status answer) {
+    if (answer == status::ok && receive_.batch) {
+        quiet_errors_ = 0;
+        waits_for_empty_ = false;
+        take_off();
+        update_bytes();
+        return;
+    }
+    switch (answer) {
+        case status::ok: poll_after(definition_.empty_batch_delay); return;
+        case status::cancelled:
+            if (stopping_ || paused_ || empties_) return;
+            [[fallthrough]];
+        case status::retry:
+        case status::pending:
+        case status::disconnected: break;
+        case status::end:
+            // What a middleware has taken out in between may come back, too.
+            if (!drains() || (asked_when_empty_ && received_when_asked_ == counters_.received.get()))
+                input_ended_ = true;
+            else
+                waits_for_empty_ = true;
+            return;
+        case status::bad_config:
+        case status::rejected:
+        case status::unsupported: {
+            const auto text = receive_.texts.best(whole_call);
+            fail(definition_.input.path + ": " + (text.empty() ? "cannot be read: " + std::string{to_text(answer)} : std::string{text}));
+            return;
+        }
+    }
+    const auto text = receive_.texts.best(whole_call);
+    if (quiet_errors_ == 0) log_.write(log_level::warning, definition_.name, definition_.input.path, text.empty() ? to_text(answer) : text);
+    const auto doubled = first_pause * (std::uint64_t{1} << std::min<std::uint32_t>(quiet_errors_++, 7));
+    poll_after(std::min<std::chrono::nanoseconds>(doubled, longest_pause));
+}
+
+void running_route::take_off() {
+    if (definition_.order_by && slots_.size() > 1) return divide();
+    flight& f = take_flight();
+    f.batch = receive_.batch;
+    f.messages = receive_.messages;
+    f.unsettled = receive_.messages.count;
+    ready_.push_back(&f);
+}
+
+// Each message goes to the slot of its key, so that those of one key stay in order.
+void running_route::divide() {
+    auto share = std::make_shared<shared_batch>();
+    share->batch = receive_.batch;
+    const std::uint64_t sequence = next_sequence_++;
+    std::vector<flight*> parts(slots_.size(), nullptr);
+    for (std::uint32_t i = 0; i < receive_.messages.count; ++i) {
+        const std::size_t n = definition_.order_by(receive_.messages[i]) % slots_.size();
+        if (!parts[n]) {
+            parts[n] = &take_flight();
+            parts[n]->sequence = sequence;
+            parts[n]->batch = receive_.batch;
+            parts[n]->share = share;
+            parts[n]->messages = receive_.messages;
+            parts[n]->unsettled = 0;
+            ++share->flights;
+            slots_[n].queue.push_back(parts[n]);
+            ++queued_;
+        }
+        flight& f = *parts[n];
+        f.index.push_back(i);
+        f.again.push_back(receive_.messages.copy(i));
+        ++f.unsettled;
+    }
+}
+
+void running_route::update_bytes() noexcept { bytes_in_flight_.add(input_->book->bytes() - bytes_in_flight_.get()); }
+
+void running_route::poll_after(std::chrono::nanoseconds pause) {
+    poll_.pending = true;
+    clock_.wait_until(later(clock_.now_steady(), static_cast<std::uint64_t>(pause.count())), poll_);
+}
+
+flight& running_route::take_flight() {
+    flight& f = flights_.take([this](flight& made) {
+        made.route = this;
+        made.send.self = made.settle.self = made.timer.self = &made;
+        made.send.done = [](call& c, status answer) noexcept {
+            flight& its = *static_cast<flight::send_part&>(c).self;
+            its.route->sent(its, answer);
+        };
+        if (wants_replies_)
+            made.send.answer = [](send_call& c, std::uint32_t i, const message& response) {
+                static_cast<flight::send_part&>(c).self->responses.emplace_back(i, owned_message{response});
+            };
+        made.settle.done = [](call& c, status answer) noexcept {
+            flight& its = *static_cast<flight::settle_part&>(c).self;
+            its.route->settled(its, answer);
+        };
+        made.timer.deliver = [](mail& m) noexcept {
+            flight& its = *static_cast<flight::pause&>(m).self;
+            its.timer.pending = false;
+            if (its.route->keeps_order_) return;  // the loop starts it, in its turn
+            if (its.timer.was_cancelled || its.route->failing_ || its.route->hurries_)
+                its.route->let_go(its);
+            else
+                its.route->start_send(its);
+        };
+    });
+    f.at = flight::stage::ready;
+    f.sequence = next_sequence_++;
+    f.slot = nullptr;
+    f.tries = 0;
+    f.first_failed_at = 0;
+    f.index.clear();
+    f.again.clear();
+    f.tried.clear();
+    return f;
+}
+
+// How a route sends its batches, and what the outcomes mean.
+
+namespace {
+constexpr std::uint64_t quiet_ns = 5'000'000'000;  // between two log lines about messages that come again
+
+text_view reason_of(std::uint64_t what) noexcept {
+    constexpr std::string_view reasons[] = {"", "filtered", "duplicate", "discarded", "dead_lettered"};
+    const std::string_view reason = what < std::size(reasons) ? reasons[what] : "";
+    return {reason.data(), reason.size()};
+}
+}  // namespace
+
+flight* running_route::next_for(route_slot& s) {
+    flight* f = nullptr;
+    if (!s.queue.empty()) {
+        f = s.queue.front();
+        s.queue.pop_front();
+        --queued_;
+    } else if (!ready_.empty()) {
+        f = ready_.front();
+        ready_.pop_front();
+    }
+    return f;
+}
+
+bool running_route::send_next() {
+    bool moved = false;
+    if (failing_ || is_late_)
+        let_go_of_all();
+    else if (hurries_)
+        let_go_of_again();
+    while (!go_on_.empty()) {
+        flight& f = *go_on_.front();
+        go_on_.pop_front();
+        moved = true;
+        start_send(f);
+    }
+    while (may_send() && !again_.empty()) {
+        flight& f = *again_.front();
+        again_.pop_front();
+        moved = true;
+        start_send(f);
+    }
+    const auto has_room = [this] { return under_way_ + links_.settling() < window_ * slots_.size(); };
+    for (route_slot& s : slots_)
+        while (s.busy < (joins_ && s.failed ? 1 : window_) && has_room() && may_send()) {
+            flight* f = next_for(s);
+            if (!f) break;
+            moved = true;
+            begin_send(*f, s);
+        }
+    if (under_way_ && may_flush_ && !failing_ && !is_late_ && is_flushing())
+        for (route_slot& s : slots_)
+            if (s.busy && s.flush.is_new) flush(s.flush);
+    return moved;
+}
+
+// Where the order of what is sent again is kept: after something has come back everything else that was started comes back too, as far
+// as it is of the same lanes, and only then all of it is started again, in order.
+bool running_route::may_send() {
+    if (gathers_) gathers_ = sending_ != 0 || std::ranges::any_of(again_, [](const flight* f) { return f->timer.pending; });
+    return !gathers_;
+}
+
+void running_route::let_go_of_again() {
+    for (std::size_t i = 0; i < again_.size();) {
+        flight& f = *again_[i];
+        if (f.timer.pending) {
+            ++i;
+            continue;
+        }
+        again_.erase(again_.begin() + static_cast<std::ptrdiff_t>(i));
+        let_go(f);
+    }
+}
+
+void running_route::let_go_of_all() {
+    let_go_of_again();
+    for (flight* f : std::exchange(go_on_, {})) let_go(*f);
+    const auto let_go_unsent = [this](flight& f) {
+        ++under_way_;
+        let_go(f);
+    };
+    for (flight* f : std::exchange(ready_, {})) let_go_unsent(*f);
+    for (route_slot& s : slots_)
+        for (flight* f : std::exchange(s.queue, {})) {
+            --queued_;
+            let_go_unsent(*f);
+        }
+}
+
+void running_route::begin_send(flight& f, route_slot& s) {
+    f.slot = &s;
+    ++s.busy;
+    ++under_way_;
+    if (gate_) gate_->begin(s.number, f.sequence);
+    // One by one, the batch is a part from the start.
+    if (one_by_one_ && f.index.empty() && f.messages.count > 1)
+        for (std::uint32_t i = 0; i < f.messages.count; ++i) {
+            f.index.push_back(i);
+            f.again.push_back(f.messages.copy(i));
+        }
+    start_send(f);
+}
+
+void running_route::start_send(flight& f) {
+    f.at = flight::stage::sending;
+    f.responses.clear();
+    ++sending_;
+    hold(f.slot->flush);
+    f.send.messages = f.index.empty() ? f.messages : message_list{std::span<const message>{f.again}};
+    if (one_by_one_) f.send.messages.count = std::min(f.send.messages.count, 1u);
+    f.outcomes.assign(f.send.messages.count, outcome{});
+    f.send.outcomes = list<outcome>{f.outcomes};
+    f.send.texts.clear();
+    const status answer = f.slot->top->send(f.send);
+    if (answer != status::pending) sent(f, answer);
+}
+
+void running_route::sent(flight& f, status answer) {
+    --sending_;
+    f.slot->flush.holds = true;
+    const std::uint32_t n = f.send.messages.count;
+    const bool whole = f.index.empty();
+    if (whole && f.responses.empty() && std::ranges::all_of(f.outcomes, [](const outcome& o) { return o.delivered(); })) {
+        if (is_in_trouble_) set_trouble({});
+        f.settle.entries = acks_.range(0, n);
+        f.unsettled = 0;
+        settle(f);
+        return;
+    }
+    f.entries.clear();
+    flight::remainder left;
+    std::string_view why_left;
+    for (std::uint32_t k = 0; k < n; ++k) {
+        const std::size_t before = left.index.size();
+        decide(f, k, left);
+        if (why_left.empty() && left.index.size() != before) why_left = f.send.texts.best(k);
+    }
+    const std::size_t failed = left.index.size();
+    const bool has_progress = failed == 0 || left.index.front() != f.batch_index(0);
+    for (std::uint32_t k = n; k < f.index.size(); ++k) left.add(f.index[k], f.tries_of(k));
+    add_responses(f);
+    const std::string& path = definition_.output.path;
+    const bool is_undone =
+        f.entries.size() != n || std::ranges::any_of(f.entries, [](const settle_entry& e) { return e.what == disposition::nack; });
+    if (answer == status::bad_config || (is_undone && (answer == status::rejected || answer == status::unsupported))) {
+        const auto text = f.send.texts.best(whole_call);
+        fail(path + ": " + (text.empty() ? "cannot be written: " + std::string{to_text(answer)} : std::string{text}));
+    }
+    if (is_in_trouble_ && !is_undone) set_trouble({});
+    if (failed && f.first_failed_at == 0) {
+        f.first_failed_at = clock_.now_wall();
+        ++f.slot->failed;
+    }
+    if (failed) tell_comes_again(why_left, failed, "sent again");
+    if (keeps_order_ && failed) gathers_ = true;
+    if (has_progress) f.tries = 0;
+    f.again.clear();
+    f.index = std::move(left.index);
+    f.tried = std::move(left.tried);
+    for (std::uint32_t i : f.index) f.again.push_back(f.messages.copy(i));
+    f.goes_on = failed == 0;
+    f.send.delay_ns = left.not_before_ns;
+    f.unsettled -= static_cast<std::uint32_t>(f.entries.size());
+    f.settle.entries = list<const settle_entry>{f.entries};
+    if (f.entries.empty())
+        after_settle(f);
+    else
+        settle(f);
+}
+
+// What becomes of message `k` of the present send: an entry for the input, or one of those that are left to be sent again from here.
+void running_route::decide(flight& f, std::uint32_t k, flight::remainder& left) {
+    const outcome& o = f.outcomes[k];
+    settle_entry e;
+    e.index = f.batch_index(k);
+    const auto text = f.send.texts.best(k);
+    const auto give_up_on = [&](death why) {
+        if (!can_reject_) {
+            fail(definition_.output.path + ": refused a message" + (text.empty() ? std::string{} : ": " + std::string{text}));
+            left.add(e.index, 0);
+            return;
+        }
+        failure_note note = note_of(f, k);
+        note.why = why;
+        input_->book->note(f.messages[e.index], std::move(note));
+        e.what = disposition::reject;
+        e.reason = {text.data(), text.size()};
+        f.entries.push_back(e);
+    };
+    switch (o.sent()) {
+        case send_result::done:
+            e.reason = reason_of(o.number);
+            f.entries.push_back(e);
+            return;
+        case send_result::refused: return give_up_on(death::refused);
+        case send_result::give_back:
+            if (!can_nack_) break;
+            e.what = disposition::nack;
+            e.delay_ns = o.number;
+            e.reason = {given_back.data(), given_back.size()};
+            f.entries.push_back(e);
+            return;
+        case send_result::unsent:
+        case send_result::again:
+        case send_result::uncertain: break;
+    }
+    const bool was_tried = o.sent() != send_result::unsent;
+    if (in_place_ || !can_nack_) {
+        const std::uint32_t tries = f.tries_of(k) + (was_tried ? 1 : 0);
+        if (was_tried && definition_.max_deliveries && tries >= definition_.max_deliveries) return give_up_on(death::max_deliveries);
+        left.add(e.index, tries);
+        if (o.sent() == send_result::again) left.not_before_ns = std::max(left.not_before_ns, o.number);
+        return;
+    }
+    if (was_tried) tell_comes_again(text, 1, "presented again");
+    input_->book->note(f.messages[e.index], note_of(f, k));
+    e.what = disposition::nack;
+    e.delay_ns = o.sent() == send_result::again ? o.number : 0;
+    e.reason = {text.data(), text.size()};
+    f.entries.push_back(e);
+}
+
+failure_note running_route::note_of(const flight& f, std::uint32_t k) const {
+    const outcome& o = f.outcomes[k];
+    failure_note note;
+    note.endpoint = definition_.output.path;
+    note.error = f.send.texts.best(k);
+    note.attempts = o.sent() == send_result::unsent ? 0 : f.tries_of(k) + 1;
+    note.first_at = note.last_at = clock_.now_wall();
+    if (f.tries_of(k) > 0 && f.first_failed_at != 0) note.first_at = f.first_failed_at;
+    note.may_have_arrived = o.sent() == send_result::uncertain || (o.flags & was_uncertain) != 0;
+    return note;
+}
+
+// Not for each message: an output that is down for an hour would fill the log.
+void running_route::tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what) {
+    if (failing_ || is_late_) return;
+    const std::uint64_t now = clock_.now_steady();
+    set_trouble(definition_.output.path + ": " + (text.empty() ? "messages come back" : std::string{text}));
+    if (told_at_ns_ != 0 && now - told_at_ns_ < quiet_ns) return;
+    told_at_ns_ = now;
+    log_.write(log_level::warning, definition_.name, definition_.output.path,
+               (how_many == 1 ? "a message" : std::to_string(how_many) + " messages") + " will be " + std::string{what} +
+                   (text.empty() ? std::string{} : ": " + std::string{text}));
+}
+
+// How a route tells its input what became of a batch.
+
+namespace {
+
+std::chrono::nanoseconds pause_of(std::uint32_t tries) {
+    const auto doubled = first_pause * (std::uint64_t{1} << std::min<std::uint32_t>(tries, 7));
+    return std::min<std::chrono::nanoseconds>(doubled, longest_pause);
+}
+}  // namespace
+
+void running_route::add_responses(flight& f) {
+    for (const auto& [k, response] : f.responses) {
+        const std::uint32_t wanted = f.batch_index(k);
+        auto e = std::ranges::find(f.entries, wanted, &settle_entry::index);
+        if (e == f.entries.end() || (e->what != disposition::ack && e->what != disposition::reply)) continue;
+        e->what = disposition::reply;
+        e->reply = &response.get();
+        e->reason = {};
+    }
+}
+
+void running_route::settle(flight& f) {
+    f.at = flight::stage::settling;
+    f.settle.batch = f.batch;
+    f.settled.assign(f.settle.entries.count, outcome{});
+    f.settle.outcomes = list<outcome>{f.settled};
+    const status answer = input_->top().settle(f.settle);
+    if (answer != status::pending) settled(f, answer);
+}
+
+void running_route::settled(flight& f, status answer) {
+    f.responses.clear();
+    // The ledger accepts everything at once; only a middleware above it can say otherwise, and then the message comes again.
+    const auto is_accepted = [](const outcome& o) { return o.settled() == settle_result::ok; };
+    if (answer != status::ok || (!input_->middlewares.empty() && !std::ranges::all_of(f.settled, is_accepted)))
+        log_.write(log_level::warning, definition_.name, definition_.input.path, "a settlement was not accepted");
+    after_settle(f);
+}
+
+void running_route::after_settle(flight& f) {
+    if (f.unsettled == 0 || failing_ || is_late_ || (hurries_ && !f.goes_on)) return let_go(f);
+    if (!f.goes_on) return send_again(f);
+    f.at = flight::stage::pausing;
+    go_on_.push_back(&f);
+}
+
+void running_route::send_again(flight& f) {
+    f.at = flight::stage::pausing;
+    f.timer.pending = true;
+    // What only came back because of something before it has no pause of its own: it waits for that anyway.
+    const bool follows = keeps_order_ && flights_.any([&](const flight& x) {
+        return &x != &f && x.sequence < f.sequence && (x.at == flight::stage::sending || x.at == flight::stage::pausing);
+    });
+    const bool was_tried = std::ranges::any_of(f.outcomes, [](const outcome& o) { return o.sent() != send_result::unsent; });
+    std::uint64_t pause = f.send.delay_ns;
+    if (was_tried || !follows) pause = std::max(pause, static_cast<std::uint64_t>(pause_of(f.tries++).count()));
+    clock_.wait_until(later(clock_.now_steady(), pause), f.timer);
+    if (keeps_order_) again_.insert(std::ranges::find_if(again_, [&](const flight* x) { return x->sequence > f.sequence; }), &f);
+}
+
+// Ends a flight. What it has not settled comes again from the source.
+void running_route::let_go(flight& f) {
+    f.at = flight::stage::done;
+    if (f.slot) {
+        --f.slot->busy;
+        if (f.first_failed_at != 0) --f.slot->failed;
+        if (gate_) gate_->end(f.slot->number);
+    }
+    if (!f.share || --f.share->flights == 0) input_->top().free_batch(f.batch);
+    f.share.reset();
+    f.slot = nullptr;
+    f.batch = nullptr;
+    f.messages = {};
+    f.responses.clear();
+    --under_way_;
+    flights_.give_back(f);
+    update_bytes();
+}
+
+// Empty sends, and what it means when one fails. What an output holds back behind DONE is acknowledged already: if it
+// cannot be finished, it may be lost, and the route says so.
+
+namespace {
+constexpr std::uint64_t first_pause_ns = 50'000'000, longest_pause_ns = 1'000'000'000;
+}
+
+void running_route::set_up_flush(flushing& f, publisher& to, const char* path) {
+    f.self = this;
+    f.to = &to;
+    f.path = path;
+    f.done = [](call& c, status answer) noexcept {
+        auto& ended = static_cast<flushing&>(c);
+        ended.self->flushed(ended, answer);
+    };
+}
+
+// Whoever holds messages back ends that now: nothing more comes for the time being.
+bool running_route::is_flushing() const noexcept {
+    return input_ended_ || waits_for_empty_ || stopping_ || paused_ || input_->book->leaf_is_at_end();
+}
+
+bool running_route::is_flush_pending() const noexcept {
+    return dead_flush_.pending || std::ranges::any_of(slots_, [](const route_slot& s) { return s.flush.pending; });
+}
+
+void running_route::flush(flushing& f) {
+    if (f.pending) return;
+    f.holds = f.is_new = false;
+    f.messages = {};
+    f.outcomes = {};
+    f.texts.clear();
+    f.pending = true;
+    const status answer = f.to->send(f);
+    if (answer != status::pending) flushed(f, answer);
+}
+
+void running_route::flushed(flushing& f, status answer) {
+    f.pending = false;
+    f.answer = answer;
+    if (answer == status::ok || answer == status::unsupported || answer == status::end) return;
+    f.holds = true;
+    if (answer != status::bad_config) return;
+    const auto text = f.texts.best(whole_call);
+    fail(std::string{f.path} + ": " + (text.empty() ? "cannot finish what it holds" : std::string{text}));
+}
+
+// The last empty sends: again and again until the first deadline, unless the answer is that it can never be.
+boost::asio::awaitable<void> running_route::finish(std::vector<flushing*> all) {
+    const auto is_unfinished = [this](const flushing* f) {
+        return f->holds && f->answer != status::bad_config && f->answer != status::rejected && can_answer(*f);
+    };
+    for (flushing* f : all) f->answer = status::pending;
+    backoff pauses{first_pause_ns, longest_pause_ns};
+    while (!is_late_ && std::ranges::any_of(all, is_unfinished)) {
+        for (flushing* f : all)
+            if (is_unfinished(f)) flush(*f);
+        while (!is_too_late_ && is_flush_pending()) co_await until_mail();
+        if (is_late_ || std::ranges::none_of(all, is_unfinished)) break;
+        poll_after(std::chrono::nanoseconds{pauses.next()});
+        while (poll_.pending && !is_late_) co_await until_mail();
+        if (poll_.pending) clock_.cancel(poll_);
+    }
+    for (const flushing* f : all) {
+        if (!f->holds || f->pending) continue;
+        const auto text = f->answer == status::pending ? "the time was over" : f->texts.best(whole_call);
+        const std::string why = "could not finish what it holds: " + std::string{text.empty() ? to_text(f->answer) : text};
+        if (f->answer != status::pending && can_answer(*f))
+            fail(std::string{f->path} + ": " + why);
+        else
+            log_.write(log_level::warning, definition_.name, f->path, why);
+    }
+}
+
+// Whose connection was lost could not be asked; most have nothing to answer. An outage at the end is no failure by itself.
+bool running_route::can_answer(const flushing& f) const {
+    if (f.answer != status::cancelled) return true;
+    return links_.are_connected() && (&f == &dead_flush_ || output_->link->is_connected());
+}
+
+}  // namespace mqb::core

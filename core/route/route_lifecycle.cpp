@@ -1,0 +1,878 @@
+// route_lifecycle: running_route from its creation to its final status.
+#include "core/route/running_route.hpp"
+
+#include "core/ledger/endpoint_dead_letters.hpp"
+#include "core/route/nested_chain.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/deferred.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
+
+#include <time.h>
+
+#include <algorithm>
+#include <exception>
+#include <utility>
+
+namespace mqb::core {
+
+// The life of a route: make, connect, move, come to rest, close.
+
+namespace {
+// A route that always has something to do lets the others of its thread run after so long.
+constexpr std::uint64_t longest_turn_ns = 4'000'000;
+
+// Some milliseconds coarse, and a few nanoseconds cheap.
+std::uint64_t coarse_now() noexcept {
+    timespec t{};
+    ::clock_gettime(CLOCK_MONOTONIC_COARSE, &t);
+    return static_cast<std::uint64_t>(t.tv_sec) * 1'000'000'000 + static_cast<std::uint64_t>(t.tv_nsec);
+}
+}  // namespace
+
+running_route::running_route(route_definition definition, const route_environment& in)
+    : definition_(std::move(definition)), in_(in), log_(in.log), own_clock_(in.clock_for(box_)), since_(std::chrono::system_clock::now()),
+      started_(std::chrono::steady_clock::now()) {
+    receive_.self = this;
+    receive_.done = [](call& c, status answer) noexcept {
+        auto& r = static_cast<receiving&>(c);
+        r.pending = false;
+        r.self->received(answer);
+    };
+    poll_.self = deadline_.self = startup_.self = this;
+    startup_.deliver = [](mail& m) noexcept {
+        auto& t = static_cast<route_timer&>(m);
+        t.pending = false;
+        running_route& self = *t.self;
+        if (t.was_cancelled || self.is_connected_ || self.failing_) return;
+        self.fail("not connected within " + std::to_string(self.definition_.startup_timeout->count()) + " ms" +
+                  (self.lost_cause_.empty() ? "" : ": " + self.lost_cause_));
+    };
+    poll_.deliver = [](mail& m) noexcept { static_cast<route_timer&>(m).pending = false; };
+    deadline_.deliver = [](mail& m) noexcept {
+        auto& t = static_cast<route_timer&>(m);
+        running_route& self = *t.self;
+        t.pending = false;
+        if (t.was_cancelled) return;
+        if (self.is_late_) {
+            self.is_too_late_ = true;
+            return;
+        }
+        self.is_late_ = true;
+        self.cancel_what_is_in_flight();
+        self.set_deadline();
+    };
+    wake_.deliver = [](mail& m) noexcept { static_cast<wake_up&>(m).posted = false; };
+}
+
+running_route::~running_route() = default;
+
+void running_route::start(std::function<void()> on_ended) {
+    on_ended_ = std::move(on_ended);
+    started_ = std::chrono::steady_clock::now();
+    boost::asio::co_spawn(in_.executor, run(shared_from_this()), boost::asio::detached);
+}
+
+void running_route::stop() {
+    stop_requested_ = true;
+    if (!wake_.posted.exchange(true)) box_.put(wake_);
+}
+
+void running_route::pause() {
+    pause_requested_ = true;
+    if (!wake_.posted.exchange(true)) box_.put(wake_);
+}
+
+void running_route::resume() {
+    pause_requested_ = false;
+    if (!wake_.posted.exchange(true)) box_.put(wake_);
+}
+
+boost::asio::awaitable<void> running_route::run(std::shared_ptr<running_route> self) {
+    bool clean = false;
+    try {
+        const bool made = co_await self->make_chains();
+        if (made) {
+            const bool connected = co_await self->connect_all();
+            if (connected && !self->definition_.connect_only) co_await self->move_messages();
+            clean = co_await self->come_to_rest();
+        } else {
+            self->stop_links();
+            clean = self->stuck_.empty();
+        }
+        if (clean) clean = co_await self->close_all();
+    } catch (const std::exception& e) { self->fail(std::string{"internal error: "} + e.what()); }
+    if (!clean) self->leave_behind();
+    self->finish();
+}
+
+// What could not be made now may be made later, unless its configuration is wrong. False: not any more.
+boost::asio::awaitable<bool> running_route::pause_after(failure why, std::uint64_t pause_ns) {
+    if (why.what == status::bad_config || stop_requested_) {
+        if (why.what == status::bad_config) fail(std::move(why.text));
+        co_return false;
+    }
+    log_.write(log_level::warning, definition_.name, {}, why.text);
+    lost_cause_ = std::move(why.text);
+    update_state();
+    poll_.pending = true;
+    const std::uint64_t until = later(clock_.now_steady(), pause_ns);
+    note_next_try(until);
+    clock_.wait_until(until, poll_);
+    while (poll_.pending) {
+        co_await until_mail();
+        if (poll_.pending && (stop_requested_ || failing_)) clock_.cancel(poll_);
+    }
+    co_return !stop_requested_ && !failing_;
+}
+
+// The output first: nothing is read before it can be written.
+boost::asio::awaitable<bool> running_route::connect_all() {
+    bool connected = co_await connect_one(nullptr, output_->link.get(), definition_.output.path);
+    for (auto& m : output_->middlewares)
+        if (connected) connected = co_await connect_one(nullptr, m.get(), definition_.output.path);
+    for (auto& slot : slots_)
+        if (connected && slot.worker) connected = co_await connect_one(nullptr, slot.top, definition_.output.path);
+    if (connected && dead_target_) connected = co_await connect_one(nullptr, dead_target_.get(), dead_letters_path);
+    if (connected) connected = co_await connect_one(input_->book.get(), nullptr, definition_.input.path);
+    for (auto& m : input_->middlewares)
+        if (connected) connected = co_await connect_one(m.get(), nullptr, definition_.input.path);
+    if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
+    if (connected && definition_.connect_only) connected = co_await ask_permissions(consumer_side);
+    is_connected_ = connected;
+    if (startup_.pending) clock_.cancel(startup_);
+    if (connected) lost_cause_.clear();
+    update_state();
+    co_return connected;
+}
+
+boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* p, const std::string& path) {
+    auto connecting = std::make_unique<awaited>();
+    connecting->ends_with(c ? c->connect(*connecting) : p->connect(*connecting));
+    bool has_cancelled = false;
+    while (!connecting->ended && !is_too_late_) {
+        const bool gives_up = failing_ && !has_cancelled;
+        if ((stop_requested_ && !stopping_) || gives_up) {
+            begin_stopping();
+            has_cancelled = true;
+            c ? c->cancel(*connecting) : p->cancel(*connecting);
+        }
+        if (!connecting->ended) co_await until_mail();
+    }
+    if (!connecting->ended) {
+        fail(path + ": connect did not come back");
+        (void)connecting.release();  // the plugin may still complete it
+        co_return false;
+    }
+    if (connecting->answer == status::ok || connecting->answer == status::unsupported) co_return !failing_ && !stopping_;
+    if (!stopping_) {
+        const auto text = connecting->texts.best(whole_call);
+        fail(path + ": " + (text.empty() ? "cannot connect: " + std::string{to_text(connecting->answer)} : std::string{text}));
+    }
+    co_return false;
+}
+
+bool running_route::is_over() const noexcept {
+    if (is_too_late_) return true;
+    if (receive_.pending || is_flush_pending() || !ready_.empty() || queued_ != 0 || under_way_ != 0) return false;
+    return stopping_ || (input_ended_ && input_->book->is_empty() && !links_.hold_messages());
+}
+
+boost::asio::awaitable<void> running_route::move_messages() {
+    {
+        std::lock_guard lock{mutex_};
+        answers_lag_ = true;
+    }
+    for (;;) {
+        box_.deliver_all();
+        look_at_requests();
+        const bool has_read = read();
+        const bool has_sent = send_next();
+        update_bytes();
+        if (!lost_cause_.empty()) note_next_try();  // a link that was lost decides when after it has said so
+        if (is_over()) co_return;
+        if (paused_) look_if_quiet();
+        if (!has_read && !has_sent && !box_.has_mail())
+            co_await until_mail();
+        else if (coarse_now() - turn_began_ns_ >= longest_turn_ns)
+            co_await let_others_run();
+    }
+}
+
+boost::asio::awaitable<void> running_route::let_others_run() {
+    auto yield = boost::asio::post(in_.executor, boost::asio::deferred);
+    co_await std::move(yield);
+    turn_began_ns_ = coarse_now();
+}
+
+boost::asio::awaitable<void> running_route::until_mail() {
+    if (!box_.has_mail()) {
+        auto wait = box_.async_wait(boost::asio::deferred);
+        co_await std::move(wait);
+        turn_began_ns_ = coarse_now();
+    } else if (coarse_now() - turn_began_ns_ >= longest_turn_ns) {
+        co_await let_others_run();
+    }
+    box_.deliver_all();
+}
+
+void running_route::look_at_requests() {
+    if (stop_requested_ && !stopping_ && !begins_emptying()) begin_stopping();
+    if (lag_requested_.exchange(false)) ask_the_source();
+    const bool wanted = pause_requested_.load(std::memory_order_relaxed);
+    if (wanted == paused_ || stopping_) return;
+    if (wanted) return pause_for("paused");
+    paused_ = false;
+    {
+        std::lock_guard lock{mutex_};
+        is_quiet_ = false;
+    }
+    input_->book->resume();
+    log_.write(log_level::info, definition_.name, {}, "resumed");
+    update_state();
+}
+
+// What waits to be tried again comes again from the source.
+void running_route::end_pauses() {
+    hurries_ = true;
+    flights_.each([this](flight& f) {
+        if (f.timer.pending) clock_.cancel(f.timer);
+    });
+    links_.end_pauses();
+    for (route_slot& s : slots_)
+        if (s.worker) s.worker->end_pauses();
+}
+
+void running_route::stop_links() {
+    if (input_) input_->link->stop();
+    if (output_) output_->link->stop();
+    links_.stop();
+    for (route_slot& s : slots_)
+        if (s.worker) s.worker->stop_links();
+}
+
+// What a source keeps in this process only is sent on first, as far as there is time.
+bool running_route::begins_emptying() {
+    if (paused_ || is_late_ || failing_ || !input_->leaf.has(promises::emptied_at_stop)) return false;
+    if (std::exchange(empties_, true)) return true;
+    stop_word_.id = "input.stopping";
+    stop_word_.request = "{}";
+    stop_word_.done = [](call&, status) noexcept {};
+    (void)input_->book->control(stop_word_);  // whatever it answers, it is read to its end
+    links_.end_paces();
+    for (route_slot& s : slots_)
+        if (s.worker) s.worker->end_paces();
+    if (receive_.pending) input_->top().cancel(receive_);
+    if (poll_.pending) clock_.cancel(poll_);
+    set_deadline();
+    update_state();
+    return true;
+}
+
+void running_route::begin_stopping() {
+    stopping_ = true;
+    end_pauses();
+    if (input_) input_->book->stop_presenting();
+    if (receive_.pending) input_->top().cancel(receive_);
+    if (poll_.pending) clock_.cancel(poll_);
+    set_deadline();
+}
+
+// The first deadline leaves a fifth of the time for what was cancelled to come back.
+void running_route::set_deadline() {
+    if (deadline_.pending) return;
+    const auto timeout = static_cast<std::uint64_t>(std::chrono::nanoseconds{definition_.shutdown_timeout}.count());
+    deadline_.pending = true;
+    clock_.wait_until(later(clock_.now_steady(), is_late_ ? timeout / 5 : timeout / 5 * 4), deadline_);
+}
+
+void running_route::cancel_what_is_in_flight() {
+    if (!input_) return;
+    if (receive_.pending) input_->top().cancel(receive_);
+    flights_.each([this](flight& f) {
+        if (f.at == flight::stage::sending) f.slot->top->cancel(f.send);
+        if (f.timer.pending) clock_.cancel(f.timer);
+    });
+    for (route_slot& s : slots_)
+        if (s.flush.pending) s.top->cancel(s.flush);
+    if (dead_flush_.pending) dead_target_->cancel(dead_flush_);
+    input_->book->cancel_burials();
+    stop_links();
+}
+
+bool running_route::is_at_rest() const noexcept {
+    return !receive_.pending && !is_flush_pending() && under_way_ == 0 && ready_.empty() && queued_ == 0 && !poll_.pending &&
+           !startup_.pending && input_->book->is_at_rest() && input_->link->is_at_rest() && output_->link->is_at_rest() &&
+           links_.is_at_rest() && (!gate_ || gate_->is_at_rest()) &&
+           std::ranges::all_of(slots_, [](const route_slot& s) { return !s.worker || s.worker->is_at_rest(); });
+}
+
+// Makes what a route consists of, again and again until it can be made, and decides how it will be used.
+
+namespace {
+
+constexpr std::uint64_t first_making_pause_ns = 100'000'000;
+
+std::uint64_t nanoseconds(std::chrono::milliseconds time) {
+    return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
+}
+
+}  // namespace
+
+chain_parts running_route::parts(const route_definition& of) {
+    return {of, in_.endpoints, in_.middlewares, log_, box_, clock_, counters_, &links_, &in_.directory_of};
+}
+
+boost::asio::awaitable<bool> running_route::make_chains() {
+    if (definition_.startup_timeout) {
+        startup_.pending = true;
+        clock_.wait_until(later(clock_.now_steady(), nanoseconds(*definition_.startup_timeout)), startup_);
+    }
+    bool made = co_await make_the_output();
+    if (made) made = co_await make_dead_letters();
+    if (made) made = co_await make_the_input();
+    if (made) {
+        set_up();
+        made = co_await make_workers();
+    }
+    co_return made;
+}
+
+// What is half made is closed before it is tried again. False: it does not come back from that, and is kept.
+template <class Chain>
+boost::asio::awaitable<bool> running_route::close_half_made(Chain chain) {
+    constexpr bool is_input = std::is_same_v<Chain, input_chain>;
+    const std::string& path = is_input ? definition_.input.path : definition_.output.path;
+    bool closed = true;
+    const auto close = [&](auto& one) {
+        if constexpr (is_input)
+            return close_one(&one, nullptr, path, unused::yes);
+        else
+            return close_one(nullptr, &one, path, unused::yes);
+    };
+    while (closed && !chain.middlewares.empty()) {
+        closed = co_await close(*chain.middlewares.back());
+        if (closed) chain.middlewares.pop_back();
+    }
+    if constexpr (is_input) {
+        if (closed && chain.book) closed = co_await close(*chain.book);
+    } else {
+        if (closed && chain.link) closed = co_await close(*chain.link);
+    }
+    if (!closed) stuck_.push_back(std::make_shared<Chain>(std::move(chain)));
+    co_return closed;
+}
+
+// Again and again, with growing pauses, unless the configuration is wrong or the route is to stop.
+template <class Chain, class Make>
+boost::asio::awaitable<bool> running_route::make_until_it_works(std::optional<Chain>& into, Make make) {
+    backoff pauses{first_making_pause_ns, nanoseconds(definition_.reconnect_interval)};
+    while (!into) {
+        auto making = make();
+        auto made = co_await std::move(making);
+        if (made) {
+            into.emplace(std::move(*made));
+            break;
+        }
+        auto closing = close_half_made(std::move(*made));
+        const bool closed = co_await std::move(closing);
+        if (!closed) co_return false;
+        auto waiting = pause_after(made.error(), pauses.next());
+        const bool goes_on = co_await std::move(waiting);
+        if (!goes_on) co_return false;
+    }
+    for (auto& m : into->middlewares) m->listen(this);
+    co_return true;
+}
+
+boost::asio::awaitable<bool> running_route::make_the_output() {
+    // Workers have middlewares of their own.
+    without_middlewares_ = definition_;
+    const bool has_workers = definition_.has_workers();
+    if (has_workers) without_middlewares_.output.middlewares.clear();
+    const route_definition& of = has_workers ? without_middlewares_ : definition_;
+    auto making = make_until_it_works(output_, [this, &of] { return make_output(parts(of)); });
+    const bool made = co_await std::move(making);
+    if (made) output_->link->listen(this);
+    co_return made;
+}
+
+boost::asio::awaitable<bool> running_route::make_the_input() {
+    auto making = make_until_it_works(input_, [this] { return make_input(parts(definition_)); });
+    const bool made = co_await std::move(making);
+    if (made) input_->book->listen(this);
+    co_return made;
+}
+
+boost::asio::awaitable<bool> running_route::make_dead_letters() {
+    const dead_letters_definition& wanted = definition_.dead_letters;
+    if (!wanted.endpoint) {
+        if (in_.dead_letters) dead_letters_ = in_.dead_letters->open(definition_.name, wanted.max_bytes, box_, log_);
+        co_return true;
+    }
+    dead_definition_ = {{"", *wanted.endpoint}};
+    backoff pauses{first_making_pause_ns, nanoseconds(definition_.reconnect_interval)};
+    const auto nested = nested_of(parts(definition_), "dead_letters", dead_definition_);
+    while (!dead_target_) {
+        auto making = nested->make_publisher("");
+        auto made = co_await std::move(making);
+        if (made) {
+            dead_target_ = std::move(*made);
+            break;
+        }
+        auto waiting = pause_after(made.error(), pauses.next());
+        const bool goes_on = co_await std::move(waiting);
+        if (!goes_on) co_return false;
+    }
+    dead_target_->listen(this);
+    dead_letters_ = std::make_unique<endpoint_dead_letters>(*dead_target_, [this] { hold(dead_flush_); });
+    set_up_flush(dead_flush_, *dead_target_, dead_letters_path);
+    co_return true;
+}
+
+// How many sends at a time, in what order, and what is done with a message that fails.
+void running_route::set_up() {
+    const auto promised = promises_of(definition_, in_.endpoints, in_.middlewares);
+    const promises top = promised ? promised->output : output_->top_promises;
+    const auto [slots, window, one_by_one, joins] = definition_.sends_to(top);
+    window_ = window;
+    one_by_one_ = one_by_one;
+    joins_ = joins;
+    may_flush_ = top.has(promises::concurrent | promises::ordered_retry);
+    keeps_order_ = slots == 1 && window_ > 1 && top.has(promises::ordered_retry);
+    in_place_ = top.has(promises::ordered_retry) || definition_.keep_order || definition_.order_by != nullptr;
+    if (promised) {
+        can_nack_ = (promised->input.dispositions & bit(disposition::nack)) != 0;
+        can_reject_ = (promised->input.dispositions & bit(disposition::reject)) != 0;
+    }
+    wants_replies_ = (input_->leaf.dispositions & bit(disposition::reply)) != 0;
+    for (std::uint32_t n = 0; n < slots; ++n) {
+        route_slot& s = slots_.emplace_back();
+        s.number = n;
+        s.top = &output_->top();
+        if (joins_) {
+            const buffer_publisher::limits most{definition_.batch_size, 0, definition_.batch_bytes};
+            s.joined = std::make_unique<buffer_publisher>(output_->top(), most, false, box_, clock_);
+            s.top = s.joined.get();
+        }
+        set_up_flush(s.flush, *s.top, definition_.output.path.c_str());
+    }
+    failure_policy policy;
+    policy.route = definition_.name;
+    policy.input = definition_.input.path;
+    policy.on_error = definition_.on_error;
+    policy.max_deliveries = definition_.max_deliveries;
+    policy.stop_after = definition_.dead_letters.stop_after;
+    policy.store = dead_letters_.get();
+    policy.listener = this;
+    policy.first_pause = definition_.first_again;
+    policy.longest_pause = definition_.longest_again;
+    input_->book->set_policy(std::move(policy));
+    input_->book->set_most_bytes(definition_.max_in_flight_bytes);
+}
+
+boost::asio::awaitable<bool> running_route::make_workers() {
+    if (!definition_.has_workers()) co_return true;
+    gate_.emplace(*output_->link, output_->leaf_promises, box_);
+    backoff pauses{first_making_pause_ns, nanoseconds(definition_.reconnect_interval)};
+    for (route_slot& s : slots_) {
+        publisher& door = gate_->add_door();
+        for (;;) {
+            auto worker = std::make_shared<route_worker>(door, box_, in_);
+            const chain_parts its{definition_, in_.endpoints,    in_.middlewares,   log_,    worker->box(), worker->clock(),
+                                  counters_,   &worker->links(), &in_.directory_of, s.number};
+            std::vector<std::unique_ptr<publisher>> stack;
+            auto making = wrap_output(its, definition_.output, output_->leaf_promises, worker->base(), stack);
+            auto made = co_await std::move(making);
+            if (made) {
+                worker->start(std::move(stack), shared_from_this());
+                worker->top().listen(this);
+                worker->on_next_try([this] { note_next_try(); });
+                s.top = s.flush.to = &worker->top();
+                s.worker = std::move(worker);
+                break;
+            }
+            if (!stack.empty()) {
+                worker->start(std::move(stack), shared_from_this());
+                auto closing = close_worker(*worker, unused::yes);
+                const bool closed = co_await std::move(closing);
+                if (!closed) {
+                    worker->stop();
+                    stuck_.push_back(worker);
+                    co_return false;
+                }
+            }
+            auto waiting = pause_after(made.error(), pauses.next());
+            const bool goes_on = co_await std::move(waiting);
+            if (!goes_on) co_return false;
+        }
+    }
+    co_return true;
+}
+
+// How a route comes to rest, closes what it has made, and says what became of everything.
+
+// Waits for the outcome of everything that is in flight. False: something did not come back in time.
+boost::asio::awaitable<bool> running_route::come_to_rest() {
+    if (empties_ && !input_ended_ && is_late_ && !failing_)
+        fail(definition_.input.path + ": was not empty within the shutdown timeout; what is left in it is lost when this process ends");
+    set_deadline();
+    stopping_ = true;
+    input_->book->stop_presenting();
+    answer_lag(std::nullopt);
+    if (startup_.pending) clock_.cancel(startup_);
+    while (!is_too_late_ && (receive_.pending || under_way_ != 0 || !ready_.empty() || queued_ != 0 || is_flush_pending())) {
+        send_next();
+        if (go_on_.empty() && (under_way_ != 0 || receive_.pending || is_flush_pending() || links_.settling() != 0)) co_await until_mail();
+    }
+    if (!is_too_late_) {
+        std::vector<flushing*> outputs;
+        for (route_slot& s : slots_) outputs.push_back(&s.flush);
+        auto finishing = finish(std::move(outputs));
+        co_await std::move(finishing);
+        input_->give_back(links_);
+        while (!is_too_late_ && links_.settling() != 0) co_await until_mail();
+        input_->book->return_waiting();
+    }
+    while (!is_late_ && input_->book->unrecorded() != 0 && !input_->link->has_given_up()) co_await until_mail();
+    if (!is_too_late_) {
+        auto finishing = finish({&dead_flush_});
+        co_await std::move(finishing);
+    }
+    input_->book->give_up();
+    if (poll_.pending) clock_.cancel(poll_);
+    auto telling = tell_of_end();
+    co_await std::move(telling);
+    stop_links();
+    while (!is_too_late_ && !is_at_rest()) co_await until_mail();
+    update_bytes();
+    if (!is_at_rest()) {
+        fail("a plugin call did not come back within the shutdown timeout");
+        co_return false;
+    }
+    co_return true;
+}
+
+// An output that leaves a mark where everything has arrived hears whether it has; most do not care.
+boost::asio::awaitable<void> running_route::tell_of_end() {
+    if (!input_ended_ || stop_requested_ || failing_ || is_late_) co_return;
+    last_word_.id = "input.ended";
+    last_word_.request = "{}";
+    last_word_.done = [](call& c, status came) noexcept { static_cast<last_word&>(c).came = came; };
+    last_word_.came = output_->link->control(last_word_);
+    while (last_word_.came == status::pending && !is_too_late_) co_await until_mail();
+    const status came = last_word_.came;
+    if (came == status::pending || came == status::ok || came == status::unsupported) co_return;
+    const auto text = last_word_.texts.best(whole_call);
+    log_.write(log_level::warning, definition_.name, definition_.output.path,
+               "did not take the end of its input: " + std::string{text.empty() ? to_text(came) : text});
+}
+
+// Of a route that only connects: what its first message would find out. The startup timeout bounds the wait.
+boost::asio::awaitable<bool> running_route::ask_permissions(side which) {
+    last_word_.id = "permissions";
+    last_word_.request = "{}";
+    last_word_.done = [](call& c, status came) noexcept { static_cast<last_word&>(c).came = came; };
+    last_word_.came = which == consumer_side ? input_->book->control(last_word_) : output_->link->control(last_word_);
+    while (last_word_.came == status::pending && !failing_ && !stop_requested_) co_await until_mail();
+    if (last_word_.came == status::rejected)
+        fail((which == consumer_side ? definition_.input : definition_.output).path + ": " +
+             std::string{last_word_.texts.best(whole_call)});
+    co_return last_word_.came != status::pending && !failing_;
+}
+
+// Outermost first: what a middleware was lent stays valid until its own end.
+boost::asio::awaitable<bool> running_route::close_all() {
+    bool closed = true;
+    if (input_) {
+        while (closed && !input_->middlewares.empty()) {
+            closed = co_await close_one(input_->middlewares.back().get(), nullptr, definition_.input.path);
+            if (closed) input_->middlewares.pop_back();
+        }
+        if (closed) closed = co_await close_one(input_->book.get(), nullptr, definition_.input.path);
+    }
+    if (output_) {
+        if (closed) closed = co_await close_workers();
+        while (closed && !output_->middlewares.empty()) {
+            closed = co_await close_one(nullptr, output_->middlewares.back().get(), definition_.output.path);
+            if (closed) output_->middlewares.pop_back();
+        }
+        if (closed) closed = co_await close_one(nullptr, output_->link.get(), definition_.output.path);
+    }
+    if (closed && dead_target_) closed = co_await close_one(nullptr, dead_target_.get(), dead_letters_path);
+    for (route_timer* t : {&deadline_, &startup_})
+        if (t->pending) clock_.cancel(*t);
+    while (deadline_.pending || startup_.pending) co_await until_mail();
+    while (box_.deliver_all()) {}
+    co_return closed;
+}
+
+boost::asio::awaitable<bool> running_route::close_workers() {
+    for (route_slot& s : slots_) {
+        if (!s.worker || !s.worker->is_started()) continue;
+        const bool closed = co_await close_worker(*s.worker, unused::no);
+        if (!closed) co_return false;
+    }
+    co_return true;
+}
+
+boost::asio::awaitable<bool> running_route::close_worker(route_worker& w, unused is_unused) {
+    const bool closed = co_await close_one(nullptr, &w.top(), definition_.output.path, is_unused);
+    if (!closed) co_return false;
+    w.stop();
+    while (!w.has_ended()) co_await until_mail();
+    co_return true;
+}
+
+// A close that fails changes nothing: what it was for is as good as gone, and what was settled stays settled.
+boost::asio::awaitable<bool> running_route::close_one(consumer* c, publisher* p, const std::string& path, unused is_unused) {
+    auto closing = std::make_unique<awaited>();
+    closing->ends_with(c ? c->close(*closing) : p->close(*closing));
+    while (!closing->ended && !is_too_late_) {
+        if (is_unused == unused::no || stop_requested_ || failing_) set_deadline();
+        co_await until_mail();
+    }
+    if (closing->ended) {
+        tell_of_close(closing->answer, closing->texts, path);
+        co_return true;
+    }
+    fail(path + ": free did not return within the shutdown timeout");
+    (void)closing.release();  // the plugin may still come back to it
+    co_return false;
+}
+
+void running_route::tell_of_close(status answer, const explanations& texts, const std::string& path) {
+    if (answer == status::ok || answer == status::unsupported) return;
+    const auto text = texts.best(whole_call);
+    log_.write(log_level::warning, definition_.name, path, "close failed: " + std::string{text.empty() ? to_text(answer) : text});
+}
+
+// Something of this route is still inside a plugin: nothing of it may ever be destroyed. What can end of it ends.
+void running_route::leave_behind() {
+    for (route_slot& s : slots_)
+        if (s.worker) s.worker->stop();
+    struct left_behind {
+        std::shared_ptr<running_route> what;
+        left_behind* next;
+    };
+    static std::atomic<left_behind*> all{nullptr};
+    auto* mine = new left_behind{shared_from_this(), all.load()};
+    while (!all.compare_exchange_weak(mine->next, mine)) {}
+    std::lock_guard lock{mutex_};
+    abandoned_ = true;
+}
+
+void running_route::finish() {
+    has_finished_ = true;
+    const ledger_totals totals = counters_.totals();
+    if (input_ && input_->book->count_held() != totals.in_flight) fail("the ledger holds another number of messages than it has counted");
+    if (!totals.is_exact())
+        fail("the ledger does not add up: received " + std::to_string(totals.received) + ", accounted " +
+             std::to_string(totals.accounted()));
+    route_state end = stop_requested_ ? route_state::stopped : route_state::completed;
+    if (failing_) end = route_state::failed;
+    set_state(end, {});
+    if (failing_) log_.write(log_level::error, definition_.name, {}, "failed: " + snapshot().cause);
+    if (on_ended_) on_ended_();
+}
+
+// What a route looks like from outside, and what it hears of its endpoints.
+
+void running_route::fail(std::string cause) {
+    if (failing_) return;
+    failing_ = true;
+    {
+        std::lock_guard lock{mutex_};
+        cause_ = std::move(cause);
+    }
+    if (has_finished_) return;
+    if (input_ && receive_.pending) input_->top().cancel(receive_);
+    end_pauses();
+    stopping_ = true;
+    if (poll_.pending) clock_.cancel(poll_);
+    if (input_) {
+        input_->book->stop_presenting();
+        set_deadline();
+    }
+}
+
+void running_route::set_state(route_state state, std::string cause) {
+    std::lock_guard lock{mutex_};
+    if (is_final(state_)) return;
+    if (state_ != state) since_ = std::chrono::system_clock::now();
+    state_ = state;
+    if (!failing_) cause_ = std::move(cause);
+    if (is_final(state)) ended_ = std::chrono::steady_clock::now();
+}
+
+void running_route::abandon(std::string cause) {
+    std::lock_guard lock{mutex_};
+    if (is_final(state_)) return;
+    state_ = route_state::failed;
+    since_ = std::chrono::system_clock::now();
+    cause_ = std::move(cause);
+    ended_ = std::chrono::steady_clock::now();
+    abandoned_ = true;
+}
+
+void running_route::set_blocked(std::string cause) {
+    std::lock_guard lock{mutex_};
+    blocked_ = std::move(cause);
+}
+
+void running_route::note_next_try(std::uint64_t making_ns) {
+    std::uint64_t next = making_ns;
+    const auto take = [&](std::uint64_t at) { next = at != 0 && (next == 0 || at < next) ? at : next; };
+    if (input_) take(input_->link->next_try_ns());
+    if (output_) take(output_->link->next_try_ns());
+    take(links_.next_try_ns());
+    for (const route_slot& s : slots_)
+        if (s.worker) take(s.worker->next_try_ns());
+    std::lock_guard lock{mutex_};
+    next_try_ns_ = next;
+}
+
+// What an operator should hear first.
+const std::string& running_route::cause_now() const {
+    if (is_final(state_)) return cause_;
+    if (!blocked_.empty()) return blocked_;
+    return cause_.empty() ? trouble_ : cause_;
+}
+
+void running_route::set_trouble(std::string cause) {
+    is_in_trouble_ = !cause.empty();
+    std::lock_guard lock{mutex_};
+    trouble_ = std::move(cause);
+}
+
+route_snapshot running_route::snapshot() const {
+    std::lock_guard lock{mutex_};
+    const auto end = ended_.value_or(std::chrono::steady_clock::now());
+    std::optional<std::chrono::system_clock::time_point> next_try;
+    const std::uint64_t now = clock_.now_steady();
+    if (state_ == route_state::reconnecting && next_try_ns_ > now)
+        next_try = std::chrono::system_clock::now() +
+                   std::chrono::duration_cast<std::chrono::system_clock::duration>(std::chrono::nanoseconds{next_try_ns_ - now});
+    return {state_,
+            since_,
+            cause_now(),
+            counters_.totals(),
+            bytes_in_flight_.get(),
+            std::chrono::duration<double>(end - started_).count(),
+            is_quiet_,
+            abandoned_,
+            next_try,
+            lag_,
+            counts_};
+}
+
+void running_route::update_state() {
+    if (failing_) return;
+    if (!lost_cause_.empty()) return set_state(route_state::reconnecting, lost_cause_);
+    if (!is_connected_) return;
+    if (paused_) return set_state(route_state::paused, pause_cause_);
+    set_state(drains() ? route_state::draining : route_state::running, {});
+}
+
+void running_route::on_state(bool connected, std::string_view cause) {
+    if (failing_) return;
+    if (connected) {
+        if (!is_connected_ || !input_->link->is_connected() || !output_->link->is_connected() || !links_.are_connected()) return;
+        lost_cause_.clear();
+    } else {
+        log_.write(log_level::warning, definition_.name, {}, cause);
+        lost_cause_ = cause.empty() ? std::string{"disconnected"} : std::string{cause};
+        note_next_try();
+    }
+    update_state();
+}
+
+void running_route::pause_for(std::string cause) {
+    paused_ = true;
+    pause_cause_ = std::move(cause);
+    log_.write(log_level::warning, definition_.name, {}, pause_cause_ == "paused" ? pause_cause_ : "paused: " + pause_cause_);
+    if (receive_.pending) input_->top().cancel(receive_);
+    if (poll_.pending) clock_.cancel(poll_);
+    update_state();
+}
+
+void running_route::look_if_quiet() {
+    const bool is_quiet = !receive_.pending && under_way_ == 0 && ready_.empty() && queued_ == 0;
+    std::lock_guard lock{mutex_};
+    is_quiet_ = is_quiet;
+}
+
+// An outage or a wrong schema must not drain a source into the dead letters.
+void running_route::on_dead_letters_stop(std::string_view why) {
+    if (stopping_ || failing_) return;
+    if (definition_.drain) return fail(std::string{why});
+    if (pause_requested_.exchange(true) && paused_) return;
+    pause_for(std::string{why});
+}
+
+// From the leaf outward: each middleware gives on, settles or gives back what it holds of these lanes.
+void running_route::on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t) {
+    if (!input_) return;
+    for (auto& m : input_->middlewares) m->lanes_ending(lanes, deadline_ns);
+}
+
+void running_route::on_count(std::string_view name, std::int64_t delta) {
+    constexpr std::size_t most_names = 64;
+    if (delta == 0) return;
+    std::lock_guard lock{mutex_};
+    auto at = counts_.find(name);
+    if (at == counts_.end() && counts_.size() < most_names) at = counts_.emplace(name, 0).first;
+    if (at != counts_.end()) at->second += static_cast<std::uint64_t>(delta);
+}
+
+void running_route::on_warning(std::string_view text) { log_.write(log_level::warning, definition_.name, {}, text); }
+
+// How a route asks its source how much waits there.
+
+void running_route::ask_lag(std::function<void()> told) {
+    {
+        std::lock_guard lock{mutex_};
+        lag_.reset();
+        if (answers_lag_) lag_askers_.push_back(std::exchange(told, nullptr));
+    }
+    if (told) return told();
+    lag_requested_ = true;
+    if (!wake_.posted.exchange(true)) box_.put(wake_);
+}
+
+// One question at a time: its answer is for all who have asked meanwhile.
+void running_route::ask_the_source() {
+    lag_question& q = lag_question_;
+    if (q.pending) return;
+    q.self = this;
+    q.done = [](call& c, status answer) noexcept {
+        auto& asked = static_cast<lag_question&>(c);
+        asked.pending = false;
+        asked.self->lag_told(answer);
+    };
+    q.id = "lag";
+    q.request = "{}";
+    q.answer.clear();
+    q.texts.clear();
+    q.pending = true;
+    const status answer = input_->book->control(q);
+    if (answer == status::pending) return;
+    q.pending = false;
+    lag_told(answer);
+}
+
+void running_route::lag_told(status answer) { answer_lag(answer == status::ok ? lag_of(lag_question_.answer) : std::nullopt); }
+
+void running_route::answer_lag(std::optional<source_lag> now) {
+    std::vector<std::function<void()>> askers;
+    {
+        std::lock_guard lock{mutex_};
+        lag_ = now;
+        askers.swap(lag_askers_);
+        if (stopping_) answers_lag_ = false;
+    }
+    for (const auto& told : askers) told();
+}
+
+}  // namespace mqb::core
