@@ -54,7 +54,7 @@ private:
     // have nothing, so that what was not kept of this one is needed after all: then it is read again, from behind what is known.
     void walk(const std::string& prefix, std::uint32_t deeper) {
         const std::string path = prefix.empty() ? "." : prefix.substr(0, prefix.size() - 1);
-        const descriptor here(::openat(spool_.root(), path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+        const sdk::unique_fd here(::openat(spool_.root(), path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
         if (!here) {
             if (errno != ENOENT) found_.error = errno;
             return;
@@ -62,7 +62,7 @@ private:
         bool is_empty = true;
         for (std::string after;;) {
             smallest entries(most_ - found_.payloads.size());
-            const int error = each_entry(here.number(), [&](std::string_view name, bool is_directory) {
+            const int error = each_entry(here.get(), [&](std::string_view name, bool is_directory) {
                 is_empty = false;
                 std::string key = key_of(prefix, name, is_directory, deeper);
                 if (!key.empty() && key > after) entries.put(std::move(key));
@@ -108,7 +108,17 @@ private:
 
 listing list_chunks(const spool_directory& spool, const chunk_files& files, shards of, std::size_t most, bool prunes,
                     const std::function<bool(std::string_view)>& is_wanted) {
-    return lister(spool, files, of, most, prunes, is_wanted).list();
+    // readdir may miss a file that is created during the scan and still return a later one. Producers publish in name order, so every
+    // chunk before the last name of the first scan exists when the second scan starts. Later names wait for the next listing.
+    listing first = lister(spool, files, of, most, prunes, is_wanted).list();
+    if (first.payloads.empty() || first.error != 0) return first;
+    const std::function<bool(std::string_view)> is_covered = [&](std::string_view payload) {
+        return payload <= first.payloads.back() && is_wanted(payload);
+    };
+    listing second = lister(spool, files, of, most, false, is_covered).list();
+    if (second.payloads.empty() && second.error == 0) return first;  // another process deleted them; the consumer skips missing chunks
+    second.has_more = second.has_more || first.has_more;
+    return second;
 }
 
 std::optional<std::uint64_t> count_chunks(const spool_directory& spool, const chunk_files& files, shards of,
@@ -117,11 +127,11 @@ std::optional<std::uint64_t> count_chunks(const spool_directory& spool, const ch
     int error = 0;
     // Directories that are gone meanwhile have nothing.
     const std::function<void(const std::string&, std::uint32_t)> walk = [&](const std::string& prefix, std::uint32_t deeper) {
-        const descriptor here(::openat(spool.root(), prefix.empty() ? "." : prefix.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+        const sdk::unique_fd here(::openat(spool.root(), prefix.empty() ? "." : prefix.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
         if (!here && errno != ENOENT) error = errno;
         if (!here) return;
         std::vector<std::string> directories;
-        const int failed = each_entry(here.number(), [&](std::string_view name, bool is_directory) {
+        const int failed = each_entry(here.get(), [&](std::string_view name, bool is_directory) {
             if (is_directory && deeper > 0 && of.are_named(name)) directories.emplace_back(name);
             if (!is_directory && files.role_of(name).kind == file_kind::payload) count += is_wanted(prefix + std::string(name)) ? 1 : 0;
         });

@@ -88,3 +88,17 @@ TEST_CASE("directories without chunks do not hide what is behind them, and are r
     CHECK(list(2, true) == texts{"50/00/1.bin", "60/00/1.bin"});
     CHECK(dir.files() == texts{"12/", "12/00/", "12/00/foreign", "50/", "50/00/", "50/00/1.bin", "60/", "60/00/", "60/00/1.bin"});
 }
+
+TEST_CASE("a chunk that is published during a listing is not overtaken by a later one") {
+    const scratch dir;
+    dir.write("00/1.bin", "");
+    fs::create_directories(dir / "01");
+    listed list(dir, {1, 2});
+    bool is_published = false;
+    const listing found = list_chunks(list.directory, list.files, list.with, 100, false, [&](std::string_view) {
+        // readdir has buffered all of 00 and has not opened 01 yet.
+        if (!std::exchange(is_published, true)) dir.write("00/2.bin", ""), dir.write("01/3.bin", "");
+        return true;
+    });
+    CHECK(found.payloads == texts{"00/1.bin", "00/2.bin", "01/3.bin"});
+}

@@ -123,7 +123,9 @@ class KillSpool(bridge.Case):
                 self.assertRegex(text, rb"^\d{7} ")
                 number = int(text[:7])
                 self.assertEqual(text, line(number))
-                self.assertLessEqual(number, new)
+                if number > new:
+                    fate = "arrived late" if line(new) in file else "is lost"
+                    self.fail(f"message {number} appeared where {new} was due; {new} {fate}")
                 self.assertLessEqual(new - number, 2 * BATCH * (WINDOW + 2))
                 repeated += number < new
                 new += number == new

@@ -91,8 +91,12 @@ void matched_files::set_begun() {
 void matched_files::list() {
     const bool is_first = !std::exchange(has_listed_, true);
     listed_ = host_.now();
-    const std::vector<std::string> paths =
-        matching_paths(config_.path, drains_, [this](const std::string& folder, const std::string& why) { pass_over(folder, why); });
+    const unread_folder warn = [this](const std::string& folder, const std::string& why) { pass_over(folder, why); };
+    // A scan may miss a file that is created meanwhile and still return a later one. The second scan is complete up to the last name
+    // of the first; files after that name are read in the next round.
+    std::vector<std::string> paths = matching_paths(config_.path, drains_, warn);
+    const std::string complete_until = paths.empty() ? std::string{} : paths.back();
+    if (!paths.empty()) paths = matching_paths(config_.path, drains_, warn);
     // Of many files the list is not most of the work.
     pause_ = std::max(least_pause, 20 * (host_.now() - listed_));
     if (paths.size() > most_files) throw sdk::bad_config("path: more than ", most_files, " files match '", config_.path, "'");
@@ -113,7 +117,7 @@ void matched_files::list() {
         one.changed = is->changed;
         const bool is_as_read = is->size == one.read_size && one.changed == one.read_changed;
         const bool is_done = is_as_read || (is_packed_ && one.read_size > 0);
-        if (!is_done && !is_ahead(identity) && is->size > 0) next_.push_back(identity);
+        if (!is_done && !is_ahead(identity) && is->size > 0 && path <= complete_until) next_.push_back(identity);
     }
     std::vector<file_identity> there;
     std::erase_if(all_, [&](const auto& one) { return !one.second.is_there && !is_in_files(one.first); });

@@ -10,8 +10,8 @@
 #include <unordered_set>
 #include <vector>
 
-#include "file_order.hpp"
 #include "checkpoint/place_table.hpp"
+#include "file_order.hpp"
 
 namespace mqb::file {
 
