@@ -1,5 +1,6 @@
 #include "host/loading/describe.hpp"
 
+#include "host/loading/abi_v1.hpp"
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/exit_guard.hpp"
 #include "host/loading/library.hpp"
@@ -89,7 +90,7 @@ bool await_end(pid_t child, std::chrono::steady_clock::time_point until, int& ho
 description with_needs(const library& of) {
     description out = of.about();
     const auto* needs = static_cast<const mqb_needs*>(of.table(MQB_NEEDS_ID));
-    if (!needs || needs->struct_size < sizeof(mqb_needs) || !needs->missing) return out;
+    if (!needs || needs->struct_size < v1::size<mqb_needs> || !needs->missing) return out;
     if (const char* text = needs->missing()) out.missing = text;
     return out;
 }

@@ -5,6 +5,7 @@
 #include "core/call.hpp"
 #include "core/promises.hpp"
 #include "core/store.hpp"
+#include "host/loading/abi_v1.hpp"
 
 #include <mqb/plugin.h>
 
@@ -17,7 +18,7 @@ namespace mqb::loading {
     static_assert(offsetof(ours, our_field) == offsetof(theirs, their_field) && \
                   sizeof(std::declval<ours>().our_field) == sizeof(std::declval<theirs>().their_field))
 
-static_assert(sizeof(core::buffer_owner) == sizeof(mqb_owner));
+static_assert(sizeof(core::buffer_owner) == v1::size<mqb_owner>);
 MQB_SAME_PLACE(core::buffer_owner, struct_size, mqb_owner, struct_size);
 MQB_SAME_PLACE(core::buffer_owner, total_size, mqb_owner, total_size);
 MQB_SAME_PLACE(core::buffer_owner, retain, mqb_owner, retain);
@@ -50,7 +51,7 @@ MQB_SAME_PLACE(core::outcome, result, mqb_outcome, result);
 MQB_SAME_PLACE(core::outcome, flags, mqb_outcome, flags);
 MQB_SAME_PLACE(core::outcome, number, mqb_outcome, number);
 
-static_assert(sizeof(core::promises) == sizeof(mqb_promises));
+static_assert(sizeof(core::promises) == v1::size<mqb_promises>);
 MQB_SAME_PLACE(core::promises, struct_size, mqb_promises, struct_size);
 MQB_SAME_PLACE(core::promises, flags, mqb_promises, flags);
 MQB_SAME_PLACE(core::promises, unit, mqb_promises, settle_unit);
@@ -60,7 +61,7 @@ MQB_SAME_PLACE(core::promises, max_unsettled_batches, mqb_promises, max_unsettle
 MQB_SAME_PLACE(core::promises, holds_messages, mqb_promises, holds_messages);
 MQB_SAME_PLACE(core::promises, holds_batches, mqb_promises, holds_batches);
 
-static_assert(sizeof(core::store_entry) == sizeof(mqb_store_entry));
+static_assert(sizeof(core::store_entry) == v1::size<mqb_store_entry>);
 MQB_SAME_PLACE(core::store_entry, verb, mqb_store_entry, verb);
 MQB_SAME_PLACE(core::store_entry, condition, mqb_store_entry, condition);
 MQB_SAME_PLACE(core::store_entry, version, mqb_store_entry, version);
@@ -107,7 +108,7 @@ template <class T>
 // A list that may be read as elements of T: large enough, aligned, there.
 template <class T>
 [[nodiscard]] inline bool is_sound(const mqb_list& l) noexcept {
-    return l.count == 0 || (l.first != nullptr && l.size >= sizeof(T) && l.stride >= l.size && l.stride % alignof(T) == 0 &&
+    return l.count == 0 || (l.first != nullptr && l.size >= v1::size<T> && l.stride >= l.size && l.stride % alignof(T) == 0 &&
                             reinterpret_cast<std::uintptr_t>(l.first) % alignof(T) == 0);
 }
 

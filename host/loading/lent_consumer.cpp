@@ -22,7 +22,7 @@ const mqb_consumer_table lent_consumer::table_{
 };
 
 mqb_status lent_consumer::receive(mqb_receive* r) {
-    if (const mqb_status s = admit(&r->call, sizeof *r); s != MQB_OK) return s;
+    if (const mqb_status s = admit(&r->call, v1::size<mqb_receive>); s != MQB_OK) return s;
     receive_op* taken = take(receives_, inner_, true);
     if (!taken) {
         if (is_ending()) return MQB_CANCELLED;
@@ -69,7 +69,7 @@ const char* fault_in_entries(const mqb_list& entries) noexcept {
 }  // namespace
 
 mqb_status lent_consumer::settle(mqb_settle* s) {
-    if (const mqb_status admitted = admit(&s->call, sizeof *s); admitted != MQB_OK) return admitted;
+    if (const mqb_status admitted = admit(&s->call, v1::size<mqb_settle>); admitted != MQB_OK) return admitted;
     if (!loading::is_sound<mqb_entry>(s->entries) || !loading::is_sound<mqb_outcome>(s->outcomes) ||
         s->entries.count != s->outcomes.count) {
         gate_.misbehaved("settles with arrays that do not fit");

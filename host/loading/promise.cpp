@@ -4,6 +4,9 @@
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/enter.hpp"
 #include "host/loading/layout.hpp"
+#include "host/loading/null_fill.hpp"
+
+#include <mqb/support.h>
 
 #include <memory>
 #include <mutex>
@@ -45,6 +48,11 @@ void call_promises(asking& a, const call_site& site) noexcept {
         [&](const call_site&, std::string_view text) { a.thrown = site.text() + " threw: " + readable(text); });
 }
 
+mqb_support support_of(const offered& what) {
+    const auto* table = static_cast<const mqb_support*>(what.from->table(MQB_SUPPORT_PREFIX + what.factory->what.name));
+    return table ? null_filled(table) : mqb_support{};
+}
+
 }  // namespace
 
 std::string_view contradiction_in(const core::promises& p, std::uint32_t side) noexcept {
@@ -64,6 +72,11 @@ core::result<core::promises> ask_promises(const offered& what, std::string_view 
                                           std::chrono::milliseconds limit) {
     core::promises answer = inner;
     answer.struct_size = sizeof answer;
+    if ((answer.flags & ~v1::flags) != 0 || (answer.dispositions & ~v1::dispositions) != 0) {
+        const mqb_support declared = support_of(what);
+        answer.flags &= v1::flags | declared.flags;
+        answer.dispositions &= v1::dispositions | declared.dispositions;
+    }
     if (!what.factory->table.promises) return answer;
     const call_site& site = what.from->place()[entry_point::promises];
     auto a = std::make_shared<asking>();

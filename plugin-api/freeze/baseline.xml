@@ -318,6 +318,17 @@
         <var-decl name='value' type-id='3ce0de8a' visibility='default'/>
       </data-member>
     </class-decl>
+    <class-decl name='mqb_needs' size-in-bits='128' is-struct='yes' visibility='default' id='3dc3eed1'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='missing' type-id='e5f872ed' visibility='default'/>
+      </data-member>
+    </class-decl>
     <class-decl name='mqb_outcome' size-in-bits='128' is-struct='yes' visibility='default' id='f761b1d0'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='result' type-id='3ff5601b' visibility='default'/>
@@ -545,6 +556,20 @@
         <var-decl name='free' type-id='08592508' visibility='default'/>
       </data-member>
     </class-decl>
+    <class-decl name='mqb_support' size-in-bits='128' is-struct='yes' visibility='default' id='f46c98cb'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='flags' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='dispositions' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='96'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+    </class-decl>
     <class-decl name='mqb_text' size-in-bits='128' is-struct='yes' visibility='default' id='03b8e153'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='data' type-id='80f4b756' visibility='default'/>
@@ -553,7 +578,7 @@
         <var-decl name='size' type-id='b59d7dce' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_witness' size-in-bits='1920' is-struct='yes' visibility='default' id='b7af1ec7'>
+    <class-decl name='mqb_witness' size-in-bits='2048' is-struct='yes' visibility='default' id='b7af1ec7'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='plugin' type-id='5265064c' visibility='default'/>
       </data-member>
@@ -644,6 +669,12 @@
       <data-member access='public' layout-offset-in-bits='1856'>
         <var-decl name='meta' type-id='5afd7bda' visibility='default'/>
       </data-member>
+      <data-member access='public' layout-offset-in-bits='1920'>
+        <var-decl name='needs' type-id='2c5ad124' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1984'>
+        <var-decl name='support' type-id='282ed752' visibility='default'/>
+      </data-member>
     </class-decl>
     <typedef-decl name='__int32_t' type-id='95e97e5e' id='33f57a65'/>
     <typedef-decl name='__int64_t' type-id='95e97e5f' id='0c9942d2'/>
@@ -669,6 +700,7 @@
     <typedef-decl name='mqb_list' type-id='511b2eac' id='b372b3f5'/>
     <typedef-decl name='mqb_message' type-id='5f0d0b43' id='ab279020'/>
     <typedef-decl name='mqb_meta' type-id='31d39f41' id='85baeba4'/>
+    <typedef-decl name='mqb_needs' type-id='3dc3eed1' id='9be6e9d6'/>
     <typedef-decl name='mqb_outcome' type-id='f761b1d0' id='b169284f'/>
     <typedef-decl name='mqb_owner' type-id='f2883a43' id='c7471f00'/>
     <typedef-decl name='mqb_plugin' type-id='f516f7e7' id='e76a99de'/>
@@ -683,6 +715,7 @@
     <typedef-decl name='mqb_store' type-id='51e04e55' id='1d4f7422'/>
     <typedef-decl name='mqb_store_entry' type-id='c8897046' id='6f722881'/>
     <typedef-decl name='mqb_store_table' type-id='da20aed2' id='05a6dff9'/>
+    <typedef-decl name='mqb_support' type-id='f46c98cb' id='ddae335c'/>
     <typedef-decl name='mqb_text' type-id='03b8e153' id='3ce0de8a'/>
     <typedef-decl name='size_t' type-id='f0981eed' id='b59d7dce'/>
     <typedef-decl name='uint16_t' type-id='253c2d2a' id='149c6638'/>
@@ -699,6 +732,7 @@
     <pointer-type-def type-id='a84c031d' size-in-bits='64' id='26a90f95'/>
     <qualified-type-def type-id='a84c031d' const='yes' id='9b45d938'/>
     <pointer-type-def type-id='9b45d938' size-in-bits='64' id='80f4b756'/>
+    <pointer-type-def type-id='403dbc71' size-in-bits='64' id='e5f872ed'/>
     <qualified-type-def type-id='e0f8ea7f' const='yes' id='3482264f'/>
     <pointer-type-def type-id='3482264f' size-in-bits='64' id='0de270ff'/>
     <qualified-type-def type-id='64abde7f' const='yes' id='ec1544cf'/>
@@ -737,6 +771,8 @@
     <pointer-type-def type-id='6c917ed0' size-in-bits='64' id='e30ae38e'/>
     <qualified-type-def type-id='85baeba4' const='yes' id='0737e4d4'/>
     <pointer-type-def type-id='0737e4d4' size-in-bits='64' id='5afd7bda'/>
+    <qualified-type-def type-id='9be6e9d6' const='yes' id='e07a30e6'/>
+    <pointer-type-def type-id='e07a30e6' size-in-bits='64' id='2c5ad124'/>
     <qualified-type-def type-id='b169284f' const='yes' id='f81c0f7f'/>
     <pointer-type-def type-id='f81c0f7f' size-in-bits='64' id='e92c22cf'/>
     <qualified-type-def type-id='c7471f00' const='yes' id='5435ae30'/>
@@ -767,6 +803,8 @@
     <qualified-type-def type-id='05a6dff9' const='yes' id='06f3108a'/>
     <pointer-type-def type-id='06f31089' size-in-bits='64' id='93a33099'/>
     <pointer-type-def type-id='06f3108a' size-in-bits='64' id='93a3309a'/>
+    <qualified-type-def type-id='ddae335c' const='yes' id='f586268c'/>
+    <pointer-type-def type-id='f586268c' size-in-bits='64' id='282ed752'/>
     <qualified-type-def type-id='3ce0de8a' const='yes' id='053ecf7a'/>
     <pointer-type-def type-id='053ecf7a' size-in-bits='64' id='91e05af0'/>
     <qualified-type-def type-id='b7af1ec7' const='yes' id='e8ec42c8'/>
@@ -833,6 +871,9 @@
     <function-decl name='mqb_plugin_v1' mangled-name='mqb_plugin_v1' visibility='default' binding='global' size-in-bits='64' elf-symbol-id='mqb_plugin_v1'>
       <return type-id='5265064c'/>
     </function-decl>
+    <function-type size-in-bits='64' id='403dbc71'>
+      <return type-id='80f4b756'/>
+    </function-type>
     <function-type size-in-bits='64' id='85de528f'>
       <parameter type-id='baa81b2e'/>
       <parameter type-id='c078b0c2'/>

@@ -1,8 +1,10 @@
-/* layout.h: where every field of the candidate ABI lies on a 64-bit system, and the value of every constant. Written by layout.py
+/* layout.h: where every field of the ABI lies on a 64-bit system, and the value of every constant. Written by layout.py
    (target abi_baseline_update); a change in here is a change of the ABI. Each released ABI keeps its own copy for ever. */
 #ifndef MQB_FREEZE_LAYOUT_H
 #define MQB_FREEZE_LAYOUT_H
+#include <mqb/needs.h>
 #include <mqb/plugin.h>
+#include <mqb/support.h>
 
 #if UINTPTR_MAX == UINT64_MAX
 #ifdef __cplusplus
@@ -314,6 +316,19 @@ MQB_FIELD(mqb_plugin, factories, 56, 8);
 MQB_FIELD(mqb_plugin, factory_count, 64, 4);
 MQB_FIELD(mqb_plugin, reserved, 68, 4);
 MQB_FIELD(mqb_plugin, table, 72, 8);
+
+/* ---- needs.h ---- */
+MQB_TYPE(mqb_needs, 16);
+MQB_FIELD(mqb_needs, struct_size, 0, 4);
+MQB_FIELD(mqb_needs, reserved, 4, 4);
+MQB_FIELD(mqb_needs, missing, 8, 8);
+
+/* ---- support.h ---- */
+MQB_TYPE(mqb_support, 16);
+MQB_FIELD(mqb_support, struct_size, 0, 4);
+MQB_FIELD(mqb_support, flags, 4, 4);
+MQB_FIELD(mqb_support, dispositions, 8, 4);
+MQB_FIELD(mqb_support, reserved, 12, 4);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

@@ -9,7 +9,7 @@ missed=0
 # What abidiff answers for a witness built with the headers in $work. Without layout.h, whose assertions would not let it compile.
 compare() {
   local answer=0
-  sed 's|"layout.h"|<mqb/plugin.h>|' "$room/freeze/witness.c" >"$work/witness.c"
+  sed 's|"layout.h"|<mqb/needs.h>\n#include <mqb/plugin.h>\n#include <mqb/support.h>|' "$room/freeze/witness.c" >"$work/witness.c"
   "$compiler" -std=c11 -g -gdwarf-4 -O0 -fPIC -shared -fvisibility=hidden -Wl,-soname,libmqb_witness.so -I"$work/include" \
     "$work/witness.c" -o "$work/changed.so"
   abidiff --no-architecture --harmless "$baseline" "$work/changed.so" >"$work/report" || answer=$?
@@ -48,4 +48,5 @@ change 'a slot removed' store.h 's|.*\(\*cancel\)\(mqb_store.*||'
 change 'a field of another type' call.h 's|uint64_t delay_ns; |int64_t delay_ns; |'
 change 'a parameter of another type' host.h 's|\(mqb_host \*self, int32_t clock\)|(mqb_host *self, uint32_t clock)|'
 change 'a field renamed' plugin.h 's|mqb_text licence;|mqb_text license;|'
+change 'a slot appended to the table of needs' needs.h 's|(const char \*\(\*missing\)\(void\);)|\1 void (*more)(void);|'
 exit $missed

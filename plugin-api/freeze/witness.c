@@ -33,6 +33,8 @@ struct mqb_witness {
     const mqb_list *list;
     const mqb_text *text;
     const mqb_meta *meta;
+    const mqb_needs *needs;
+    const mqb_support *support;
 };
 
 MQB_EXPORT const struct mqb_witness *mqb_witness(const struct mqb_witness *seen);

@@ -102,7 +102,7 @@ static void put_plugin(FILE *to, const mqb_plugin *plugin) {
     put_text(to, plugin->version);
     fprintf(to, ",\n  \"draft\": %u,\n  \"licence\": ", (unsigned)plugin->draft);
     put_text(to, plugin->licence);
-    if (plugin->struct_size >= sizeof *plugin && plugin->table && plugin->table(needs)) fputs(",\n  \"has_needs\": true", to);
+    if (MQB_HAS(mqb_plugin, plugin, table) && plugin->table && plugin->table(needs)) fputs(",\n  \"has_needs\": true", to);
     fputs(",\n  \"offers\": [", to);
     for (i = 0; i < plugin->factory_count; ++i)
         put_offer(to, i == 0, kind_of(plugin->factories[i]->kind), plugin->factories[i]->name, plugin->factories[i]->sides);

@@ -10,7 +10,7 @@ void check_buffer(const mqb_buffer& b, const std::string& what) {
     if (b.size > PTRDIFF_MAX) fail(rules::buffer, what + " has the size " + std::to_string(b.size) + ", which no memory has");
     if (!b.data && b.size) fail(rules::buffer, what + " has no data and size " + std::to_string(b.size));
     if (!b.owner) return;
-    require(b.owner->struct_size >= sizeof(mqb_owner), rules::buffer,
+    require(b.owner->struct_size >= offsetof(mqb_owner, release) + sizeof b.owner->release, rules::buffer,
             what + ": its owner has struct_size " + std::to_string(b.owner->struct_size));
     require(b.owner->retain && b.owner->release, rules::buffer, what + ": its owner lacks retain or release");
     require(b.owner->total_size >= b.size, rules::buffer,

@@ -86,7 +86,7 @@ inline constexpr rule loadable{"plugin.h",
                                "The library loads with RTLD_NOW|RTLD_LOCAL: every symbol is bound and every needed library is there."};
 inline constexpr rule looking{"plugin.h",
                               "mqb_plugin_v1 runs nothing: returns the same pointer to static const data for ever, never null."};
-inline constexpr rule draft{"status.h", "While MQB_ABI_DRAFT is not zero, a host loads only plugins of the same number."};
+inline constexpr rule draft{"status.h", "It is 1 permanently, and a host loads only plugins that carry it"};
 inline constexpr rule descriptor{"plugin.h", "A plugin has a size, a name, a version, an SPDX licence and factories."};
 inline constexpr rule factory{"plugin.h", "A factory has a size, a kind, sides, a name [a-z][a-z0-9_]*, a schema and create."};
 inline constexpr rule schema{"plugin.h", "schema: JSON Schema of the configuration."};

@@ -1,8 +1,10 @@
 // Promises that take their time or change: the host waits so long and no longer, and asks once.
+#include "host/loading/promise.hpp"
 #include "fakes.hpp"
 #include "host/loading/factories.hpp"
 
 #include <doctest/doctest.h>
+#include <mqb/support.h>
 
 #include <atomic>
 #include <future>
@@ -101,4 +103,38 @@ TEST_CASE("only BAD_CONFIG speaks of the configuration: a plugin that throws or 
         return MQB_OK;
     };
     CHECK(fault("4") == "rejected: test acknowledges, but does not promise the disposition ACK");
+}
+
+TEST_CASE("a middleware inherits a flag or disposition newer than version 1 only if its factory declares it") {
+    constexpr std::uint32_t newer = 1u << 20, other = 1u << 21;
+    promising plugin{std::chrono::seconds{30}};
+    plugin.one.kind = MQB_MIDDLEWARE;
+    std::uint32_t inherited = 0;
+    SUBCASE("a plugin without the table") {}
+    SUBCASE("a plugin that declares one of them") {
+        static constexpr mqb_support support{sizeof(mqb_support), newer, newer, 0};
+        plugin.plugin.table = [](mqb_text id) -> const void* {
+            return std::string_view{id.data, id.size} == "mqb.support.thing" ? &support : nullptr;
+        };
+        inherited = newer;
+    }
+    mqb_promises seen{};
+    promising::answer = [&](mqb_promise* p) -> mqb_status {
+        seen.flags = p->promises->flags;
+        seen.dispositions = p->promises->dispositions;
+        return MQB_OK;
+    };
+    core::promises inner;
+    inner.flags = MQB_ACKNOWLEDGES | MQB_UNCONFIRMED | newer | other;
+    inner.dispositions = MQB_BIT(MQB_ACK) | MQB_BIT(MQB_RELEASED) | newer | other;
+    const auto ask = [&] {
+        const auto library = loading::library::adopt(&plugin.plugin, "test").value();
+        return loading::ask_promises({library, library->find(loading::offer_kind::middleware, "thing")}, "{}", MQB_SIDE_CONSUMER, inner);
+    };
+    REQUIRE(ask().has_value());
+    CHECK(seen.flags == (MQB_ACKNOWLEDGES | MQB_UNCONFIRMED | inherited));
+    CHECK(seen.dispositions == (MQB_BIT(MQB_ACK) | MQB_BIT(MQB_RELEASED) | inherited));
+
+    plugin.one.promises = nullptr;
+    CHECK(ask().value().flags == (MQB_ACKNOWLEDGES | MQB_UNCONFIRMED | inherited));
 }

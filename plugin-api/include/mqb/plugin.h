@@ -112,7 +112,7 @@ typedef struct mqb_factory {
 
 typedef struct mqb_plugin {
     uint32_t struct_size;
-    uint32_t draft;   /* MQB_ABI_DRAFT of the header that it was built with; 0 from the first frozen header on */
+    uint32_t draft;   /* MQB_ABI_DRAFT, which is always 1 */
     mqb_text name;    /* of the library libmqb_<name>.so */
     mqb_text version;
     mqb_text licence; /* SPDX */

@@ -23,7 +23,8 @@
    within that size (MQB_HAS). Elements of an array have a stride and a size in the list (message.h). New fields come at the end,
    are plain data whose zero means "not said", never own anything and are never required. A struct that you make is zeroed before
    it is filled; in one that you are given you write single fields, never struct_size and nothing reserved. mqb_text, mqb_buffer,
-   mqb_list, mqb_call and the handles (mqb_consumer, mqb_publisher, mqb_store, mqb_host) never grow. New values of an enumeration
+   mqb_list, mqb_call and the handles (mqb_consumer, mqb_publisher, mqb_store, mqb_host) never grow. Neither do
+   mqb_message, mqb_entry and mqb_outcome: new data about a message goes into its metadata. New values of an enumeration
    may appear: an unknown status counts as RETRY from send and create, as BAD_CONFIG from promises, and as DISCONNECTED
    elsewhere; an unknown event is ignored.
 
@@ -39,7 +40,8 @@
 extern "C" {
 #endif
 
-/* The candidate number of this ABI. While it is not zero, a host loads only plugins of the same number (plugin.h). */
+/* The version of this ABI. It is 1 permanently, and a host loads only plugins that carry it (plugin.h). Additions do not change it:
+   detect them by size, flag or table id. */
 #define MQB_ABI_DRAFT 1u
 
 /* The answer of a call. Classes steer the host; text for people goes through `explain` (call.h). */

@@ -101,7 +101,7 @@ void nested_children(stage& s) {
     }
     if (any) return;
     if (as_string(as_known(s.factory()).schema).find("\"x-mqb-store\"") != std::string::npos)
-        skip("the schema has a nested store, which the present host refuses (docs/abi.md, Open until the freeze)");
+        skip("the schema has a nested store, which this case cannot provide");
     skip("the schema has no nested endpoint");
 }
 
