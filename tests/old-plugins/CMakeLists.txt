@@ -1,0 +1,32 @@
+# old-plugins: plugins of the release a78fc15 in routes of today's host. v1/ holds unchanged copies of that release's files; never edit them.
+# Each plugin is built twice: against the frozen headers (released binaries) and against today's (released sources).
+if(NOT TARGET mqbridge OR NOT TARGET plugin_file)
+    return()
+endif()
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set(script "${CMAKE_CURRENT_BINARY_DIR}/exports.version")
+file(CONFIGURE OUTPUT "${script}" CONTENT "{ global: mqb_plugin_v1; local: *; };\n")
+
+function(mqb_add_old_plugin headers name)
+    set(target old_${headers}_${name})
+    add_library(${target} MODULE ${ARGN})
+    target_include_directories(${target} PRIVATE v1/plugins)
+    if(headers STREQUAL "frozen")
+        target_include_directories(${target} PRIVATE v1/include)
+        target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:mqb_sdk,INTERFACE_COMPILE_OPTIONS>)
+    else()
+        target_link_libraries(${target} PRIVATE mqb::sdk)
+    endif()
+    target_link_options(${target} PRIVATE "LINKER:--version-script=${script}")
+    set_target_properties(${target} PROPERTIES OUTPUT_NAME mqb_${name} LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/${headers}")
+endfunction()
+
+foreach(headers IN ITEMS frozen current)
+    mqb_add_old_plugin(${headers} tiny v1/plugins/tiny.c)
+    mqb_add_old_plugin(${headers} nesting v1/plugins/nesting.cpp)
+    mqb_add_old_plugin(${headers} mortal v1/plugins/mortal.cpp)
+    mqb_add_old_plugin(${headers} old old.cpp v1/plugins/store/store.cpp)
+    add_test(NAME old_plugins.${headers}_headers COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/old_plugins_test.py")
+    set_tests_properties(old_plugins.${headers}_headers PROPERTIES LABELS abi TIMEOUT 300 ENVIRONMENT
+        "${MQB_TEST_ENVIRONMENT};MQB_OLD_PLUGINS=${CMAKE_CURRENT_BINARY_DIR}/${headers}")
+endforeach()

@@ -1,0 +1,49 @@
+"""Runs the plugins in MQB_OLD_PLUGINS, so that every struct of the ABI crosses the boundary in both directions."""
+
+import json
+import os
+import pathlib
+
+import bridge
+
+OLD = pathlib.Path(os.environ["MQB_OLD_PLUGINS"])
+LINES = [str(n) for n in range(1, 1001)]
+
+
+def file(path):
+    return {"file": {"path": path, "format": "raw"}}
+
+
+class OldPlugins(bridge.Case):
+    def assert_copies(self, source, target, duplicates=0):
+        self.write("in", "".join(f"{line}\n" for line in LINES + LINES[:duplicates]))
+        self.write("routes.json", json.dumps({"r": {"input": source, "output": target, "batch_size": 64}}))
+        running = self.start("run", "routes.json", "--drain", *(f"--plugin={library}" for library in OLD.glob("*.so")))
+        self.assertEqual(running.end(), 0, running.text)
+        self.assertNotIn("warning", running.text.lower())
+        self.assertEqual((self.folder / "out").read_text().split(), LINES)
+        ledger = running.ledgers()["r"]
+        self.assert_exact(ledger)
+        self.assertEqual((ledger["delivered"], ledger["duplicate"]), (len(LINES), duplicates))
+
+    def test_an_endpoint_in_c(self):
+        self.assert_copies({"tiny": {"to": len(LINES)}}, file("out"))
+
+    def test_an_endpoint_that_calls_nested_endpoints(self):
+        self.assert_copies({"nesting": {"from": file("in")}}, {"nesting": {"to": file("out")}})
+
+    def test_a_middleware_on_both_sides_of_old_endpoints(self):
+        passing = {"middlewares": [{"passing": {}}]}
+        self.assert_copies({"nesting": {"from": file("in") | passing}} | passing, {"nesting": {"to": file("out") | passing}} | passing)
+
+    def test_a_store_that_calls_a_nested_store(self):
+        once = {"deduplication": {"store": {"mortal": {"real": {"old": {}}}}, "key": "${payload}", "ttl_seconds": 600}}
+        self.assert_copies(file("in") | {"middlewares": [once]}, file("out"), duplicates=300)
+
+    def test_the_table_of_needs_is_read(self):
+        listed = self.bridge("plugins", "--plugin", OLD / "libmqb_old.so")
+        self.assertIn("the library of an old vendor", listed.stdout)
+
+
+if __name__ == "__main__":
+    bridge.main()

@@ -1,0 +1,130 @@
+// consumer: the base of a consumer of a broker. Keeps a receipt for each message, and sees to it that none of a connection that is gone
+// reaches the next one (case C027).
+#pragma once
+
+#include <mqb/sdk/batch_pool.hpp>
+#include <mqb/sdk/broker/endpoint.hpp>
+
+namespace mqb::sdk::broker {
+
+// Receipt: what the protocol needs to settle a message: a delivery tag, an offset. Threads and errors: as of endpoint.
+template <class Receipt>
+class consumer : public endpoint<sdk::consumer> {
+public:
+    using endpoint::endpoint;
+
+    status receive(receive_call& call) {
+        return hand_over(call, [this](operation<receive_call>& taken) {
+            if (why_closed()) return taken.complete(*why_closed());
+            receiving_ = std::move(taken);
+        });
+    }
+    status settle(settle_call& call) {
+        return hand_over(call, [this](operation<settle_call>& taken) {
+            if (is_current(taken->batch())) guarded([&] { settle_now(*taken); });
+            if (!is_current(taken->batch())) taken->all_gone();
+            why_closed() ? taken.complete(*why_closed()) : taken.complete(status::done);
+        });
+    }
+    void free_batch(void* raw) {
+        post([this, raw] {
+            if (is_current(raw)) guarded([&] { give_back_all(batches_.of(raw)->extra); });
+            batches_.recycle(raw);
+        });
+    }
+    status control(control_call& call) {
+        if (call.name() != "lag" && call.name() != "input.stopping") return endpoint::control(call);
+        return hand_over(call, [this](operation<control_call>& taken) {
+            std::optional<std::uint64_t> messages;
+            if (!why_closed()) guarded([&] { taken->name() == "lag" ? void(messages = lag()) : unsubscribe(); });
+            if (why_closed()) return taken.complete(*why_closed());
+            if (messages) taken->answer(join("{\"messages\":", *messages, '}'));
+            taken.complete(messages || taken->name() != "lag" ? status::done : status::unsupported);
+        });
+    }
+
+protected:
+    // Adds what is there, as far as to.takes(call, size), and a receipt for each. Does not wait.
+    virtual void take(batch& to, std::vector<Receipt>& receipts, const receive_call& call) = 0;
+    // In a drain, after a take that found nothing: whether the broker has no more.
+    virtual bool is_drained() = 0;
+    // With the promise finite: every receive is as in a drain.
+    virtual bool is_finite() const noexcept { return false; }
+    // A final entry. False: the message is no longer ours.
+    virtual bool record(const Receipt& of, const settle_entry& entry) = 0;
+    // Before record. Throws rejected for a reply that cannot be sent: it is told and counted, and its question is settled all the same.
+    virtual void reply(const Receipt& of, message_view question, message_view answer) = 0;
+    // It was freed unsettled.
+    virtual void give_back(const Receipt& of) = 0;
+    // Behind the entries of one call: writes what record and give_back have gathered.
+    virtual void flush() {}
+    // Messages that the broker has and take has not given.
+    virtual std::optional<std::uint64_t> lag() { return {}; }
+    // With the promise emptied_at_stop: takes nothing new from the broker.
+    virtual void unsubscribe() {}
+
+    bool is_asked() const noexcept { return static_cast<bool>(receiving_); }
+    // For one that is refused after reply() has returned.
+    void drop_reply(std::string_view why) {
+        host().count("replies_dropped", 1);
+        if (!std::exchange(has_dropped_, true)) host().warn(join("a reply is dropped: ", why, "; others will only be counted"));
+    }
+
+private:
+    struct note {
+        std::uint64_t connection = 0;
+        std::vector<Receipt> receipts;
+        std::vector<bool> is_settled;
+        void clear() noexcept { receipts.clear(); }
+    };
+
+    bool is_current(void* raw) const noexcept { return batches_.of(raw)->extra.connection == connection_; }
+
+    void turn() final {
+        serve();
+        if (!receiving_) return;
+        auto next = batches_.open();
+        take(*next, next->extra.receipts, *receiving_);
+        next->extra.connection = connection_;
+        next->extra.is_settled.assign(next->size(), false);
+        if (next->size() != 0) return receiving_.complete(next.give(*receiving_));
+        if ((receiving_->drains() || is_finite()) && is_drained()) receiving_.complete(status::end);
+    }
+    void settle_now(const settle_call& call) {
+        auto& of = *batches_.of(call);
+        for (const settle_entry entry : call) {
+            const Receipt& receipt = of.extra.receipts[entry.index()];
+            if (entry.reply()) try_reply(receipt, of[entry.index()], *entry.reply());
+            if (entry.is_final()) of.extra.is_settled[entry.index()] = true;
+            !entry.is_final() || record(receipt, entry) ? entry.ok() : entry.gone();
+        }
+        flush();
+    }
+    void try_reply(const Receipt& of, const mqb_message& question, const mqb_message& answer) {
+        try {
+            reply(of, message_view(&question), message_view(&answer));
+        } catch (const failure& thrown) {
+            if (thrown.answer != status::rejected) throw;
+            drop_reply(thrown.what());
+        }
+    }
+    void give_back_all(const note& of) {
+        for (std::size_t i = 0; i < of.receipts.size(); ++i)
+            if (!of.is_settled[i]) give_back(of.receipts[i]);
+        flush();
+    }
+    void abandon(std::uint64_t id) final {
+        if (receiving_ && receiving_.id() == id) receiving_.complete(status::cancelled);
+    }
+    void fail_all(const failure& why) noexcept final {
+        ++connection_;
+        if (receiving_) receiving_.complete(why);
+    }
+
+    batch_pool<note> batches_;
+    operation<receive_call> receiving_;
+    std::uint64_t connection_ = 0;
+    bool has_dropped_ = false;
+};
+
+}  // namespace mqb::sdk::broker

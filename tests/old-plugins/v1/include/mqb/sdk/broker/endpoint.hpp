@@ -1,0 +1,195 @@
+// endpoint: what consumers and publishers of a broker have in common: one thread that owns the connection and waits for it and for the
+// host at once. So heartbeats, confirmations and rebalances are served whatever the route does. docs/writing-a-broker-plugin.md.
+#pragma once
+
+#include <mqb/sdk/broker/doorbell.hpp>
+#include <mqb/sdk/consumer.hpp>
+#include <mqb/sdk/thread.hpp>
+#include <mqb/sdk/timer.hpp>
+
+#include <poll.h>
+#include <functional>
+#include <memory>
+
+namespace mqb::sdk::broker {
+
+using clock = std::chrono::steady_clock;
+
+// An object of a C library with the function that ends it: owned<FILE, fclose>.
+template <auto Destroy>
+struct destroy_with {
+    void operator()(auto* one) const noexcept { Destroy(one); }
+};
+template <class Object, auto Destroy>
+using owned = std::unique_ptr<Object, destroy_with<Destroy>>;
+
+// What is done now and then: true at most once in each period.
+class pace {
+public:
+    bool is_due(clock::duration period) noexcept { return clock::now() - last_ >= period && (restart(), true); }
+    void restart() noexcept { last_ = clock::now(); }
+
+private:
+    clock::time_point last_ = clock::now();
+};
+
+// Base: sdk::consumer or sdk::publisher. States: closed -> open -> closed …; whatever a virtual function throws closes it, and is the answer
+// of every call until the host connects again. Threads: the virtual functions run on the one thread, so their members need no lock.
+template <class Base>
+class endpoint : public Base {
+public:
+    using Base::Base;
+    virtual ~endpoint() = default;
+
+    status connect(connect_call& call) {
+        if (!thread_.joinable()) bell_.emplace(), thread_ = start_thread([this] { run(); });
+        {
+            std::lock_guard lock(mutex_);
+            connecting_ = call.later();
+        }
+        post([this] { reopen(); });
+        return status::pending;
+    }
+    void cancel(std::uint64_t id) {
+        std::unique_lock lock(mutex_);
+        if (connecting_ && connecting_.id() == id) {
+            auto call = std::move(connecting_);
+            lock.unlock();
+            return call.complete(status::cancelled);  // open() goes on, for the next one
+        }
+        if (!is_started_) return;
+        const bool sets_alarm = !std::exchange(has_alarm_, true);
+        if (cancels_++ == 0) cancelled_at_ = clock::now();
+        lock.unlock();
+        if (sets_alarm) set_alarm();
+        post([this, id] {
+            --cancels_;
+            abandon(id);
+        });
+    }
+    status control(control_call& call) {
+        if (call.name() != "permissions") return status::unsupported;
+        return hand_over(call, [this](operation<control_call>& taken) {
+            if (!closed_) guarded([this] { try_permissions(); });
+            closed_ ? taken.complete(status::rejected, closed_->what()) : taken.complete(status::done);
+        });
+    }
+
+protected:
+    // Connects, once. May block for a bounded time. bad_config stops the route, unless it has been open before: a broker that restarts
+    // refuses for a moment what it will take again.
+    virtual void open() = 0;
+    // Frees the connection, also one that is half open or not at all. Of the host only the log may be used.
+    virtual void close() noexcept = 0;
+    // Does what the connection needs now, without waiting. Called when watched() is ready, after calls of the host, and each tick.
+    virtual void serve() = 0;
+    virtual pollfd watched() = 0;
+    // [any] The thread has not seen a cancel for half a second: break the connection that it blocks on.
+    virtual void interrupt() noexcept {}
+    // For `check --connect`, behind open(): throws what the first message would be refused for. Moves none.
+    virtual void try_permissions() {}
+
+    // The first thing in the destructor of the author's class: ends the thread, behind close().
+    void stop() noexcept {
+        if (!thread_.joinable()) return;
+        is_stopping_ = true;
+        bell_->ring();
+        thread_.join();
+    }
+    bool is_stopping() const noexcept { return is_stopping_; }
+    // The next serve() comes at once, or within so long: there is more than the descriptor shows.
+    void hurry(std::chrono::milliseconds within = {}) noexcept { wait_ = std::min(wait_, within); }
+
+    static constexpr std::chrono::milliseconds tick{100};
+
+    // ---- for broker::consumer and broker::publisher ----
+    virtual void turn() = 0;
+    virtual void abandon(std::uint64_t id) = 0;
+    virtual void fail_all(const failure& why) noexcept = 0;
+    // Null: it is open.
+    const failure* why_closed() const noexcept { return closed_ ? &*closed_ : nullptr; }
+    // [any] Jobs run in their order, so that a cancel never meets a later operation of the same id.
+    void post(std::function<void()> job) {
+        {
+            std::lock_guard lock(mutex_);
+            is_started_ = true;
+            jobs_.push_back(std::move(job));
+            if (jobs_.size() > 1) return;
+        }
+        bell_->ring();
+    }
+    // Hands the end of a call to `take(operation<Call>&)` on the thread.
+    template <class Call, class Take>
+    status hand_over(Call& call, Take take) {
+        if (!thread_.joinable()) return call.fail(status::disconnected, "it is not connected");
+        post([take, taken = std::make_shared<operation<Call>>(call.later())] { take(*taken); });
+        return status::pending;
+    }
+    void guarded(const auto& work) noexcept {
+        try {
+            return work();
+        } catch (const failure& thrown) { closed_ = thrown; } catch (const std::exception& thrown) {
+            closed_ = disconnected(thrown.what());
+        }
+        if (closed_->answer != status::bad_config) closed_->answer = status::disconnected;
+        fail_all(*closed_);
+        close();
+    }
+
+private:
+    void run() {
+        std::vector<std::function<void()>> jobs;
+        for (bool is_last = false; !is_last; jobs.clear()) {
+            pollfd both[] = {{bell_->descriptor(), POLLIN, 0}, closed_ ? pollfd{-1, 0, 0} : watched()};
+            ::poll(both, 2, closed_ ? -1 : static_cast<int>(std::exchange(wait_, tick).count()));
+            if (both[0].revents != 0) bell_->reset();
+            is_last = is_stopping_;
+            {
+                std::lock_guard lock(mutex_);
+                jobs.swap(jobs_);
+            }
+            for (const auto& job : jobs) guarded(job);
+            if (!closed_ && !is_stopping_) guarded([this] { turn(); });
+        }
+        close();
+    }
+    void reopen() {
+        if (closed_ && !is_stopping_) guarded([this] { open(), closed_.reset(), was_open_ = true; });
+        std::unique_lock lock(mutex_);
+        auto call = std::move(connecting_);
+        lock.unlock();
+        if (!call) return;
+        if (!closed_) return call.complete(status::done);
+        call.complete(closed_->answer == status::bad_config && !was_open_ ? status::bad_config : status::retry, closed_->what());
+    }
+    void set_alarm() noexcept {
+        const auto rang = [](void* self, bool on_time) { static_cast<endpoint*>(self)->look_after_cancels(on_time); };
+        alarm_.start(this->host(), this->host().now() + std::chrono::nanoseconds(tick).count(), rang, this);
+    }
+    void look_after_cancels(bool on_time) noexcept {
+        std::unique_lock lock(mutex_);
+        has_alarm_ = on_time && cancels_ != 0;
+        if (!has_alarm_) return;
+        const bool is_stuck = clock::now() - cancelled_at_ >= 5 * tick;
+        lock.unlock();
+        if (is_stuck) interrupt();
+        set_alarm();
+    }
+
+    std::mutex mutex_;  // of the next four lines
+    std::vector<std::function<void()>> jobs_;
+    operation<connect_call> connecting_;
+    bool is_started_ = false, has_alarm_ = false;
+    clock::time_point cancelled_at_;
+
+    std::atomic<std::uint32_t> cancels_{0};  // that the thread has not seen
+    std::atomic<bool> is_stopping_{false};
+    std::optional<failure> closed_ = disconnected("it is not connected");
+    bool was_open_ = false;
+    std::chrono::milliseconds wait_ = tick;
+    timer alarm_;
+    std::optional<doorbell> bell_;
+    std::thread thread_;
+};
+
+}  // namespace mqb::sdk::broker

@@ -1,0 +1,194 @@
+// publisher: the base of a publisher to a broker. Numbers the messages of all sends, keeps a send open until each has its confirmation,
+// and holds the one contract of requests: an answer finds its question by that number, once, within one timeout (case C106).
+#pragma once
+
+#include <mqb/sdk/broker/endpoint.hpp>
+#include <mqb/sdk/broker/headers.hpp>
+#include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/promises.hpp>
+#include <mqb/sdk/publisher.hpp>
+
+#include <algorithm>
+#include <deque>
+
+namespace mqb::sdk::broker {
+
+// One try of one message. Never used again by the same publisher; one whose send is over is ignored everywhere.
+using ticket = std::uint64_t;
+
+// Threads and errors: as of endpoint.
+class publisher : public endpoint<sdk::publisher> {
+public:
+    publisher(const context& made, const settings& with)
+        : endpoint(made), asks_(with.request_reply), timeout_(with.request_timeout_ms), name_(unique_name()) {}
+    ~publisher() override {
+        if (late_ + repeated_ > 0) host().warning("answers that were dropped: ", late_, " late, ", repeated_, " repeated");
+    }
+
+    static promises promise(const settings& with) {
+        promises all;
+        all.ordered().concurrent();
+        return with.request_reply ? all.responds() : all;
+    }
+    status send(send_call& call) {
+        if (call.flushes()) return status::done;  // nothing is held back
+        return hand_over(call, [this](operation<send_call>& taken) {
+            if (why_closed()) return taken.complete(*why_closed());
+            const std::uint32_t size = taken->size();
+            sends_.push_back({std::move(taken), std::exchange(next_, next_ + size), std::vector<bool>(size), 0, size, {}});
+        });
+    }
+
+protected:
+    // Hands a message to the client, which keeps no pointer into it. False: no room; it comes again after the next serve().
+    // Throws rejected for one that can never be sent.
+    virtual bool publish(ticket number, message_view message) = 0;
+    // Behind the messages of one turn.
+    virtual void flush() {}
+
+    // What the broker has said. A question that it has confirmed still waits for its answer.
+    void confirmed(ticket number, std::uint64_t as = MQB_DELIVERED) {
+        if (!asks_) decide(number, MQB_DONE, {}, as);
+    }
+    void refused(ticket number, std::string_view why) { decide(number, MQB_REFUSED, why); }
+    void put_off(ticket number, std::string_view why) { decide(number, MQB_AGAIN, why); }
+    void uncertain(ticket number, std::string_view why) { decide(number, MQB_UNCERTAIN, why); }
+    // Valid until the virtual function returns; none: it has its outcome.
+    std::optional<message_view> message_of(ticket number) {
+        open_send* const of = find(number);
+        return of ? std::optional((*of->call)[of->index(number)]) : std::nullopt;
+    }
+
+    // 32 hex digits that no other publisher has.
+    const std::string& name() const noexcept { return name_; }
+    // What a question carries so that its answer finds it, and back; none: it is of another publisher.
+    std::string correlation_of(ticket number) const { return join(name_, '.', number); }
+    std::optional<ticket> ticket_of(std::string_view correlation) const {
+        if (correlation.size() <= name_.size() || !correlation.starts_with(name_)) return {};
+        return number_in<ticket>(correlation.substr(name_.size() + 1));
+    }
+    // The answer gets the id of its question, and the `correlation_id` that this had in the route.
+    void answered(ticket number, const arrival& with, std::string_view payload) {
+        open_send* const of = find(number);
+        if (!of) return drop_answer(number);
+        if (!with.fault().empty()) return refused(number, join("its answer: ", with.fault()));
+        const message_view question = (*of->call)[of->index(number)];
+        metadata_block block;
+        block.append_without(with.metadata(), [](std::string_view key) { return key == keys::correlation_id; });
+        const auto own = question.metadata().get(keys::correlation_id);
+        own ? block.entry(*own) : block.text(keys::correlation_id, correlation_of(number));
+        responded(number, block.view(), with.is_null(payload) ? std::nullopt : std::optional(payload));
+    }
+    // An answer that needs no correlation, such as the result of a query. payload none: null.
+    void responded(ticket number, metadata_view metadata, std::optional<std::string_view> payload, std::uint64_t as = MQB_DELIVERED) {
+        open_send* const of = find(number);
+        if (!of) return;
+        mqb_message answer{};
+        std::ranges::copy((*of->call)[of->index(number)].id(), answer.id);
+        if (payload) answer.payload = borrowed(*payload);
+        answer.metadata = metadata.raw();
+        of->call->answer(of->index(number), answer);
+        decide(number, MQB_DONE, {}, as);
+    }
+    // The other side has said that a question gets no answer.
+    void answered_with_nothing(ticket number) { decide(number, MQB_DONE, {}); }
+    // As answered above, for one that names its question in `correlation_id`.
+    void answered(const arrival& with, std::string_view payload) {
+        const auto correlation = with.metadata().get(keys::correlation_id);
+        if (const auto number = correlation ? ticket_of(correlation->value()) : std::nullopt) answered(*number, with, payload);
+    }
+
+private:
+    struct open_send {
+        operation<send_call> call;
+        ticket first;
+        std::vector<bool> is_decided;
+        std::uint32_t published, undecided;
+        std::optional<clock::time_point> deadline;  // of the answers, since the last question has left
+        std::uint32_t index(ticket number) const noexcept { return static_cast<std::uint32_t>(number - first); }
+    };
+
+    open_send* find(ticket number) noexcept {
+        for (open_send& one : sends_)
+            if (number - one.first < one.published) return one.is_decided[one.index(number)] ? nullptr : &one;
+        return nullptr;
+    }
+    void decide(ticket number, std::int32_t result, std::string_view why, std::uint64_t as = 0) {
+        open_send* const of = find(number);
+        if (!of) return;
+        of->is_decided[of->index(number)] = true;
+        --of->undecided;
+        of->call->outcome(of->index(number)).result = result;
+        of->call->outcome(of->index(number)).number = as;
+        if (!why.empty()) of->call->explain(of->index(number), why);
+    }
+
+    void turn() final {
+        serve();
+        complete_decided();
+        for (open_send& one : sends_)
+            if (!publish_rest(one)) break;
+        flush();
+        complete_decided();
+    }
+    bool publish_rest(open_send& one) {
+        while (one.published < one.call->size()) {
+            const std::uint32_t i = one.published++;
+            one.call->uncertain(i);
+            try {
+                if (publish(one.first + i, (*one.call)[i])) continue;
+                one.call->unsent(--one.published);
+                return false;
+            } catch (const failure& thrown) {
+                if (thrown.answer != status::rejected) throw;
+                refused(one.first + i, thrown.what());
+            }
+        }
+        if (asks_ && !one.deadline) one.deadline = clock::now() + timeout_;
+        return true;
+    }
+    void complete_decided() {
+        for (open_send& one : sends_) {
+            if (one.deadline && clock::now() >= *one.deadline) give_up(one, join("no answer within ", timeout_.count(), " ms"));
+            if (one.undecided == 0) one.call.complete(status::done);
+        }
+        std::erase_if(sends_, [](const open_send& one) { return !one.call; });
+    }
+    void give_up(open_send& one, std::string_view why) {
+        constexpr std::size_t most_remembered = 16384;  // an answer that is later still counts as repeated
+        for (ticket number = one.first; asks_ && number < one.first + one.published; ++number) {
+            if (one.is_decided[one.index(number)]) continue;
+            uncertain(number, why);
+            given_up_.insert(number);
+            if (given_up_.size() > most_remembered) given_up_.erase(given_up_.begin());
+        }
+    }
+    void drop_answer(ticket number) {
+        const bool is_late = given_up_.erase(number) != 0;
+        host().count(is_late ? "answers_late" : "answers_repeated", 1);
+        if ((is_late ? late_ : repeated_)++ == 0)
+            host().warn(join("an answer came ", is_late ? "too late" : "a second time", " and is dropped; others will only be counted"));
+    }
+    void abandon(std::uint64_t id) final {
+        const auto found = std::ranges::find(sends_, id, [](const open_send& one) { return one.call.id(); });
+        if (found == sends_.end()) return;
+        give_up(*found, {});
+        found->call.complete(status::cancelled);
+        sends_.erase(found);
+    }
+    void fail_all(const failure& why) noexcept final {
+        for (open_send& one : sends_)
+            if (one.call) one.call.complete(why);
+        sends_.clear();
+    }
+
+    const bool asks_;
+    const std::chrono::milliseconds timeout_;
+    const std::string name_;
+    std::vector<open_send> sends_;  // as many as the window of the route
+    ticket next_ = 1;
+    std::set<ticket> given_up_;
+    std::uint64_t late_ = 0, repeated_ = 0;
+};
+
+}  // namespace mqb::sdk::broker

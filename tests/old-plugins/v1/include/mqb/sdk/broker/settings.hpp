@@ -1,0 +1,103 @@
+// settings: the options that are the same for every broker. A configuration derives from them: `sdk::options(…) + settings::options()`.
+#pragma once
+
+#include <mqb/sdk/broker/identity.hpp>
+#include <mqb/sdk/option.hpp>
+
+#include <unistd.h>
+#include <cerrno>
+#include <system_error>
+
+namespace mqb::sdk::broker {
+
+struct tls_settings {
+    bool required = false, accept_invalid_certs = false;
+    std::optional<std::string> ca_file, cert_file, key_file, cert_password;
+
+    static constexpr auto options() {
+        using self = tls_settings;
+        return sdk::options(
+            option("required", &self::required)
+                .by_default(false)
+                .doc("Turns TLS on. So do `ca_file`, `cert_file` and the scheme of the URL."),
+            option("ca_file", &self::ca_file)
+                .doc("PEM of who has signed the certificate of the server. Unset: those that the system trusts."),
+            option("cert_file", &self::cert_file).doc("PEM of the certificate of this client."),
+            option("key_file", &self::key_file).doc("PEM of its key."),
+            option("cert_password", &self::cert_password).secret().doc("Of that key."),
+            option("accept_invalid_certs", &self::accept_invalid_certs).by_default(false).doc("The server is not verified."));
+    }
+    bool is_on() const noexcept { return required || ca_file || cert_file; }
+};
+
+struct settings {
+    std::optional<std::string> username, password;
+    tls_settings tls;
+    int connect_timeout_ms = 0;
+    bool source_metadata = false, request_reply = false, delayed_ack = false;
+    std::uint32_t request_timeout_ms = 0;
+    id_policy message_id_header = id_policy::automatic;
+
+    // In groups, for a protocol that has not all of them.
+    static constexpr auto login_options() {
+        return sdk::options(option("username", &settings::username).doc("Who logs in."),
+                            option("password", &settings::password).secret().doc("Of that user."));
+    }
+    static constexpr auto connection_options() {
+        return sdk::options(
+            option("tls", &settings::tls).doc("`required`, `ca_file`, `cert_file`, `key_file`, `cert_password`, `accept_invalid_certs`."),
+            option("connect_timeout_ms", &settings::connect_timeout_ms)
+                .by_default(4000)
+                .at_least(1)
+                .doc("How long a step of connecting waits."));
+    }
+    static constexpr auto source_options() {
+        return sdk::options(option("source_metadata", &settings::source_metadata)
+                                .by_default(false)
+                                .consumer_only()
+                                .doc("Says in `mqb.src.…` where a message is from."));
+    }
+    static constexpr auto request_options() {
+        return sdk::options(option("request_reply", &settings::request_reply)
+                                .by_default(false)
+                                .publisher_only()
+                                .doc("A message is delivered when it is answered."),
+                            option("request_timeout_ms", &settings::request_timeout_ms)
+                                .by_default(30000)
+                                .at_least(1)
+                                .publisher_only()
+                                .doc("How long a request waits; then it is tried again."));
+    }
+    static constexpr auto options() {
+        return login_options() + connection_options() + source_options() + request_options() +
+               sdk::options(option("message_id_header", &settings::message_id_header)
+                                .by_default("auto")
+                                .value("auto", id_policy::automatic)
+                                .value("always", id_policy::always)
+                                .value("never", id_policy::never)
+                                .publisher_only()
+                                .doc("Whether the id goes with a message. `auto`: unless it is a position in a log."),
+                            option("delayed_ack", &settings::delayed_ack)
+                                .by_default(false)
+                                .doc("Accepted for files of others: confirmations overlap anyway, and always count."));
+    }
+
+    // For the check() of a configuration. Throws bad_config.
+    void check_shared() const {
+        if (tls.cert_file.has_value() != tls.key_file.has_value()) throw bad_config("tls: cert_file and key_file go together");
+    }
+    // Before connecting, since client libraries do not say which file they miss. Throws bad_config.
+    void check_files() const {
+        for (const auto* file : {&tls.ca_file, &tls.cert_file, &tls.key_file})
+            if (*file && ::access((*file)->c_str(), R_OK) != 0)
+                throw bad_config("tls: cannot read '", **file, "': ", std::generic_category().message(errno));
+    }
+    // For constructors. exposes_secret: a password or token goes to `server` without TLS.
+    void warn_of_risks(host_ref host, std::string_view server, bool exposes_secret) const {
+        if (tls.accept_invalid_certs) host.warning("tls.accept_invalid_certs: anybody may pass for ", server);
+        const bool is_local = server.starts_with("localhost:") || server.starts_with("127.") || server.starts_with("[::1]");
+        if (exposes_secret && !is_local) host.warning("the credentials go to ", server, " without TLS");
+    }
+};
+
+}  // namespace mqb::sdk::broker

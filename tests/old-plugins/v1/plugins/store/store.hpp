@@ -1,0 +1,39 @@
+// store: tables of keys in this process, by name. They live as long as the process.
+#pragma once
+
+#include <mqb/sdk/store.hpp>
+
+namespace mqb::memory {
+
+struct store_config {
+    std::string table;
+    std::uint64_t max_keys = 0, max_bytes = 0;
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(
+            option("table", &store_config::table)
+                .uri_path()
+                .doc("Who names the same one has the same keys. Unset: one for each route and purpose."),
+            option("max_keys", &store_config::max_keys)
+                .by_default(1'000'000)
+                .at_least(1)
+                .doc("Beyond it, the keys that were written first are forgotten."),
+            option("max_bytes", &store_config::max_bytes).size().by_default(256 << 20).at_least(1024).doc("The same in bytes of memory."));
+    }
+};
+
+class key_table;
+
+// Answers at once.
+class store : public sdk::store {
+public:
+    store(const sdk::context& made, const store_config& with);
+    void apply(sdk::apply_call& call);
+
+private:
+    key_table& table_;
+    bool has_warned_ = false;
+};
+
+}  // namespace mqb::memory
