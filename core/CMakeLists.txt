@@ -1,15 +1,15 @@
 # core: the rules of delivery over two interfaces, consumer and publisher. Knows no plugin interface, no file, no protocol.
-set(structural_sources)
-foreach(name IN ITEMS null static)
-    if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/structural/${name}.cpp)
-        list(APPEND structural_sources structural/${name}.cpp)
-    endif()
-endforeach()
 add_library(mqb_core STATIC
     call.cpp
-    route/crossing_publisher.cpp
-    reconnect/connection.cpp
-    ledger/endpoint_dead_letters.cpp
+    mailbox.cpp
+    message_view.cpp
+    metadata_edit.cpp
+    owned_message.cpp
+    route.cpp
+    sha256_sum.cpp
+    source_lag.cpp
+    status.cpp
+    timers.cpp
     expressions/date_methods.cpp
     expressions/date_text.cpp
     expressions/dates.cpp
@@ -49,7 +49,7 @@ add_library(mqb_core STATIC
     handlers/kind_dispatch.cpp
     handlers/typed_handlers.cpp
     handlers/whole_answers.cpp
-    route/leaf_gate.cpp
+    ledger/endpoint_dead_letters.cpp
     ledger/ledger.cpp
     ledger/ledger_accept.cpp
     ledger/ledger_again.cpp
@@ -57,19 +57,15 @@ add_library(mqb_core STATIC
     ledger/ledger_dead.cpp
     ledger/ledger_lanes.cpp
     ledger/ledger_settle.cpp
-    mailbox.cpp
-    message_view.cpp
-    text/near_match.cpp
-    owned_message.cpp
     middlewares/buffer/buffer.cpp
     middlewares/buffer/buffer_consumer.cpp
     middlewares/buffer/buffer_publisher.cpp
+    middlewares/buffer/merged_batch.cpp
     middlewares/builtin.cpp
     middlewares/cookie_jar/cookie_jar.cpp
     middlewares/cookie_jar/cookie_stage.cpp
     middlewares/cookie_jar/cookie_store.cpp
     middlewares/cookie_jar/cookie_text.cpp
-    middlewares/pacing/delay.cpp
     middlewares/dlq.cpp
     middlewares/dlq_publisher.cpp
     middlewares/fault.cpp
@@ -77,20 +73,19 @@ add_library(mqb_core STATIC
     middlewares/faulty_publisher.cpp
     middlewares/filter.cpp
     middlewares/id.cpp
-    middlewares/pacing/limiter.cpp
-    middlewares/buffer/merged_batch.cpp
-    middlewares/stage/message_stage.cpp
-    metadata_edit.cpp
     middlewares/metrics.cpp
-    middlewares/retry/ordered_retry_publisher.cpp
+    middlewares/pacing/delay.cpp
+    middlewares/pacing/limiter.cpp
     middlewares/pacing/pace.cpp
     middlewares/pacing/paced_consumer.cpp
     middlewares/pacing/paced_publisher.cpp
     middlewares/random_panic.cpp
+    middlewares/retry/ordered_retry_publisher.cpp
     middlewares/retry/retry.cpp
     middlewares/retry/retry_policy.cpp
     middlewares/retry/retry_publisher.cpp
     middlewares/retry/retry_send.cpp
+    middlewares/stage/message_stage.cpp
     middlewares/stage/stage_consumer.cpp
     middlewares/stage/stage_factory.cpp
     middlewares/stage/stage_publisher.cpp
@@ -101,18 +96,17 @@ add_library(mqb_core STATIC
     middlewares/transform/transform_coercion.cpp
     middlewares/transform/transform_mapping.cpp
     middlewares/transform/transform_schema.cpp
-    route/nested_chain.cpp
-    text/readable.cpp
+    reconnect/connection.cpp
     reconnect/reconnecting_consumer.cpp
     reconnect/reconnecting_publisher.cpp
     reconnect/reconnecting_store.cpp
-    route.cpp
+    route/crossing_publisher.cpp
+    route/leaf_gate.cpp
+    route/nested_chain.cpp
     route/route_chain.cpp
     route/route_flow.cpp
-    route/route_worker.cpp
     route/route_lifecycle.cpp
-    sha256_sum.cpp
-    source_lag.cpp
+    route/route_worker.cpp
     stateful/aggregate.cpp
     stateful/aggregate_fields.cpp
     stateful/aggregate_stage.cpp
@@ -130,30 +124,32 @@ add_library(mqb_core STATIC
     stateful/stateful_factory.cpp
     stateful/store_batch.cpp
     stateful/weak_join.cpp
-    status.cpp
-    templates/renderer.cpp
-    templates/template_parser.cpp
-    templates/text_forms.cpp
-    templates/text_template.cpp
     structural/branch.cpp
     structural/branching_publisher.cpp
     structural/fanout.cpp
     structural/fanout_publisher.cpp
+    structural/null.cpp
     structural/partly_sent.cpp
+    structural/phase_cursor.cpp
     structural/reader.cpp
     structural/reader_publisher.cpp
     structural/request.cpp
     structural/request_publisher.cpp
     structural/response.cpp
-    structural/phase_cursor.cpp
     structural/sequence.cpp
     structural/sequence_consumer.cpp
     structural/side_by_side.cpp
+    structural/static.cpp
     structural/switch.cpp
     structural/switch_choice.cpp
     structural/switch_publisher.cpp
-    timers.cpp
-    ${structural_sources})
+    templates/renderer.cpp
+    templates/template_parser.cpp
+    templates/text_forms.cpp
+    templates/text_template.cpp
+    text/encoding.cpp
+    text/near_match.cpp
+    text/readable.cpp)
 add_library(mqb::core ALIAS mqb_core)
 target_compile_features(mqb_core PUBLIC cxx_std_20)
 target_include_directories(mqb_core PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/mqbridge>)
@@ -166,9 +162,9 @@ mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_te
 mqb_add_test(core_ledger LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_reconnecting LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp
     reconnect/reconnecting_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_expressions LABEL unit SOURCES text/near_match_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
+mqb_add_test(core_expressions LABEL unit SOURCES text/near_match_test.cpp text/utf8_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
     expressions/compile_test.cpp expressions/date_test.cpp expressions/decimal_test.cpp expressions/evaluator_test.cpp
-    expressions/golden_test.cpp expressions/json_document_test.cpp LIBS mqb::core TIMEOUT 120)
+    expressions/golden_test.cpp expressions/json_document_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
 mqb_add_test(core_templates LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_route_chain LABEL unit SOURCES route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)

@@ -4,8 +4,8 @@
 
 #include "core/call_pool.hpp"
 #include "core/event_relay.hpp"
-#include "core/ledger/failure_notes.hpp"
 #include "core/failure_policy.hpp"
+#include "core/ledger/failure_notes.hpp"
 #include "core/ledger/ledger_batch.hpp"
 #include "core/ledger/plain_acks.hpp"
 #include "core/promises.hpp"

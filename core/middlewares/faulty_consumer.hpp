@@ -4,8 +4,8 @@
 #include "core/message_ids.hpp"
 #include "core/middlewares/fault.hpp"
 #include "core/middlewares/panic_mail.hpp"
-#include "core/passing.hpp"
 #include "core/middlewares/stage/stage_log.hpp"
+#include "core/passing.hpp"
 #include "core/timers.hpp"
 
 #include <memory>

@@ -1,9 +1,9 @@
 // reconnecting: what the decorators have in common that sit on a leaf and keep it connected.
 #pragma once
 
-#include "core/reconnect/connection.hpp"
 #include "core/event_relay.hpp"
 #include "core/mailbox.hpp"
+#include "core/reconnect/connection.hpp"
 
 #include <memory>
 #include <string>

@@ -1,8 +1,8 @@
 #include "core/route/nested_chain.hpp"
 
-#include "core/route/chain_endpoints_test.hpp"
 #include "core/middlewares/builtin.hpp"
 #include "core/middlewares/scripted_publisher_test.hpp"
+#include "core/route/chain_endpoints_test.hpp"
 
 #include <doctest/doctest.h>
 

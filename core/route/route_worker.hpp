@@ -3,9 +3,9 @@
 #pragma once
 
 #include "core/chain_links.hpp"
-#include "core/route/crossing_publisher.hpp"
 #include "core/middleware_stack.hpp"
 #include "core/route.hpp"
+#include "core/route/crossing_publisher.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/middlewares/buffer/buffer_publisher.hpp"
 #include "core/route/flight.hpp"
 #include "core/route/leaf_gate.hpp"
-#include "core/middlewares/buffer/buffer_publisher.hpp"
 #include "core/route/route_chain.hpp"
 #include "core/route/route_worker.hpp"
 

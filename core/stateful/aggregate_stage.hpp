@@ -4,8 +4,8 @@
 // folded again. So a single writer never reads what it has written, and several lose no update.
 #pragma once
 
-#include "core/reconnect/connection.hpp"
 #include "core/expressions/evaluator.hpp"
+#include "core/reconnect/connection.hpp"
 #include "core/stateful/aggregate_fields.hpp"
 #include "core/stateful/batch_stage.hpp"
 #include "core/templates/renderer.hpp"

@@ -1,9 +1,9 @@
 #include "core/structural/reader_publisher.hpp"
 
 #include "core/broken_record.hpp"
+#include "core/text/encoding.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace mqb::core {
@@ -11,18 +11,6 @@ namespace mqb::core {
 namespace {
 
 constexpr std::uint64_t pause_ns = 10'000'000;  // until an input that has nothing now is asked again
-
-// 8-4-4-4-12 hex digits.
-std::string uuid_text(const std::array<std::uint8_t, 16>& id) {
-    constexpr char digits[] = "0123456789abcdef";
-    std::string out;
-    for (std::size_t i = 0; i < id.size(); ++i) {
-        if (i == 4 || i == 6 || i == 8 || i == 10) out += '-';
-        out += digits[id[i] >> 4];
-        out += digits[id[i] & 15];
-    }
-    return out;
-}
 
 }  // namespace
 
@@ -177,7 +165,8 @@ settle_entry reader_publisher::give_one(send_call& to, std::uint32_t i, const me
         out.reason = {why.data(), why.size()};
         return out;
     }
-    const std::string id = uuid_text(m.id);
+    std::string id;
+    encode_uuid(id, m.id);
     const std::array edits{text_edit{"mqb.reader.message_id", id}};
     const counted_block metadata = edited(m.metadata, edits);
     message response = to.messages.copy(i);

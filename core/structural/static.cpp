@@ -1,6 +1,7 @@
 #include "core/structural/static.hpp"
 
 #include "core/expressions/json_text.hpp"
+#include "core/message_ids.hpp"
 #include "core/metadata_edit.hpp"
 #include "core/templates/renderer.hpp"
 
@@ -93,8 +94,7 @@ result<static_config> read(std::string_view config) {
 class static_consumer final : public consumer {
 public:
     static_consumer(const static_config& config, std::uint64_t count)
-        : template_(config.body), body_(block_of(config.body.constant())), metadata_(metadata_of(config)), left_(count),
-          time_(std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch()).count()) {}
+        : template_(config.body), body_(block_of(config.body.constant())), metadata_(metadata_of(config)), left_(count) {}
 
     status connect(call&) override { return status::ok; }
     status receive(receive_call& c) override {
@@ -110,9 +110,10 @@ public:
             render(*batch, n, c.max_bytes != 0 ? c.max_bytes : usual_bytes);
         }
         batch->unsettled = batch->messages.size();
+        ids_.start(static_cast<std::uint64_t>(std::chrono::nanoseconds{std::chrono::system_clock::now().time_since_epoch()}.count()));
         for (message& m : batch->messages) {
             m.metadata = metadata_.get();
-            name(m);
+            ids_.write(m.id);
         }
         left_ -= batch->unsettled;
         c.messages = message_list{std::span<const message>{batch->messages}};
@@ -151,22 +152,12 @@ private:
         if (texts_.capacity() > most_kept) std::string{}.swap(texts_);
     }
 
-    // A UUIDv7 whose random part counts.
-    void name(message& m) {
-        const std::uint64_t number = ++made_;
-        for (std::size_t i = 0; i < 6; ++i) m.id[i] = static_cast<std::uint8_t>(time_ >> (40 - 8 * i));
-        m.id[6] = 0x70;
-        m.id[8] = 0x80;
-        for (std::size_t i = 0; i < 7; ++i) m.id[9 + i] = static_cast<std::uint8_t>(number >> (48 - 8 * i));
-    }
-
     const templates::text_template template_;
     templates::renderer renderer_;
     std::string texts_;
     counted_block body_, metadata_;  // that all messages share; no body where the template is not constant
     std::uint64_t left_;
-    std::uint64_t made_ = 0;
-    std::int64_t time_;
+    message_ids ids_;
 };
 
 // Answers each message with the body, if anybody wants an answer.

@@ -9,6 +9,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -248,4 +249,17 @@ TEST_CASE("the mistake of a template is one of the configuration, what is no tok
     CHECK(c.texts.front() == "${payload:x} ${other:x} $x");
     CHECK(why_not(R"({"raw":true})") == "has no body");
     CHECK(why_not(R"({"body":"x","metadata":{"":"v"}})") == "metadata: \"\" is no key with a text");
+}
+
+TEST_CASE("inputs that start in the same millisecond generate different ids") {
+    std::set<std::array<std::uint8_t, 16>> ids;
+    for (int i = 0; i < 200; ++i) {
+        made<consumer> input(R"("text")");
+        receive_call c;
+        c.max_messages = 1;
+        REQUIRE(input.side->receive(c) == status::ok);
+        ids.insert(c.messages[0].id);
+        input.side->free_batch(c.batch);
+    }
+    CHECK(ids.size() == 200);
 }

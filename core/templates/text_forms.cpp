@@ -1,5 +1,8 @@
 #include "core/templates/text_forms.hpp"
 
+#include "core/text/encoding.hpp"
+#include "core/text/utf8.hpp"
+
 #include <simdjson.h>
 
 #include <bit>
@@ -59,52 +62,11 @@ struct civil_date {
     unsigned month, day;
 };
 
-// How many bytes at the beginning of a text that is not UTF-8 there are one U+FFFD: what may begin a character, as far as it goes.
-std::size_t broken_size(std::string_view text) noexcept {
-    const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-    const unsigned char first = byte(0);
-    if (first < 0xc2 || first > 0xf4) return 1;
-    const std::size_t more = first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
-    const unsigned char low = first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80, high = first == 0xed ? 0x9f : first == 0xf4 ? 0x8f : 0xbf;
-    if (text.size() < 2 || byte(1) < low || byte(1) > high) return 1;
-    std::size_t size = 2;
-    while (size <= more && size < text.size() && (byte(size) & 0xc0) == 0x80) ++size;
-    return size;
-}
-
-// A character of more than one byte, or part of one.
-std::size_t character_size(std::string_view text, bool& is_whole) noexcept {
-    const auto first = static_cast<unsigned char>(text[0]);
-    const std::size_t size = broken_size(text);
-    is_whole = first >= 0xc2 && size == (first < 0xe0 ? 2u : first < 0xf0 ? 3u : 4u);
-    return size;
-}
-
 }  // namespace
 
-void append_base64(std::string& to, std::string_view bytes) {
-    constexpr char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    for (std::size_t i = 0; i < bytes.size(); i += 3) {
-        const std::size_t left = bytes.size() - i;
-        const auto byte = [&](std::size_t k) -> std::uint32_t { return k < left ? static_cast<std::uint8_t>(bytes[i + k]) : 0u; };
-        const std::uint32_t three = byte(0) << 16 | byte(1) << 8 | byte(2);
-        const char four[] = {letters[three >> 18], letters[three >> 12 & 63], left > 1 ? letters[three >> 6 & 63] : '=',
-                             left > 2 ? letters[three & 63] : '='};
-        to.append(four, 4);
-    }
-}
+void append_base64(std::string& to, std::string_view bytes) { encode_base64(to, bytes); }
 
-void append_uuid(std::string& to, const std::array<std::uint8_t, 16>& id) {
-    constexpr char digits[] = "0123456789abcdef";
-    char text[36];
-    char* at = text;
-    for (std::size_t i = 0; i < id.size(); ++i) {
-        if (i == 4 || i == 6 || i == 8 || i == 10) *at++ = '-';
-        *at++ = digits[id[i] >> 4];
-        *at++ = digits[id[i] & 15];
-    }
-    to.append(text, sizeof text);
-}
+void append_uuid(std::string& to, const std::array<std::uint8_t, 16>& id) { encode_uuid(to, id); }
 
 void append_time(std::string& to, std::int64_t seconds, std::uint32_t nanoseconds) {
     std::int64_t days = seconds / 86'400, rest = seconds % 86'400;
@@ -167,8 +129,7 @@ void append_lossy(std::string& to, std::string_view text) {
         to.append(text.substr(0, plain));
         text.remove_prefix(plain);
         if (text.empty()) return;
-        bool is_whole = false;
-        const std::size_t size = character_size(text, is_whole);
+        const auto [size, is_whole] = first_utf8_sequence(text);
         to.append(is_whole ? text.substr(0, size) : std::string_view{"\xef\xbf\xbd"});
         text.remove_prefix(size);
     }

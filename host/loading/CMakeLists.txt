@@ -57,4 +57,4 @@ mqb_add_test(loading_test LABEL unit
         sha256_test.cpp
         sidecar_test.cpp
         watchdog_test.cpp
-    LIBS mqb::loading)
+    LIBS mqb::loading sodium)

@@ -1,5 +1,7 @@
 #include "host/loading/elf_file.hpp"
 
+#include "host/unique_fd.hpp"
+
 #include <elf.h>
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -52,18 +54,13 @@ std::string machine_name(std::uint16_t machine) {
 class open_file {
 public:
     explicit open_file(const std::filesystem::path& file) : fd_(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)) {}
-    ~open_file() {
-        if (fd_ >= 0) ::close(fd_);
-    }
-    open_file(const open_file&) = delete;
-    open_file& operator=(const open_file&) = delete;
 
-    [[nodiscard]] int fd() const { return fd_; }
+    [[nodiscard]] int fd() const { return fd_.get(); }
     // True if all of it is there.
     bool read(void* to, std::size_t size, std::uint64_t at) const {
         auto* p = static_cast<char*>(to);
         while (size > 0) {
-            const ssize_t n = ::pread(fd_, p, size, static_cast<off_t>(at));
+            const ssize_t n = ::pread(fd_.get(), p, size, static_cast<off_t>(at));
             if (n < 0 && errno == EINTR) continue;
             if (n <= 0) return false;
             p += n;
@@ -74,7 +71,7 @@ public:
     }
 
 private:
-    int fd_;
+    host::unique_fd fd_;
 };
 
 file_identity identity_of(const struct stat& s) {

@@ -1,6 +1,9 @@
 #include "host/loading/sha256.hpp"
 
 #include <doctest/doctest.h>
+#include <sodium.h>
+
+#include <random>
 
 using namespace mqb::loading;
 
@@ -13,3 +16,13 @@ TEST_CASE("the examples of FIPS 180 have their sums") {
 }
 
 TEST_CASE("a file that cannot be read has no sum") { CHECK(sha256_of_file("/nowhere/at/all").empty()); }
+
+TEST_CASE("digests equal those of libsodium for every length around the block boundaries") {
+    std::mt19937 random{1};
+    for (std::string bytes; bytes.size() <= 300; bytes += static_cast<char>(random())) {
+        unsigned char digest[crypto_hash_sha256_BYTES];
+        crypto_hash_sha256(digest, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+        char hex[2 * sizeof digest + 1];
+        CHECK(sha256_of(bytes) == std::string{sodium_bin2hex(hex, sizeof hex, digest, sizeof digest)});
+    }
+}

@@ -1,5 +1,7 @@
 #include "host/runtime/scrubber.hpp"
 
+#include "core/text/encoding.hpp"
+
 #include <algorithm>
 #include <cstdint>
 
@@ -27,13 +29,8 @@ std::string url_decoded(std::string_view text) {
 
 // Without the padding and the last group, so that it is found where more text follows the secret.
 std::string base64(std::string_view text) {
-    constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     std::string out;
-    for (std::size_t i = 0; i + 3 <= text.size(); i += 3) {
-        std::uint32_t bits = 0;
-        for (std::size_t j = 0; j < 3; ++j) bits = bits << 8 | static_cast<std::uint8_t>(text[i + j]);
-        for (int shift = 18; shift >= 0; shift -= 6) out += letters[bits >> shift & 63];
-    }
+    core::encode_base64(out, text.substr(0, text.size() / 3 * 3));
     return out;
 }
 

@@ -1,5 +1,6 @@
 #include "host/state/letter_json.hpp"
 
+#include "core/text/encoding.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
@@ -82,14 +83,8 @@ json::object head_json(const letter& l, const text_filter& clean) {
 }  // namespace
 
 std::string base64(std::string_view bytes) {
-    constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     std::string out;
-    out.reserve((bytes.size() + 2) / 3 * 4);
-    for (std::size_t i = 0; i < bytes.size(); i += 3) {
-        std::uint32_t bits = 0;
-        for (std::size_t j = 0; j < 3; ++j) bits = bits << 8 | (i + j < bytes.size() ? static_cast<std::uint8_t>(bytes[i + j]) : 0u);
-        for (std::size_t j = 0; j < 4; ++j) out += i + j <= bytes.size() ? letters[bits >> (18 - 6 * j) & 63] : '=';
-    }
+    core::encode_base64(out, bytes);
     return out;
 }
 

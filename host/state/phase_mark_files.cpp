@@ -1,5 +1,7 @@
 #include "host/state/phase_mark_files.hpp"
 
+#include "host/unique_fd.hpp"
+
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -25,20 +27,6 @@ using core::result;
 constexpr std::string_view scheme = "file://";
 constexpr std::size_t largest = 1u << 20;
 
-class descriptor {
-public:
-    explicit descriptor(int fd) noexcept : fd_(fd) {}
-    descriptor(const descriptor&) = delete;
-    descriptor& operator=(const descriptor&) = delete;
-    ~descriptor() {
-        if (fd_ >= 0) ::close(fd_);
-    }
-    [[nodiscard]] int get() const noexcept { return fd_; }
-
-private:
-    const int fd_;
-};
-
 fs::path path_of(const std::string& store) { return store.substr(scheme.size()); }
 
 failure system_fault(const fs::path& path, std::string_view what) {
@@ -50,7 +38,7 @@ failure damaged(const fs::path& path, std::string_view why) {
 }
 
 result<json::object> read(const fs::path& path) {
-    const descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
+    const host::unique_fd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
     if (file.get() < 0) {
         if (errno == ENOENT) return json::object{};
         return system_fault(path, "cannot be opened");
@@ -77,7 +65,7 @@ result<json::object> read(const fs::path& path) {
 // Either the whole file is there after a crash or the one of before.
 result<void> write(const fs::path& path, const std::string& text) {
     const fs::path fresh = path.string() + ".new";
-    const descriptor file{::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)};
+    const host::unique_fd file{::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)};
     if (file.get() < 0) return system_fault(fresh, "cannot be made");
     for (std::size_t done = 0; done < text.size();) {
         const ssize_t count = ::write(file.get(), text.data() + done, text.size() - done);
@@ -87,7 +75,7 @@ result<void> write(const fs::path& path, const std::string& text) {
     }
     if (::fsync(file.get()) != 0) return system_fault(fresh, "cannot be written");
     if (::rename(fresh.c_str(), path.c_str()) != 0) return system_fault(path, "cannot be replaced");
-    const descriptor folder{::open(path.has_parent_path() ? path.parent_path().c_str() : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    const host::unique_fd folder{::open(path.has_parent_path() ? path.parent_path().c_str() : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
     if (folder.get() < 0 || ::fsync(folder.get()) != 0) return system_fault(path, "its folder cannot be synchronised");
     return {};
 }

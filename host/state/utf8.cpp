@@ -1,6 +1,6 @@
 #include "host/state/utf8.hpp"
 
-#include <cstdint>
+#include "core/text/utf8.hpp"
 
 namespace mqb::state {
 
@@ -8,17 +8,8 @@ namespace {
 
 // The length of the character at `at`; 0 if there is none: cut, overlong, a surrogate or above U+10FFFF.
 std::size_t character(std::string_view text, std::size_t at) noexcept {
-    const auto byte = [&](std::size_t i) -> std::uint32_t { return at + i < text.size() ? static_cast<std::uint8_t>(text[at + i]) : 0; };
-    const std::uint32_t first = byte(0);
-    if (first < 0x80) return 1;
-    const std::size_t size = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;
-    if (first < 0xc2 || first > 0xf4) return 0;
-    for (std::size_t i = 1; i < size; ++i)
-        if ((byte(i) & 0xc0) != 0x80) return 0;
-    const std::uint32_t second = byte(1);
-    if ((first == 0xe0 && second < 0xa0) || (first == 0xed && second > 0x9f)) return 0;
-    if ((first == 0xf0 && second < 0x90) || (first == 0xf4 && second > 0x8f)) return 0;
-    return size;
+    const auto [size, is_valid] = core::first_utf8_sequence(text.substr(at));
+    return is_valid ? size : 0;
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ open_chunk chunk_reader::open(const std::string& payload) const {
     open_chunk one;
     one.payload = spool_.open_file(payload, O_RDONLY);
     struct stat is {};
-    if (!one.payload || ::fstat(one.payload.number(), &is) != 0) {
+    if (!one.payload || ::fstat(one.payload.get(), &is) != 0) {
         one.error = errno;
     } else if (!S_ISREG(is.st_mode)) {
         one.error = ENOENT;  // what was listed was a file
@@ -46,10 +46,10 @@ std::optional<sdk::message_id> chunk_reader::made_id_of(const std::string& paylo
     return id_of_file(payload, is);
 }
 
-std::int64_t chunk_reader::read(const descriptor& from, char* to, std::uint64_t most) noexcept {
+std::int64_t chunk_reader::read(const sdk::unique_fd& from, char* to, std::uint64_t most) noexcept {
     std::uint64_t all = 0;
     while (all < most) {
-        const ssize_t size = ::read(from.number(), to + all, most - all);
+        const ssize_t size = ::read(from.get(), to + all, most - all);
         if (size < 0 && errno == EINTR) continue;
         if (size < 0) return -1;
         if (size == 0) break;
@@ -67,10 +67,10 @@ std::string_view chunk_reader::chunk_of(std::string_view payload) const noexcept
 sidecar chunk_reader::read_sidecar_of(const std::string& payload, int& error) {
     error = 0;
     if (!files_.has_sidecars()) return {};
-    const descriptor from = spool_.open_file(files_.sidecar(chunk_of(payload)), O_RDONLY);
+    const sdk::unique_fd from = spool_.open_file(files_.sidecar(chunk_of(payload)), O_RDONLY);
     if (!from && (errno == ENOENT || errno == ENAMETOOLONG)) return {};  // beside the longest names there is no room for one
     struct stat is {};
-    if (!from || ::fstat(from.number(), &is) != 0) return error = errno, sidecar{};
+    if (!from || ::fstat(from.get(), &is) != 0) return error = errno, sidecar{};
     sidecar broken;
     if (!S_ISREG(is.st_mode)) return broken.why_broken = "it is not a file", broken;
     if (static_cast<std::uint64_t>(is.st_size) > longest_sidecar) return broken.why_broken = "it is too long", broken;

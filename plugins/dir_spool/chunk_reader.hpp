@@ -15,7 +15,7 @@ namespace mqb::dir_spool {
 // A chunk that is open: its payload has still to be read.
 struct open_chunk {
     int error = 0;  // errno; ENOENT: it is not there any more
-    descriptor payload;
+    sdk::unique_fd payload;
     std::uint64_t size = 0;
     sdk::message_id made_id{};  // for a chunk that names none: the same as long as its name, time and size are the same
 };
@@ -29,7 +29,7 @@ public:
     // The made_id of the chunk that has this name now. None: errno says why.
     std::optional<sdk::message_id> made_id_of(const std::string& payload) const;
     // Up to `most` bytes; how many, or -1 and errno.
-    static std::int64_t read(const descriptor& from, char* to, std::uint64_t most) noexcept;
+    static std::int64_t read(const sdk::unique_fd& from, char* to, std::uint64_t most) noexcept;
     // What the sidecar says. None: nothing is said. `error`: errno when it is there and cannot be read.
     sidecar read_sidecar_of(const std::string& payload, int& error);
 

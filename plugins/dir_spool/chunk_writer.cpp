@@ -29,7 +29,7 @@ int chunk_writer::write(open_chunk& one, std::string_view payload, std::string_v
 }
 
 // A reader removes directories that are empty: this one's may be gone again as soon as it is made.
-int chunk_writer::make(const std::string& file, std::string_view content, descriptor& to, bool& is_made) {
+int chunk_writer::make(const std::string& file, std::string_view content, sdk::unique_fd& to, bool& is_made) {
     constexpr int flags = O_WRONLY | O_CREAT | O_EXCL, most_tries = 1000;
     to = spool_.open_file(file, flags);
     for (int tries = 0; !to && errno == ENOENT && tries < most_tries && file.find('/') != std::string::npos; ++tries) {
@@ -40,14 +40,14 @@ int chunk_writer::make(const std::string& file, std::string_view content, descri
     }
     if (!to) return errno;
     is_made = true;
-    return write_whole(to.number(), content);
+    return write_whole(to.get(), content);
 }
 
 int chunk_writer::sync() {
     if (!synced_) return 0;
     for (const open_chunk& one : staged_) {
-        int error = ::fsync(one.payload.number()) == 0 ? 0 : errno;
-        if (error == 0 && one.sidecar && ::fsync(one.sidecar.number()) != 0) error = errno;
+        int error = ::fsync(one.payload.get()) == 0 ? 0 : errno;
+        if (error == 0 && one.sidecar && ::fsync(one.sidecar.get()) != 0) error = errno;
         if (error == 0) continue;
         take_back_all();
         return error;

@@ -42,11 +42,11 @@ public:
 private:
     struct open_chunk {
         std::string chunk;
-        descriptor payload, sidecar;                    // open until they are synchronised
+        sdk::unique_fd payload, sidecar;                // open until they are synchronised
         bool has_payload = false, has_sidecar = false;  // whether there is a file of ours
     };
     std::string name_of(std::string file) const { return atomic_ ? chunk_files::unfinished(std::move(file)) : file; }
-    int make(const std::string& file, std::string_view content, descriptor& to, bool& is_made);
+    int make(const std::string& file, std::string_view content, sdk::unique_fd& to, bool& is_made);
     int write(open_chunk& one, std::string_view payload, std::string_view sidecar);
     int rename(const open_chunk& one);
     void take_back(const open_chunk& one) const noexcept;

@@ -33,26 +33,26 @@ std::string holder_in(int file) {
 
 int claim::take(int directory) {
     while (!file_) {
-        descriptor opened(::openat(directory, name_.c_str(), O_RDWR | O_CREAT | safely, 0666));
+        sdk::unique_fd opened(::openat(directory, name_.c_str(), O_RDWR | O_CREAT | safely, 0666));
         if (!opened) return errno;
         struct stat locked {
         }, named{};
-        if (::flock(opened.number(), LOCK_EX | LOCK_NB) != 0) {
+        if (::flock(opened.get(), LOCK_EX | LOCK_NB) != 0) {
             if (errno != EWOULDBLOCK) return errno;
-            holder_ = holder_in(opened.number());
+            holder_ = holder_in(opened.get());
             return EWOULDBLOCK;
         }
-        if (::fstat(opened.number(), &locked) != 0) return errno;
+        if (::fstat(opened.get(), &locked) != 0) return errno;
         if (!S_ISREG(locked.st_mode)) return EINVAL;
         // Between open and lock its holder may have removed it.
         if (::fstatat(directory, name_.c_str(), &named, AT_SYMLINK_NOFOLLOW) != 0 || named.st_ino != locked.st_ino) continue;
-        descriptor place(::openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+        sdk::unique_fd place(::openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
         if (!place) return errno;
         directory_ = std::move(place);
         file_ = std::move(opened);
         // On a full disk the file stays empty; the lock is what counts.
         const std::string text = std::to_string(::getpid()) + "\n";
-        if (::ftruncate(file_.number(), 0) == 0) (void)!::pwrite(file_.number(), text.data(), text.size(), 0);
+        if (::ftruncate(file_.get(), 0) == 0) (void)!::pwrite(file_.get(), text.data(), text.size(), 0);
     }
     return 0;
 }
@@ -73,7 +73,7 @@ std::string claim::take_as(std::string_view role, const spool_directory& spool, 
 
 void claim::release() noexcept {
     if (!file_) return;
-    ::unlinkat(directory_.number(), name_.c_str(), 0);
+    ::unlinkat(directory_.get(), name_.c_str(), 0);
     file_.close();
     directory_.close();
 }

@@ -1,11 +1,12 @@
 // Claim: the file that says which process a spool has in one role. It is locked as long as it is held, so that a kill releases it.
 #pragma once
 
+#include <mqb/sdk/unique_fd.hpp>
+
 #include <string>
 #include <string_view>
 
 #include "config.hpp"
-#include "descriptor.hpp"
 #include "spool_directory.hpp"
 
 namespace mqb::dir_spool {
@@ -31,7 +32,7 @@ public:
 
 private:
     std::string name_, holder_;
-    descriptor directory_, file_;
+    sdk::unique_fd directory_, file_;
 };
 
 }  // namespace mqb::dir_spool

@@ -164,9 +164,9 @@ void publisher::disconnect() {
 }
 
 void publisher::write_marker() {
-    const descriptor marker = spool_.open_file(config_.done_file, O_WRONLY | O_CREAT);
+    const sdk::unique_fd marker = spool_.open_file(config_.done_file, O_WRONLY | O_CREAT);
     int error = marker ? 0 : errno;
-    if (error == 0 && is_synced()) error = ::fsync(marker.number()) == 0 ? spool_.sync("") : errno;
+    if (error == 0 && is_synced()) error = ::fsync(marker.get()) == 0 ? spool_.sync("") : errno;
     if (error != 0) host().error("spool '", config_.path, "': cannot write ", config_.done_file, ": ", reason(error));
 }
 

@@ -18,10 +18,10 @@ namespace fs = std::filesystem;
 int answer_of(int result) noexcept { return result == 0 ? 0 : errno; }
 
 // Where directories cannot be synchronised there is nothing to wait for.
-int sync_open(const descriptor& directory) noexcept { return ::fsync(directory.number()) == 0 || errno == EINVAL ? 0 : errno; }
+int sync_open(const sdk::unique_fd& directory) noexcept { return ::fsync(directory.get()) == 0 || errno == EINVAL ? 0 : errno; }
 
 int sync_path(const fs::path& directory) noexcept {
-    const descriptor opened(::open(directory.empty() ? "." : directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    const sdk::unique_fd opened(::open(directory.empty() ? "." : directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     return opened ? sync_open(opened) : errno;
 }
 
@@ -64,9 +64,9 @@ sdk::failure failed_to_open(const std::string& path, int error) {
 
 bool spool_directory::open(bool synced) {
     const int error = make_path(path_, synced);
-    descriptor opened(error == 0 ? ::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1);
+    sdk::unique_fd opened(error == 0 ? ::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1);
     struct stat is {};
-    if (!opened || ::fstat(opened.number(), &is) != 0) throw failed_to_open(path_, error != 0 ? error : errno);
+    if (!opened || ::fstat(opened.get(), &is) != 0) throw failed_to_open(path_, error != 0 ? error : errno);
     const bool is_another = !root_ || is.st_dev != device_ || is.st_ino != inode_;
     root_ = std::move(opened);
     device_ = is.st_dev;
@@ -79,8 +79,8 @@ bool spool_directory::is_in_place() const noexcept {
     return ::stat(path_.c_str(), &named) == 0 && named.st_dev == device_ && named.st_ino == inode_;
 }
 
-descriptor spool_directory::open_file(const std::string& file, int flags) const noexcept {
-    return descriptor(::openat(root(), file.c_str(), flags | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW, 0666));
+sdk::unique_fd spool_directory::open_file(const std::string& file, int flags) const noexcept {
+    return sdk::unique_fd(::openat(root(), file.c_str(), flags | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW, 0666));
 }
 
 int spool_directory::make_directories(const std::string& of_file, const std::function<void(std::string_view parent)>& made) const {
@@ -121,7 +121,7 @@ void spool_directory::remove_empty_directories(std::string_view of_file) const n
 }
 
 int spool_directory::sync(const std::string& directory) const noexcept {
-    const descriptor opened(::openat(root(), directory.empty() ? "." : directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    const sdk::unique_fd opened(::openat(root(), directory.empty() ? "." : directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (!opened) return errno == ENOENT ? 0 : errno;
     return sync_open(opened);
 }
@@ -132,9 +132,9 @@ std::string_view directory_of(std::string_view file) noexcept {
 }
 
 int each_entry(int directory, const std::function<void(std::string_view name, bool is_directory)>& visit) {
-    descriptor again(::openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC));  // with a position of its own
+    sdk::unique_fd again(::openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC));  // with a position of its own
     if (!again) return errno;
-    const std::unique_ptr<DIR, int (*)(DIR*)> stream(::fdopendir(again.number()), ::closedir);
+    const std::unique_ptr<DIR, int (*)(DIR*)> stream(::fdopendir(again.get()), ::closedir);
     if (!stream) return errno;
     const int opened = again.release();
     for (;;) {

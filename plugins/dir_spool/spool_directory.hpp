@@ -1,14 +1,14 @@
 // Spool directory: the directory of a spool, held open, so that everything happens in this one whatever its path leads to later.
 #pragma once
 
+#include <mqb/sdk/unique_fd.hpp>
+
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
 
 #include <sys/stat.h>
-
-#include "descriptor.hpp"
 
 namespace mqb::dir_spool {
 
@@ -24,11 +24,11 @@ public:
     // Whether the path still leads here.
     bool is_in_place() const noexcept;
 
-    int root() const noexcept { return root_.number(); }
+    int root() const noexcept { return root_.get(); }
     const std::string& path() const noexcept { return path_; }
 
     // The number of the open file, or -1 and errno.
-    descriptor open_file(const std::string& file, int flags) const noexcept;
+    sdk::unique_fd open_file(const std::string& file, int flags) const noexcept;
     int make_directories(const std::string& of_file, const std::function<void(std::string_view parent)>& made) const;
     int rename_new(const std::string& from, const std::string& to) const noexcept;  // EEXIST: never over another file
     int remove(const std::string& file) const noexcept;
@@ -41,7 +41,7 @@ public:
 
 private:
     std::string path_;
-    descriptor root_;
+    sdk::unique_fd root_;
     dev_t device_ = 0;
     ino_t inode_ = 0;
 };

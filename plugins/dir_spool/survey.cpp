@@ -22,14 +22,14 @@ public:
 private:
     // digits: what the directories on the way took from the names.
     void walk(const std::string& path, const std::string& digits, std::uint32_t deeper) {
-        const descriptor here(::openat(spool_.root(), path.empty() ? "." : path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+        const sdk::unique_fd here(::openat(spool_.root(), path.empty() ? "." : path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
         if (!here) {
             if (errno != ENOENT) found_.error = errno;
             return;
         }
         const std::string prefix = path.empty() ? "" : path + '/';
         std::vector<std::string> directories;
-        const int error = each_entry(here.number(), [&](std::string_view name, bool is_directory) {
+        const int error = each_entry(here.get(), [&](std::string_view name, bool is_directory) {
             if (!is_directory)
                 look_at(prefix, name, digits);
             else if (deeper > 0 && shards_.are_named(name))

@@ -3,8 +3,8 @@
 
 #include <mqb/sdk/option.hpp>
 
-#include "formats/csv/csv_dialect.hpp"
 #include "encryption_config.hpp"
+#include "formats/csv/csv_dialect.hpp"
 #include "formats/packing.hpp"
 #include "formats/record_format.hpp"
 

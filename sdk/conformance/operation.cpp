@@ -1,5 +1,7 @@
 #include "operation.hpp"
 
+#include <mqb/sdk/utf8.hpp>
+
 #include <atomic>
 #include <cstring>
 #include <unordered_map>
@@ -7,18 +9,6 @@
 namespace mqb::conformance {
 namespace {
 std::atomic<std::uint64_t> moments{0};
-
-// The length of the sequence that begins at p; 0: there is none.
-std::size_t utf8_sequence(const unsigned char* p, std::size_t left) {
-    if (p[0] < 0x80) return 1;
-    const std::size_t n = p[0] >= 0xC2 && p[0] < 0xE0 ? 2u : p[0] >= 0xE0 && p[0] < 0xF0 ? 3u : p[0] >= 0xF0 && p[0] < 0xF5 ? 4u : 0u;
-    if (n == 0 || n > left) return 0;
-    for (std::size_t i = 1; i < n; ++i)
-        if ((p[i] & 0xC0) != 0x80) return 0;
-    const bool overlong = (p[0] == 0xE0 && p[1] < 0xA0) || (p[0] == 0xF0 && p[1] < 0x90);
-    const bool outside = (p[0] == 0xED && p[1] > 0x9F) || (p[0] == 0xF4 && p[1] > 0x8F);
-    return overlong || outside ? 0 : n;
-}
 
 std::mutex registry_guard;
 auto& registry = *new std::unordered_map<const void*, operation*>;  // kept for ever, with what is in it
@@ -31,11 +21,10 @@ std::uint64_t next_moment() noexcept { return ++moments; }
 
 void check_text(const std::string& whose, mqb_text t) {
     if (t.size && !t.data) return note(rules::text, whose + " has a size and no data");
-    const auto* p = reinterpret_cast<const unsigned char*>(t.data);
     for (std::size_t at = 0; at < t.size;) {
-        const std::size_t n = utf8_sequence(p + at, t.size - at);
-        if (n == 0) return note(rules::text, whose + " is no UTF-8 at byte " + std::to_string(at));
-        at += n;
+        const int n = sdk::utf8_character({t.data + at, t.size - at});
+        if (n < 0) return note(rules::text, whose + " is no UTF-8 at byte " + std::to_string(at));
+        at += static_cast<std::size_t>(n);
     }
 }
 

@@ -6,6 +6,8 @@
 #include "memory/ipc/outbox.hpp"
 #include "tests/fuzz/check.hpp"
 
+#include <msgpack.hpp>
+
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
@@ -51,6 +53,15 @@ void check_messages(const body& of, std::string_view text) {
     check(bytes == of.got->payload_bytes() && bytes <= text.size());
 }
 
+// msgpack-c must decode an accepted frame to the same payloads. Only accepted frames are safe for it: it allocates by the claimed counts.
+void check_against_library(parcel& got, std::string_view text) {
+    std::size_t end = 0;
+    const msgpack::object_handle decoded = msgpack::unpack(text.data(), text.size(), end);
+    check(end == text.size() && decoded->type == msgpack::type::ARRAY && decoded->via.array.size == got.count());
+    for (std::uint32_t i = 0; i < got.count(); ++i)
+        check(decoded->via.array.ptr[i].via.array.ptr[1].as<std::string>() == sdk::message_view(&got.message(i)).text());
+}
+
 // The frame of these messages, without its length.
 std::string written(parcel& from) {
     static sdk::instance& owner = *new sdk::instance(nullptr);
@@ -92,6 +103,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const body first(text);
     check_messages(first, text);
     if (!first.got) return 0;
+    check_against_library(*first.got, text);
     const std::string once = written(*first.got);
     const body second(once);
     check(second.error.empty() && second.got && second.got->count() == first.got->count());

@@ -43,14 +43,12 @@ std::optional<cookie> read_cookie(std::string_view pair) noexcept {
 }
 
 std::optional<set_cookie> read_set_cookie(std::string_view line) noexcept {
-    std::size_t end = std::min(line.find(';'), line.size());
-    const auto what = read_cookie(line.substr(0, end));
+    const auto what = read_cookie(line.substr(0, line.find(';')));
     if (!what) return std::nullopt;
     set_cookie read{*what};
-    while (end < line.size()) {
-        line.remove_prefix(end + 1);
-        end = std::min(line.find(';'), line.size());
-        const std::string_view attribute = line.substr(0, end);
+    for (std::size_t end = line.find(';'); end != line.npos; end = line.find(';')) {
+        line = line.substr(end + 1);
+        const std::string_view attribute = line.substr(0, line.find(';'));
         const std::size_t equals = attribute.find('=');
         if (equals == attribute.npos || !is_max_age(trimmed(attribute.substr(0, equals)))) continue;
         if (const seconds age = read_seconds(trimmed(attribute.substr(equals + 1))); age != seconds::no_number)

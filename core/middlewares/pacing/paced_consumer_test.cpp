@@ -1,7 +1,7 @@
 #include "core/middlewares/pacing/paced_consumer.hpp"
 
-#include "core/middlewares/pacing/delay.hpp"
 #include "core/middlewares/hand_source_test.hpp"
+#include "core/middlewares/pacing/delay.hpp"
 #include "core/middlewares/pacing/limiter.hpp"
 
 #include <limits>

@@ -1,9 +1,10 @@
 #include "envelope_reader.hpp"
 
+#include <mqb/sdk/base64.hpp>
+
 #include <charconv>
 #include <optional>
 
-#include "base64.hpp"
 #include "formats/json/json_string.hpp"
 #include "formats/json/json_walk.hpp"
 #include "plain_envelope.hpp"
@@ -141,7 +142,7 @@ envelope envelope_reader::read_any(std::string_view line, char* to) {
     if (found.payload_base64) {
         if (const auto inside = string_inside(*found.payload_base64)) {
             char* const text = payload_at + inside->size();
-            size = read_base64(payload_at, {text, static_cast<std::size_t>(put_unescaped(text, *inside) - text)});
+            size = sdk::read_base64(payload_at, {text, static_cast<std::size_t>(put_unescaped(text, *inside) - text)});
         }
         if (!size) return whole_line(line, to, "its `payload_base64` is not base64");
     } else if (const auto inside = string_inside(*found.payload); inside && format_ != record_format::json) {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <charconv>
 
+#include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/metadata_text.hpp>
 
 #include <mqb/sdk/message_id.hpp>
-#include "base64.hpp"
 #include "formats/json/json_delimiter.hpp"
 #include "formats/json/json_string.hpp"
 #include "utf8.hpp"
@@ -26,7 +26,7 @@ void append_inside(std::string_view text, text_buffer& to) {
     }
 }
 
-void append_base64(std::string_view bytes, text_buffer& to) { to.written(put_base64(to.room(base64_size(bytes.size())), bytes)); }
+void append_base64(std::string_view bytes, text_buffer& to) { to.written(sdk::put_base64(to.room(sdk::base64_size(bytes.size())), bytes)); }
 
 void append_byte_array(std::string_view bytes, text_buffer& to) {
     to.append('[');

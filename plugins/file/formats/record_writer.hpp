@@ -9,9 +9,9 @@
 #include <mqb/sdk/message.hpp>
 
 #include "config.hpp"
+#include "envelope_writer.hpp"
 #include "formats/csv/csv_row_end.hpp"
 #include "formats/csv/csv_writer.hpp"
-#include "envelope_writer.hpp"
 #include "text_buffer.hpp"
 
 namespace mqb::file {

@@ -15,8 +15,8 @@
 #include "block.hpp"
 #include "config.hpp"
 #include "file_order.hpp"
-#include "intake.hpp"
 #include "formats/packed_input.hpp"
+#include "intake.hpp"
 
 namespace mqb::file {
 

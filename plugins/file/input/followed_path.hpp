@@ -11,8 +11,8 @@
 
 #include <mqb/sdk/host.hpp>
 
-#include "file_order.hpp"
 #include "checkpoint/group_position.hpp"
+#include "file_order.hpp"
 #include "rotation.hpp"
 
 namespace mqb::file {

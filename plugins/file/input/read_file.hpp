@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "input_file.hpp"
 #include "checkpoint/shared_front.hpp"
+#include "input_file.hpp"
 
 namespace mqb::file {
 

@@ -10,8 +10,8 @@
 
 #include "config.hpp"
 #include "formats/csv/csv_row_end.hpp"
-#include "output_claim.hpp"
 #include "formats/packing.hpp"
+#include "output_claim.hpp"
 
 namespace mqb::file {
 

@@ -9,8 +9,8 @@
 #include <mqb/sdk/send_call.hpp>
 
 #include "config.hpp"
-#include "part_directory.hpp"
 #include "formats/record_writer.hpp"
+#include "part_directory.hpp"
 #include "source_position.hpp"
 #include "text_buffer.hpp"
 

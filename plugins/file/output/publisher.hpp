@@ -9,12 +9,12 @@
 #include <mqb/sdk/promises.hpp>
 #include <mqb/sdk/publisher.hpp>
 
-#include "formats/batch_packer.hpp"
 #include "config.hpp"
+#include "formats/batch_packer.hpp"
+#include "formats/record_writer.hpp"
 #include "output_file.hpp"
 #include "part_sender.hpp"
 #include "periodic_sync.hpp"
-#include "formats/record_writer.hpp"
 #include "rolling.hpp"
 #include "text_buffer.hpp"
 

@@ -1,7 +1,8 @@
 #include "connection.hpp"
 
 #include "frame.hpp"
-#include "pack_reader.hpp"
+
+#include <msgpack/pack.hpp>
 
 #include <sys/socket.h>
 #include <cerrno>
@@ -65,25 +66,27 @@ private:
 
 namespace {
 
-template <int Bytes>
-void put_number(std::string& to, char kind, std::uint64_t number) {
-    to += kind;
-    for (int shift = 8 * (Bytes - 1); shift >= 0; shift -= 8) to += static_cast<char>(number >> shift & 0xff);
-}
+struct string_stream {
+    std::string& to;
+    void write(const char* from, std::size_t size) { to.append(from, size); }
+};
 
 // A frame whose body is an array of so many things that `put_things` appends.
 template <class Put>
 void put_frame(std::string& to, std::size_t things, const Put& put_things) {
     const std::size_t at = to.size();
-    to.append(length_size, '\0');
-    put_number<4>(to, '\xdd', things);
-    put_things();
+    constexpr std::size_t header_size = 5;
+    to.append(length_size + header_size, '\0');
+    put_array_header(reinterpret_cast<std::uint8_t*>(to.data()) + at + length_size, header_size, static_cast<std::uint32_t>(things));
+    string_stream stream{to};
+    msgpack::packer<string_stream> packer(stream);
+    put_things(packer);
     put_length(reinterpret_cast<std::uint8_t*>(to.data()) + at, static_cast<std::uint32_t>(to.size() - at - length_size));
 }
 
 }  // namespace
 
-connection::connection(descriptor socket, std::uint64_t number, std::shared_ptr<confirmations> to, unfinished_frames& all)
+connection::connection(sdk::unique_fd socket, std::uint64_t number, std::shared_ptr<confirmations> to, unfinished_frames& all)
     : socket_(std::move(socket)), number_(number), peer_(peer_of(socket_.get())), confirmations_(std::move(to)), unfinished_(all),
       next_capacity_(first_capacity) {}
 
@@ -202,8 +205,8 @@ bool connection::take_frame(channel& to, const std::uint8_t* body, std::uint32_t
 }
 
 bool connection::confirm(const std::vector<std::uint64_t>& frames) {
-    put_frame(output_, frames.size(), [&] {
-        for (const std::uint64_t frame : frames) put_number<8>(output_, '\xcf', frame);
+    put_frame(output_, frames.size(), [&](auto& packer) {
+        for (const std::uint64_t frame : frames) packer.pack_fix_uint64(frame);
     });
     return flush();
 }
@@ -226,13 +229,8 @@ bool connection::confirm_parts() {
         }
     }
     if (parts.empty()) return true;
-    put_frame(output_, parts.size(), [&] {
-        for (const part& one : parts) {
-            output_ += '\x93';
-            put_number<8>(output_, '\xcf', one.frame);
-            put_number<4>(output_, '\xce', one.first);
-            put_number<4>(output_, '\xce', one.count);
-        }
+    put_frame(output_, parts.size(), [&](auto& packer) {
+        for (const part& one : parts) packer.pack_array(3).pack_fix_uint64(one.frame).pack_fix_uint32(one.first).pack_fix_uint32(one.count);
     });
     return flush();
 }

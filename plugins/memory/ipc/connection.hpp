@@ -1,9 +1,10 @@
 // connection: one publisher as the listener sees it: its bytes, cut into frames, and the confirmations that go back.
 #pragma once
 
+#include <mqb/sdk/unique_fd.hpp>
+
 #include "../channel/channel.hpp"
 #include "block.hpp"
-#include "descriptor.hpp"
 #include "frame_reader.hpp"
 #include "socket_place.hpp"
 
@@ -37,7 +38,7 @@ struct unfinished_frames {
 class connection {
 public:
     // number: never used again by this listener. `all` outlives it.
-    connection(descriptor socket, std::uint64_t number, std::shared_ptr<confirmations> to, unfinished_frames& all);
+    connection(sdk::unique_fd socket, std::uint64_t number, std::shared_ptr<confirmations> to, unfinished_frames& all);
     connection(const connection&) = delete;
     ~connection();
 
@@ -74,7 +75,7 @@ private:
     bool take_frame(channel& to, const std::uint8_t* body, std::uint32_t size);
     bool fail(std::string what);
 
-    descriptor socket_;
+    sdk::unique_fd socket_;
     const std::uint64_t number_;
     const peer peer_;
     const std::shared_ptr<confirmations> confirmations_;

@@ -31,4 +31,11 @@ inline void put_length(std::uint8_t* to, std::uint32_t length) noexcept {
     for (int i = 0; i < 4; ++i) to[i] = static_cast<std::uint8_t>(length >> (24 - 8 * i));
 }
 
+// Writes an array header of exactly `size` bytes (1, 3 or 5). msgpack-c always chooses the shortest form, but the header at the start of a
+// frame has a width that is fixed before the count is known.
+inline void put_array_header(std::uint8_t* to, std::size_t size, std::uint32_t count) noexcept {
+    to[0] = static_cast<std::uint8_t>(size == 1 ? 0x90 | count : size == 3 ? 0xdc : 0xdd);
+    for (std::size_t i = 1; i < size; ++i) to[i] = static_cast<std::uint8_t>(count >> (8 * (size - 1 - i)));
+}
+
 }  // namespace mqb::memory

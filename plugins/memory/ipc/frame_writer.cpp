@@ -6,6 +6,8 @@
 #include <mqb/sdk/metadata_text.hpp>
 #include <mqb/sdk/uuid.hpp>
 
+#include <msgpack/pack.hpp>
+
 #include <algorithm>
 #include <cstring>
 
@@ -21,34 +23,18 @@ void byte_store::grow(std::size_t more) {
 
 namespace {
 
-std::uint8_t* put_number(std::uint8_t* to, std::uint64_t value, int bytes) {
-    for (int i = bytes - 1; i >= 0; --i) *to++ = static_cast<std::uint8_t>(value >> (8 * i));
-    return to;
-}
+// A stream for msgpack::packer over memory that is known to be large enough.
+struct prepared_bytes {
+    std::uint8_t* at;
+    void write(const char* from, std::size_t size) noexcept {
+        if (size != 0) std::memcpy(at, from, size);
+        at += size;
+    }
+};
 
-// The head of an array or map (`fix`: of up to 15) in as few bytes as it takes.
-std::uint8_t* put_head(std::uint8_t* to, std::uint8_t fix, std::uint8_t wide, std::uint32_t count) {
-    if (count < 16) return *to = static_cast<std::uint8_t>(fix | count), to + 1;
-    if (count <= UINT16_MAX) return *to = wide, put_number(to + 1, count, 2);
-    return *to = static_cast<std::uint8_t>(wide + 1), put_number(to + 1, count, 4);
-}
-
-std::uint8_t* put_sized(std::uint8_t* to, std::uint8_t narrow, std::string_view value) {
-    if (value.size() <= UINT8_MAX)
-        *to++ = narrow, *to++ = static_cast<std::uint8_t>(value.size());
-    else if (value.size() <= UINT16_MAX)
-        *to++ = static_cast<std::uint8_t>(narrow + 1), to = put_number(to, value.size(), 2);
-    else
-        *to++ = static_cast<std::uint8_t>(narrow + 2), to = put_number(to, value.size(), 4);
-    if (!value.empty()) std::memcpy(to, value.data(), value.size());
-    return to + value.size();
-}
-
-std::uint8_t* put_text(std::uint8_t* to, std::string_view value) {
-    if (value.size() >= 32) return put_sized(to, 0xd9, value);
-    *to++ = static_cast<std::uint8_t>(0xa0 | value.size());
-    if (!value.empty()) std::memcpy(to, value.data(), value.size());
-    return to + value.size();
+void pack_text(msgpack::packer<prepared_bytes>& to, std::string_view text) {
+    const auto size = static_cast<std::uint32_t>(text.size());
+    to.pack_str(size).pack_str_body(text.data(), size);
 }
 
 constexpr std::size_t longest_head = 5;
@@ -109,21 +95,22 @@ private:
             return refuse(index, sdk::join(entries_.all.size(), " metadata entries: a message has at most ", most_entries));
         if (is_open_ && (to_.bytes.size() - begin_ + most > longest_frame || count_ == most_messages)) end_frame(index);
         if (!is_open_) begin_frame(index);
-        std::uint8_t* at = to_.bytes.prepare(most);
-        const std::uint8_t* const from = at;
+        std::uint8_t* const from = to_.bytes.prepare(most);
+        prepared_bytes out{from};
+        msgpack::packer<prepared_bytes> packer(out);
         const bool has_map = has_entries && !entries_.all.empty();
-        *at++ = has_map ? 0x93 : 0x92;
-        *at++ = 0xd9;
-        *at++ = sdk::uuid_text_size;
         std::uint8_t made[16];
         if (!message.has_id()) ids_.make(made);
-        at = reinterpret_cast<std::uint8_t*>(sdk::put_uuid(reinterpret_cast<char*>(at), message.has_id() ? message.id().data() : made));
-        at = put_sized(at, 0xc4, message.text());
+        packer.pack_array(has_map ? 3 : 2).pack_str(sdk::uuid_text_size);
+        sdk::put_uuid(reinterpret_cast<char*>(out.at), message.has_id() ? message.id().data() : made);
+        out.at += sdk::uuid_text_size;
+        const auto payload_size = static_cast<std::uint32_t>(message.text().size());
+        packer.pack_bin(payload_size).pack_bin_body(message.text().data(), payload_size);
         if (has_map) {
-            at = put_head(at, 0x80, 0xde, static_cast<std::uint32_t>(entries_.all.size()));
-            for (const auto& [key, value] : entries_.all) at = put_text(put_text(at, key), value);
+            packer.pack_map(static_cast<std::uint32_t>(entries_.all.size()));
+            for (const auto& [key, value] : entries_.all) pack_text(packer, key), pack_text(packer, value);
         }
-        to_.bytes.keep(static_cast<std::size_t>(at - from));
+        to_.bytes.keep(static_cast<std::size_t>(out.at - from));
         ++count_;
     }
     void refuse(std::uint32_t index, const std::string& why) {
@@ -144,10 +131,7 @@ private:
         if (!is_open_) return;
         is_open_ = false;
         std::uint8_t* const begin = to_.bytes.data() + begin_;
-        if (head_ == 1)
-            begin[length_size] = static_cast<std::uint8_t>(0x90 | count_);
-        else
-            begin[length_size] = head_ == 3 ? 0xdc : 0xdd, put_number(begin + length_size + 1, count_, static_cast<int>(head_ - 1));
+        put_array_header(begin + length_size, head_, count_);
         put_length(begin, static_cast<std::uint32_t>(to_.bytes.size() - begin_ - length_size));
         to_.parts.push_back({to_.bytes.size(), first_, behind});
     }

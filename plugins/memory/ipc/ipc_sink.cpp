@@ -26,7 +26,7 @@ ipc_sink::~ipc_sink() {
 
 void ipc_sink::connect() {
     path_ = socket_path(config_.where(), false);
-    descriptor made = connect_to(path_);
+    sdk::unique_fd made = connect_to(path_);
     if (config_.ack) {
         std::string first(length_size, '\0');
         put_length(reinterpret_cast<std::uint8_t*>(first.data()), static_cast<std::uint32_t>(hello.size()));
@@ -50,8 +50,8 @@ void ipc_sink::connect() {
 }
 
 void ipc_sink::start_thread() {
-    epoll_ = descriptor(::epoll_create1(EPOLL_CLOEXEC));
-    stop_ = descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+    epoll_ = sdk::unique_fd(::epoll_create1(EPOLL_CLOEXEC));
+    stop_ = sdk::unique_fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
     epoll_event event{};
     event.events = EPOLLIN;
     event.data.fd = stop_.get();

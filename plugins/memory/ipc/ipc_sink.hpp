@@ -3,10 +3,10 @@
 
 #include "../config.hpp"
 #include "../sink.hpp"
-#include "descriptor.hpp"
 #include "outbox.hpp"
 
 #include <mqb/sdk/timer.hpp>
+#include <mqb/sdk/unique_fd.hpp>
 
 #include <mutex>
 #include <thread>
@@ -42,10 +42,10 @@ private:
     const config config_;
     std::string path_;
     std::thread thread_;
-    descriptor epoll_, stop_;
+    sdk::unique_fd epoll_, stop_;
 
     std::mutex mutex_;
-    descriptor socket_;
+    sdk::unique_fd socket_;
     bool is_broken_ = true;
     std::string why_ = "it is not connected";
     framed_send scratch_;

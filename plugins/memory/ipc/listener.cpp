@@ -21,9 +21,9 @@ constexpr timespec moment{0, 100'000};
 constexpr timespec gathering{0, 20'000};
 constexpr std::uint64_t bulk = 16 << 10;  // bytes of one turn: below it somebody may wait for an answer to what he has sent
 
-descriptor checked(int fd, const char* what) {
+sdk::unique_fd checked(int fd, const char* what) {
     if (fd < 0) throw sdk::retry_later(what, ": ", error_text(errno));
-    return descriptor(fd);
+    return sdk::unique_fd(fd);
 }
 
 void control(int epoll, int what, int fd, std::uint32_t events, std::uint64_t number) {
@@ -109,7 +109,7 @@ void listener::read_all() {
 
 void listener::accept_all() {
     for (;;) {
-        descriptor socket(::accept4(socket_.fd(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+        sdk::unique_fd socket(::accept4(socket_.fd(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
         if (socket) {
             accept_one(std::move(socket));
         } else if (errno == EAGAIN || errno == EINVAL) {  // the latter: it is shut
@@ -123,7 +123,7 @@ void listener::accept_all() {
     }
 }
 
-void listener::accept_one(descriptor socket) {
+void listener::accept_one(sdk::unique_fd socket) {
     const peer other = peer_of(socket.get());
     if (other.user != ::geteuid())
         return host_.warning("socket ", path_, ": process ", other.pid, " of user ", other.user, " is sent away: only user ", ::geteuid(),

@@ -38,7 +38,7 @@ private:
     void run();
     void read_all();
     void accept_all();
-    void accept_one(descriptor socket);
+    void accept_one(sdk::unique_fd socket);
     void serve(connection& one, std::uint32_t events);
     void watch(connection& one);
     void close(connection& one);
@@ -52,7 +52,7 @@ private:
     const std::shared_ptr<confirmations> confirmations_ = std::make_shared<confirmations>();
     unfinished_frames unfinished_;  // outlives the connections
     listening_socket socket_;
-    descriptor inner_, outer_, stop_;  // the sockets; the thread: inner_, once, and stop_
+    sdk::unique_fd inner_, outer_, stop_;  // the sockets; the thread: inner_, once, and stop_
 
     std::mutex mutex_;
     std::unordered_map<std::uint64_t, std::unique_ptr<connection>> connections_;  // by number; 0 is the listening socket

@@ -67,8 +67,8 @@ sockaddr_un name_of(const std::string& path) {
     return name;
 }
 
-descriptor make_socket() {
-    descriptor made(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+sdk::unique_fd make_socket() {
+    sdk::unique_fd made(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (!made) throw sdk::retry_later("no socket: ", error_text(errno));
     return made;
 }
@@ -134,7 +134,7 @@ listening_socket::~listening_socket() {
 
 void listening_socket::lock() {
     for (;;) {
-        lock_ = descriptor(::open(lock_path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600));
+        lock_ = sdk::unique_fd(::open(lock_path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600));
         if (!lock_) throw sdk::bad_config(lock_path_, ": ", error_text(errno));
         struct stat ours {
         }, listed{};
@@ -150,7 +150,7 @@ void listening_socket::bind() {
     struct stat found {};
     if (::lstat(path_.c_str(), &found) == 0) {
         if (!S_ISSOCK(found.st_mode)) throw sdk::bad_config(path_, " is ", kind_of(found.st_mode), ", not a socket: move it away");
-        const descriptor probe = make_socket();
+        const sdk::unique_fd probe = make_socket();
         const int answer = try_connect(probe.get(), path_);
         if (answer == 0 || answer == EAGAIN) throw sdk::retry_later(path_, " is in use: another program listens there");
         if (answer != ECONNREFUSED && answer != ENOENT) throw sdk::bad_config(path_, ": ", error_text(answer));
@@ -173,8 +173,8 @@ void listening_socket::bind() {
     }
 }
 
-descriptor connect_to(const std::string& path) {
-    descriptor made = make_socket();
+sdk::unique_fd connect_to(const std::string& path) {
+    sdk::unique_fd made = make_socket();
     if (const int error = try_connect(made.get(), path)) {
         if (error == ENOENT || error == ECONNREFUSED)
             throw sdk::retry_later("nobody listens at ", path, " (", error_text(error), "): start the consumer");

@@ -1,8 +1,9 @@
 // socket_place: where a socket is in the file system, who may have it, and how one gets it.
 #pragma once
 
+#include <mqb/sdk/unique_fd.hpp>
+
 #include "../address.hpp"
-#include "descriptor.hpp"
 
 #include <sys/un.h>
 
@@ -34,13 +35,13 @@ private:
     void bind();
 
     const std::string path_, lock_path_;
-    descriptor lock_, socket_;
+    sdk::unique_fd lock_, socket_;
     dev_t device_ = 0;
     ino_t inode_ = 0;
 };
 
 // A socket that is connected to the listener at the path, which belongs to our user. Throws retry.
-descriptor connect_to(const std::string& path);
+sdk::unique_fd connect_to(const std::string& path);
 
 // Who is at the other end.
 struct peer {

@@ -1,6 +1,8 @@
 // json: a strict, bounded reader of JSON text into a small tree. Numbers keep their text, objects keep their order.
 #pragma once
 
+#include <mqb/sdk/utf8.hpp>
+
 #include <charconv>
 #include <cstdint>
 #include <optional>
@@ -230,19 +232,9 @@ private:
         put(0xf0 | code >> 18), put(0x80 | (code >> 12 & 63)), put(0x80 | (code >> 6 & 63)), put(0x80 | (code & 63));
     }
     void read_utf8(std::string& out) {
-        const auto byte = [&](std::size_t i) -> std::uint32_t {
-            return at_ + i < text_.size() ? static_cast<unsigned char>(text_[at_ + i]) : 0;
-        };
-        const std::uint32_t first = byte(0);
-        const std::size_t size = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;
-        std::uint32_t code = first & (size == 4 ? 7u : size == 3 ? 15u : 31u);
-        bool good = first >= 0xc2 && first <= 0xf4;
-        for (std::size_t i = 1; i < size; ++i) {
-            good = good && (byte(i) & 0xc0) == 0x80;
-            code = code << 6 | (byte(i) & 63);
-        }
-        good = good && code >= (size == 4 ? 0x10000u : size == 3 ? 0x800u : 0x80u) && code <= 0x10ffff;
-        if (!good || (code >= 0xd800 && code < 0xe000)) fail("not UTF-8");
+        const int length = utf8_character(text_.substr(at_));
+        if (length < 0) fail("not UTF-8");
+        const auto size = static_cast<std::size_t>(length);
         out.append(text_, at_, size);
         at_ += size;
     }

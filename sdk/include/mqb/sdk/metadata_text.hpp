@@ -1,6 +1,7 @@
 // metadata_text: the one text form of every metadata value (metadata.h), for templates and transports that carry only text.
 #pragma once
 
+#include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/metadata.hpp>
 
 #include <charconv>
@@ -31,20 +32,6 @@ inline void civil_from_days(std::int64_t days, std::int64_t& year, unsigned& mon
 }
 
 }  // namespace detail
-
-inline void append_base64(std::string& to, std::string_view data) {
-    static constexpr char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    for (std::size_t i = 0; i < data.size(); i += 3) {
-        const std::size_t left = data.size() - i;
-        std::uint32_t three = static_cast<std::uint32_t>(static_cast<std::uint8_t>(data[i])) << 16;
-        if (left > 1) three |= static_cast<std::uint32_t>(static_cast<std::uint8_t>(data[i + 1])) << 8;
-        if (left > 2) three |= static_cast<std::uint8_t>(data[i + 2]);
-        to += letters[three >> 18];
-        to += letters[three >> 12 & 63];
-        to += left > 1 ? letters[three >> 6 & 63] : '=';
-        to += left > 2 ? letters[three & 63] : '=';
-    }
-}
 
 // RFC 3339 in UTC with as many decimals as are not zero. Years outside 0000..9999 are written in full, with their sign.
 inline void append_rfc3339(std::string& to, time_point time) {

@@ -55,17 +55,10 @@ inline std::optional<time_point> time_of(const metadata_entry& entry) {
 
 // The bytes of which a text is the text form. False: it is none.
 inline bool decode_base64(std::string_view text, std::string& to) {
-    constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    const std::size_t size = text.find_last_not_of('=') + 1;
-    if (text.size() % 4 != 0 || text.size() - size > 2) return false;
-    to.clear();
-    for (std::size_t i = 0, bits = 0; i < size; ++i) {
-        const std::size_t six = letters.find(text[i]);
-        if (six == letters.npos) return false;
-        bits = bits << 6 | six;
-        if (i % 4 != 0) to += static_cast<char>(bits >> (6 - 2 * (i % 4)));
-    }
-    return true;
+    std::string bytes(text.size() / 4 * 3, '\0');
+    const std::optional<std::size_t> size = read_base64(bytes.data(), text, base64_rule::lenient);
+    if (size) to.assign(bytes, 0, *size);
+    return size.has_value();
 }
 
 // For a field that takes any bytes: those of bytes and texts, else the text form, which is made in `scratch`. Never null.

@@ -1,10 +1,10 @@
-#include "base64.hpp"
+#include <mqb/sdk/base64.hpp>
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-using namespace mqb::file;
+using namespace mqb::sdk;
 
 namespace {
 
@@ -38,4 +38,10 @@ TEST_CASE("what is not base64 is refused") {
         CAPTURE(bad);
         CHECK(!decoded(bad));
     }
+}
+
+TEST_CASE("the lenient rule ignores the unused bits of the last character") {
+    char byte = 0;
+    CHECK(read_base64(&byte, "Zh==", base64_rule::lenient) == 1);
+    CHECK(byte == 'f');
 }
