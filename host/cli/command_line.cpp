@@ -9,12 +9,14 @@
 
 #include <mqb/status.h>
 
+#include <fmt/core.h>
 #include <CLI/CLI.hpp>
 
 #ifdef MQB_HAS_CONFORMANCE
 #include <mqb/conformance/run.hpp>
 #endif
 
+#include <algorithm>
 #include <iostream>
 #include <sstream>
 #include <string>
@@ -99,9 +101,20 @@ int run_conformance(int count, char** arguments) {
 #endif
 }
 
+// Accepts `mqbridge --plugin FILE COMMAND …` by moving such options behind the command's own arguments.
+void move_leading_plugin_options(int count, char** arguments) {
+    int command = 1;
+    while (command + 2 < count &&
+           (arguments[command] == std::string_view{"--plugin"} || arguments[command] == std::string_view{"--plugin-dir"}))
+        command += 2;
+    if (command > 1)
+        std::rotate(arguments + 1, arguments + command, std::find(arguments + command, arguments + count, std::string_view{"--"}));
+}
+
 }  // namespace
 
 int run_command_line(int count, char** arguments) {
+    move_leading_plugin_options(count, arguments);
     const std::string_view first = count > 1 ? arguments[1] : "";
     if (first == loading::describe_argument) {
         if (count != 3) return exit_bad_input;
@@ -113,7 +126,7 @@ int run_command_line(int count, char** arguments) {
     app.footer(
         "Example:\n  mqbridge run routes.yaml\nExit codes: 0 done; 1 failed or left something unsettled; 2 bad configuration or command "
         "line; 3 something was dead-lettered, with --strict.");
-    app.set_version_flag("--version", "mqbridge " MQB_VERSION " (plugin interface draft " + std::to_string(MQB_ABI_DRAFT) + ')');
+    app.set_version_flag("--version", fmt::format("mqbridge {} (plugin ABI {})", MQB_VERSION, MQB_ABI_DRAFT));
     app.require_subcommand(1);
     words to;
     add_run(app, to.run);

@@ -1,6 +1,8 @@
 """What `mqbridge new plugin` writes builds outside the tree, against the installed SDK, and runs in a route."""
 import json
 import os
+import pathlib
+import re
 import subprocess
 
 import bridge
@@ -11,7 +13,24 @@ class NewPlugin(bridge.Case):
         done = subprocess.run(list(map(str, words)), cwd=self.folder, capture_output=True, text=True, timeout=300)
         self.assertEqual(done.returncode, 0, f"{words}\n{done.stdout}\n{done.stderr}")
 
+    def follow(self, page, heading, folder):
+        """Runs the first shell block after the heading as it is printed; returns its output."""
+        block = re.search(r"```sh\n(.*?)```", page.read_text().partition(heading)[2], re.S)[1]
+        environment = bridge.environment() | {"PATH": f"{self.folder}/prefix/bin:{os.environ['PATH']}"}
+        del environment["MQB_PLUGIN_PATH"]
+        done = subprocess.run(["bash", "-e", "-c", block], cwd=folder, env=environment, capture_output=True, text=True, timeout=500)
+        self.assertEqual(done.returncode, 0, f"{block}\n{done.stdout}\n{done.stderr}")
+        return done.stdout
+
     def test_it_builds_and_runs(self):
+        self.call("cmake", "--install", bridge.BUILD, "--prefix", self.folder / "prefix")
+        project = self.folder / "pulsar"
+        guide = pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "writing-a-plugin.md"
+        self.assertTrue(self.follow(guide, "## The shortest way", self.folder).endswith("first line\nsecond line\n"))
+        (project / "in.txt.position").unlink()
+        self.assertIn("first line\nsecond line\n", self.follow(project / "README.md", "# pulsar", project))
+        self.assertEqual((project / "out.txt").read_text(), "first line\nsecond line\n")
+
         made = self.bridge("new", "plugin", "sample")
         self.assertEqual(made.returncode, 0, made.stderr)
         again = self.bridge("new", "plugin", "sample")
@@ -22,11 +41,9 @@ class NewPlugin(bridge.Case):
             if file.is_file():
                 self.assertNotIn("@NAME@", file.read_text())
 
-        self.call("cmake", "--install", bridge.BUILD, "--prefix", self.folder / "sdk", "--component", "development")
-        self.call("cmake", "-S", "sample", "-B", "built", f"-DCMAKE_PREFIX_PATH={self.folder / 'sdk'}", "-DCMAKE_BUILD_TYPE=Debug")
-        self.call("cmake", "--build", "built")
-        library = next((self.folder / "built").rglob("libmqb_sample.so"))
-        told = self.bridge("describe", "sample", "--json", "--plugin", library)
+        library = project / "build/libmqb_pulsar.so"
+        told = self.bridge("describe", "pulsar", "--json", "--plugin", library)
+        self.assertEqual(self.bridge("--plugin", library, "describe", "pulsar", "--json").stdout, told.stdout)
         self.assertEqual(told.returncode, 0, told.stderr)
         self.assertEqual(json.loads(told.stdout)["sides"], ["consumer", "publisher"])
         self.run_both_ways(library)
@@ -35,8 +52,8 @@ class NewPlugin(bridge.Case):
         lines = "".join(f"line {i}\n" for i in range(1000))
         self.write("in.txt", lines)
         for name, route in {
-            "writes": {"input": {"file": {"path": "in.txt", "format": "raw"}}, "output": {"sample": {"path": "lines.txt"}}},
-            "reads": {"input": {"sample": {"path": "lines.txt"}}, "output": {"file": {"path": "out.txt", "format": "raw"}}},
+            "writes": {"input": {"file": {"path": "in.txt", "format": "raw"}}, "output": {"pulsar": {"path": "lines.txt"}}},
+            "reads": {"input": {"pulsar": {"path": "lines.txt"}}, "output": {"file": {"path": "out.txt", "format": "raw"}}},
         }.items():
             self.write("routes.json", json.dumps({name: route}))
             running = self.start("run", "routes.json", "--drain", "--plugin", library)

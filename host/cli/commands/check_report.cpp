@@ -1,7 +1,7 @@
 #include "host/cli/commands/check_report.hpp"
 
-#include "host/config/scalar.hpp"
 #include "host/cli/terminal.hpp"
+#include "host/config/scalar.hpp"
 
 #include <unistd.h>
 

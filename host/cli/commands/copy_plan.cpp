@@ -1,9 +1,9 @@
 #include "host/cli/commands/copy_plan.hpp"
 
+#include "host/cli/uri/uri_reader.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/variables.hpp"
-#include "host/cli/uri/uri_reader.hpp"
 
 #include <set>
 

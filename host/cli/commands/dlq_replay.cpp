@@ -5,9 +5,9 @@
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/routes/replay.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
-#include "host/cli/routes/replay.hpp"
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>

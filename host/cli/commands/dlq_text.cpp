@@ -1,8 +1,8 @@
 #include "host/cli/commands/dlq_text.hpp"
 
+#include "host/cli/terminal.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
-#include "host/cli/terminal.hpp"
 
 #include <sys/ioctl.h>
 #include <unistd.h>

@@ -1,6 +1,6 @@
 #include "host/cli/commands/commands.hpp"
-#include "host/loading/offer.hpp"
 #include "host/cli/templates/starter_files.hpp"
+#include "host/loading/offer.hpp"
 
 #include <filesystem>
 #include <fstream>

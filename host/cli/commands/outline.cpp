@@ -2,9 +2,9 @@
 #include "host/cli/commands/check_report.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/route_tools.hpp"
-#include "host/config/near_match.hpp"
 #include "host/cli/outline/drawing.hpp"
 #include "host/cli/outline/explanation.hpp"
+#include "host/config/near_match.hpp"
 
 #include <fstream>
 #include <iostream>

@@ -1,6 +1,8 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/config/scalar.hpp"
 
+#include <fmt/core.h>
+
 #include <iostream>
 
 namespace mqb::host {
@@ -41,7 +43,7 @@ std::string json(const std::vector<loading::catalogue_entry>& all) {
 void print(const loading::catalogue_entry& e) {
     std::cout << e.file.string() << "\n    " << loading::to_text(e.state);
     if (!e.why.empty()) std::cout << ": " << e.why;
-    if (!e.name.empty()) std::cout << "\n    " << e.name << ' ' << e.version << ", plugin interface draft " << e.abi << ", " << e.licence;
+    if (!e.name.empty()) std::cout << fmt::format("\n    {} {}, plugin ABI {}, {}", e.name, e.version, e.abi, e.licence);
     for (const loading::offer& o : e.offers) {
         std::cout << "\n    " << loading::to_text(o.kind) << ' ' << o.name;
         const std::vector<std::string> sides = sides_of(o.sides);

@@ -1,9 +1,9 @@
 #include "host/cli/commands/run_plan.hpp"
 
 #include "host/cli/commands/commands.hpp"
+#include "host/cli/logs/patient_write.hpp"
 #include "host/loading/crash_naming.hpp"
 #include "host/loading/signal_guard.hpp"
-#include "host/cli/logs/patient_write.hpp"
 
 #include <boost/asio/signal_set.hpp>
 

@@ -1,13 +1,13 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/loaded_routes.hpp"
 #include "host/cli/commands/route_tools.hpp"
-#include "host/config/document.hpp"
-#include "host/config/route_sources.hpp"
-#include "host/runtime/scrubber.hpp"
 #include "host/cli/terminal.hpp"
 #include "host/cli/testing/differences.hpp"
 #include "host/cli/testing/trial.hpp"
 #include "host/cli/xml_text.hpp"
+#include "host/config/document.hpp"
+#include "host/config/route_sources.hpp"
+#include "host/runtime/scrubber.hpp"
 
 #include <unistd.h>
 

@@ -1,0 +1,5 @@
+# Prints the lines of in.txt that have not been read yet. Delete in.txt.position to read them again.
+print:
+  exit_on_empty: true
+  input: {@NAME@: {path: in.txt}}
+  output: {file: {path: "-", format: raw}}
