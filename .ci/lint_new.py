@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""Runs clang-tidy, Ruff, ShellCheck and mypy on the files added after the release a78fc15. Older files are exempt, also after a move.
+
+usage: lint_new.py BUILD_DIRECTORY      a configured build with compile_commands.json; MQB_LINTERS is the directory of ruff and mypy"""
+
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+RELEASE = "a78fc15"
+FROZEN = "tests/old-plugins/v1/"  # unchanged copies of released files
+ROOT = Path(__file__).resolve().parent.parent
+
+Command = list[str]
+
+
+def git(*arguments: str) -> list[str]:
+    done = subprocess.run(["git", "-c", "core.quotePath=off", *arguments], capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        sys.exit(f"lint: {done.stderr.strip()}\nlint: this needs the history since {RELEASE}; in a shallow clone run git fetch --unshallow")
+    return done.stdout.splitlines()
+
+
+def new_files() -> list[str]:
+    """Follows renames commit by commit, so that a moved file stays exempt however much it changes later."""
+    exempt = set(git("ls-tree", "-r", "--name-only", RELEASE))
+    changes = ["--name-status", "--find-renames", "-l0", "--diff-filter=RD"]
+    history = git("log", "--reverse", "--first-parent", "-m", "--format=", *changes, f"{RELEASE}..HEAD")
+    for line in filter(None, history + git("diff", *changes, "HEAD")):
+        _, old, *new = line.split("\t")
+        if old in exempt:
+            exempt.remove(old)
+            exempt.update(new)
+    present = git("ls-files", "--cached", "--others", "--exclude-standard")
+    return sorted(name for name in present if name not in exempt and not name.startswith(FROZEN) and Path(name).is_file())
+
+
+def is_script(name: str, suffix: str, interpreter: str) -> bool:
+    with open(name, "rb") as file:
+        return name.endswith(suffix) or bool(re.match(rf"#!.*\b{interpreter}\b".encode(), file.readline(200)))
+
+
+def is_test(name: str) -> bool:
+    return bool(re.search(r"(^|/)tests/|_test\.py$", name))
+
+
+def included_by(path: Path) -> list[str]:
+    return re.findall(r'^#include ["<](.+?)[">]', path.read_text(), re.M)
+
+
+def tidy_commands(files: list[str], build: Path) -> list[Command]:
+    """Lints the new sources of each unity unit together, because parsing their headers takes most of the time."""
+    sources = {ROOT / name for name in files if name.endswith((".c", ".cpp"))}
+    headers = [ROOT / name for name in files if name.endswith((".h", ".hpp"))]
+    own = "|".join(re.escape(name) for name in files if name.endswith((".c", ".cpp", ".h", ".hpp")))
+    tidy = ["clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}", f"--header-filter=({own})$", "--extra-arg=-w"]
+    tidy.append("--extra-arg=-fconstexpr-steps=50000000")
+    commands = []
+    unbuilt = set(sources)
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        unit = Path(entry["file"])
+        members = [(unit.parent / name).resolve() for name in included_by(unit)] if unit.parent == build / "unity" else [unit]
+        members = [member for member in members if member in unbuilt]
+        if not members:
+            continue
+        unbuilt.difference_update(members)
+        # The static analyzer examines included sources only if the main file has "UnifiedSource" in its name.
+        main = build / f"UnifiedSource-{len(commands)}{unit.suffix}"
+        main.write_text("".join(f'#include "{member}"  // NOLINT(bugprone-suspicious-include)\n' for member in members))
+        words = shlex.split(entry["command"])
+        commands.append([*tidy, str(main), "--", *words[1 : words.index("-o")]])
+    covered = {name for source in sources for name in included_by(source)}
+    alone = [header for header in headers if not any(str(header).endswith("/" + name) for name in covered)]
+    # For these, clang-tidy takes the flags of the nearest file in the database.
+    return commands + [[*tidy, "-p", str(build), str(path)] for path in sorted(unbuilt) + alone]
+
+
+def passes(command: Command) -> bool:
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    if done.returncode != 0:
+        print(f"lint: {Path(command[0]).name} failed:\n{done.stdout}", flush=True)
+    return done.returncode == 0
+
+
+def main(build: Path) -> int:
+    os.chdir(ROOT)
+    files = new_files()
+    tools = Path(os.environ.get("MQB_LINTERS", ""))
+    python = [name for name in files if is_script(name, ".py", "python3")]
+    typed = [name for name in python if not is_test(name)]
+    shell = [name for name in files if is_script(name, ".sh", "(ba)?sh")]
+    commands = tidy_commands(files, build)
+    if python:
+        commands.append([str(tools / "ruff"), "check", "--no-cache", *python])
+    if shell:
+        commands.append(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *shell])
+    # One call for each script: two scripts may have the same module name.
+    mypy = [str(tools / "mypy"), "--strict", "--follow-imports=silent", f"--cache-dir={build / 'mypy'}"]
+    commands += [[*mypy, name] for name in typed]
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        failures = list(pool.map(passes, commands)).count(False)
+    print(f"lint: {len(files)} new files, {len(commands)} linter runs, {failures} with findings")
+    return int(failures > 0)
+
+
+if __name__ == "__main__":
+    sys.exit(main(Path(sys.argv[1]).resolve()) if len(sys.argv) == 2 else __doc__)
