@@ -3,10 +3,10 @@ include_guard(GLOBAL)
 
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers json filesystem)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers json)
 find_package(yaml-cpp REQUIRED)
 find_package(CLI11 REQUIRED)
-find_package(spdlog REQUIRED)
+find_package(fmt REQUIRED)
 find_package(simdjson REQUIRED)
 find_package(date CONFIG REQUIRED) # time zones; GCC 12 has none in <chrono>
 find_package(SQLite3 3.35 REQUIRED)

@@ -1,8 +1,6 @@
 # The target `headers`: proves that every header of a room compiles alone, with nothing but its own room's neighbours in reach.
 include_guard(GLOBAL)
 
-add_custom_target(headers)
-
 # Each header of `folders` becomes the only include of one source file, which is parsed but not compiled.
 function(mqb_check_headers room target)
     if(NOT TARGET ${target})
@@ -30,7 +28,7 @@ function(mqb_check_headers room target)
 endfunction()
 
 mqb_check_headers(plugin_api mqb_plugin_api plugin-api/include)
-mqb_check_headers(sdk mqb_sdk sdk/include)
+# tests/sdk/alone.cmake checks the headers of the SDK.
 mqb_check_headers(conformance mqb_conformance sdk/conformance)
 mqb_check_headers(core mqb_core core)
 mqb_check_headers(loading mqb_loading host/loading)

@@ -1,12 +1,14 @@
 # Rooms: a room is a folder with a CMakeLists.txt, added once.
 include_guard(GLOBAL)
 
-# Adds the room at `path`, relative to the top. Does nothing for a room that is not there, that another room has
-# added already, or that MQB_SKIP_ROOMS names.
+# Adds the directory `path`, relative to the top, unless it was added before or MQB_SKIP_ROOMS names it. A missing directory is an error.
 function(mqb_add_room path)
     set(room "${PROJECT_SOURCE_DIR}/${path}")
-    if(NOT EXISTS "${room}/CMakeLists.txt" OR path IN_LIST MQB_SKIP_ROOMS)
+    if(path IN_LIST MQB_SKIP_ROOMS)
         return()
+    endif()
+    if(NOT EXISTS "${room}/CMakeLists.txt")
+        message(FATAL_ERROR "${path}/CMakeLists.txt does not exist")
     endif()
     set(known "${PROJECT_SOURCE_DIR}")
     while(known)

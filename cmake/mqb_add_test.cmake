@@ -2,7 +2,15 @@
 include_guard(GLOBAL)
 
 if(MQB_BUILD_TESTS)
-    find_package(doctest REQUIRED)
+    find_package(doctest QUIET)
+    if(NOT doctest_FOUND)
+        message(FATAL_ERROR "The tests need doctest (Debian: doctest-dev). Install it, or configure with -DMQB_BUILD_TESTS=OFF.")
+    endif()
+    # Optimising a test takes longer than running it.
+    set(MQB_TEST_COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Og> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+    # The tests of the engine, the loader and the SDK have the label `engine`, and this target builds them. Every CI run sanitizes them.
+    set(MQB_ENGINE_DIRECTORIES "^(core|host/loading|plugin-api|sdk|tests/(boundary|scripted|sdk|shapes))(/|$)")
+    add_custom_target(engine_tests)
     # doctest's implementation and its main(), compiled once.
     add_library(mqb_test_main OBJECT "${CMAKE_CURRENT_LIST_DIR}/test_main.cpp")
     target_link_libraries(mqb_test_main PUBLIC doctest::doctest)
@@ -31,8 +39,13 @@ function(mqb_add_test name)
     target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}")
     target_compile_definitions(${name} PRIVATE ${arg_DEFINITIONS})
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
-    # Optimising a test takes longer than running it.
-    target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Og -Wno-maybe-uninitialized>)
+    target_compile_options(${name} PRIVATE ${MQB_TEST_COMPILE_OPTIONS})
+    set_property(GLOBAL APPEND PROPERTY MQB_DOCTEST_PROGRAMS ${name})
+    file(RELATIVE_PATH directory "${PROJECT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
+    if(directory MATCHES "${MQB_ENGINE_DIRECTORIES}")
+        list(APPEND arg_LABEL engine)
+        add_dependencies(engine_tests ${name})
+    endif()
     set(tests "")
     if(arg_BY_FILE)
         foreach(source IN LISTS arg_SOURCES)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the translation units of a unity build: sources of one folder that mean the same together as alone.
+"""Writes the translation units of a unity build: sources of one target that mean the same together as alone.
 
 usage: unity.py OUTPUT_PREFIX SOURCE…     prints what to compile, as a CMake list
 
@@ -11,7 +11,7 @@ import pathlib
 import re
 import sys
 
-MOST_LINES = 3500  # of a unit: what one changed file costs
+MOST_LINES = 5000  # of a unit: what one changed file costs
 NOISE = re.compile(r'''//[^\n]*|/\*.*?\*/|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\\n])+\'''', re.S)
 TYPE = re.compile(r"(?:struct|class|union|concept|enum(?: class)?) (\w+)")
 OTHER = re.compile(r"(\w+) ?[(=\[{;]")
@@ -38,6 +38,7 @@ class Source:
         code = NOISE.sub("", INCLUDE.sub("", self.text))
         self.stands_alone = bool(re.search(r"^#\s*(define|undef|pragma|if.*\n#include)", self.text, re.M))
         self.directives = set(re.findall(r"^using namespace (?!std::)([\w:]+)", code, re.M))
+        self.aliases = dict(re.findall(r"^namespace (\w+) = ([\w:]+)", code, re.M))
         self.used = set(re.findall(r"(?<![\w.])(?<!::)(?<!->)[a-zA-Z_]\w*", code))
         self.private = set()
         is_unnamed = False
@@ -49,11 +50,12 @@ class Source:
                     self.private |= declared_in(line)
 
     def may_follow(self, other):
-        return not other.private & self.used and other.directives <= self.directives
+        has_same_aliases = all(self.aliases.get(name, target) == target and name not in self.private for name, target in other.aliases.items())
+        return has_same_aliases and not other.private & self.used and other.directives <= self.directives
 
     def join(self, unit):
         """Takes a place in the unit, if there is one."""
-        if self.stands_alone or unit[0].stands_alone or unit[0].path.parent != self.path.parent:
+        if self.stands_alone or unit[0].stands_alone:
             return False
         if sum(one.lines for one in unit) + self.lines > MOST_LINES:
             return False

@@ -22,8 +22,6 @@ add_library(mqb::embedding ALIAS mqb_embedding)
 target_compile_features(mqb_embedding PUBLIC cxx_std_20)
 target_link_libraries(mqb_embedding PUBLIC mqb_core mqb_loading mqb_state PRIVATE mqb_running mqb_config Boost::json)
 set_target_properties(mqb_embedding PROPERTIES EXPORT_NAME embedding)
-# What applications include; the other headers are its own.
-set_target_properties(mqb_embedding PROPERTIES MQB_HEADERS "bridge.hpp;consumer.hpp;deployment.hpp;endpoint.hpp;message.hpp;one_by_one.hpp;publisher.hpp;route.hpp;simple_endpoint.hpp")
 
 if(TARGET plugin_memory AND TARGET plugin_file)
     mqb_add_test(embedding_test LABEL unit LIBS mqb_embedding DEFINITIONS MQB_MEMORY="$<TARGET_FILE:plugin_memory>" MQB_FILE="$<TARGET_FILE:plugin_file>"

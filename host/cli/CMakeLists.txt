@@ -1,24 +1,10 @@
-# host: the program mqbridge. mqb_host is all of it but main(), so that tests reach its parts.
-mqb_add_room(host/loading)
-mqb_add_room(host/state)
-mqb_add_room(host/config)
-mqb_add_room(sdk/conformance)
-
+# cli: the program mqbridge. mqb_host is all of it but main(), so that tests reach its parts.
 set(starter "${PROJECT_SOURCE_DIR}/sdk/template")
 file(GLOB_RECURSE starter_files CONFIGURE_DEPENDS "${starter}/*")
 add_custom_command(OUTPUT starter_files.cpp
     COMMAND "${CMAKE_COMMAND}" "-DFOLDER=${starter}" "-DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp" -P "${CMAKE_CURRENT_SOURCE_DIR}/templates/embed.cmake"
     DEPENDS templates/embed.cmake ${starter_files}
     VERBATIM)
-
-# running: what the program and the applications that embed routes have in common: the threads of routes, the search for types, the
-# scrubber of secrets.
-add_library(mqb_running STATIC
-    ../runtime/scrubber.cpp
-    ../runtime/type_lookup.cpp
-    ../runtime/thread_pool.cpp)
-target_compile_features(mqb_running PUBLIC cxx_std_20)
-target_link_libraries(mqb_running PUBLIC mqb_config mqb_loading mqb_state mqb_core)
 
 add_library(mqb_host STATIC
     admin/address.cpp
@@ -84,7 +70,7 @@ add_library(mqb_host STATIC
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
 target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")
-target_link_libraries(mqb_host PUBLIC mqb_running mqb_config mqb_loading mqb_state mqb_core PRIVATE CLI11::CLI11 simdjson::simdjson Boost::json)
+target_link_libraries(mqb_host PUBLIC mqb_running mqb_config mqb_loading mqb_state mqb_core PRIVATE CLI11::CLI11 fmt::fmt simdjson::simdjson Boost::json)
 if(TARGET mqb_conformance)
     target_compile_definitions(mqb_host PRIVATE MQB_HAS_CONFORMANCE)
     target_link_libraries(mqb_host PRIVATE mqb_conformance)
@@ -109,23 +95,6 @@ if(NOT CMAKE_CROSSCOMPILING)
     install(FILES "${manual}/completion/mqbridge.fish" DESTINATION "${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d" OPTIONAL)
 endif()
 
-mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_DIR}/docs" LIBS mqb_host SOURCES
-    ../config/document_test.cpp
-    ../config/dotenv_test.cpp
-    ../config/exclusive_test.cpp
-    ../config/guarantee_test.cpp
-    ../config/json_schema_test.cpp
-    ../config/key_table_test.cpp
-    ../config/near_match_test.cpp
-    ../config/nested_test.cpp
-    ../config/order_key_test.cpp
-    ../config/overrides_test.cpp
-    ../config/plan_test.cpp
-    ../config/references_test.cpp
-    ../config/route_set_test.cpp
-    ../config/scalar_test.cpp
-    ../config/validation_test.cpp
-    ../config/variables_test.cpp)
 mqb_add_test(host_copy_test LABEL unit LIBS mqb_host SOURCES commands/copy_progress_test.cpp uri/uri_reader_test.cpp ../config/uri_text_test.cpp)
 mqb_add_test(host_admin_test LABEL unit LIBS mqb_host SOURCES admin/server_test.cpp ../state/state_test.cpp)
 mqb_add_test(host_dlq_test LABEL unit LIBS mqb_host SOURCES commands/dlq_test.cpp ../state/state_test.cpp)

@@ -1,7 +1,7 @@
 // mqbridge: the program.
 #include "host/cli/command_line.hpp"
-#include "host/loading/exit_guard.hpp"
 #include "host/cli/terminal.hpp"
+#include "host/loading/exit_guard.hpp"
 
 #include <cstdio>
 #include <cstdlib>

@@ -1,6 +1,5 @@
-# config: reads, checks and plans route files. Knows core and the keys of the contract; its tests are those of the host.
+# config: reads, checks and plans route files. Knows core and the keys of the contract.
 add_library(mqb_config STATIC
-    uri_text.cpp
     document.cpp
     dotenv.cpp
     endpoint_planner.cpp
@@ -27,8 +26,27 @@ add_library(mqb_config STATIC
     store_shape.cpp
     test_schema.cpp
     tree_builder.cpp
+    uri_text.cpp
     validation.cpp
     variables.cpp
     yaml_reader.cpp)
 target_compile_features(mqb_config PUBLIC cxx_std_20)
 target_link_libraries(mqb_config PUBLIC mqb_core PRIVATE mqb_plugin_api mqb::yaml simdjson::simdjson Boost::json)
+
+mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_DIR}/docs" LIBS mqb_config mqb_plugin_api SOURCES
+    document_test.cpp
+    dotenv_test.cpp
+    exclusive_test.cpp
+    guarantee_test.cpp
+    json_schema_test.cpp
+    key_table_test.cpp
+    near_match_test.cpp
+    nested_test.cpp
+    order_key_test.cpp
+    overrides_test.cpp
+    plan_test.cpp
+    references_test.cpp
+    route_set_test.cpp
+    scalar_test.cpp
+    validation_test.cpp
+    variables_test.cpp)

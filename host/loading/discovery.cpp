@@ -69,6 +69,8 @@ std::vector<search_place> search_places(const search_options& options) {
         all.push_back({bin / "plugins", true});
         all.push_back({bin.parent_path() / "plugins", true});  // a build tree: bin and plugins are neighbours
     }
+    // A packaged host also finds the plugins that `cmake --install` puts under its default prefix.
+    if (options.prefix == "/usr") all.push_back({"/usr/local/lib/mqbridge/plugins", false});
     if (!options.prefix.empty()) all.push_back({options.prefix / "lib/mqbridge/plugins", false});
     if (!options.data_home.empty()) all.push_back({options.data_home / "mqbridge/plugins", false});
 

@@ -4,8 +4,9 @@ if(NOT TARGET mqb::sdk)
     project(mqb_kafka LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
 endif()
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(kafka_client REQUIRED IMPORTED_TARGET rdkafka>=2.0)
+find_package(PkgConfig QUIET)
+pkg_check_modules(kafka_client QUIET IMPORTED_TARGET rdkafka>=2.0)
+mqb_plugin_needs(kafka kafka_client_FOUND "librdkafka 2.0 or later (Debian: librdkafka-dev)")
 
 mqb_add_plugin(kafka LIBS PkgConfig::kafka_client
     SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp plugin.cpp publisher.cpp record.cpp)

@@ -4,8 +4,9 @@ if(NOT TARGET mqb::sdk)
     project(mqb_mqtt LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
 endif()
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(mqtt_client REQUIRED IMPORTED_TARGET libmosquitto>=2.0 openssl)
+find_package(PkgConfig QUIET)
+pkg_check_modules(mqtt_client QUIET IMPORTED_TARGET libmosquitto>=2.0 openssl)
+mqb_plugin_needs(mqtt mqtt_client_FOUND "libmosquitto 2.0 or later and OpenSSL (Debian: libmosquitto-dev, libssl-dev)")
 
 mqb_add_plugin(mqtt LIBS PkgConfig::mqtt_client
     SOURCES client_id.cpp config.cpp consumer.cpp envelope.cpp message.cpp plugin.cpp publisher.cpp session.cpp)

@@ -4,8 +4,9 @@ if(NOT TARGET mqb::sdk)
     project(mqb_nats LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
 endif()
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(nats_client REQUIRED IMPORTED_TARGET libnats)
+find_package(PkgConfig QUIET)
+pkg_check_modules(nats_client QUIET IMPORTED_TARGET libnats)
+mqb_plugin_needs(nats nats_client_FOUND "nats.c (Debian: libnats-dev)")
 
 mqb_add_plugin(nats LIBS PkgConfig::nats_client
     SOURCES config.cpp connection.cpp consumer.cpp jetstream.cpp message.cpp plugin.cpp publisher.cpp)

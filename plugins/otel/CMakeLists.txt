@@ -1,6 +1,8 @@
 # otel: a span for each message, W3C trace context in its metadata, export by OTLP over HTTP.
-find_package(CURL REQUIRED)
-find_path(protozero_include protozero/pbf_writer.hpp REQUIRED)
+find_package(CURL QUIET)
+mqb_plugin_needs(otel CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
+find_path(protozero_include protozero/pbf_writer.hpp)
+mqb_plugin_needs(otel protozero_include "protozero (Debian: libprotozero-dev)")
 
 mqb_add_plugin(otel SOURCES config.cpp exporter.cpp plugin.cpp tracer.cpp LIBS mqb::payload CURL::libcurl CONFORMANCE conformance.json)
 target_include_directories(plugin_otel SYSTEM PRIVATE "${protozero_include}")

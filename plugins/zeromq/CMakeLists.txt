@@ -4,8 +4,9 @@ if(NOT TARGET mqb::sdk)
     project(mqb_zeromq LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
 endif()
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(zeromq_client REQUIRED IMPORTED_TARGET libzmq)
+find_package(PkgConfig QUIET)
+pkg_check_modules(zeromq_client QUIET IMPORTED_TARGET libzmq)
+mqb_plugin_needs(zeromq zeromq_client_FOUND "libzmq (Debian: libzmq3-dev)")
 
 mqb_add_plugin(zeromq LIBS PkgConfig::zeromq_client
     SOURCES config.cpp connection.cpp consumer.cpp framing.cpp plugin.cpp publisher.cpp socket.cpp)

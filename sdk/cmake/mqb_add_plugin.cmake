@@ -11,6 +11,20 @@ include_guard(GLOBAL)
 
 set(MQB_SDK_CMAKE_DIR "${CMAKE_CURRENT_LIST_DIR}" CACHE INTERNAL "Where mqb_add_plugin finds its tools")
 
+# mqb_plugin_needs(NAME FOUND_VARIABLE "what to install")
+#
+# Does nothing if the variable is true. Otherwise it is an error, or, where MQB_OPTIONAL_PLUGINS is set, reports that the plugin is left
+# out and returns from the calling CMakeLists.txt.
+macro(mqb_plugin_needs name found what)
+    if(NOT ${found})
+        if(NOT MQB_OPTIONAL_PLUGINS)
+            message(FATAL_ERROR "The plugin ${name} needs ${what}.")
+        endif()
+        message(STATUS "Leaving out the plugin ${name}: it needs ${what}.")
+        return()
+    endif()
+endmacro()
+
 function(mqb_add_plugin name)
     cmake_parse_arguments(PARSE_ARGV 1 arg "NO_INSTALL" "CONFORMANCE" "SOURCES;LIBS;OFFERS")
     if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES OR NOT name MATCHES "^[a-z][a-z0-9_]*$")

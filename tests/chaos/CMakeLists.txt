@@ -6,7 +6,7 @@ endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # Its own object of one file of core stands before the library, whose own is then not taken.
-add_executable(mqbridge_forgetful "${PROJECT_SOURCE_DIR}/host/main.cpp" forgetful_lanes.cpp)
+add_executable(mqbridge_forgetful "${PROJECT_SOURCE_DIR}/host/cli/main.cpp" forgetful_lanes.cpp)
 target_compile_definitions(mqbridge_forgetful PRIVATE MQB_TEST_FORGETS_A_MESSAGE)
 target_link_libraries(mqbridge_forgetful PRIVATE mqb_host)
 

@@ -6,7 +6,7 @@ set -euo pipefail
 tree=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 build=${1:-$tree/build/release}
 [[ $build == /* ]] || build=$PWD/$build
-work=$(mktemp -d)
+work=$(mktemp -d -t 'mqb installed.XXXXXX') # with a space, on purpose
 trap 'rm -rf "$work"' EXIT
 passed=0
 fail() {
@@ -26,7 +26,7 @@ mkdir "$work/plugins"
 outside() {
   cmake -S "$work/$1" -B "$work/$1/build" -DCMAKE_C_COMPILER="$2" -DCMAKE_CXX_COMPILER="$3" -DCMAKE_BUILD_TYPE=Release \
     -DCMAKE_PREFIX_PATH="$work/prefix" >"$work/$1.log" 2>&1 || fail "$1 does not configure" "$work/$1.log"
-  cmake --build "$work/$1/build" >>"$work/$1.log" 2>&1 || fail "$1 does not build" "$work/$1.log"
+  cmake --build "$work/$1/build" -j "$(nproc)" >>"$work/$1.log" 2>&1 || fail "$1 does not build" "$work/$1.log"
   local made
   made=$(find "$work/$1/build" -name "libmqb_$1.so")
   [[ -n $made ]] || fail "$1 made no library" "$work/$1.log"
@@ -58,20 +58,51 @@ for plugin in made_by_gcc made_by_clang tiny; do
 done
 ok "the kit passes all three"
 
-for plugin in ${MQB_OUTSIDE-nats}; do
+for plugin in ${MQB_OUTSIDE-zeromq}; do
   cp -r "$tree/plugins/$plugin" "$work/$plugin"
   outside "$plugin" gcc g++
   "$host" describe "$plugin" --plugin "$work/plugins/libmqb_$plugin.so" >"$work/$plugin.log" 2>&1 || fail "$plugin does not load" "$work/$plugin.log"
   ok "the plugin $plugin builds from its folder alone"
 done
 
-cp -r "$tree/examples/embed-route" "$work/embed-route"
-cmake -S "$work/embed-route" -B "$work/embed-route/build" -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$work/prefix" >"$work/embed.log" 2>&1 &&
-  cmake --build "$work/embed-route/build" >>"$work/embed.log" 2>&1 || fail "an application does not build against the installed package" "$work/embed.log"
-MQB_PLUGIN_PATH=$work/prefix/lib/mqbridge/plugins "$work/embed-route/build/embed_route" >"$work/embed.txt" 2>>"$work/embed.log" ||
-  fail "the application with a route in it" "$work/embed.log"
-grep -q "orders stopped: received 3, delivered 2, filtered 1" "$work/embed.txt" || fail "what the application says" "$work/embed.txt"
-ok "an application outside of the tree builds a route in code and runs it"
+# The examples of the first release, unchanged, and one source that includes every header which that release installed.
+cp -r "$tree/tests/old-plugins/v1/examples" "$work/embed"
+sed 's/.*/#include <&>/' "$tree/tests/old-plugins/v1/installed-headers.txt" >"$work/embed/headers.cpp"
+(cd "$tree/tests/old-plugins/v1/include" && find mqb -type f | sed 's/.*/#include <&>/') >"$work/embed/sdk_headers.cpp"
+cat >"$work/embed/CMakeLists.txt" <<'EOT'
+cmake_minimum_required(VERSION 3.25)
+project(released LANGUAGES C CXX)
+add_subdirectory(embed-direct)
+add_subdirectory(embed-endpoint)
+add_subdirectory(embed-route)
+find_package(mqbridge 0.1 REQUIRED)
+add_library(headers OBJECT headers.cpp sdk_headers.cpp)
+target_link_libraries(headers PRIVATE mqb::embedding)
+EOT
+cmake -S "$work/embed" -B "$work/embed/build" -G Ninja -DCMAKE_PREFIX_PATH="$work/prefix" >"$work/embed.log" 2>&1 &&
+  cmake --build "$work/embed/build" >>"$work/embed.log" 2>&1 || fail "the released examples and headers do not build" "$work/embed.log"
+prints() { # EXAMPLE TEXT
+  MQB_PLUGIN_PATH=$work/prefix/lib/mqbridge/plugins "$work/embed/build/embed-$1/embed_$1" >"$work/embed.txt" 2>"$work/embed.log" ||
+    fail "the example embed-$1" "$work/embed.log"
+  [[ $(<"$work/embed.txt") == *"$2"* ]] || fail "the output of embed-$1" "$work/embed.txt"
+}
+prints route $'{"id": 1, "amount": 250}\n{"id": 3, "amount": 101}\norders stopped: received 3, delivered 2, filtered 1'
+prints direct $'order 2 came again\norder: order 4\ncommitted\nit is closed'
+prints endpoint $'order 1\norder 2\norder 3\nbilling completed: delivered 3, left 0'
+ok "the released headers compile, and the three released applications build and run"
+
+version=$("$host" --version | cut -d' ' -f2)
+for later in 0.9.0 2.0.0; do
+  mkdir -p "$work/$later/lib"
+  cp -r "$work/prefix/lib/cmake" "$work/$later/lib/"
+  ln -s "$work/prefix/include" "$work/$later/include"
+  ln -s "$work/prefix"/lib/*.a "$work/$later/lib/"
+  sed -i "s/${version//./\\.}/$later/g" "$work/$later"/lib/cmake/*/*-config*.cmake
+  cmake -S "$work/embed" -B "$work/$later/build" -DCMAKE_PREFIX_PATH="$work/$later" >"$work/later.log" 2>&1 &&
+    grep -qF "mqbridge_DIR:PATH=$work/$later/" "$work/$later/build/CMakeCache.txt" ||
+    fail "find_package(mqbridge 0.1) does not accept release $later" "$work/later.log"
+done
+ok "find_package(mqbridge 0.1) accepts later releases"
 
 seq 1 1000 | tee "$work/lines_for_gcc" >"$work/lines_for_clang"
 cat >"$work/routes.yaml" <<EOT

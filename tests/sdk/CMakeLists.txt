@@ -1,6 +1,6 @@
 # tests/sdk: the SDK through its own headers, without a host; and what a reader of its pages copies.
 mqb_add_test(sdk_unit LABEL unit
-    SOURCES batch_test.cpp blocking_consumer_test.cpp blocking_publisher_test.cpp json_test.cpp message_id_test.cpp metadata_test.cpp middleware_test.cpp
+    SOURCES base64_test.cpp batch_test.cpp blocking_consumer_test.cpp blocking_publisher_test.cpp json_test.cpp message_id_test.cpp metadata_test.cpp middleware_test.cpp
         misuse_test.cpp option_test.cpp utf8_test.cpp uuid_test.cpp worker_test.cpp
     LIBS mqb::sdk)
 mqb_add_test(sdk_broker LABEL unit SOURCES broker_test.cpp LIBS mqb::sdk)
@@ -29,7 +29,4 @@ set_target_properties(sdk_template_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${P
 add_test(NAME sdk_template_test COMMAND sdk_template_test)
 set_tests_properties(sdk_template_test PROPERTIES LABELS unit)
 
-# What the compiler finds is the same in every build.
-if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
-    include(alone.cmake)
-endif()
+include(alone.cmake)

@@ -1,5 +1,5 @@
-# Every header of the SDK, as the only one that a program includes, compiles and links, whatever the level of checks. A failure is one
-# of the build. The headers of calls also have their calls taken and completed, which is where the checks come in.
+# Every header of the SDK, as the only one that a program includes, compiles and links, whatever the level of checks. The target `headers`
+# builds them. The headers of calls also have their calls taken and completed, which is where the checks come in.
 include_guard(GLOBAL)
 
 set(sdk_calls_call connect_call control_call)
@@ -15,11 +15,12 @@ function(sdk_program_of header level)
         string(APPEND content "template class mqb::sdk::operation<mqb::sdk::${call}>;\n")
     endforeach()
     file(CONFIGURE OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/alone/${name}.cpp" CONTENT "${content}int main() {}\n" @ONLY)
-    add_executable(sdk_${name} "${CMAKE_CURRENT_BINARY_DIR}/alone/${name}.cpp")
+    add_executable(sdk_${name} EXCLUDE_FROM_ALL "${CMAKE_CURRENT_BINARY_DIR}/alone/${name}.cpp")
     target_link_libraries(sdk_${name} PRIVATE mqb::sdk Threads::Threads)
     target_compile_definitions(sdk_${name} PRIVATE MQB_SDK_CHECKS=${level})
     target_compile_options(sdk_${name} PRIVATE -O0 -U_FORTIFY_SOURCE)
     set_target_properties(sdk_${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/alone")
+    add_dependencies(headers sdk_${name})
 endfunction()
 
 file(GLOB_RECURSE sdk_headers RELATIVE "${PROJECT_SOURCE_DIR}/sdk/include" CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/sdk/include/*.hpp")

@@ -1,7 +1,7 @@
 #include "host/cli/logs/line_logger.hpp"
 
-#include "host/config/scalar.hpp"
 #include "host/cli/logs/patient_write.hpp"
+#include "host/config/scalar.hpp"
 
 #include <ctime>
 

@@ -1,8 +1,8 @@
 #include "host/cli/routes/supervisor.hpp"
 
+#include "host/cli/routes/replay.hpp"
 #include "host/loading/signal_guard.hpp"
 #include "host/loading/watchdog.hpp"
-#include "host/cli/routes/replay.hpp"
 
 #include <boost/asio/post.hpp>
 

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "core/route.hpp"
-#include "host/config/plan.hpp"
 #include "host/cli/routes/host_state.hpp"
 #include "host/cli/routes/report.hpp"
+#include "host/config/plan.hpp"
 #include "host/runtime/thread_pool.hpp"
 #include "host/state/letter.hpp"
 

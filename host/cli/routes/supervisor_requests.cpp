@@ -1,7 +1,7 @@
 // supervisor_requests: what an operator asks while routes run.
-#include "host/config/near_match.hpp"
 #include "host/cli/routes/replay.hpp"
 #include "host/cli/routes/supervisor.hpp"
+#include "host/config/near_match.hpp"
 
 #include <boost/asio/post.hpp>
 

@@ -1,7 +1,7 @@
 #include "host/cli/testing/mocks.hpp"
 
-#include "core/expressions/evaluator.hpp"
 #include "core/errand.hpp"
+#include "core/expressions/evaluator.hpp"
 
 #include <deque>
 

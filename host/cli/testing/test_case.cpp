@@ -1,9 +1,9 @@
 #include "host/cli/testing/test_case.hpp"
 
 #include "core/sha256_sum.hpp"
+#include "host/cli/testing/mocks.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/test_schema.hpp"
-#include "host/cli/testing/mocks.hpp"
 
 #include <algorithm>
 

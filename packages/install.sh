@@ -1,0 +1,110 @@
+# shellcheck shell=bash
+# Installs the Debian packages that a command of ./dev needs. Sourced by ./dev, which defines `die`.
+
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/mqbridge
+
+# manifest_field PLUGIN FIELD
+manifest_field() { sed -n "s/^$2: //p" "plugins/$1/manifest"; }
+
+all_plugins() {
+  local manifest
+  for manifest in plugins/*/manifest; do basename "${manifest%/manifest}"; done
+}
+
+# wanted_packages NAME…: prints one requirement a line. A NAME is a list in packages/ or a plugin.
+wanted_packages() {
+  local name
+  for name in "$@"; do
+    if [[ -f packages/$name.txt ]]; then sed 's/#.*//' "packages/$name.txt"; else manifest_field "$name" Build-Depends | tr , '\n'; fi
+  done | tr -d ' ' | awk 'NF && !seen[$0]++'
+}
+
+# Debian 12's msgpack headers depend on Boost 1.74, which conflicts with Boost 1.81. They do not use Boost here, so they are unpacked.
+must_unpack() { [[ $1 == libmsgpack-cxx-dev ]] && grep -qs '^VERSION_CODENAME=bookworm' /etc/os-release; }
+
+unpack_package() {
+  echo "dev: unpacking $1 into $cache/unpacked" >&2
+  (
+    scratch=$(mktemp -d)
+    trap 'rm -rf "$scratch"' EXIT
+    chmod a+rx "$scratch" && cd "$scratch" && apt-get -o APT::Sandbox::User="$(id -un)" download -qq "$1" &&
+      mkdir -p "$cache/unpacked" && dpkg-deb --extract ./*.deb "$cache/unpacked" && touch "$cache/unpacked/$1.done"
+  ) || die "cannot download $1 into $cache/unpacked. Check the network, have root run 'apt-get update', and try again."
+}
+
+# Prints the first alternative of "a|b" that apt can install.
+available_choice() {
+  local name
+  for name in ${1//|/ }; do
+    if [[ $(LC_ALL=C apt-cache policy "$name" 2>/dev/null) =~ Candidate:\ [0-9] ]]; then echo "$name" && return; fi
+  done
+  return 1
+}
+
+apt_install() {
+  local root=() names=() line name
+  if ((EUID != 0)); then
+    if ! command -v sudo >/dev/null || ! sudo true; then
+      for line in "$@"; do names+=("$(available_choice "$line" || echo "${line%%|*}")"); done
+      die "packages are missing, and installing them needs root or sudo. Have root run this, then try again:
+  apt-get update && apt-get install --no-install-recommends ${names[*]}"
+    fi
+    root=(sudo)
+  fi
+  "${root[@]}" apt-get update -qq >&2 || die "'apt-get update' failed. Check the network and the apt sources."
+  for line in "$@"; do
+    name=$(available_choice "$line") ||
+      die "the apt sources do not offer ${line//|/ or }. Use Debian 12 or 13, or install the library yourself and build with CMake."
+    names+=("$name")
+  done
+  echo "dev: installing ${names[*]}" >&2
+  # Tests start their own brokers, so none of them may start as a service, now or after the next boot.
+  (
+    policy=/usr/sbin/policy-rc.d
+    if [[ ! -e $policy ]]; then
+      trap '"${root[@]}" rm -f "$policy"' EXIT
+      printf '#!/bin/sh\nexit 101\n' | "${root[@]}" tee "$policy" >/dev/null
+      "${root[@]}" chmod +x "$policy"
+    fi
+    "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -yqq --no-install-recommends "${names[@]}" >/dev/null
+  ) || die "apt-get could not install the packages; its error is above."
+  for name in "${names[@]}"; do
+    if [[ $name =~ ^(mosquitto|krb5-kdc|.*-server)$ && -d /run/systemd/system ]]; then
+      "${root[@]}" systemctl disable --quiet "$name" || true
+    fi
+  done
+}
+
+# install_packages NAME…: installs what wanted_packages names and the system lacks.
+install_packages() {
+  local line name installed missing=() unpack=()
+  if ! command -v dpkg-query >/dev/null; then
+    echo "dev: this is not a Debian system. The build needs the equivalents of: $(wanted_packages "$@" | xargs)" >&2
+    return
+  fi
+  installed=" $(dpkg-query -W -f '${Package}=${db:Status-Status} ') "
+  while IFS= read -r line; do
+    for name in ${line//|/ }; do
+      if [[ $installed == *" $name=installed "* || -e $cache/unpacked/$name.done ]]; then continue 2; fi
+    done
+    if must_unpack "$line"; then unpack+=("$line"); else missing+=("$line"); fi
+  done < <(wanted_packages "$@")
+  if ((${#missing[@]})); then apt_install "${missing[@]}"; fi
+  for name in "${unpack[@]}"; do
+    if ((EUID == 0)) && ! available_choice "$name" >/dev/null; then apt-get update -qq >&2; fi
+    unpack_package "$name"
+  done
+}
+
+# Puts the pinned Ruff and mypy on the PATH.
+install_python_linters() {
+  local venv=$cache/lint
+  if ! cmp -s packages/lint-python.txt "$venv/installed.txt"; then
+    echo "dev: installing the Python linters into $venv" >&2
+    rm -rf "$venv"
+    python3 -m venv "$venv"
+    "$venv/bin/pip" install --quiet --disable-pip-version-check -r packages/lint-python.txt || die "pip could not install the linters."
+    cp packages/lint-python.txt "$venv/installed.txt"
+  fi
+  export MQB_LINTERS=$venv/bin
+}

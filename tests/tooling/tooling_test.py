@@ -1,0 +1,97 @@
+"""Bad input to ./dev and to CMake, the plugins' manifests, and which files the linters treat as new."""
+
+import importlib.util
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+from contextlib import chdir
+
+import bridge
+
+TREE = pathlib.Path(__file__).resolve().parents[2]
+
+
+class Tooling(bridge.Case):
+    def call(self, *words, user=None, **environment):
+        words = [str(word) for word in words]
+        return subprocess.run(words, cwd=self.folder, env=os.environ | environment, user=user, capture_output=True, text=True, timeout=300)
+
+    def configure(self, *options, **environment):
+        return self.call("cmake", "-S", TREE, "-B", "a build", "-DMQB_BUILD_TESTS=OFF", *options, **environment)
+
+    def copy_dev(self):
+        """A copy that an unprivileged user can read."""
+        self.folder.chmod(0o755)
+        for source in [TREE / "dev", *TREE.glob("packages/*"), *TREE.glob("plugins/*/manifest")]:
+            target = self.folder / source.relative_to(TREE)
+            target.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(source, target)
+
+    def assert_one_error(self, done, text):
+        self.assertEqual((done.returncode, done.stdout, done.stderr.count("dev: ")), (1, "", 1), done.stderr)
+        self.assertIn(text, done.stderr)
+
+    def test_each_manifest_names_the_types_that_its_plugin_offers(self):
+        offered = {one["name"]: {offer["name"] for offer in one["offers"]} for one in json.loads(self.bridge("plugins", "--json").stdout)}
+        built = [manifest for manifest in TREE.glob("plugins/*/manifest") if manifest.parent.name in offered]
+        self.assertTrue(built)
+        for manifest in built:
+            self.assertEqual(set(re.search("^Types: (.*)", manifest.read_text(), re.M)[1].split()), offered[manifest.parent.name])
+        self.assertEqual([path.name for path in (TREE / "plugins").iterdir() if not (path / "manifest").exists()], [])
+
+    def test_a_plugin_without_its_client_library_is_left_out_unless_it_is_requested(self):
+        hidden = {"PKG_CONFIG_LIBDIR": str(self.folder), "PKG_CONFIG_PATH": ""}
+        plain = self.configure(**hidden)
+        self.assertEqual(plain.returncode, 0, plain.stderr)
+        self.assertIn("Leaving out the plugin kafka: it needs librdkafka", plain.stdout)
+        self.assertNotIn("Leaving out the plugin file", plain.stdout)
+        for plugins, error in (("file;kafka", "The plugin kafka needs librdkafka"), ("kafak", "there is no plugin 'kafak'")):
+            requested = self.configure(f"-DMQB_PLUGINS={plugins}", **hidden)
+            self.assertNotEqual(requested.returncode, 0)
+            self.assertIn(error, requested.stderr)
+
+    def test_the_quick_start_builds_only_the_host_and_the_file_plugin(self):
+        done = self.configure("--preset", "quick")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        commands = self.call("ninja", "-C", "a build", "-t", "commands", "product").stdout
+        self.assertEqual(set(re.findall(r"-o plugins/libmqb_(\w+)\.so", commands)), {"file"})
+        self.assertNotIn("conformance", commands)
+
+    def test_a_prefix_that_cannot_be_written_is_refused_before_the_build(self):
+        self.copy_dev()
+        self.write("a file", "")
+        self.assert_one_error(self.call("./dev", "install", "a file/prefix"), "a file is not a writable directory. Choose another prefix")
+        self.assertFalse((self.folder / "build").exists())
+
+    def test_missing_packages_without_root_or_sudo_give_the_command_for_root(self):
+        if not shutil.which("dpkg-query"):
+            self.skipTest("only for Debian systems")
+        self.copy_dev()
+        self.write("packages/run.txt", "bash\nmqbridge-not-a-package\n")
+        self.write("sudo", "#!/bin/sh\nexit 1\n").chmod(0o755)
+        done = self.call("./dev", "run", user=65534 if os.geteuid() == 0 else None, PATH=f"{self.folder}:/usr/bin:/bin")
+        self.assert_one_error(done, "apt-get install --no-install-recommends mqbridge-not-a-package\n")
+
+    def test_only_files_added_after_the_release_are_linted_even_if_old_ones_move_and_change(self):
+        spec = importlib.util.spec_from_file_location("lint_new", TREE / ".ci/lint_new.py")
+        lint = importlib.util.module_from_spec(spec)
+        spec.loader.exec_module(lint)
+
+        def commit(script):
+            commands = f"{script} && git add -A && git -c user.name=test -c user.email=test@example.org commit -qm step"
+            self.assertEqual(self.call("sh", "-c", commands).returncode, 0)
+
+        commit("git init -q && seq 50 >moved.py && seq 100 150 >kept.py && seq 200 250 >deleted.py")
+        lint.RELEASE = self.call("git", "rev-parse", "HEAD").stdout.strip()
+        commit("git mv moved.py target.py && git rm -q deleted.py")
+        commit("echo rewritten >target.py && echo new >moved.py && echo other >deleted.py")
+        self.write("untracked.sh", "")
+        with chdir(self.folder):
+            self.assertEqual(lint.new_files(), ["deleted.py", "moved.py", "untracked.sh"])
+
+
+if __name__ == "__main__":
+    bridge.main()
