@@ -8,6 +8,7 @@ import bridge
 
 OLD = pathlib.Path(os.environ["MQB_OLD_PLUGINS"])
 LINES = [str(n) for n in range(1, 1001)]
+ROWS = [f'{{"n":{line}}}' for line in LINES]
 
 
 def file(path):
@@ -15,19 +16,19 @@ def file(path):
 
 
 class OldPlugins(bridge.Case):
-    def assert_copies(self, source, target, duplicates=0):
-        self.write("in", "".join(f"{line}\n" for line in LINES + LINES[:duplicates]))
+    def assert_copies(self, source, target, lines=ROWS, duplicates=0):
+        self.write("in", "".join(f"{line}\n" for line in lines + lines[:duplicates]))
         self.write("routes.json", json.dumps({"r": {"input": source, "output": target, "batch_size": 64}}))
         running = self.start("run", "routes.json", "--drain", *(f"--plugin={library}" for library in OLD.glob("*.so")))
         self.assertEqual(running.end(), 0, running.text)
         self.assertNotIn("warning", running.text.lower())
-        self.assertEqual((self.folder / "out").read_text().split(), LINES)
+        self.assertEqual((self.folder / "out").read_text().split(), lines)
         ledger = running.ledgers()["r"]
         self.assert_exact(ledger)
-        self.assertEqual((ledger["delivered"], ledger["duplicate"]), (len(LINES), duplicates))
+        self.assertEqual((ledger["delivered"], ledger["duplicate"]), (len(lines), duplicates))
 
     def test_an_endpoint_in_c(self):
-        self.assert_copies({"tiny": {"to": len(LINES)}}, file("out"))
+        self.assert_copies({"tiny": {"to": len(LINES)}}, file("out"), LINES)
 
     def test_an_endpoint_that_calls_nested_endpoints(self):
         self.assert_copies({"nesting": {"from": file("in")}}, {"nesting": {"to": file("out")}})
@@ -37,7 +38,7 @@ class OldPlugins(bridge.Case):
         self.assert_copies({"nesting": {"from": file("in") | passing}} | passing, {"nesting": {"to": file("out") | passing}} | passing)
 
     def test_a_store_that_calls_a_nested_store(self):
-        once = {"deduplication": {"store": {"mortal": {"real": {"old": {}}}}, "key": "${payload}", "ttl_seconds": 600}}
+        once = {"deduplication": {"store": {"mortal": {"real": {"old": {}}}}, "key": "${payload:n}", "ttl_seconds": 600}}
         self.assert_copies(file("in") | {"middlewares": [once]}, file("out"), duplicates=300)
 
     def test_the_table_of_needs_is_read(self):
