@@ -53,7 +53,7 @@ core::result<std::unique_ptr<database>> database::open(const std::filesystem::pa
 }
 
 core::result<void> database::check() {
-    const auto wrong = number("SELECT count(*) FROM pragma_quick_check(1) WHERE quick_check <> 'ok'");
+    const auto wrong = number("SELECT count(*) FROM pragma_quick_check WHERE quick_check <> 'ok'");
     if (!wrong) return fault();
     if (*wrong != 0) return core::failure{core::status::retry, file_.string() + ": " + corrupt};
     return {};

@@ -1,5 +1,5 @@
 # file: one file as a source or a target of messages.
-find_package(Boost 1.81 REQUIRED COMPONENTS json)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 add_library(file_parts OBJECT
     checkpoint/group_position.cpp checkpoint/place_table.cpp checkpoint/read_mark.cpp checkpoint/shared_front.cpp config.cpp
     encryption_config.cpp file_look.cpp file_name.cpp formats/batch_packer.cpp formats/byte_pieces.cpp formats/csv/csv_cell.cpp

@@ -1,5 +1,5 @@
 # sdk/conformance: the kit. Knows the ABI headers, the SDK's UTF-8 check and Boost.JSON, no core and no host.
-find_package(Boost 1.81 REQUIRED COMPONENTS json)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 add_library(mqb_conformance STATIC
     catalog.cpp child.cpp command.cpp consumer.cpp entered.cpp fake_host.cpp feeder.cpp guarded.cpp handle.cpp lent.cpp library.cpp nested.cpp operation.cpp
     parcel.cpp publisher.cpp quirks.cpp report.cpp run.cpp schema.cpp schema_config.cpp settling.cpp stage.cpp store.cpp subject.cpp verdict.cpp workplace.cpp

@@ -6,7 +6,7 @@ set -euo pipefail
 tree=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 build=${1:-$tree/build/release}
 [[ $build == /* ]] || build=$PWD/$build
-work=$(mktemp -d -t 'mqb installed.XXXXXX') # with a space, on purpose
+work=$(mktemp -d --suffix=' installed') # with a space, on purpose
 trap 'rm -rf "$work"' EXIT
 passed=0
 fail() {
