@@ -29,7 +29,7 @@ def git(*arguments: str) -> list[str]:
 def new_files() -> list[str]:
     """Follows renames commit by commit, so that a moved file stays exempt however much it changes later."""
     exempt = set(git("ls-tree", "-r", "--name-only", RELEASE))
-    changes = ["--name-status", "--find-renames", "-l0", "--diff-filter=RD"]
+    changes = ["--name-status", "--find-renames=30%", "-l0", "--diff-filter=RD"]
     history = git("log", "--reverse", "--first-parent", "-m", "--format=", *changes, f"{RELEASE}..HEAD")
     for line in filter(None, history + git("diff", *changes, "HEAD")):
         _, old, *new = line.split("\t")
@@ -60,7 +60,7 @@ def tidy_commands(files: list[str], build: Path) -> list[Command]:
     own = "|".join(re.escape(name) for name in files if name.endswith((".c", ".cpp", ".h", ".hpp")))
     tidy = ["clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}", f"--header-filter=({own})$", "--extra-arg=-w"]
     tidy.append("--extra-arg=-fconstexpr-steps=50000000")
-    commands = []
+    commands: list[Command] = []
     unbuilt = set(sources)
     for entry in json.loads((build / "compile_commands.json").read_text()):
         unit = Path(entry["file"])

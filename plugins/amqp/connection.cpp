@@ -1,7 +1,5 @@
 #include "connection.hpp"
 
-#include <amqp_ssl_socket.h>
-#include <amqp_tcp_socket.h>
 #include <fcntl.h>
 #include <openssl/ssl.h>
 #include <sys/socket.h>

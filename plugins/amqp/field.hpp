@@ -3,7 +3,7 @@
 
 #include <mqb/sdk/broker/headers.hpp>
 
-#include <amqp.h>
+#include "client_library.hpp"
 
 namespace mqb::amqp {
 

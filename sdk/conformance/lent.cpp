@@ -172,10 +172,22 @@ void lent_consumer::on_cancel(mqb_consumer* c, std::uint64_t operation) {
     self.cancelled_ = true;
     self.changed_.notify_all();
 }
-std::size_t lent_consumer::acknowledged() { return std::lock_guard(guard_), acknowledged_; }
-std::size_t lent_consumer::given() { return std::lock_guard(guard_), given_; }
-std::size_t lent_consumer::batches_out() { return std::lock_guard(guard_), out_.size(); }
-std::size_t lent_consumer::waiting() { return std::lock_guard(guard_), queue_.size(); }
+std::size_t lent_consumer::acknowledged() {
+    const std::lock_guard lock(guard_);
+    return acknowledged_;
+}
+std::size_t lent_consumer::given() {
+    const std::lock_guard lock(guard_);
+    return given_;
+}
+std::size_t lent_consumer::batches_out() {
+    const std::lock_guard lock(guard_);
+    return out_.size();
+}
+std::size_t lent_consumer::waiting() {
+    const std::lock_guard lock(guard_);
+    return queue_.size();
+}
 
 lent_publisher::lent_publisher(answering how) : face_{{&table_}, this}, how_(how) {}
 lent_publisher& lent_publisher::make(answering how) { return *new lent_publisher(how); }
@@ -249,6 +261,9 @@ bool lent_publisher::uses(const mqb_list& l) {
     std::lock_guard lock(guard_);
     return std::ranges::any_of(waiting_, [&](const waiting& w) { return inside(w.send->messages) || inside(w.send->outcomes); });
 }
-std::vector<std::string> lent_publisher::sent() { return std::lock_guard(guard_), sent_; }
+std::vector<std::string> lent_publisher::sent() {
+    const std::lock_guard lock(guard_);
+    return sent_;
+}
 
 }  // namespace mqb::conformance

@@ -16,8 +16,8 @@ TREE = pathlib.Path(__file__).resolve().parents[2]
 
 class Tooling(bridge.Case):
     def call(self, *words, user=None, **environment):
-        words = [str(word) for word in words]
-        return subprocess.run(words, cwd=self.folder, env=os.environ | environment, user=user, capture_output=True, text=True, timeout=300)
+        options = {"cwd": self.folder, "env": os.environ | environment, "user": user, "timeout": 300}
+        return subprocess.run([str(word) for word in words], capture_output=True, text=True, check=False, **options)
 
     def configure(self, *options, **environment):
         return self.call("cmake", "-S", TREE, "-B", "a build", "-DMQB_BUILD_TESTS=OFF", *options, **environment)
