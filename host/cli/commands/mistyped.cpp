@@ -11,7 +11,7 @@ namespace {
 
 // The command that the words before the mistake name.
 const CLI::App* innermost(const CLI::App* app) {
-    for (auto below = app->get_subcommands(); !below.empty(); below = app->get_subcommands()) app = below.front();
+    while (!app->get_subcommands().empty()) app = app->get_subcommands().front();
     return app;
 }
 
