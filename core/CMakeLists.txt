@@ -159,8 +159,8 @@ set_target_properties(mqb_core PROPERTIES EXPORT_NAME core)
 set_source_files_properties(ledger/ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_ledger LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_reconnecting LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp
+mqb_add_test(core_ledger SINGLE_THREADED LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp
     reconnect/reconnecting_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_expressions LABEL unit SOURCES text/near_match_test.cpp text/utf8_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
     expressions/compile_test.cpp expressions/date_test.cpp expressions/decimal_test.cpp expressions/evaluator_test.cpp
@@ -168,17 +168,17 @@ mqb_add_test(core_expressions LABEL unit SOURCES text/near_match_test.cpp text/u
 mqb_add_test(core_templates LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_route_chain LABEL unit SOURCES route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_structural LABEL unit SOURCES structural/branching_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
+mqb_add_test(core_structural SINGLE_THREADED LABEL unit SOURCES structural/branching_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
     structural/switch_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_middlewares LABEL unit
+mqb_add_test(core_middlewares SINGLE_THREADED LABEL unit
              SOURCES middlewares/dlq_test.cpp middlewares/filter_test.cpp middlewares/id_test.cpp metadata_edit_test.cpp middlewares/retry/ordered_retry_test.cpp
                      middlewares/retry/retry_test.cpp middlewares/stage/stage_test.cpp middlewares/stage/stage_warning_test.cpp middlewares/transform/transform_test.cpp
              LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_cookies LABEL unit SOURCES middlewares/cookie_jar/cookie_jar_test.cpp middlewares/cookie_jar/cookie_text_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_pacing LABEL unit SOURCES middlewares/pacing/pace_test.cpp middlewares/pacing/paced_consumer_test.cpp middlewares/pacing/paced_publisher_test.cpp
+mqb_add_test(core_pacing SINGLE_THREADED LABEL unit SOURCES middlewares/pacing/pace_test.cpp middlewares/pacing/paced_consumer_test.cpp middlewares/pacing/paced_publisher_test.cpp
                      middlewares/random_panic_test.cpp middlewares/timeout_test.cpp
              LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_handlers LABEL unit SOURCES handlers/function_handlers_test.cpp handlers/handling_publisher_test.cpp
                      handlers/json_binding_test.cpp handlers/typed_handlers_test.cpp owned_message_test.cpp
              LIBS mqb::core TIMEOUT 60)
-mqb_add_test(core_buffer LABEL unit SOURCES middlewares/buffer/buffer_consumer_test.cpp middlewares/buffer/buffer_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_buffer SINGLE_THREADED LABEL unit SOURCES middlewares/buffer/buffer_consumer_test.cpp middlewares/buffer/buffer_publisher_test.cpp LIBS mqb::core TIMEOUT 30)

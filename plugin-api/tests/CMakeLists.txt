@@ -6,7 +6,7 @@ mqb_abi_test(headers_alone_gcc "gcc;g++" "${CMAKE_CURRENT_SOURCE_DIR}/headers_al
 mqb_abi_test(headers_alone_clang "clang-14;clang++-14"
     "${CMAKE_CURRENT_SOURCE_DIR}/headers_alone.sh" clang-14 clang++-14 "${include}" ${headers})
 
-mqb_add_test(plugin_api_test LABEL abi LIBS mqb::plugin_api
+mqb_add_test(plugin_api_test SINGLE_THREADED LABEL abi LIBS mqb::plugin_api
     SOURCES exact_buffer.cpp metadata_test.cpp metadata_damage_test.cpp message_test.cpp)
 
 mqb_abi_test(docs_quotes python3 python3 "${CMAKE_CURRENT_SOURCE_DIR}/docs_quotes.py" "${PROJECT_SOURCE_DIR}")

@@ -15,7 +15,7 @@ target_link_libraries(mqb_codec PRIVATE ZLIB::ZLIB OpenSSL::Crypto ${MQB_zstd_LI
 set_target_properties(mqb_codec PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 if(COMMAND mqb_add_test)
-    mqb_add_test(codec_test LABEL unit LIBS mqb_codec SOURCES
+    mqb_add_test(codec_test SINGLE_THREADED LABEL unit LIBS mqb_codec SOURCES
         aead_test.cpp base64_key_test.cpp compression_test.cpp envelope_test.cpp member_reader_test.cpp)
 endif()
 if(TARGET codec_test)

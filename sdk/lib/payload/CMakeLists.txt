@@ -6,5 +6,5 @@ target_link_libraries(mqb_payload PUBLIC mqb::sdk)
 set_target_properties(mqb_payload PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 if(COMMAND mqb_add_test)
-    mqb_add_test(payload_unit LABEL unit TIMEOUT 120 LIBS mqb_payload SOURCES consumer_test.cpp publisher_test.cpp)
+    mqb_add_test(payload_unit SINGLE_THREADED LABEL unit TIMEOUT 120 LIBS mqb_payload SOURCES consumer_test.cpp publisher_test.cpp)
 endif()
