@@ -4,6 +4,7 @@
 #include "core/message.hpp"
 
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <random>
 
@@ -28,11 +29,14 @@ public:
         const std::uint64_t ticket = next_++;
         const std::uint64_t high = (ticket & ~std::uint64_t{0xffff}) | 0x7000 | (ticket >> 4 & 0xfff);
         const std::uint64_t low = std::uint64_t{2} << 62 | (ticket & 15) << 58 | mine_ >> 6;
-        for (unsigned i = 0; i < 8; ++i) to[i] = static_cast<std::uint8_t>(high >> (56 - 8 * i));
-        for (unsigned i = 0; i < 8; ++i) to[8 + i] = static_cast<std::uint8_t>(low >> (56 - 8 * i));
+        const std::uint64_t halves[]{big_endian(high), big_endian(low)};
+        std::memcpy(to.data(), halves, sizeof halves);
     }
 
 private:
+    static std::uint64_t big_endian(std::uint64_t value) noexcept {
+        return std::endian::native == std::endian::big ? value : __builtin_bswap64(value);
+    }
     static std::uint64_t random_bits() {
         std::random_device device;
         return std::uint64_t{device()} << 32 | device();

@@ -53,7 +53,7 @@ void check_messages(const body& of, std::string_view text) {
     check(bytes == of.got->payload_bytes() && bytes <= text.size());
 }
 
-// The object tree of an accepted frame has the same payloads. Only accepted frames are safe to unpack: that allocates by claimed counts.
+// msgpack-c must decode an accepted frame to the same payloads. Only accepted frames are safe for it: it allocates by the claimed counts.
 void check_against_library(parcel& got, std::string_view text) {
     std::size_t end = 0;
     const msgpack::object_handle decoded = msgpack::unpack(text.data(), text.size(), end);

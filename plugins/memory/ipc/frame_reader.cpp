@@ -1,7 +1,7 @@
 #include "frame_reader.hpp"
 
 #include "frame.hpp"
-#include "strict_visitor.hpp"
+#include "pack_reader.hpp"
 
 #include <mqb/sdk/message_id.hpp>
 #include <mqb/sdk/utf8.hpp>
@@ -9,126 +9,91 @@
 
 namespace mqb::memory {
 
-// Follows the grammar in frame.hpp. A value that does not fit stops the parser, and the state then names what was expected.
-class frame_reader::decoder : public strict_visitor {
-public:
-    decoder(frame_reader& reader, block& in, std::string_view body) : reader_(reader), in_(in), body_(body) {}
-
-    // Null if the frame is empty or malformed; the latter sets the reader's error.
-    counted_parcel decode() {
-        std::size_t end = 0;
-        msgpack::parse(body_.data(), body_.size(), end, *this);
-        std::string& error = reader_.error_;
-        if (expected_ == part::end && end != body_.size()) error = "there is something behind its messages";
-        if (expected_ != part::end && error.empty()) error = complaint();
-        if (expected_ != part::end && made_) error = sdk::join("message ", index_ + 1, " of ", made_->count(), " ", error);
-        if (!error.empty() || !made_) return nullptr;
-        made_->set_payload_bytes(payload_bytes_);
-        return std::move(made_);
-    }
-
-    bool start_array(std::uint32_t count) {
-        if (expected_ == part::frame) return start_frame(count);
-        if (expected_ != part::message || count < 2 || count > 3) return false;
-        has_metadata_ = count == 3;
-        message_ = &made_->message(index_);
-        *message_ = mqb_message{};
-        message_->delivery_count = 1;
-        return expect(part::id);
-    }
-    bool visit_positive_integer(std::uint64_t number) {
-        if (expected_ != part::id) return false;
-        for (int i = 0; i < 8; ++i) message_->id[8 + i] = static_cast<std::uint8_t>(number >> (56 - 8 * i));
-        return end_id();
-    }
-    bool visit_str(const char* text, std::uint32_t size) {
-        if (expected_ == part::key) return key_ = {text, size}, expect(part::value);
-        if (expected_ != part::id) return visit_bin(text, size);
-        if (size != sdk::uuid_text_size || !sdk::get_uuid(text, message_->id))
-            std::memcpy(message_->id, sdk::id_from_text({text, size}).data(), sizeof message_->id);
-        return end_id();
-    }
-    bool visit_bin(const char* bytes, std::uint32_t size) {
-        if (expected_ == part::value) {
-            if (!key_.starts_with("mqb.src.")) reader_.put_entry(key_, {bytes, size});  // the position at the source of the hop before
-            return expect(part::key);
-        }
-        if (expected_ != part::payload) return false;
-        // Null data would mean a tombstone, and the library does not promise an address for an empty value.
-        message_->payload = {reinterpret_cast<const std::uint8_t*>(size != 0 ? bytes : body_.data()), size, in_.owner()};
-        payload_bytes_ += size;
-        return has_metadata_ ? expect(part::metadata) : end_message();
-    }
-    bool start_map(std::uint32_t entries) {
-        if (expected_ != part::metadata) return false;
-        if (entries > most_entries) return fail("has ", entries, " metadata entries; at most ", most_entries);
-        metadata_begin_ = reader_.metadata_.size();
-        return expect(part::key);
-    }
-    bool end_map() {
-        const std::size_t size = reader_.metadata_.size() - metadata_begin_;
-        if (size > MQB_META_MAX_SIZE) return fail("has ", size, " bytes of metadata; at most ", MQB_META_MAX_SIZE);
-        if (size != 0) message_->metadata = {reinterpret_cast<const std::uint8_t*>(metadata_begin_), size, nullptr};
-        return end_message();
-    }
-
-private:
-    enum class part { frame, message, id, payload, metadata, key, value, end };
-
-    const char* complaint() const noexcept {
-        switch (expected_) {
-            case part::frame: return "it is no array of messages";
-            case part::message: return "is no array of id, payload and metadata";
-            case part::id: return "has no id";
-            case part::payload: return "has no payload";
-            case part::metadata: return "has no map of metadata";
-            default: return "has metadata that are not texts";
-        }
-    }
-    bool expect(part next) noexcept { return expected_ = next, true; }
-    bool fail(const auto&... words) { return reader_.error_ = sdk::join(words...), false; }
-
-    bool start_frame(std::uint32_t count) {
-        if (count > most_messages) return fail("it has ", count, " messages; at most ", most_messages);
-        // A message has at least three bytes, so the claim is believed only as far as the frame could hold it.
-        if (count > (body_.size() - 1) / 3) return fail("it ends before its messages do");
-        if (count == 0) return expect(part::end);
-        in_.retain();
-        made_.reset(parcel::over(in_.owner(), count));
-        return expect(part::message);
-    }
-    bool end_id() {
-        if (!sdk::message_view(message_).has_id()) sdk::make_uuid(message_->id);
-        return expect(part::payload);
-    }
-    bool end_message() noexcept { return expect(++index_ == made_->count() ? part::end : part::message); }
-
-    frame_reader& reader_;
-    block& in_;
-    std::string_view body_, key_;
-    counted_parcel made_;
-    mqb_message* message_ = nullptr;
-    part expected_ = part::frame;
-    std::uint32_t index_ = 0;
-    bool has_metadata_ = false;
-    std::size_t metadata_begin_ = 0;
-    std::uint64_t payload_bytes_ = 0;
-};
+bool frame_reader::fail(const char* what) { return error_ = what, false; }
 
 parcel* frame_reader::read(block& in, const std::uint8_t* body, std::size_t size) {
     error_.clear();
     metadata_.clear();
-    counted_parcel made = decoder(*this, in, {reinterpret_cast<const char*>(body), size}).decode();
-    if (!made || metadata_.empty()) return made.release();
-    block* const kept = block::make(metadata_.size());
+    pack_reader from(body, size);
+    std::uint32_t count = 0;
+    if (!from.array(count)) return fail("it is no array of messages"), nullptr;
+    if (count > most_messages) return error_ = sdk::join("it has ", count, " messages; at most ", most_messages), nullptr;
+    // A message has at least three bytes, so the claim is believed only as far as the frame could hold it.
+    if (count > from.left() / 3) return fail("it ends before its messages do"), nullptr;
+    if (count == 0) {
+        if (!from.is_at_end()) fail("there is something behind its messages");
+        return nullptr;
+    }
+    in.retain();
+    parcel* made = parcel::over(in.owner(), count);
+    owner_ = in.owner();
+    std::uint64_t payload_bytes = 0;
+    for (std::uint32_t i = 0; i < count; ++i) {
+        if (read_message(from, made->message(i), payload_bytes)) continue;
+        error_ = sdk::join("message ", i + 1, " of ", count, " ", error_);
+        return made->release(), nullptr;
+    }
+    if (!from.is_at_end()) return fail("there is something behind its messages"), made->release(), nullptr;
+    made->set_payload_bytes(payload_bytes);
+    if (metadata_.empty()) return made;
+    block* kept;
+    try {
+        kept = block::make(metadata_.size());
+    } catch (...) {
+        made->release();
+        throw;
+    }
     std::memcpy(kept->bytes(), metadata_.data(), metadata_.size());
     made->own(kept->owner());
-    for (std::uint32_t i = 0; i < made->count(); ++i) {
+    for (std::uint32_t i = 0; i < count; ++i) {
         mqb_buffer& its = made->message(i).metadata;
         if (its.size) its.data = kept->bytes() + reinterpret_cast<std::uintptr_t>(its.data), its.owner = kept->owner();
     }
     if (metadata_.capacity() > (1u << 20)) metadata_ = std::vector<std::uint8_t>{};
-    return made.release();
+    return made;
+}
+
+bool frame_reader::read_message(pack_reader& from, mqb_message& to, std::uint64_t& payload_bytes) {
+    std::uint32_t parts = 0;
+    if (!from.array(parts) || parts < 2 || parts > 3) return fail("is no array of id, payload and metadata");
+    to = mqb_message{};
+    to.delivery_count = 1;
+    std::string_view id, payload;
+    std::uint64_t number = 0;
+    if (from.left() >= 38 && from.at()[0] == 0xd9 && from.at()[1] == 36 &&
+        sdk::get_uuid(reinterpret_cast<const char*>(from.at() + 2), to.id)) {
+        from.skip(38);
+    } else if (from.text(id)) {
+        const sdk::message_id folded = sdk::id_from_text(id);
+        std::memcpy(to.id, folded.data(), 16);
+    } else if (from.number(number)) {
+        for (int i = 0; i < 8; ++i) to.id[8 + i] = static_cast<std::uint8_t>(number >> (56 - 8 * i));
+    } else {
+        return fail("has no id");
+    }
+    if (!sdk::message_view(&to).has_id()) sdk::make_uuid(to.id);
+    if (!from.bytes(payload)) return fail("has no payload");
+    to.payload = {reinterpret_cast<const std::uint8_t*>(payload.data()), payload.size(), owner_};
+    payload_bytes += payload.size();
+    return parts == 2 || read_metadata(from, to);
+}
+
+bool frame_reader::read_metadata(pack_reader& from, mqb_message& to) {
+    std::uint32_t entries = 0;
+    if (!from.map(entries)) return fail("has no map of metadata");
+    if (entries > most_entries) return error_ = sdk::join("has ", entries, " metadata entries; at most ", most_entries), false;
+    const std::size_t begin = metadata_.size();
+    for (std::uint32_t i = 0; i < entries; ++i) {
+        std::string_view key, value;
+        if (!from.text(key) || !from.bytes(value)) return fail("has metadata that are not texts");
+        if (key.starts_with("mqb.src.")) continue;  // the position at the source of the hop before
+        put_entry(key, value);
+    }
+    const std::size_t size = metadata_.size() - begin;
+    if (size > MQB_META_MAX_SIZE) return error_ = sdk::join("has ", size, " bytes of metadata; at most ", MQB_META_MAX_SIZE), false;
+    if (size == 0) return true;
+    to.metadata = {reinterpret_cast<const std::uint8_t*>(begin), size, nullptr};
+    return true;
 }
 
 void frame_reader::put_entry(std::string_view key, std::string_view value) {

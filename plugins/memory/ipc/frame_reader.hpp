@@ -22,12 +22,15 @@ public:
     std::uint64_t left_out() const noexcept { return left_out_; }
 
 private:
-    class decoder;
+    bool read_message(class pack_reader& from, mqb_message& to, std::uint64_t& payload_bytes);
+    bool read_metadata(class pack_reader& from, mqb_message& to);
+    bool fail(const char* what);
     void put_entry(std::string_view key, std::string_view value);
 
     std::string error_;
     std::vector<std::uint8_t> metadata_;  // of the frame's messages; their data are offsets until it is copied
     std::uint64_t left_out_ = 0;
+    mqb_owner* owner_ = nullptr;
 };
 
 }  // namespace mqb::memory

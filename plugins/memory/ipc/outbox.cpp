@@ -1,6 +1,6 @@
 #include "outbox.hpp"
 
-#include "strict_visitor.hpp"
+#include "pack_reader.hpp"
 
 #include <sys/socket.h>
 #include <algorithm>
@@ -66,25 +66,20 @@ ssize_t outbox::write(int socket) {
 }
 
 void outbox::confirm(const std::uint8_t* body, std::size_t size) {
-    // An array of frame numbers, and of arrays of frame, first and count. Anything else ends the reading.
-    struct decoder : strict_visitor {
-        explicit decoder(outbox& to) : box(to) {}
-        bool start_array(std::uint32_t count) { return filled = 0, ++depth == 1 || (depth == 2 && count == 3); }
-        bool end_array() { return --depth, true; }
-        bool visit_positive_integer(std::uint64_t number) {
-            if (depth == 2) part[filled++] = number;
-            if (depth == 1) {
-                if (outgoing* one = box.find(number)) one->confirm(number);
-            } else if (filled == 3) {
-                if (outgoing* one = box.find(part[0])) one->confirm_part(part[0], part[1], part[2]);
-            }
-            return depth != 0;
+    pack_reader from(body, size);
+    std::uint32_t count = 0;
+    if (!from.array(count)) return;
+    while (count-- > 0) {
+        std::uint64_t frame = 0, first = 0, many = 0;
+        std::uint32_t numbers = 0;
+        if (from.number(frame)) {
+            if (outgoing* one = find(frame)) one->confirm(frame);
+        } else if (from.array(numbers) && numbers == 3 && from.number(frame) && from.number(first) && from.number(many)) {
+            if (outgoing* one = find(frame)) one->confirm_part(frame, first, many);
+        } else {
+            return;
         }
-        outbox& box;
-        int depth = 0, filled = 0;
-        std::uint64_t part[3] = {};
-    } visitor(*this);
-    msgpack::parse(reinterpret_cast<const char*>(body), size, visitor);
+    }
 }
 
 // The send that the frame is a part of, if it still waits.
