@@ -76,6 +76,8 @@ bool database::is_out_of_room() const noexcept {
     return (code_ & 0xff) == SQLITE_FULL || system_error_ == ENOSPC || system_error_ == EDQUOT;
 }
 
+bool database::is_busy() const noexcept { return (code_ & 0xff) == SQLITE_BUSY; }
+
 bool database::run(const char* sql) {
     const int code = ::sqlite3_exec(handle_, sql, nullptr, nullptr, nullptr);
     if (code != SQLITE_OK) note(code);

@@ -5,6 +5,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <thread>
+
 namespace mqb::state {
 
 namespace {
@@ -73,9 +75,19 @@ result<void> check_version(database& in) {
     return {};
 }
 
+// The switch to WAL upgrades a read lock, for which SQLite does not use its busy timeout, so this retries.
+bool apply_file_settings(database& in, std::chrono::milliseconds patience) {
+    const auto deadline = std::chrono::steady_clock::now() + patience;
+    while (!in.run(settings_of_file)) {
+        if (!in.is_busy() || std::chrono::steady_clock::now() >= deadline) return false;
+        std::this_thread::sleep_for(std::chrono::milliseconds{2});
+    }
+    return true;
+}
+
 // Whoever comes second waits and finds the tables there.
-result<void> make_tables(database& in) {
-    if (!in.run(settings_of_file) || !in.run("BEGIN IMMEDIATE")) return in.fault();
+result<void> make_tables(database& in, std::chrono::milliseconds patience) {
+    if (!apply_file_settings(in, patience) || !in.run("BEGIN IMMEDIATE")) return in.fault();
     const auto owner = in.number("PRAGMA application_id");
     const std::string mark =
         "PRAGMA application_id = " + std::to_string(program) + "; PRAGMA user_version = " + std::to_string(letters_version);
@@ -96,7 +108,7 @@ result<std::unique_ptr<database>> open_letters(const std::filesystem::path& file
     const auto owner = in.number("PRAGMA application_id");
     if (!owner || !in.run(settings_of_connection)) return in.fault();
     if (*owner != program)
-        if (auto made = make_tables(in); !made) return made.error();
+        if (auto made = make_tables(in, patience); !made) return made.error();
     return opened;
 }
 

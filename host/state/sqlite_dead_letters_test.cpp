@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <chrono>
 #include <fstream>
+#include <future>
 #include <map>
 #include <thread>
 
@@ -351,6 +352,19 @@ TEST_CASE("routes that bury at the same time, listings and a purge beside them: 
         CHECK(expected == rounds * batch);
         CHECK(wrong == 0);
     }
+}
+
+TEST_CASE("opening a new database waits for another connection that is creating it") {
+    scratch_folder in;
+    const fs::path file = in.path() / "letters.db";
+    std::ofstream{file}.close();
+    const auto other = std::move(database::open(file, std::chrono::milliseconds{0}).value());
+    // With auto_vacuum already set, the switch to WAL is the first statement of the opener that needs the write lock.
+    REQUIRE(other->run("PRAGMA auto_vacuum = INCREMENTAL; BEGIN IMMEDIATE"));
+    auto opening = std::async(std::launch::async, [&] { return open_letters(file, std::chrono::seconds{60}).has_value(); });
+    CHECK(opening.wait_for(std::chrono::milliseconds{100}) == std::future_status::timeout);
+    other->roll_back();
+    CHECK(opening.get());
 }
 
 TEST_CASE("two processes that write wait for each other") {
