@@ -82,15 +82,18 @@ class Queues:
             hosts[name] = self.until_state(self.host(r=route(self.competitor(name), file(name))))
             writer = self.host(w=route(self.append([]), target)) if name == "a" else writer
             self.until(lambda: has_grown(name))
-        self.stop(hosts["b"])
+        self.stop_competitor(hosts["b"])
         hosts["c"].close()
         size = len(self.lines("a"))
         self.until(lambda: has_grown("a", size + 200))
         self.after_competitors("bc")
         self.until(lambda: len(set(self.lines(*"abc"))) == len(sent))
         self.stop(writer)
-        self.stop(hosts["a"])
+        self.stop_competitor(hosts["a"])
         self.assert_all(self.lines(*"abc"), sent, most_repeats=len(sent) // 2)
+
+    def stop_competitor(self, running):
+        self.stop(running)
 
     def after_competitors(self, names):
         pass

@@ -56,6 +56,12 @@ class Kafka(contract.Contract, routes.Case):
     def committed(self):
         return self.reader().committed([kafka.TopicPartition(self.name, 0)], bridge.PATIENCE)[0].offset
 
+    def stop_competitor(self, running):
+        """A commit that crosses a rebalance is refused for its generation: then messages go back, which the exit code says."""
+        running.process.terminate()
+        code, ledger = running.end(), running.ledgers()["r"]
+        self.assertEqual((code, ledger["state"]), (int(ledger["returned"] > 0), "stopped"), running.text)
+
     def test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(self):
         window, sent = {"middlewares": [{"buffer": {"max_messages": 10000, "max_delay_ms": 5000 if LONG else 1000}}]}, []
 
@@ -63,21 +69,15 @@ class Kafka(contract.Contract, routes.Case):
             size = len(self.lines(name))
             self.until(lambda: sent.extend(more := numbers(10, len(sent))) or self.append(more) and len(self.lines(name)) > size)
 
-        def stop(running):
-            """A commit that crosses a rebalance is refused for its generation: then messages go back, which the exit code says."""
-            running.process.terminate()
-            code, ledger = running.end(), running.ledgers()["r"]
-            self.assertEqual((code, ledger["state"]), (int(ledger["returned"] > 0), "stopped"), running.text)
-
         self.until_state(self.host(r=route(self.append([]), self.server.output(self.name, partitions=8))))
         hosts = []
         for name in "ab":
             hosts.append(self.host(r=route(self.server.input(self.name), file(name) | window, send_window=1000)))
             grows(name)
-        stop(hosts[1])
+        self.stop_competitor(hosts[1])
         grows("a")
         self.until(lambda: len(set(self.lines("a", "b"))) == len(sent))
-        stop(hosts[0])
+        self.stop_competitor(hosts[0])
         self.assertIn("partitions revoked: 4", hosts[0].text)
         self.assert_all(self.lines("a", "b"), sent, most_repeats=len(sent) // 2)
 
