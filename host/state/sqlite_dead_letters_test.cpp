@@ -3,10 +3,10 @@
 #include "host/state/letter_tables.hpp"
 #include "host/state/state_test.hpp"
 
+#include <sqlite3.h>
 #include <sys/stat.h>
 #include <chrono>
 #include <fstream>
-#include <future>
 #include <map>
 #include <thread>
 
@@ -354,17 +354,30 @@ TEST_CASE("routes that bury at the same time, listings and a purge beside them: 
     }
 }
 
-TEST_CASE("opening a new database waits for another connection that is creating it") {
+TEST_CASE("the switch to WAL is retried while another connection holds the write lock") {
     scratch_folder in;
     const fs::path file = in.path() / "letters.db";
     std::ofstream{file}.close();
-    const auto other = std::move(database::open(file, std::chrono::milliseconds{0}).value());
-    // With auto_vacuum already set, the switch to WAL is the first statement of the opener that needs the write lock.
-    REQUIRE(other->run("PRAGMA auto_vacuum = INCREMENTAL; BEGIN IMMEDIATE"));
-    auto opening = std::async(std::launch::async, [&] { return open_letters(file, std::chrono::seconds{60}).has_value(); });
-    CHECK(opening.wait_for(std::chrono::milliseconds{100}) == std::future_status::timeout);
-    other->roll_back();
-    CHECK(opening.get());
+    const auto opened = database::open(file, std::chrono::milliseconds{0});
+    static database* other;
+    static int attempts;
+    other = opened.value().get();
+    attempts = 0;
+    // The other connection takes the lock when the first attempt is prepared, and releases it at the next statement.
+    constexpr int (*watch)(sqlite3*, char**, const sqlite3_api_routines*) = [](sqlite3* handle, char**, const sqlite3_api_routines*) {
+        const auto on_pragma = [](void*, int action, const char* name, const char*, const char*, const char*) {
+            other->roll_back();
+            if (action == SQLITE_PRAGMA && std::string_view{name} == "journal_mode" && ++attempts == 1)
+                CHECK(other->run("BEGIN IMMEDIATE"));
+            return SQLITE_OK;
+        };
+        return sqlite3_set_authorizer(handle, on_pragma, nullptr);
+    };
+    sqlite3_auto_extension(reinterpret_cast<void (*)()>(watch));
+    const bool is_open = open_letters(file, std::chrono::seconds{60}).has_value();
+    sqlite3_reset_auto_extension();
+    CHECK(is_open);
+    CHECK(attempts == 2);
 }
 
 TEST_CASE("two processes that write wait for each other") {
