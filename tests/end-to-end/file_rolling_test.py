@@ -122,13 +122,21 @@ class Rolling(bridge.Case):
         self.prepare(10, "raw", "rolling: {every: 1s, keep: 2}")
         self.write("routes.yaml", (self.folder / "routes.yaml").read_text().replace("exit_on_empty: true", "exit_on_empty: false"))
         running = self.start("run", "routes.yaml")
+
+        def current():
+            """Empty between the rename of one file and the creation of the next."""
+            try:
+                return (self.out / "log.raw").read_text()
+            except FileNotFoundError:
+                return ""
+
         for count in (10, 20, 30, 40, 50):
-            self.until(lambda: (self.out / "log.raw").exists() and f'"n": "{count - 1}"' in (self.out / "log.raw").read_text())
+            self.until(lambda: f'"n": "{count - 1}"' in current())
             second = int(time.time())
             self.until(lambda: int(time.time()) > second)
             with open(self.folder / "in.txt", "a") as file:
                 file.writelines(json.dumps(record(i)) + "\n" for i in range(count, count + 10))
-        self.until(lambda: '"n": "59"' in (self.out / "log.raw").read_text())
+        self.until(lambda: '"n": "59"' in current())
         running.process.send_signal(signal.SIGTERM)
         self.assertEqual(running.end(), 0, running.text)
         files = self.files("raw")
