@@ -108,6 +108,10 @@ void publisher::serve() {
 void publisher::report(const rd_kafka_message_t& record, bool was_alone) {
     const auto number = reinterpret_cast<broker::ticket>(record._private);
     --in_flight_;
+    // When a later batch succeeds, librdkafka reports the failed ones before it as delivered, without an offset. That inference is wrong
+    // for a producer's first batch to a partition: a broker that has no state for the producer accepts any sequence number.
+    if (!record.err && record.offset == RD_KAFKA_OFFSET_INVALID && acks_of(config_) != "0")
+        return uncertain(number, sdk::join("topic \"", topic_name_, "\": the broker did not confirm the record"));
     if (!record.err) return producer_->recovered(), confirmed(number);
     const std::string text = why(record.err, record.len);
     if (record.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) return put_off(number, text);

@@ -1,12 +1,14 @@
 """kafka against Apache Kafka."""
 import base64
 import os
+from unittest import mock
 
 import confluent_kafka as kafka
 from confluent_kafka import admin
 
 import bridge
 import contract
+import proxy
 import routes
 import servers
 from routes import LONG, file, numbers, route
@@ -15,7 +17,8 @@ from routes import LONG, file, numbers, route
 class Kafka(contract.Contract, routes.Case):
     @classmethod
     def setUpClass(cls):
-        cls.server = cls.enterClassContext(servers.Kafka("group.min.session.timeout.ms=1000"))
+        cls.proxy = cls.enterClassContext(proxy.Proxy())
+        cls.server = cls.enterClassContext(servers.Kafka("group.min.session.timeout.ms=1000").also_behind(cls.proxy))
         cls.client = {"bootstrap.servers": cls.server.url(), "log_level": 0}
 
     def subscriber(self, number):
@@ -80,6 +83,21 @@ class Kafka(contract.Contract, routes.Case):
         self.stop_competitor(hosts[0])
         self.assertIn("partitions revoked: 4", hosts[0].text)
         self.assert_all(self.lines("a", "b"), sent, most_repeats=len(sent) // 2)
+
+    def test_a_first_batch_that_fails_is_not_confirmed_by_the_success_of_the_second(self):
+        topic, refused = self.topic().encode(), []
+
+        def refuse_once(data):
+            """The broker answers as it does for a partition that it is still creating."""
+            if b"first record" not in data or refused:
+                return data
+            refused.append(data)
+            return data.replace(topic, topic.upper(), 1)
+
+        self.enterContext(mock.patch.multiple(self.proxy, rewrite=refuse_once, delay=0.05))
+        options = [["batch.num.messages", "1"], ["compression.type", "none"]]
+        self.send(["first record", "second record"], self.server.output(self.name, url=self.server.url(port=self.proxy.port), producer_options=options))
+        self.assertEqual((len(refused), sorted(one[1] for one in self.records(self.name))), (1, [b"first record", b"second record"]))
 
     def test_C003_nothing_is_committed_past_a_message_that_fails(self):
         source = self.server.input(self.topic(), consumer_options=[["group.instance.id", "one"]])

@@ -8,12 +8,14 @@ import servers
 
 
 class Proxy:
-    """A context manager. Set `target` to the port of the server, `delay` to the seconds that each piece takes."""
+    """A context manager. Set `target` to the port of the server, `delay` to the seconds that each piece takes.
+    `rewrite` may change each piece."""
 
     def __init__(self):
         self.port, self.target, self.delay = servers.free_port(), None, 0
         self._listener = socket.create_server(("127.0.0.1", self.port))
         self._sockets, self._silent = [], set()
+        self.rewrite = bytes
 
     def __enter__(self):
         threading.Thread(target=self._accept, daemon=True).start()
@@ -55,6 +57,6 @@ class Proxy:
             while (data := source.recv(1 << 16)) and source not in self._silent:
                 if self.delay:
                     time.sleep(self.delay)
-                to.sendall(data)
+                to.sendall(self.rewrite(data))
         if source not in self._silent:
             self._end(source, to)

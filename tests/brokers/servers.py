@@ -117,6 +117,15 @@ class Kafka(Server):
     def fronted(self):
         return f"advertised.listeners=PLAINTEXT://127.0.0.1:{self.front}\n"
 
+    def also_behind(self, proxy):
+        """Adds a listener whose clients stay behind the proxy."""
+        proxy.target = free_port()
+        self.environ["MQB_KAFKA_LISTENER"] = f"PROXIED://127.0.0.1:{proxy.target}"
+        with open(self.folder / "extra.conf", "a") as to:
+            to.write(f"advertised.listeners=PLAINTEXT://127.0.0.1:{self.front},PROXIED://127.0.0.1:{proxy.port}\n"
+                     "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT\n")
+        return self
+
     def secured(self):
         self.environ["MQB_KAFKA_LISTENER"] = f"SAFE://127.0.0.1:{self.front}"
         return f"""advertised.listeners=PLAINTEXT://127.0.0.1:{self.port},SAFE://localhost:{self.front}
