@@ -18,16 +18,17 @@ if(MQB_BUILD_TESTS)
 endif()
 
 # mqb_add_test(name LABEL unit SOURCES a_test.cpp … [LIBS mqb::core …] [DEFINITIONS NAME="value" …] [TIMEOUT seconds] [BY_FILE]
-#              [SINGLE_THREADED])
+#              [SINGLE_THREADED] [THREADED_CASES pattern])
 #
 # Builds the executable `name` in build/<preset>/tests and registers it with CTest under the same name. LABEL is one of unit, abi,
 # conformance, shapes, e2e, chaos, fuzz. Does nothing where MQB_BUILD_TESTS is off. BY_FILE: each source a_test.cpp is a test name_a.
 # SINGLE_THREADED: the test fails if it starts a thread, so the default CI run need not build it with the thread sanitizer.
+# THREADED_CASES: the only cases in which threads run concurrently; the default CI run checks these alone with the thread sanitizer.
 function(mqb_add_test name)
     if(NOT MQB_BUILD_TESTS)
         return()
     endif()
-    cmake_parse_arguments(PARSE_ARGV 1 arg "BY_FILE;SINGLE_THREADED" "LABEL;TIMEOUT" "SOURCES;LIBS;DEFINITIONS")
+    cmake_parse_arguments(PARSE_ARGV 1 arg "BY_FILE;SINGLE_THREADED" "LABEL;TIMEOUT;THREADED_CASES" "SOURCES;LIBS;DEFINITIONS")
     if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES OR NOT arg_LABEL)
         message(FATAL_ERROR "mqb_add_test(${name}): needs LABEL and SOURCES; does not know '${arg_UNPARSED_ARGUMENTS}'")
     endif()
@@ -45,9 +46,16 @@ function(mqb_add_test name)
     target_compile_options(${name} PRIVATE ${MQB_TEST_COMPILE_OPTIONS})
     set_property(GLOBAL APPEND PROPERTY MQB_DOCTEST_PROGRAMS ${name})
     file(RELATIVE_PATH directory "${PROJECT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
-    if(directory MATCHES "${MQB_ENGINE_DIRECTORIES}" AND NOT (arg_SINGLE_THREADED AND CMAKE_CXX_FLAGS_DEBUG MATCHES "-fsanitize=thread"))
-        list(APPEND arg_LABEL engine)
+    string(REGEX MATCH "-fsanitize=thread" has_tsan "${CMAKE_CXX_FLAGS_DEBUG}")
+    if(directory MATCHES "${MQB_ENGINE_DIRECTORIES}" AND NOT (arg_SINGLE_THREADED AND has_tsan))
         add_dependencies(engine_tests ${name})
+        if(arg_THREADED_CASES AND has_tsan)
+            add_test(NAME ${name}_threads COMMAND ${name} "--test-case=${arg_THREADED_CASES}")
+            set_tests_properties(${name}_threads PROPERTIES
+                LABELS "${arg_LABEL};engine" TIMEOUT ${arg_TIMEOUT} FAIL_REGULAR_EXPRESSION "test cases: +0 ")
+        else()
+            list(APPEND arg_LABEL engine)
+        endif()
     endif()
     set(tests "")
     if(arg_BY_FILE)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/message.hpp"
+#include "core/random_seed.hpp"
 
 #include <array>
 #include <bit>
@@ -37,12 +38,8 @@ private:
     static std::uint64_t big_endian(std::uint64_t value) noexcept {
         return std::endian::native == std::endian::big ? value : __builtin_bswap64(value);
     }
-    static std::uint64_t random_bits() {
-        std::random_device device;
-        return std::uint64_t{device()} << 32 | device();
-    }
     std::uint64_t next_ = 0;  // ms << 16 | counter
-    std::uint64_t mine_ = random_bits();
+    std::uint64_t mine_ = random_seed();
 };
 
 }  // namespace mqb::core

@@ -9,6 +9,7 @@
 #include "core/ledger/ledger_batch.hpp"
 #include "core/ledger/plain_acks.hpp"
 #include "core/promises.hpp"
+#include "core/random_seed.hpp"
 #include "core/timers.hpp"
 
 #include <deque>
@@ -190,7 +191,7 @@ private:
     bool at_end_ = false;
     bool ended_ = false;  // the leaf said so for good
     bool presents_ = true;
-    std::minstd_rand spread_{std::random_device{}()};
+    std::minstd_rand spread_{random_seed()};
     std::vector<std::unique_ptr<ledger_batch>> spare_batches_;
     std::unordered_map<std::uint64_t, std::unique_ptr<ledger_lane>> lanes_;
     ledger_lane* last_lane_ = nullptr;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call.hpp"
+#include "core/random_seed.hpp"
 #include "core/timers.hpp"
 
 #include <cstdint>
@@ -19,7 +20,7 @@ public:
 
 private:
     std::uint64_t first_, longest_, last_ = 0;
-    std::minstd_rand random_{std::random_device{}()};
+    std::minstd_rand random_{random_seed()};
 };
 
 // Used by one route. The owner starts the connect and hears how it went.

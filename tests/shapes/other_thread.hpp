@@ -14,18 +14,19 @@ namespace mqb::shapes {
 // put: any thread. The mailboxes outlive what was put for them.
 class other_thread {
 public:
-    explicit other_thread(std::uint64_t seed) : random_(seed), thread_([this] { run(); }) {}
+    explicit other_thread(std::uint64_t seed) : random_(seed) {}
     ~other_thread() {
         {
             std::lock_guard lock{mutex_};
             ending_ = true;
         }
         wake_.notify_one();
-        thread_.join();
+        if (thread_.joinable()) thread_.join();
     }
     void put(core::mailbox& box, core::mail& m) {
         {
             std::lock_guard lock{mutex_};
+            if (!thread_.joinable()) thread_ = std::thread([this] { run(); });  // on demand: most rigs never need it
             waiting_.push_back({&box, &m});
         }
         wake_.notify_one();

@@ -4,6 +4,7 @@
 #include "core/metadata_edit.hpp"
 #include "core/middlewares/retry/retry_policy.hpp"
 #include "core/publisher.hpp"
+#include "core/random_seed.hpp"
 
 #include <cstdint>
 #include <random>
@@ -31,7 +32,7 @@ private:
     static constexpr int places = 8;
     bool single_;
     double of_round_ = 0;
-    std::minstd_rand random_{std::random_device{}()};
+    std::minstd_rand random_{random_seed()};
 };
 
 // The call that the inner publisher gets: the whole send first, later the part that is due. Used by one retry.
