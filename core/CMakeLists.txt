@@ -165,7 +165,7 @@ mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reco
 mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/near_match_test.cpp text/utf8_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
     expressions/compile_test.cpp expressions/date_test.cpp expressions/decimal_test.cpp expressions/evaluator_test.cpp
     expressions/golden_test.cpp expressions/json_document_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
-mqb_add_test(core_templates THREADED_CASES "*" LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
+mqb_add_test(core_templates THREADED_CASES "a counter begins*" LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_route_chain LABEL unit SOURCES route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_structural SINGLE_THREADED LABEL unit SOURCES structural/branching_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
