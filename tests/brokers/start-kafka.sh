@@ -1,6 +1,6 @@
 #!/bin/bash
 # start-kafka.sh DIR PORT: one Apache Kafka node (KRaft, broker and controller).
-# MQB_KAFKA_HEAP   heap, default 384m (give benchmarks 1g)
+# MQB_KAFKA_HEAP   heap, default 384m (give benchmarks 1g, which also enables the optimising compiler)
 # MQB_KAFKA_LISTENER  one more entry of `listeners`
 # MQB_KAFKA_SCRAM  a user, as SCRAM-SHA-512=[name=…,password=…]
 # MQB_KAFKA_JAVA   extra JVM options
@@ -40,6 +40,8 @@ add_extra "$DIR/server.properties"
 
 java=(java "-Xmx${MQB_KAFKA_HEAP:-384m}" -XX:+UseSerialGC -Xshare:auto -cp "$jars/*"
   -Dorg.slf4j.simpleLogger.defaultLogLevel=warn)
+# A test's broker does not live long enough to repay the optimising compiler.
+[ -n "${MQB_KAFKA_HEAP:-}" ] || java+=(-XX:TieredStopAtLevel=1)
 # The class archive that install-kafka.sh made halves the start; the JVM ignores one that does not fit.
 [ ! -e "$jars.jsa" ] || java+=("-XX:SharedArchiveFile=$jars.jsa")
 # shellcheck disable=SC2206 # meant to be split

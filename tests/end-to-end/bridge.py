@@ -159,10 +159,11 @@ class Case(unittest.TestCase):
 
     def until(self, holds):
         """Asks again and again, for what has no event to wait for: another process, or a file."""
-        end = time.monotonic() + PATIENCE
+        began = time.monotonic()
         while not holds():
-            self.assertLess(time.monotonic(), end, f"nothing in {PATIENCE} s")
-            time.sleep(0.01)
+            waited = time.monotonic() - began
+            self.assertLess(waited, PATIENCE, f"nothing in {PATIENCE} s")
+            time.sleep(min(max(0.01, waited / 10), 0.1))  # asking often starts a process, which takes time from other tests
 
     def assert_exact(self, ledger):
         self.assertEqual(ledger["received"], sum(ledger[c] for c in COUNTERS), ledger)
