@@ -19,19 +19,31 @@ void mailbox::put(mail& m) noexcept {
 
 bool mailbox::deliver_all() noexcept {
     if (!has_mail()) return false;
-    mail* all;
+    mail** end = &delivering_;
+    while (*end) end = &(*end)->next;
     {
         std::lock_guard lock{mutex_};
-        all = std::exchange(first_, nullptr);
+        *end = std::exchange(first_, nullptr);
         last_ = nullptr;
         has_mail_.store(false, std::memory_order_release);
     }
-    while (all) {
-        mail* m = all;
-        all = m->next;  // before deliver: the owner may reuse or free the mail in there
+    while (mail* m = delivering_) {
+        delivering_ = m->next;  // before deliver: the owner may reuse or free the mail in there
         m->deliver(*m);
     }
     return true;
+}
+
+void mailbox::withdraw(mail& m) noexcept {
+    std::lock_guard lock{mutex_};
+    for (mail** at : {&delivering_, &first_})
+        for (mail* previous = nullptr; *at; previous = *at, at = &previous->next) {
+            if (*at != &m) continue;
+            *at = m.next;
+            if (last_ == &m) last_ = previous;
+            has_mail_.store(first_ != nullptr, std::memory_order_release);
+            return;
+        }
 }
 
 void mailbox::arm(std::unique_ptr<waiter> w) {

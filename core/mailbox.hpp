@@ -26,6 +26,8 @@ public:
     // Delivers all that is here; what arrives meanwhile waits for the next call, so that a flood of mail does not hold its route.
     // True if there was any.
     bool deliver_all() noexcept;
+    // Takes a queued mail out undelivered, for an owner that is being destroyed.
+    void withdraw(mail& m) noexcept;
     [[nodiscard]] bool has_mail() const noexcept { return has_mail_.load(std::memory_order_acquire); }
 
     // Completes, through the waiter's executor, as soon as there is mail. One waiter.
@@ -55,6 +57,7 @@ private:
     std::mutex mutex_;
     mail* first_ = nullptr;
     mail* last_ = nullptr;
+    mail* delivering_ = nullptr;  // what deliver_all has taken and not yet delivered; not guarded by the mutex
     std::atomic<bool> has_mail_{false};
     std::unique_ptr<waiter> waiter_;
 };

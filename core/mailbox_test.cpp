@@ -36,6 +36,25 @@ TEST_CASE("mails are delivered in the order in which they were put") {
     CHECK_FALSE(box.has_mail());
 }
 
+TEST_CASE("a withdrawn mail is not delivered, also if delivery has begun") {
+    for (std::size_t gone = 0; gone < 3; ++gone) {
+        mailbox box;
+        std::string got;
+        note all[] = {note{[&] { got += '0'; }}, note{[&] { got += '1'; }}, note{[&] { got += '2'; }}}, later{[&] { got += '3'; }};
+        note withdraws{[&] { box.withdraw(all[gone]); }};
+        for (note& n : all) box.put(n);
+        box.withdraw(all[gone]);
+        box.put(later);
+        box.deliver_all();
+        CHECK(got == std::string{"0123"}.erase(gone, 1));
+        got.clear();
+        box.put(withdraws);
+        for (note& n : all) box.put(n);
+        box.deliver_all();
+        CHECK(got == std::string{"012"}.erase(gone, 1));
+    }
+}
+
 TEST_CASE("a mail may be put again, and others may be put, while it is delivered") {
     mailbox box;
     std::vector<int> got;

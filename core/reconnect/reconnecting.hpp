@@ -68,7 +68,10 @@ public:
     [[nodiscard]] bool has_given_up() const noexcept { return stopped_ && !link_.is_up(); }
 
 protected:
-    ~reconnecting() override = default;
+    // The shutdown deadline stops all links again, also one that is being closed.
+    ~reconnecting() override {
+        if (parked_.posted) box_.withdraw(parked_);
+    }
 
     [[nodiscard]] Leaf& leaf() noexcept { return *leaf_; }
     [[nodiscard]] bool is_up() const noexcept { return link_.is_up(); }

@@ -188,6 +188,18 @@ TEST_CASE("after stop what waits is answered, and nothing connects any more") {
     CHECK(s.leaf->connects == 1);
 }
 
+TEST_CASE("a link that is destroyed right after a stop leaves no mail behind") {
+    setting s;
+    one_send lost{"a"};
+    s.link->send(lost);
+    s.leaf->answer(0, "u", status::disconnected);
+    s.link->stop();
+    while (s.box.deliver_all()) {}
+    s.link->stop();
+    s.link.reset();
+    CHECK_FALSE(s.box.has_mail());
+}
+
 TEST_CASE("a configuration that turns out wrong is told, and what waits is answered") {
     setting s;
     one_send lost{"a"};
