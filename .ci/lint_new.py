@@ -75,7 +75,10 @@ def tidy_commands(files: list[str], build: Path) -> list[Command]:
         words = shlex.split(entry["command"])
         commands.append([*tidy, str(main), "--", *words[1 : words.index("-o")]])
     covered = {name for source in sources for name in included_by(source)}
-    alone = [header for header in headers if not any(str(header).endswith("/" + name) for name in covered)]
+    alone = headers
+    while reached := [header for header in alone if any(str(header).endswith("/" + name) for name in covered)]:
+        alone = [header for header in alone if header not in reached]
+        covered = {name for header in reached for name in included_by(header)}
     # For these, clang-tidy takes the flags of the nearest file in the database.
     return commands + [[*tidy, "-p", str(build), str(path)] for path in sorted(unbuilt) + alone]
 
