@@ -117,7 +117,7 @@
         <var-decl name='answer' type-id='6fc98b3e' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_create' size-in-bits='1408' is-struct='yes' visibility='default' id='42f39590'>
+    <class-decl name='mqb_create' size-in-bits='1472' is-struct='yes' visibility='default' id='42f39590'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='call' type-id='0208b8cd' visibility='default'/>
       </data-member>
@@ -165,6 +165,12 @@
       </data-member>
       <data-member access='public' layout-offset-in-bits='1376'>
         <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1408'>
+        <var-decl name='required_flags' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1440'>
+        <var-decl name='shutdown_timeout_ms' type-id='8f92235e' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_entry' size-in-bits='320' is-struct='yes' visibility='default' id='bce70068'>

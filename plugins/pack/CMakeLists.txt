@@ -1,5 +1,5 @@
 # pack: several messages as one on outputs (pack), and apart again on inputs (unpack).
-add_library(pack_parts OBJECT consumer.cpp packed_batch.cpp publisher.cpp reader.cpp record.cpp)
+add_library(pack_parts OBJECT consumer.cpp publisher.cpp reader.cpp record.cpp)
 target_link_libraries(pack_parts PUBLIC mqb::payload)
 target_include_directories(pack_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 set_target_properties(pack_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

@@ -4,10 +4,8 @@
 
 namespace mqb::packing {
 
-using sdk::status;
-
 consumer::consumer(const sdk::context& made, const unpack_config& with)
-    : part_consumer(made, "unpack", with.policy), format_(with.format), most_(with.max_messages.value_or(UINT64_MAX)) {}
+    : expanding_consumer(made, "unpack", with.policy), format_(with.format), most_(with.max_messages.value_or(UINT64_MAX)) {}
 
 std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_list& messages) {
     return std::make_unique<packed_batch>(batch, messages);
@@ -21,7 +19,7 @@ bool consumer::open_next(packed_batch& from, const mqb_message& whole, std::vect
     if (!why.empty()) return out.push_back(refused(from.next, why)), false;
     const std::uint64_t count = from.at.members.left();
     if (count == 0) return out.push_back({from.next, MQB_ACK, "filtered", {}}), false;
-    tally& begun = from.tallies[from.next];
+    payload::tally& begun = from.tallies[from.next];
     begun.count = begun.left = count;
     return true;
 }
@@ -63,36 +61,6 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch,
         }
         if (from.at.members.left() == 0) ++from.next;
     }
-}
-
-status consumer::settle(sdk::settle_call& call) {
-    const payload::part* const settled = known(call.batch());
-    if (!settled) return status::rejected;
-    auto& of = static_cast<packed_batch&>(*settled->of);
-    std::vector<std::uint32_t> whole;  // those of which all messages are settled now
-    std::vector<mqb_entry> entries(call.size());
-    std::vector<mqb_outcome> outcomes(call.size());
-    whole.reserve(call.size());
-    for (const sdk::settle_entry entry : call) {
-        if (entry.index() >= settled->index.size()) continue;
-        const std::uint32_t index = settled->index[entry.index()];
-        tally& t = of.tallies[index];
-        entry.ok();
-        if (t.left == 0 || !entry.is_final()) continue;
-        t.add(entry);
-        if (t.left == 0) whole.push_back(index);
-    }
-    if (whole.empty()) return status::done;
-    for (std::size_t k = 0; k < whole.size(); ++k) {
-        const tally& t = of.tallies[whole[k]];
-        entries[k].index = whole[k];
-        entries[k].disposition = t.disposition;
-        entries[k].delay_ns = t.disposition == MQB_NACK ? t.delay_ns : 0;
-        entries[k].reason = sdk::text_of(t.reason);
-    }
-    const auto count = static_cast<std::uint32_t>(whole.size());
-    settle_inner(of.batch, mqb_list_of(entries.data(), count, sizeof(mqb_entry)), mqb_list_of(outcomes.data(), count, sizeof(mqb_outcome)));
-    return status::done;
 }
 
 }  // namespace mqb::packing

@@ -4,23 +4,13 @@
 #include "config.hpp"
 #include "packed_batch.hpp"
 
-#include "payload/part_consumer.hpp"
-
-#include <mqb/sdk/promises.hpp>
-
 namespace mqb::packing {
 
-// A packed message is settled below when all messages of it are: with NACK if one of them was, so that all come again; else with REJECT if
-// one was; else with ACK. What a receive has no room for is given to the next one.
-class consumer final : public payload::part_consumer {
+// What a receive has no room for is given to the next one.
+class consumer final : public payload::expanding_consumer {
 public:
     consumer(const sdk::context& made, const unpack_config& with);
-    // One answer cannot be that of several.
-    static void promise(const unpack_config&, sdk::promises& inner) noexcept {
-        inner.dispositions &= MQB_BIT(MQB_ACK) | MQB_BIT(MQB_NACK) | MQB_BIT(MQB_REJECT);
-    }
-
-    sdk::status settle(sdk::settle_call& call);
+    static void promise(const unpack_config&, sdk::promises& inner) noexcept { drop_replies(inner); }
 
 private:
     std::unique_ptr<payload::source_batch> open(void* batch, const mqb_list& messages) override;

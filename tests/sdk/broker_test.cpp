@@ -1,4 +1,6 @@
+#include <mqb/sdk/broker/failover.hpp>
 #include <mqb/sdk/broker/headers.hpp>
+#include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/broker/url.hpp>
 
 #include <doctest/doctest.h>
@@ -56,4 +58,39 @@ TEST_CASE("more headers than a block takes are a fault of their message, not a b
     one.clear();
     CHECK(!one.text("large", std::string(16 << 20, 'x')).fault().empty());
     CHECK(one.metadata().empty());
+}
+
+TEST_CASE("a list of servers is split at the commas between URLs and between hosts") {
+    using texts = std::vector<std::string>;
+    CHECK(broker::split_servers("plain://a:1/%2f, safe://u:p@b") == texts{"plain://a:1/%2f", "safe://u:p@b"});
+    CHECK(broker::split_servers("plain://u:p,w@a,b:2/v,w?x=1") == texts{"plain://u:p,w@a/v,w?x=1", "plain://u:p,w@b:2/v,w?x=1"});
+    CHECK(broker::split_servers("a,b") == texts{"a", "b"});
+}
+
+TEST_CASE("failover stays with the server that worked, and fails for good only if all servers do") {
+    const auto servers = broker::parse_servers("a,b,c", schemes);
+    broker::failover choice;
+    std::string tried;
+    const auto connect = [&](std::string_view up, std::string_view refusing) {
+        tried.clear();
+        try {
+            choice.connect(servers, [&](const broker::url& server) {
+                tried += server.host;
+                if (refusing.find(server.host) != refusing.npos) throw bad_config(server.host);
+                if (server.host != up) throw disconnected(server.host);
+            });
+        } catch (const failure& failed) { return failed.answer; }
+        return status::done;
+    };
+    CHECK((connect("b", "a") == status::done && tried == "ab"));
+    CHECK((connect("a", "") == status::done && tried == "bca"));
+    CHECK(connect("", "ab") == status::retry);
+    CHECK(connect("", "abc") == status::bad_config);
+}
+
+TEST_CASE("a start position is a word, an offset or a time with its zone") {
+    CHECK(broker::start_position::parse("42").offset == 42);
+    CHECK(broker::start_position::parse("1970-01-02T01:00:00.25+01:00").time.ms() == 86'400'250);
+    for (const char* bad : {"", "first", "-1", "2026-01-31", "2026-01-31T10:00:00", "2026-01-31T10:00:00Zx"})
+        CHECK_THROWS_AS(broker::start_position::parse(bad), failure);
 }

@@ -92,6 +92,8 @@ typedef struct mqb_create {
     void *made;              /* answer, with OK: mqb_consumer *, mqb_publisher * (also for a handler) or mqb_store * */
     uint32_t input_flags;    /* the flags that the input of the route promises; 0: none, or there is no route */
     uint32_t reserved;
+    uint32_t required_flags;      /* MQB_ACKNOWLEDGES: the route requires at-least-once delivery, on both sides */
+    uint32_t shutdown_timeout_ms; /* of the route; free has to return within it */
 } mqb_create;
 
 typedef struct mqb_factory {

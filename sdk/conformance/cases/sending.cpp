@@ -156,11 +156,12 @@ void send_then_free(stage& s) {
 void owners_balanced(stage& s) {
     auto all = std::make_unique<taker>(s);
     const auto letters = letters_of(s, 10);
-    consumer* const first = s.round_trips() && s.q().consumer_first ? &s.open_consumer() : nullptr;
+    const bool reads = s.round_trips() && !s.q().sends_wait_for_consumer;
+    consumer* const first = reads && s.q().consumer_first ? &s.open_consumer() : nullptr;
     publisher& p = s.open_publisher();
     p.deliver(letters);
     p.flush();
-    if (s.round_trips() && !s.q().sends_wait_for_consumer) (first ? *first : s.open_consumer()).consume(letters.size(), s.q().patience);
+    if (reads) (first ? *first : s.open_consumer()).consume(letters.size(), s.q().patience);
     all.reset();
     s.finish();
     // A client library may let go a moment later.

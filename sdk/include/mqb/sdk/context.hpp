@@ -24,6 +24,12 @@ public:
     bool input_promises(std::uint32_t flag) const noexcept {
         return MQB_HAS(mqb_create, &raw_->call, input_flags) && (raw_->input_flags & flag) != 0;
     }
+    bool requires_at_least_once() const noexcept {
+        return MQB_HAS(mqb_create, &raw_->call, required_flags) && (raw_->required_flags & MQB_ACKNOWLEDGES) != 0;
+    }
+    std::chrono::milliseconds shutdown_timeout() const noexcept {
+        return std::chrono::milliseconds(MQB_HAS(mqb_create, &raw_->call, shutdown_timeout_ms) ? raw_->shutdown_timeout_ms : 10'000);
+    }
 
     // The inner side of a middleware, or what a child_field of the configuration names; null when there is none.
     mqb_consumer* consumer_child(std::string_view path) const noexcept { return child<mqb_consumer>(path, MQB_SIDE_CONSUMER); }

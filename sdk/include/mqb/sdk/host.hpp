@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <optional>
+#include <vector>
 
 namespace mqb::sdk {
 
@@ -23,6 +24,18 @@ struct path_template : std::string {
     std::optional<std::uint32_t> number;
     bool has_tokens() const noexcept { return number.has_value(); }
     template_field tokens() const noexcept { return {number}; }
+};
+
+// A name, such as a topic, that may be a template. With tokens the string is empty and `number` is for `render`. An option with
+// or_list() may hold several names; the string is then the first one.
+struct name_field : std::string {
+    using std::string::string;
+    using std::string::operator=;
+    std::optional<std::uint32_t> number;
+    std::vector<std::string> list;
+    bool has_tokens() const noexcept { return number.has_value(); }
+    bool is_set() const noexcept { return !empty() || has_tokens(); }
+    std::vector<std::string> names() const { return list.empty() && !empty() ? std::vector<std::string>{*this} : list; }
 };
 
 // A reference to the host, as cheap as a pointer. Threads: every function is [any]. Inside create only the logs and clocks.

@@ -12,7 +12,7 @@
 //   };
 //
 // Types of members: bool, integers, double, std::string, enumerations (with value()), structs with options() of their own,
-// template_field, path_template, child_field, json_value; and std::optional, std::vector and std::map<std::string, …> of these.
+// template_field, path_template, name_field, child_field, json_value; and std::optional, std::vector and std::map<std::string, …> of these.
 #pragma once
 
 #include <mqb/plugin.h>
@@ -55,6 +55,8 @@ struct option_traits {
     std::size_t alias_count = 0;
     std::array<named_value, most_values> values{};
     std::size_t value_count = 0;
+    std::string_view separators, address_role, warning_rules, suggestion;
+    bool is_destination = false, takes_list = false;
 };
 
 template <class Struct, class Member>
@@ -165,6 +167,29 @@ struct option : option_traits {
     constexpr option child_store() const {
         return with([](option& o) { o.is_store = true; });
     }
+    // A name_field whose template names a destination. Values from a message may not contain these separators.
+    constexpr option destination(std::string_view level_separators = {}) const {
+        return with([&](option& o) { o.is_destination = true, o.separators = level_separators; });
+    }
+    // A name_field that also takes a list of names.
+    constexpr option or_list() const {
+        return with([](option& o) { o.takes_list = true; });
+    }
+    // The option's part in the address of the endpoint, by which the host finds cycles: x-mqb-address in docs/abi.md.
+    constexpr option address(std::string_view role) const {
+        return with([&](option& o) { o.address_role = role; });
+    }
+    // Conditions under which `check` warns about the option, as a JSON array: x-mqb-warnings in docs/abi.md.
+    constexpr option warns(std::string_view rules) const {
+        return with([&](option& o) { o.warning_rules = rules; });
+    }
+    constexpr option without_effect() const {
+        return warns(R"([{"text":"has no effect; it is accepted for compatibility with mq-bridge"}])");
+    }
+    // The value that `mqbridge new route` writes, where that differs from the default.
+    constexpr option suggested(std::string_view value) const {
+        return with([&](option& o) { o.suggestion = value; });
+    }
     // The members of a schema object for a json_value, such as R"("type":["string","object"])".
     constexpr option schema(std::string_view members) const {
         return with([&](option& o) { o.option_traits::schema = members; });
@@ -229,6 +254,13 @@ template <class T>
 concept has_options = requires {
     T::options();
 };
+
+// The host tells such a configuration which of its values come from files: broker/secrets.hpp.
+template <class T>
+concept rereads_secrets = requires(T config) {
+    config.secret_files;
+};
+inline constexpr std::string_view secret_files_key = "x-mqb-secret-files";
 
 template <class T>
 struct is_optional : std::false_type {};

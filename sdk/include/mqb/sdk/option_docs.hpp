@@ -21,7 +21,7 @@ constexpr std::string_view type_name() {
         return "any";
     else if constexpr (std::same_as<Member, template_field>)
         return "template";
-    else if constexpr (std::same_as<Member, path_template>)
+    else if constexpr (std::same_as<Member, path_template> || std::same_as<Member, name_field>)
         return "text";
     else if constexpr (std::same_as<Member, child_field>)
         return "endpoint";

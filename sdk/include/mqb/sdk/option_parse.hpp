@@ -62,6 +62,16 @@ void parse_member(Member& to, const json_value& from, const option_traits& trait
         to.clear();
         to.number = from.as_integer<std::uint32_t>();
         if (!to.number) parse_member(static_cast<std::string&>(to), from, traits, path);
+    } else if constexpr (std::same_as<Member, name_field>) {
+        to = name_field();
+        to.number = from.as_integer<std::uint32_t>();
+        if (traits.takes_list && from.is(json_kind::array)) {
+            parse_member(to.list, from, traits, path);
+            if (to.list.empty()) wrong(path, "the list is empty");
+            to.assign(to.list.front());
+        } else if (!to.number) {
+            parse_member(static_cast<std::string&>(to), from, traits, path);
+        }
     } else if constexpr (std::same_as<Member, child_field>) {
         to.path = path;
     } else if constexpr (std::same_as<Member, bool>) {
@@ -128,6 +138,8 @@ void parse_object(Config& to, const json_value& from, const std::string& path) {
     constexpr auto list = Config::options();
     for (const json_member& member : from.members) {
         bool known = false;
+        if constexpr (rereads_secrets<Config>)
+            if (member.name == secret_files_key) known = true, to.secret_files = member.value;
         list.each([&](const auto& one) { known = known || is_called(one, member.name); });
         if (!known) wrong(pointer_to(path, member.name), "unknown key");
     }

@@ -21,6 +21,7 @@
 //   x-mqb-endpoint        "consumer" | "publisher": the value is a nested endpoint, in the form that the host defines
 //   x-mqb-store           true: the value is a nested store
 //   x-mqb-sides           ["consumer"] | ["publisher"]: the other side does not have this option
+//   x-mqb-separators, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files: see docs/abi.md
 // An option of a json_value has whatever its author wrote with schema(). The value null means that the option is not given; it
 // is an error where the option is required.
 #pragma once
@@ -106,6 +107,10 @@ constexpr void write_type(schema_writer& out, const option_traits& traits) {
         out.put(R"("type":"string","x-mqb-template":true)");
     } else if constexpr (std::same_as<Member, path_template>) {
         out.put(R"("type":"string","x-mqb-template":"path")");
+    } else if constexpr (std::same_as<Member, name_field>) {
+        out.put(traits.takes_list ? R"("type":["string","array"],"items":{"type":"string","minLength":1})" : R"("type":"string")");
+        out.put(R"(,"x-mqb-template":"optional")");
+        if (traits.is_destination) out.put(R"(,"x-mqb-separators":)"), out.quoted(traits.separators);
     } else if constexpr (std::same_as<Member, child_field>) {
         if (traits.is_store)
             out.put(R"("x-mqb-store":true)");
@@ -192,6 +197,9 @@ constexpr void write_option(schema_writer& out, const option_traits& traits) {
     if (!traits.uri_default.empty()) comma(), out.put(R"("x-mqb-uri-default":)"), out.quoted(traits.uri_default);
     if (traits.is_exclusive_path) comma(), out.put(R"("x-mqb-exclusive":"path")");
     if (!traits.side.empty()) comma(), out.put(R"("x-mqb-sides":[)"), out.quoted(traits.side), out.put(']');
+    if (!traits.address_role.empty()) comma(), out.put(R"("x-mqb-address":)"), out.quoted(traits.address_role);
+    if (!traits.warning_rules.empty()) comma(), out.put(R"("x-mqb-warnings":)"), out.put(traits.warning_rules);
+    if (!traits.suggestion.empty()) comma(), out.put(R"("x-mqb-suggested":)"), out.quoted(traits.suggestion);
     if (traits.alias_count) {
         comma(), out.put(R"("x-mqb-aliases":[)");
         for (std::size_t i = 0; i < traits.alias_count; ++i) out.put(i ? "," : ""), out.quoted(traits.aliases[i]);
@@ -212,6 +220,7 @@ constexpr void write_object(schema_writer& out) {
         write_option<typename std::decay_t<decltype(one)>::member_type>(out, one);
     });
     out.put('}');
+    if constexpr (rereads_secrets<Config>) out.put(','), out.quoted(secret_files_key), out.put(":true");
     if (!any_required) return;
     out.put(R"(,"required":[)");
     first = true;

@@ -39,6 +39,12 @@ public:
         sdk::detail::put8_be(id.data() + 8, position);
         return id;
     }
+    // For a log whose name can be reused: a hash of the record's time replaces the three high bytes of the position, which are
+    // otherwise zero. The deduplication middleware relies on this layout to find keys that were stored without the time.
+    message_id at(std::uint64_t position, std::int64_t time) const noexcept {
+        const std::uint64_t hash = static_cast<std::uint64_t>(time) * 0x9e3779b97f4a7c15 >> 40;
+        return at(position ^ std::max<std::uint64_t>(hash, 1) << 40);
+    }
     static bool has_one(message_view message) noexcept { return message.id()[0] == 'm' && message.id()[1] == 'q'; }
 
 private:

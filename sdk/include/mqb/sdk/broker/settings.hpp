@@ -19,13 +19,15 @@ struct tls_settings {
         return sdk::options(
             option("required", &self::required)
                 .by_default(false)
-                .doc("Turns TLS on. So do `ca_file`, `cert_file` and the scheme of the URL."),
+                .doc("Enables TLS. Setting `ca_file` or `cert_file`, or using a TLS scheme in the URL, also enables it."),
             option("ca_file", &self::ca_file)
-                .doc("PEM of who has signed the certificate of the server. Unset: those that the system trusts."),
-            option("cert_file", &self::cert_file).doc("PEM of the certificate of this client."),
-            option("key_file", &self::key_file).doc("PEM of its key."),
-            option("cert_password", &self::cert_password).secret().doc("Of that key."),
-            option("accept_invalid_certs", &self::accept_invalid_certs).by_default(false).doc("The server is not verified."));
+                .doc("A PEM file with the CA certificates that verify the server. The default is the system's trust store."),
+            option("cert_file", &self::cert_file).doc("A PEM file with the client certificate."),
+            option("key_file", &self::key_file).doc("A PEM file with the private key of the client certificate."),
+            option("cert_password", &self::cert_password).secret().doc("The password of the private key."),
+            option("accept_invalid_certs", &self::accept_invalid_certs)
+                .by_default(false)
+                .doc("Disables verification of the server's certificate and host name."));
     }
     bool is_on() const noexcept { return required || ca_file || cert_file; }
 };
@@ -37,36 +39,38 @@ struct settings {
     bool source_metadata = false, request_reply = false, delayed_ack = false;
     std::uint32_t request_timeout_ms = 0;
     id_policy message_id_header = id_policy::automatic;
+    json_value secret_files = {};  // for reread_secrets
 
     // In groups, for a protocol that has not all of them.
     static constexpr auto login_options() {
-        return sdk::options(option("username", &settings::username).doc("Who logs in."),
-                            option("password", &settings::password).secret().doc("Of that user."));
+        return sdk::options(option("username", &settings::username).doc("The user name for authentication."),
+                            option("password", &settings::password).secret().doc("The password for authentication."));
     }
     static constexpr auto connection_options() {
         return sdk::options(
-            option("tls", &settings::tls).doc("`required`, `ca_file`, `cert_file`, `key_file`, `cert_password`, `accept_invalid_certs`."),
+            option("tls", &settings::tls)
+                .doc("TLS settings: `required`, `ca_file`, `cert_file`, `key_file`, `cert_password` and `accept_invalid_certs`."),
             option("connect_timeout_ms", &settings::connect_timeout_ms)
                 .by_default(4000)
                 .at_least(1)
-                .doc("How long a step of connecting waits."));
+                .doc("The timeout for each step of connecting."));
     }
     static constexpr auto source_options() {
         return sdk::options(option("source_metadata", &settings::source_metadata)
                                 .by_default(false)
                                 .consumer_only()
-                                .doc("Says in `mqb.src.…` where a message is from."));
+                                .doc("Adds `mqb.src.…` metadata that describes each message's origin."));
     }
     static constexpr auto request_options() {
         return sdk::options(option("request_reply", &settings::request_reply)
                                 .by_default(false)
                                 .publisher_only()
-                                .doc("A message is delivered when it is answered."),
+                                .doc("Sends each message as a request. It counts as delivered when its response arrives."),
                             option("request_timeout_ms", &settings::request_timeout_ms)
                                 .by_default(30000)
                                 .at_least(1)
                                 .publisher_only()
-                                .doc("How long a request waits; then it is tried again."));
+                                .doc("How long a request waits for its response before it is retried."));
     }
     static constexpr auto options() {
         return login_options() + connection_options() + source_options() + request_options() +
@@ -76,10 +80,11 @@ struct settings {
                                 .value("always", id_policy::always)
                                 .value("never", id_policy::never)
                                 .publisher_only()
-                                .doc("Whether the id goes with a message. `auto`: unless it is a position in a log."),
+                                .doc("Whether the message id is sent as a header. `auto` omits ids that were derived from a log position."),
                             option("delayed_ack", &settings::delayed_ack)
                                 .by_default(false)
-                                .doc("Accepted for files of others: confirmations overlap anyway, and always count."));
+                                .without_effect()
+                                .doc("Accepted for compatibility with mq-bridge and has no effect. Confirmations are always pipelined."));
     }
 
     // For the check() of a configuration. Throws bad_config.
@@ -99,5 +104,13 @@ struct settings {
         if (exposes_secret && !is_local) host.warning("the credentials go to ", server, " without TLS");
     }
 };
+
+// Whether a TLS error is about a certificate, which needs an operator. Other TLS errors, such as a connection that ends during the
+// handshake, are retryable.
+inline bool is_certificate_error(std::string_view text) noexcept {
+    for (const std::string_view word : {"ertificate", "verif", "mismatch", "unknown ca"})
+        if (text.find(word) != text.npos) return true;
+    return false;
+}
 
 }  // namespace mqb::sdk::broker

@@ -16,6 +16,8 @@ inline constexpr std::string_view key = "key", content_type = "content_type", co
 inline constexpr std::string_view tombstone = "mqb.kafka.tombstone";
 // `raw`: it was read from something that is no envelope.
 inline constexpr std::string_view original_format = "mq_bridge.original_format";
+// The number of routes of a cycle that the message has passed.
+inline constexpr std::string_view hops = "mqb.hops";
 inline constexpr std::string_view source_prefix = "mqb.src.";
 }  // namespace keys
 

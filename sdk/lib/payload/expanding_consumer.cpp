@@ -1,11 +1,11 @@
-#include "packed_batch.hpp"
+#include "payload/expanding_consumer.hpp"
 
 #include <mqb/sdk/text.hpp>
 
 #include <algorithm>
 #include <new>
 
-namespace mqb::packing {
+namespace mqb::payload {
 
 namespace {
 
@@ -54,4 +54,34 @@ sdk::message_id member_id(const std::uint8_t* whole, std::uint64_t number) noexc
     return id;
 }
 
-}  // namespace mqb::packing
+sdk::status expanding_consumer::settle(sdk::settle_call& call) {
+    const part* const settled = known(call.batch());
+    if (!settled) return sdk::status::rejected;
+    auto& of = static_cast<expanding_batch&>(*settled->of);
+    std::vector<std::uint32_t> whole;  // those of which all messages are settled now
+    std::vector<mqb_entry> entries(call.size());
+    std::vector<mqb_outcome> outcomes(call.size());
+    whole.reserve(call.size());
+    for (const sdk::settle_entry entry : call) {
+        if (entry.index() >= settled->index.size()) continue;
+        const std::uint32_t index = settled->index[entry.index()];
+        tally& t = of.tallies[index];
+        entry.ok();
+        if (t.left == 0 || !entry.is_final()) continue;
+        t.add(entry);
+        if (t.left == 0) whole.push_back(index);
+    }
+    if (whole.empty()) return sdk::status::done;
+    for (std::size_t k = 0; k < whole.size(); ++k) {
+        const tally& t = of.tallies[whole[k]];
+        entries[k].index = whole[k];
+        entries[k].disposition = t.disposition;
+        entries[k].delay_ns = t.disposition == MQB_NACK ? t.delay_ns : 0;
+        entries[k].reason = sdk::text_of(t.reason);
+    }
+    const auto count = static_cast<std::uint32_t>(whole.size());
+    settle_inner(of.batch, mqb_list_of(entries.data(), count, sizeof(mqb_entry)), mqb_list_of(outcomes.data(), count, sizeof(mqb_outcome)));
+    return sdk::status::done;
+}
+
+}  // namespace mqb::payload
