@@ -73,6 +73,8 @@ add_library(mqb_core STATIC
     middlewares/faulty_publisher.cpp
     middlewares/filter.cpp
     middlewares/id.cpp
+    middlewares/loop_guards.cpp
+    middlewares/metadata.cpp
     middlewares/metrics.cpp
     middlewares/pacing/delay.cpp
     middlewares/pacing/limiter.cpp

@@ -38,6 +38,7 @@ struct failure_policy {
     // Between two presentations of a message, doubled each time.
     std::chrono::nanoseconds first_pause = std::chrono::milliseconds{50};
     std::chrono::nanoseconds longest_pause = std::chrono::seconds{5};
+    bool counts_source_deliveries = true;  // towards max_deliveries
 };
 
 }  // namespace mqb::core

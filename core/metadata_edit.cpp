@@ -143,4 +143,24 @@ counted_block edited(const buffer& block, std::span<const text_edit> edits) {
     return out;
 }
 
+counted_block rekeyed(const buffer& block, const std::function<std::string_view(std::string_view)>& key_for) {
+    std::vector<entry> kept;
+    std::size_t size = 0;
+    std::string_view rest = block.text();
+    for (entry e; next(rest, e);) {
+        e.key = key_for(e.key);
+        if (e.key.empty()) continue;
+        size += head_size + e.key.size() + e.value.size();
+        kept.push_back(e);
+    }
+    if (size > largest_block) return {};
+    counted_block out{size};
+    std::uint8_t* to = out.bytes();
+    for (const entry& e : kept) {
+        std::uint8_t* const head = std::exchange(to, put_text(to, {e.key, e.value}));
+        *head = e.type;
+    }
+    return out;
+}
+
 }  // namespace mqb::core

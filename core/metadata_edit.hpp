@@ -8,6 +8,7 @@
 
 #include "core/message.hpp"
 
+#include <functional>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -59,5 +60,8 @@ struct metadata_entry {
 // All entries of these keys go, then the new ones stand at the end in the order given; all else is the same bytes in the same
 // order, also what cannot be read. A block that would pass the bounds of the ABI stays as it is: the answer is empty.
 [[nodiscard]] counted_block edited(const buffer& block, std::span<const text_edit> edits);
+// A copy in which each entry has the key that `key_for` returns for its present one. An empty key removes the entry. The result is empty
+// if the block would exceed the bounds of the ABI.
+[[nodiscard]] counted_block rekeyed(const buffer& block, const std::function<std::string_view(std::string_view)>& key_for);
 
 }  // namespace mqb::core

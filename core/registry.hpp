@@ -36,6 +36,9 @@ struct instance_context {
     std::uint32_t input_flags = 0;                   // what the input of the route promises
     bool keeps_order = false;                        // the route was asked to: no message may overtake one that has failed
     std::uint32_t max_deliveries = 0;                // of the route
+    bool requires_at_least_once = false;             // of the route
+    std::uint32_t shutdown_timeout_ms = 10'000;      // of the route
+    std::uint32_t send_window = 1;                   // of the route
 };
 
 // Makes the consumers and publishers of one endpoint name. Configurations are JSON texts that are valid against the schema.

@@ -86,6 +86,8 @@ struct route_definition {
     std::chrono::milliseconds empty_batch_delay{10};
     std::chrono::milliseconds reconnect_interval{5000};  // the longest pause between two tries
     std::chrono::milliseconds shutdown_timeout{10000};
+    bool requires_at_least_once = false;   // an endpoint fails if the broker that it meets cannot provide it
+    bool counts_source_deliveries = true;  // deliveries that the source reports count towards max_deliveries
 
     // Whether batches are sent by workers side by side, each through middlewares of its own.
     [[nodiscard]] bool has_workers() const noexcept {

@@ -41,7 +41,9 @@ void ledger::nacked(ledger_batch& b, const settle_entry& entry) {
         return decide(b, entry, fate::nacked);
     const bool was_tried = std::string_view{entry.reason} != put_off && take_note(b, entry);
     redelivery& r = b.redelivery_of(index);
-    if (was_tried && policy_.max_deliveries && r.presentations >= policy_.max_deliveries) return die(b, index, death::max_deliveries);
+    const std::uint64_t earlier = policy_.counts_source_deliveries ? std::max(b.messages[index].delivery_count, 1u) - 1 : 0;
+    if (was_tried && policy_.max_deliveries && earlier + r.presentations >= policy_.max_deliveries)
+        return die(b, index, death::max_deliveries);
     const std::uint64_t pause = std::max(entry.delay_ns, pause_before(r.presentations));
     if (was_tried) ++r.presentations;
     wait_for_again(b, index, pause);

@@ -5,6 +5,8 @@
 #include "core/middlewares/dlq.hpp"
 #include "core/middlewares/filter.hpp"
 #include "core/middlewares/id.hpp"
+#include "core/middlewares/loop_guards.hpp"
+#include "core/middlewares/metadata.hpp"
 #include "core/middlewares/metrics.hpp"
 #include "core/middlewares/pacing/delay.hpp"
 #include "core/middlewares/pacing/limiter.hpp"
@@ -24,6 +26,9 @@ void add_builtin(CustomMiddlewareFactory& middlewares) {
     middlewares.add("dlq", std::make_shared<dlq_factory>());
     middlewares.add("filter", std::make_shared<filter_factory>());
     middlewares.add("id", std::make_shared<id_factory>());
+    middlewares.add("metadata", std::make_shared<metadata_factory>());
+    middlewares.add("echo_guard", std::make_shared<echo_guard_factory>());
+    middlewares.add("hop_limit", std::make_shared<hop_limit_factory>());
     middlewares.add("transform", std::make_shared<transform_factory>());
     middlewares.add("limiter", std::make_shared<limiter_factory>());
     middlewares.add("delay", std::make_shared<delay_factory>());

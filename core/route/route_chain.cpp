@@ -60,6 +60,9 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.links = parts.links;
     out.keeps_order = d.keep_order || d.order_by;
     out.max_deliveries = d.max_deliveries;
+    out.requires_at_least_once = d.requires_at_least_once;
+    out.shutdown_timeout_ms = static_cast<std::uint32_t>(std::min<std::int64_t>(d.shutdown_timeout.count(), UINT32_MAX));
+    out.send_window = d.send_window;
     if (const auto input = promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares)) out.input_flags = input->top.flags;
     return out;
 }

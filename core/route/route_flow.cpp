@@ -377,7 +377,9 @@ void running_route::decide(flight& f, std::uint32_t k, flight::remainder& left) 
     const bool was_tried = o.sent() != send_result::unsent;
     if (in_place_ || !can_nack_) {
         const std::uint32_t tries = f.tries_of(k) + (was_tried ? 1 : 0);
-        if (was_tried && definition_.max_deliveries && tries >= definition_.max_deliveries) return give_up_on(death::max_deliveries);
+        const std::uint64_t earlier = definition_.counts_source_deliveries ? std::max(f.messages[e.index].delivery_count, 1u) - 1 : 0;
+        if (was_tried && definition_.max_deliveries && earlier + tries >= definition_.max_deliveries)
+            return give_up_on(death::max_deliveries);
         left.add(e.index, tries);
         if (o.sent() == send_result::again) left.not_before_ns = std::max(left.not_before_ns, o.number);
         return;

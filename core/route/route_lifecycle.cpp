@@ -463,6 +463,7 @@ void running_route::set_up() {
     policy.input = definition_.input.path;
     policy.on_error = definition_.on_error;
     policy.max_deliveries = definition_.max_deliveries;
+    policy.counts_source_deliveries = definition_.counts_source_deliveries;
     policy.stop_after = definition_.dead_letters.stop_after;
     policy.store = dead_letters_.get();
     policy.listener = this;

@@ -32,7 +32,12 @@ errand aggregate_stage::work(std::span<stage_item* const> items, const attachmen
         cancellation& now_by = round == 0 ? by : never;
         if (with.store) answer = co_await load(*with.store, now_by);
         if (answer != status::ok) break;
-        for (std::size_t i = 0; i < items.size(); ++i) fold(items[i]->given, shares_of(i));
+        std::uint64_t bytes = 0;
+        for (std::size_t i = 0; i < items.size(); ++i) {
+            fold(items[i]->given, shares_of(i));
+            for (const share& one : shares_of(i)) bytes += one.result.size();
+            if (round == 0 && bytes > max_result_bytes_ && i + 1 < items.size()) items = items.first(i + 1), has_stopped_early_ = true;
+        }
         answer = co_await save(with.store.get());
     }
     for (keyed_state* one : open_) states_.erase(*one);
@@ -40,6 +45,7 @@ errand aggregate_stage::work(std::span<stage_item* const> items, const attachmen
     for (std::size_t i = 0; i < items.size() && answer == status::ok; ++i) write(*items[i], shares_of(i));
     for (keyed_state* one : unused_) states_.erase(*one);
     unused_.clear();
+    if (has_stopped_early_) shares_.clear();
     document_.shrink();
     if (const std::size_t gone = states_.trim(); gone != 0 && !with.store) {
         with.count("aggregate.forgotten", gone);

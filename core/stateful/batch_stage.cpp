@@ -35,7 +35,9 @@ message stage_item::changed() {
 }
 
 batch_stage::batch_stage(std::string name, const instance_context& context)
-    : clock_(context.clock), log_(context.log, std::move(name), context.route, context.path), expected_(0, 4 * context.byte_budget) {}
+    : clock_(context.clock), log_(context.log, std::move(name), context.route, context.path),
+      max_result_bytes_(context.byte_budget ? context.byte_budget / (context.send_window + 2) : UINT64_MAX),
+      expected_(0, 4 * context.byte_budget) {}
 
 std::vector<stage_item> batch_stage::items_of(const message_list& all) {
     std::vector<stage_item> out(all.count);
@@ -44,6 +46,7 @@ std::vector<stage_item> batch_stage::items_of(const message_list& all) {
 }
 
 errand batch_stage::apply(std::vector<stage_item>& all, const attachments& with, cancellation& by) {
+    has_stopped_early_ = false;
     std::vector<stage_item*> open;
     for (stage_item& one : all) {
         if (one.what != verdict::untried && one.what != verdict::again) continue;

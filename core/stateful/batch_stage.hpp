@@ -41,6 +41,8 @@ public:
     [[nodiscard]] static std::vector<stage_item> items_of(const message_list& all);
     // Works on those that are untried, or to be tried again.
     errand apply(std::vector<stage_item>& all, const attachments& with, cancellation& by);
+    // The last apply left the end of its batch untried, because the results had used up the batch's share of the route's byte budget.
+    [[nodiscard]] bool has_stopped_early() const noexcept { return has_stopped_early_; }
     // It went on, and has failed there. When it comes again it gets the same change: it is not counted, or asked for, a second time.
     void expect_again(const stage_item& one);
 
@@ -49,6 +51,8 @@ protected:
 
     timers& clock_;
     stage_log log_;
+    const std::uint64_t max_result_bytes_;  // that one apply may add to its batch; the first message is always processed
+    bool has_stopped_early_ = false;
 
 private:
     lru_map<stage_change> expected_;

@@ -19,6 +19,7 @@ private:
     struct changed_batch : given_batch {
         taken_ptr from;
         std::vector<stage_item> items;
+        std::uint32_t first = 0;             // the index in `from` of the first item
         std::vector<std::uint32_t> indexes;  // of those that go on
     };
 
@@ -34,12 +35,24 @@ private:
             }
             const status answer = co_await apply_to(next_->items);
             if (answer != status::ok) co_return status::cancelled;
-            sort_out(*next_);
-            if (auto batch = std::move(next_); !batch->messages.empty()) co_return give(c, std::move(batch));
+            auto batch = std::move(next_);
+            if (stage_->has_stopped_early()) next_ = split_off_untried(*batch);
+            sort_out(*batch);
+            if (!batch->messages.empty()) co_return give(c, std::move(batch));
         }
     }
     bool has_messages() const override { return next_ != nullptr; }
     void give_back() override { next_.reset(); }
+
+    static std::unique_ptr<changed_batch> split_off_untried(changed_batch& batch) {
+        const auto untried = std::ranges::find(batch.items, verdict::untried, &stage_item::what);
+        auto rest = std::make_unique<changed_batch>();
+        rest->from = batch.from;
+        rest->first = batch.first + static_cast<std::uint32_t>(untried - batch.items.begin());
+        rest->items.assign(std::make_move_iterator(untried), std::make_move_iterator(batch.items.end()));
+        batch.items.erase(untried, batch.items.end());
+        return rest;
+    }
 
     // Where nothing may overtake what has failed, that is tried again in its place.
     errand apply_to(std::vector<stage_item>& items) {
@@ -61,10 +74,10 @@ private:
             stage_item& one = batch.items[i];
             switch (one.what) {
                 case verdict::goes_on: batch.messages.push_back(one.changed()), batch.indexes.push_back(i); break;
-                case verdict::untried: below.add(batch.from, i, disposition::nack, put_off); break;
-                case verdict::again: below.add(batch.from, i, disposition::nack, one.why); break;
-                case verdict::refused: below.add(batch.from, i, disposition::reject, one.why); break;
-                case verdict::discarded: below.add(batch.from, i, disposition::ack, "discarded"); break;
+                case verdict::untried: below.add(batch.from, batch.first + i, disposition::nack, put_off); break;
+                case verdict::again: below.add(batch.from, batch.first + i, disposition::nack, one.why); break;
+                case verdict::refused: below.add(batch.from, batch.first + i, disposition::reject, one.why); break;
+                case verdict::discarded: below.add(batch.from, batch.first + i, disposition::ack, "discarded"); break;
             }
         }
         pass_on(std::move(below));
@@ -75,7 +88,7 @@ private:
         settlements below;
         for (const settle_entry& e : entries) {
             if (e.what == disposition::nack) stage_->expect_again(of.items[of.indexes[e.index]]);
-            below.add(of.from, of.indexes[e.index], e);
+            below.add(of.from, of.first + of.indexes[e.index], e);
         }
         pass_on(std::move(below));
     }

@@ -32,6 +32,7 @@ private:
         cancellation by;
         alarm_clock turn;
         std::vector<stage_item> items;
+        std::uint32_t begin = 0, end = 0;  // the items of the present part
         std::vector<message> onward;
         std::vector<std::uint32_t> indexes;  // of those
         std::vector<outcome> came;
@@ -51,15 +52,35 @@ private:
         sends_.push_back(&s);
         queue_.push_back(&s);
         while (queue_.front() != &s && !s.by.is_requested) co_await s.turn.until(UINT64_MAX, &s.by);
-        if (!s.by.is_requested && !s.is_behind_failure) co_await stage_->apply(s.items, with_, s.by);
-        sort_out(s);
-        s.started(s.by.is_requested ? status::cancelled : s.onward.empty() && !c.messages.empty() ? status::ok : inner_.send(s));
-        std::erase(queue_, &s);
-        if (!queue_.empty()) queue_.front()->turn.ring();
-        const status answer = co_await s.ended(inner_, s.by);
-        collect(s);
+        status answer = status::ok;
+        // Large results are sent in parts, and the next part is not computed before the last one is freed.
+        for (bool has_more = true; has_more;) {
+            const bool applies = answer == status::ok && !s.by.is_requested && !s.is_behind_failure;
+            if (applies) co_await stage_->apply(s.items, with_, s.by);
+            has_more = applies && stage_->has_stopped_early();
+            begin_part(s, has_more);
+            sort_out(s);
+            s.started(s.by.is_requested ? status::cancelled : s.onward.empty() && !c.messages.empty() ? answer : inner_.send(s));
+            if (!has_more) {
+                std::erase(queue_, &s);
+                if (!queue_.empty()) queue_.front()->turn.ring();
+            }
+            answer = co_await s.ended(inner_, s.by);
+            collect(s);
+        }
         std::erase(sends_, &s);
         co_return answer;
+    }
+
+    static void begin_part(staged_send& s, bool has_more) {
+        s.begin = s.end;
+        s.end = static_cast<std::uint32_t>(s.items.size());
+        for (std::uint32_t i = s.begin; has_more && i < s.end; ++i)
+            if (s.items[i].what == verdict::untried) s.end = i;
+        s.onward.clear();
+        s.indexes.clear();
+        s.came.clear();
+        s.texts.clear();
     }
 
     void hold_back_from(staged_send& s) {
@@ -68,7 +89,7 @@ private:
     }
 
     void sort_out(staged_send& s) {
-        for (std::uint32_t i = 0; i < s.items.size() && !s.is_behind_failure; ++i) {
+        for (std::uint32_t i = s.begin; i < s.end && !s.is_behind_failure; ++i) {
             stage_item& one = s.items[i];
             outcome& told = s.upper.outcomes[i];
             switch (one.what) {
@@ -93,11 +114,13 @@ private:
         for (std::size_t k = 0; k < s.came.size(); ++k) s.upper.outcomes[s.indexes[k]] = s.came[k];
         s.texts.each(
             [&](std::uint32_t k, std::string_view text) { s.upper.texts.set(k < s.indexes.size() ? s.indexes[k] : whole_call, text); });
-        for (std::uint32_t i = 0; i < s.items.size(); ++i) {
+        for (std::uint32_t i = s.begin; i < s.end; ++i) {
             const send_result became = s.upper.outcomes[i].sent();
-            if (became == send_result::done || became == send_result::refused) continue;
-            hold_back_from(s);
-            if (s.items[i].what == verdict::goes_on) stage_->expect_again(s.items[i]);
+            if (became != send_result::done && became != send_result::refused) {
+                hold_back_from(s);
+                if (s.items[i].what == verdict::goes_on) stage_->expect_again(s.items[i]);
+            }
+            if (s.end != s.items.size()) s.items[i] = {{}, verdict::discarded};  // frees the result; the stage skips it from now on
         }
     }
 

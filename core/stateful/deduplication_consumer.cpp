@@ -29,6 +29,15 @@ std::optional<owned_message> reply_to(const message& request, std::string_view s
     return owned_message{message{request.id, 0, 0, 0, stored[0] == ':' ? buffer_of(stored.substr(1 + size)) : buffer{}, metadata.get()}};
 }
 
+// Release 0.1.0 derived the id of a log record from its position alone. An id now has a hash of the record's time in bytes 8 to 10
+// (position_ids in the SDK). Returns the key under which that release stored the same record; empty for any other key.
+std::string former_key(std::string_view key) {
+    constexpr std::size_t hash_at = 9;
+    constexpr std::string_view no_hash{"\0\0\0", 3};
+    if (key.size() != 17 || !key.starts_with("\xffmq") || key.substr(hash_at, no_hash.size()) == no_hash) return {};
+    return std::string{key}.replace(hash_at, no_hash.size(), no_hash);
+}
+
 bool has_succeeded(const settle_entry& e) noexcept {
     return e.what != disposition::nack && e.what != disposition::reject && std::string_view{e.reason} != "dead_lettered";
 }
@@ -51,7 +60,8 @@ errand deduplication_consumer::fill(receive_call& c) {
             if (!from) co_return answer;
             admit(std::move(from));
         }
-        const status answer = co_await reserve();
+        status answer = co_await drop_by_former_keys();
+        if (answer == status::ok) answer = co_await reserve();
         if (answer == status::retry) {
             co_await make_way();
             if (!pauses) pauses.emplace(2'000'000, 200'000'000);
@@ -94,6 +104,31 @@ void deduplication_consumer::admit(taken_ptr from) {
     if (!renewing_ || renewing_->has_ended()) renewing_.emplace(renew());
 }
 
+errand deduplication_consumer::drop_by_former_keys() {
+    std::deque<std::string> keys;
+    std::vector<keyed_claim**> asked;
+    store_batch values;
+    for (keyed_claim*& one : next_->claims)
+        if (std::string key = one->second.lease == 0 ? former_key(one->first) : ""; !key.empty())
+            values.get(keys.emplace_back(std::move(key))), asked.push_back(&one);
+    if (asked.empty()) co_return status::ok;
+    const status answer = co_await values.apply(*with_.store, reading_);
+    if (answer != status::ok) co_return answer;
+    settlements duplicates;
+    for (std::size_t i = 0; i < asked.size(); ++i)
+        if (values.is_ok(i) && values.value(i) != leased) drop_known(*asked[i], std::move(values.value(i)), duplicates);
+    std::erase(next_->claims, nullptr);
+    pass_on(std::move(duplicates));
+    co_return status::ok;
+}
+
+void deduplication_consumer::drop_known(keyed_claim*& known, std::string stored, settlements& into) {
+    keyed_claim& one = *std::exchange(known, nullptr);
+    one.second.value = std::move(stored);
+    one.second.copies.push_back({next_->from, one.second.index});
+    drop_copies(one, into);
+}
+
 errand deduplication_consumer::reserve() {
     std::vector<keyed_claim**> asked, known;
     store_batch leases, values;
@@ -120,10 +155,7 @@ errand deduplication_consumer::reserve() {
             answer = status::retry;
             continue;
         }
-        keyed_claim& one = *std::exchange(*known[i], nullptr);
-        one.second.value = std::move(values.value(i));
-        one.second.copies.push_back({next_->from, one.second.index});
-        drop_copies(one, duplicates);
+        drop_known(*known[i], std::move(values.value(i)), duplicates);
     }
     std::erase(next_->claims, nullptr);
     pass_on(std::move(duplicates));

@@ -47,6 +47,8 @@ private:
 
     [[nodiscard]] std::string key_of(const message& m);
     void admit(taken_ptr from);
+    errand drop_by_former_keys();
+    void drop_known(keyed_claim*& known, std::string stored, settlements& into);
     // retry: others have leases on keys of next_.
     errand reserve();
     errand make_way();

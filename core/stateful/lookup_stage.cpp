@@ -16,20 +16,38 @@ errand lookup_stage::work(std::span<stage_item* const> given, const attachments&
     std::vector<stage_item*> items;
     std::ranges::copy_if(given, std::back_inserter(items), [this](stage_item* one) { return has_room(*one); });
     std::vector<inquiry> inquiries(rules_.entries.size());
-    std::vector<errand> under_way;
     for (std::size_t e = 0; e < inquiries.size(); ++e) {
         inquiries[e].by.is_requested = by.is_requested;
         prepare(inquiries[e], rules_.entries[e], items);
-        under_way.push_back(ask(inquiries[e], rules_.entries[e], with));
     }
-    by.ends_wait = [&inquiries] {
-        for (inquiry& one : inquiries) one.by.request();
-    };
-    for (errand& one : under_way) co_await one;
-    by.ends_wait = nullptr;
-    for (std::size_t i = 0; i < items.size(); ++i) enrich(*items[i], i, inquiries);
+    std::uint64_t bytes = 0;
+    for (std::size_t begin = 0; begin < items.size() && !has_stopped_early_;) {
+        const std::size_t end = std::min(items.size(), begin + window());
+        std::vector<errand> under_way;
+        for (std::size_t e = 0; e < inquiries.size(); ++e) under_way.push_back(ask(inquiries[e], end, rules_.entries[e], with));
+        by.ends_wait = [&inquiries] {
+            for (inquiry& one : inquiries) one.by.request();
+        };
+        for (errand& one : under_way) co_await one;
+        by.ends_wait = nullptr;
+        largest_result_ = 1;
+        for (; begin < end; ++begin) {
+            enrich(*items[begin], begin, inquiries);
+            const std::size_t size = items[begin]->change.payload ? items[begin]->change.payload->size() : 0;
+            const std::uint64_t added = size - std::min<std::size_t>(size, items[begin]->given.payload.size);
+            largest_result_ = std::max(largest_result_, added);
+            bytes += added;
+        }
+        has_stopped_early_ = bytes >= max_result_bytes_ && end < items.size();
+    }
     document_.shrink();
     co_return status::ok;
+}
+
+// How many messages are looked up before the size of their results is checked. It starts small, since no size is known yet.
+std::size_t lookup_stage::window() const noexcept {
+    constexpr std::uint64_t first_window = 16, max_window = 1 << 20;
+    return largest_result_ == 0 ? first_window : std::clamp<std::uint64_t>(max_result_bytes_ / largest_result_, 1, max_window);
 }
 
 // Nobody is asked about a message that cannot take the answer.
@@ -78,11 +96,13 @@ void lookup_stage::prepare(inquiry& all, const lookup_entry& entry, std::span<st
     }
 }
 
-errand lookup_stage::ask(inquiry& all, const lookup_entry& entry, const attachments& with) {
+// Asks the open questions of the first `items` messages.
+errand lookup_stage::ask(inquiry& all, std::size_t items, const lookup_entry& entry, const attachments& with) {
+    const std::size_t end = std::ranges::max(std::span{all.of_item}.first(items)) + 1;
     for (std::size_t first = 0; !all.by.is_requested;) {
-        while (first < all.questions.size() && all.questions[first].what != verdict::untried) ++first;
+        while (first < end && all.questions[first].what != verdict::untried) ++first;
         asking now;
-        for (std::size_t next = first; next < all.questions.size() && now.sent.size() < entry.at_once; ++next)
+        for (std::size_t next = first; next < end && now.sent.size() < entry.at_once; ++next)
             if (question& one = all.questions[next]; one.what == verdict::untried)
                 now.questions.push_back(&one), now.sent.push_back(one.asked.get());
         if (now.sent.empty()) break;

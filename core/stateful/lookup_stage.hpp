@@ -51,12 +51,14 @@ private:
     [[nodiscard]] bool has_room(stage_item& item);
     [[nodiscard]] question question_about(const message& m, const lookup_entry& entry);
     void prepare(inquiry& all, const lookup_entry& entry, std::span<stage_item* const> items);
-    errand ask(inquiry& all, const lookup_entry& entry, const attachments& with);
+    [[nodiscard]] std::size_t window() const noexcept;
+    errand ask(inquiry& all, std::size_t items, const lookup_entry& entry, const attachments& with);
     void take_outcomes(const asking& of, bool is_cancelled, const lookup_entry& entry);
     void enrich(stage_item& item, std::size_t number, const std::vector<inquiry>& inquiries);
 
     const lookup_rules rules_;
     lru_map<cached> cache_;
+    std::uint64_t largest_result_ = 0;  // of the last window; 0: none yet
     templates::renderer renderer_;
     expressions::json_document document_;
 };

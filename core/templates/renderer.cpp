@@ -5,6 +5,7 @@
 #include "core/templates/text_forms.hpp"
 
 #include <simdjson.h>
+#include <algorithm>
 
 #include <charconv>
 #include <chrono>
@@ -68,10 +69,7 @@ struct renderer::task {
 
 renderer::renderer() : renderer(&system_clock_ns) {}
 
-renderer::renderer(wall_clock clock) : clock_(clock), memory_(most_memory) {
-    std::random_device device;
-    random_ = std::uint64_t{device()} << 32 | device();
-}
+renderer::renderer(wall_clock clock) : clock_(clock), random_(random_seed()), memory_(most_memory) {}
 
 rendering renderer::append(std::string& to, const text_template& from, const message& of) {
     const template_code& code = from.internal();
@@ -205,6 +203,13 @@ void renderer::put(task& t, const template_part& part, std::string_view text, bo
         if (text.find_first_of(std::string_view{"/\0", 2}) != std::string_view::npos)
             return t.lacks(lack::file_name, "it has a / or a U+0000");
         if (t.name_part == task::no_part) t.name_part = t.part;
+    }
+    if (t.code.is_destination) {
+        const bool takes_separators = part.through == token_filter::raw || t.code.parts.size() == 1;
+        if (text.empty() || (t.to.size() == t.begin && text.front() == '$') ||
+            std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }) ||
+            (!takes_separators && text.find_first_of(t.code.separators) != std::string_view::npos))
+            return t.lacks(lack::value, "it is not valid in the name of a destination");
     }
     const bool escapes = t.code.escapes_json && !is_plain && part.through == token_filter::none;
     if (!t.has_room(escapes ? escaped_size(text) : text.size())) return;

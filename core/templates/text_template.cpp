@@ -14,12 +14,23 @@ bool text_template::reads_message() const noexcept { return code_->reads_message
 bool text_template::generates() const noexcept { return code_->generates; }
 
 expressions::outcome<text_template> compile(std::string_view source, escaping how) {
-    if (source.size() > longest_template)
-        return expressions::mistake{0, 1, "the template is longer than " + std::to_string(longest_template >> 20) + " MiB"};
     auto made = std::make_shared<template_code>();
-    made->source = source;
     made->escapes_json = how == escaping::json;
     made->is_path = how == escaping::path;
+    return text_template::parse(source, std::move(made));
+}
+
+expressions::outcome<text_template> compile_destination(std::string_view source, std::string_view separators) {
+    auto made = std::make_shared<template_code>();
+    made->is_destination = true;
+    made->separators = separators;
+    return text_template::parse(source, std::move(made));
+}
+
+expressions::outcome<text_template> text_template::parse(std::string_view source, std::shared_ptr<template_code> made) {
+    if (source.size() > longest_template)
+        return expressions::mistake{0, 1, "the template is longer than " + std::to_string(longest_template >> 20) + " MiB"};
+    made->source = source;
     try {
         template_parser{*made}.run();
     } catch (const expressions::mistake& why) { return why; }

@@ -40,11 +40,16 @@ public:
 
 private:
     explicit text_template(std::shared_ptr<const template_code> c) noexcept : code_(std::move(c)) {}
+    static expressions::outcome<text_template> parse(std::string_view source, std::shared_ptr<template_code> made);
     friend expressions::outcome<text_template> compile(std::string_view source, escaping how);
+    friend expressions::outcome<text_template> compile_destination(std::string_view source, std::string_view separators);
     std::shared_ptr<const template_code> code_;
 };
 
 // Everything that can be known without a message is checked here; `${env:…}` is what the environment says now.
 [[nodiscard]] expressions::outcome<text_template> compile(std::string_view source, escaping how = escaping::none);
+// For the name of a topic or queue. A token has no value if its text is empty, has a control character, or would begin the name with `$`.
+// Nor may the text contain one of `separators`, unless the token has the filter `raw` or is the whole template.
+[[nodiscard]] expressions::outcome<text_template> compile_destination(std::string_view source, std::string_view separators);
 
 }  // namespace mqb::core::templates

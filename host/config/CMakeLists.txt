@@ -1,5 +1,6 @@
 # config: reads, checks and plans route files. Knows core and the keys of the contract.
 add_library(mqb_config STATIC
+    cycles.cpp
     document.cpp
     dotenv.cpp
     endpoint_planner.cpp
@@ -11,6 +12,7 @@ add_library(mqb_config STATIC
     json_reader.cpp
     json_schema.cpp
     near_match.cpp
+    option_warnings.cpp
     order_key.cpp
     overrides.cpp
     plan.cpp

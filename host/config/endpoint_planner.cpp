@@ -4,6 +4,7 @@
 #include "core/handlers/handler_stage.hpp"
 #include "core/route/route_chain.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/option_warnings.hpp"
 #include "host/config/store_shape.hpp"
 
 #include <algorithm>
@@ -71,6 +72,8 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     allows_faults_ = route.definition.allows_faults;
     count_ = 0;
     stores_.clear();
+    deduplications_.clear();
+    accepts_loss_ = std::ranges::count(route.options.require, "at_most_once", &requirement::what) != 0;
     out_ = {};
     answered input = plan(route.input, core::consumer_side, {}, 0);
     answered output = plan(route.output, core::publisher_side, {}, 0);
@@ -142,6 +145,7 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
         inside nested = plan_nested(checks_.take_nested(), which, open, depth);
         if (may_ask(before)) add_link(what, path + '.' + what.type, factory->promise_over(out.definition.config, which, nested), out.chain);
         out.definition.nested = std::move(nested.definitions);
+        note_address(what, factory->schema(), out, which);
         // Who promises no answers keeps those of its endpoints to itself.
         if (factory->only_responds())
             out.responses.push_back({what.at, what.path});
@@ -186,6 +190,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         note_uses(what, which);
         if (!wanted_) tell_all(what, factory->mistakes(made.config), may_ask(before));
         made.nested = plan_nested(checks_.take_nested(), which, open, depth, factory->asks() ? owner::asks : owner::puts_aside).definitions;
+        if (may_ask(before)) refuse_shared_keys(what, made);
         // Where nobody can say what it stands on, it stands on everything that there is: its own mistakes are told all the same.
         const core::promises inner = into.chain.empty() ? everything() : into.chain.back().has;
         if (may_ask(before)) add_link(what, made.path + '.' + what.type, factory->promise(made.config, which, inner), into.chain);
@@ -319,7 +324,13 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     const std::size_t before = to_.error_count();
     const place where{what.at, what.path, which};
     std::string out = what.config ? checks_.check(*what.config, **schema, where) : checks_.defaults(**schema, where);
-    if (to_.error_count() != before) out_.is_complete = false;
+    const std::string secret_files = checks_.take_secret_files();
+    if (to_.error_count() != before) {
+        out_.is_complete = false;
+        return out;
+    }
+    if (what.config) warn_of_options(*what.config, **schema, where, accepts_loss_, to_);
+    if ((*schema)->rereads_secrets && !secret_files.empty()) out.insert(1, R"("x-mqb-secret-files":{)" + secret_files + "},");
     return out;
 }
 
@@ -333,6 +344,28 @@ core::result<std::shared_ptr<const schema>> endpoint_planner::schema_of(std::str
 void endpoint_planner::note_uses(const typed_config& what, core::side which) {
     for (exclusive_value& value : checks_.take_exclusive())
         if (is_enabled_ && !route_.empty()) uses_.push_back({std::move(value), what.type, which, route_});
+}
+
+// An output that responds is left out: a lookup in the collection that the route reads is no cycle.
+void endpoint_planner::note_address(const typed_config& what, std::string_view schema_text, const answered& endpoint, core::side which) {
+    if (wanted_ || !is_enabled_ || route_.empty() || endpoint.chain.empty()) return;
+    if (which == core::publisher_side && endpoint.chain.back().has.has(core::promises::responds)) return;
+    const auto schema = schema_of(schema_text);
+    auto address = schema ? address_of(**schema, endpoint.definition.config, route_) : std::nullopt;
+    if (!address) return;
+    address->which = which;
+    address->path = what.path;
+    address->at = what.at;
+    addresses_.push_back(std::move(*address));
+}
+
+// The second entry would wait for the lease that the first one holds on the same key.
+void endpoint_planner::refuse_shared_keys(const typed_config& what, const core::middleware_definition& made) {
+    if (made.type != "deduplication" || made.nested.empty()) return;
+    const entry* const key = what.config ? what.config->find("key") : nullptr;
+    const core::endpoint_definition& store = made.nested.front().endpoint;
+    const auto [first, is_new] = deduplications_.try_emplace(store.type + store.config + (key ? key->value->text : ""), what.path);
+    if (!is_new) to_.error(what.at, what.path, "has the same store, table and key as " + first->second + ": give each entry its own table");
 }
 
 // Whether a plugin may be asked about a configuration: nothing was wrong with it since there were `errors`.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/route.hpp"
+#include "host/config/cycles.hpp"
 #include "host/config/exclusive.hpp"
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
@@ -50,6 +51,7 @@ public:
     void plan_unused();
     // Of all routes so far.
     [[nodiscard]] const std::vector<exclusive_use>& exclusive_uses() const noexcept { return uses_; }
+    [[nodiscard]] const std::vector<endpoint_address>& addresses() const noexcept { return addresses_; }
 
 private:
     using reasons = std::map<std::string, std::string>;
@@ -90,6 +92,8 @@ private:
                        core::side which);
     core::result<std::shared_ptr<const schema>> schema_of(std::string_view text);
     void note_uses(const typed_config& what, core::side which);
+    void note_address(const typed_config& what, std::string_view schema_text, const answered& endpoint, core::side which);
+    void refuse_shared_keys(const typed_config& what, const core::middleware_definition& made);
     [[nodiscard]] bool may_ask(std::size_t errors) const;
     void add_link(const typed_config& what, std::string name, const core::result<core::promises>& answer, chain_promises& chain);
     // What is wrong with a configuration that is valid against its schema.
@@ -106,12 +110,15 @@ private:
     type_names* wanted_ = nullptr;
     std::map<std::string, core::result<std::shared_ptr<const schema>>, std::less<>> schemas_;
     std::vector<exclusive_use> uses_;
+    std::vector<endpoint_address> addresses_;
 
     // Of the route that is planned.
     std::string route_;
     std::string route_path_;
     bool is_enabled_ = true;
     bool allows_faults_ = true;
+    bool accepts_loss_ = false;
+    std::map<std::string, std::string> deduplications_;  // by store and key template: the path of the entry
     std::size_t count_ = 0;
     std::map<std::string, int> stores_;  // how many there are for each purpose
     planned_ends out_;

@@ -22,6 +22,12 @@ struct entry {
     node_ptr value;
 };
 
+// A part of a scalar's text that is the content of a file.
+struct file_span {
+    std::string path;
+    std::size_t offset = 0, size = 0;
+};
+
 struct node {
     shape what = shape::null;
     position at;
@@ -32,6 +38,7 @@ struct node {
     std::vector<entry> entries;  // in the order of the file, keys once
     std::uint64_t weight = 1;    // values in here, each alias counted as a copy
     std::uint32_t depth = 1;
+    std::vector<file_span> files = {};  // in the order of the text
 
     // Null if the map has no such key.
     [[nodiscard]] const entry* find(std::string_view key) const noexcept {

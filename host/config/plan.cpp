@@ -2,6 +2,7 @@
 
 #include "host/config/endpoint_planner.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace mqb::config {
@@ -54,6 +55,35 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     return out;
 }
 
+bool has_loop_guard(const core::endpoint_definition& endpoint) {
+    const auto is_guard = [](const core::middleware_definition& one) { return one.type == "echo_guard" || one.type == "hop_limit"; };
+    return std::ranges::any_of(endpoint.middlewares, is_guard);
+}
+
+// Warns of each cycle that no route guards, and gives its routes a hop limit.
+void limit_cycles(std::vector<endpoint_address> addresses, std::vector<planned_route>& routes, const known_types& types, findings& to) {
+    std::map<std::string, core::route_definition*> unguarded;
+    for (planned_route& route : routes)
+        if (!has_loop_guard(route.definition.input) && !has_loop_guard(route.definition.output))
+            unguarded.emplace(route.definition.name, &route.definition);
+    std::erase_if(addresses, [&](const endpoint_address& one) { return !unguarded.contains(one.route); });
+    for (const route_cycle& cycle : find_cycles(addresses)) {
+        std::string names;
+        for (const std::string& name : cycle.routes) {
+            names += (names.empty() ? "" : ", ") + name;
+            std::vector<core::middleware_definition>& middlewares = unguarded.at(name)->input.middlewares;
+            if (!types.middlewares.find("hop_limit")) continue;
+            core::middleware_definition& added = *middlewares.emplace(middlewares.begin());
+            added.type = "hop_limit";
+            added.config = "{}";
+            added.path = "input.hop_limit";
+        }
+        to.warning(cycle.output->at, cycle.output->path,
+                   (cycle.routes.size() == 1 ? "the route " + names + " feeds its own input" : "the routes " + names + " form a cycle") +
+                       ": add the middleware echo_guard to a two-way bridge, or hop_limit to an intended loop");
+    }
+}
+
 }  // namespace
 
 std::vector<planned_route> plan_routes(const route_set& set, const known_types& types, findings& to, std::vector<std::string>& secrets) {
@@ -63,6 +93,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
         for (const route_shape& route : file.routes) out.push_back(plan(route, each, types, to));
     each.plan_unused();
     refuse_shared(each.exclusive_uses(), to);
+    if (!to.has_errors()) limit_cycles(each.addresses(), out, types, to);
     return out;
 }
 

@@ -105,7 +105,10 @@ void read_requirements(const node& value, const place& where, route_options& out
         if (given->value->what == shape::scalar) out.require.push_back({given->value->text, given->at, path});
         for (const node_ptr& item : given->value->items) out.require.push_back({item->text, item->at, path});
     }
-    for (const requirement& r : out.require) definition.keep_order |= r.what == "ordered";
+    for (const requirement& r : out.require) {
+        definition.keep_order |= r.what == "ordered";
+        definition.requires_at_least_once |= r.what == "at_least_once" || r.what == "effectively_once";
+    }
 }
 
 void read_order(const node& value, const place& where, core::route_definition& definition, findings& to) {

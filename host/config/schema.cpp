@@ -85,6 +85,19 @@ void read_properties(const json::object& from, schema& to) {
     }
 }
 
+warning_rule read_warning(const json::object& from) {
+    warning_rule rule;
+    rule.text = text_of(from.at("text"));
+    if (const json::value* value = from.if_contains("is")) rule.equals = text_of(*value);
+    if (const json::value* value = from.if_contains("below")) rule.below = value->to_number<double>();
+    if (const json::value* value = from.if_contains("sides")) rule.sides = sides_of(*value);
+    if (const json::value* value = from.if_contains("without")) rule.without = texts_of(*value);
+    if (const json::value* value = from.if_contains("with"))
+        for (const auto& one : value->as_object()) rule.with.emplace_back(std::string{one.key()}, text_of(one.value()));
+    rule.is_about_loss = is_set(from, "loss");
+    return rule;
+}
+
 void read_extensions(const json::object& from, schema& to) {
     to.is_secret = is_set(from, "x-mqb-secret");
     to.is_size = is_set(from, "x-mqb-size");
@@ -100,6 +113,11 @@ void read_extensions(const json::object& from, schema& to) {
     if (const json::value* value = from.if_contains("x-mqb-uri-default")) to.uri_standard = text_of(*value);
     if (const json::value* sides = from.if_contains("x-mqb-sides")) to.sides = sides_of(*sides);
     if (const json::value* aliases = from.if_contains("x-mqb-aliases")) to.aliases = texts_of(*aliases);
+    if (const json::value* role = from.if_contains("x-mqb-address")) to.address = text_of(*role);
+    if (const json::value* value = from.if_contains("x-mqb-suggested")) to.suggested = text_of(*value);
+    if (const json::value* rules = from.if_contains("x-mqb-warnings"))
+        for (const json::value& one : rules->as_array()) to.warnings.push_back(read_warning(one.as_object()));
+    to.rereads_secrets = is_set(from, "x-mqb-secret-files");
 }
 
 schema read(const json::value& from) {

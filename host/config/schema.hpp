@@ -2,7 +2,7 @@
 //
 // Keywords: type, properties, required, default, description, enum, minimum, maximum, minLength, items, additionalProperties,
 // deprecated. Extensions: x-mqb-secret, x-mqb-aliases, x-mqb-uri, x-mqb-uri-default, x-mqb-size, x-mqb-template, x-mqb-endpoint, x-mqb-store,
-// x-mqb-sides, x-mqb-exclusive. Other keywords say nothing to us.
+// x-mqb-sides, x-mqb-exclusive, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files. Other keywords say nothing to us.
 #pragma once
 
 #include "core/result.hpp"
@@ -20,6 +20,17 @@ namespace mqb::config {
 enum json_type : std::uint32_t { is_null = 1, is_bool = 2, is_integer = 4, is_number = 8, is_string = 16, is_array = 32, is_object = 64 };
 
 struct property;
+
+// When an option that is set deserves a warning. All conditions that are present must hold.
+struct warning_rule {
+    std::string text;
+    std::optional<std::string> equals;
+    std::optional<double> below;
+    std::uint32_t sides = 3;
+    std::vector<std::pair<std::string, std::string>> with;  // sibling options and their values; "*" is any value
+    std::vector<std::string> without;                       // sibling options that are not set
+    bool is_about_loss = false;                             // silent if the route asks for at_most_once
+};
 
 struct schema {
     std::uint32_t types = 0;  // 0: anything
@@ -47,6 +58,10 @@ struct schema {
     std::optional<std::string> uri_standard;  // its value in a URI that gives none, where that is not `standard`
     std::uint32_t sides = 3;
     std::vector<std::string> aliases;
+    std::string address;  // the option's role in the address of an endpoint
+    std::vector<warning_rule> warnings;
+    std::optional<std::string> suggested;  // for a generated route
+    bool rereads_secrets = false;
 
     [[nodiscard]] bool takes(std::uint32_t type) const noexcept { return types == 0 || (types & type) != 0; }
     // By name or alias; null if there is none.

@@ -49,18 +49,35 @@ void collect_scalars(const node& value, std::vector<std::string>& into) {
     for (const entry& e : value.entries) collect_scalars(*e.value, into);
 }
 
-// scheme://user:password@host
+// scheme://user:password@host, for each URL of a list.
 void collect_password(std::string_view text, std::vector<std::string>& into) {
-    const std::size_t scheme = text.find("://");
-    if (scheme == std::string_view::npos) return;
-    std::string_view authority = text.substr(scheme + 3);
-    authority = authority.substr(0, authority.find_first_of("/?#"));
-    const std::size_t at = authority.rfind('@');
-    if (at == std::string_view::npos) return;
-    const std::string_view user = authority.substr(0, at);
-    const std::size_t colon = user.find(':');
-    const std::string_view password = colon == std::string_view::npos ? user : user.substr(colon + 1);
-    if (!password.empty()) into.emplace_back(password);
+    for (std::size_t scheme = text.find("://"); scheme != std::string_view::npos; scheme = text.find("://", scheme + 3)) {
+        std::string_view authority = text.substr(scheme + 3);
+        authority = authority.substr(0, authority.find_first_of("/?#"));
+        const std::size_t at = authority.rfind('@');
+        if (at == std::string_view::npos) continue;
+        const std::string_view user = authority.substr(0, at);
+        const std::size_t colon = user.find(':');
+        const std::string_view password = colon == std::string_view::npos ? user : user.substr(colon + 1);
+        if (!password.empty()) into.emplace_back(password);
+    }
+}
+
+std::string parts_json(const node& value) {
+    std::string parts;
+    std::size_t done = 0;
+    for (const file_span& file : value.files) {
+        append(parts, json_string(value.text.substr(done, file.offset - done)));
+        append(parts, '{' + member("file", json_string(file.path)) + '}');
+        done = file.offset + file.size;
+    }
+    return '[' + parts + ',' + json_string(value.text.substr(done)) + ']';
+}
+
+bool has_tokens(const std::string& text) {
+    if (text.find("${") == std::string::npos) return false;
+    const auto made = core::templates::compile(text);
+    return made && !made->is_constant();
 }
 
 std::string number_text(double number) {
@@ -198,6 +215,10 @@ std::string validation::array(const node& value, const schema& against, const pl
 
 std::string validation::scalar(const node& value, const schema& against, const place& where) {
     collect_password(value.text, secrets_);
+    if (!value.files.empty()) append(secret_files_, member(where.pointer, parts_json(value)));
+    const bool is_option = where.side != 3;  // of an endpoint or middleware, not of the route
+    if (is_option && !against.is_template && !value.is_secret && has_tokens(value.text))
+        to_.warning(value.at, where.path, "looks like a template, but this field is used as literal text");
     if (std::string fault = fault_in_name(value.text); !fault.empty() && (!against.uri.empty() || !against.exclusive.empty())) {
         to_.error(value.at, where.path, std::move(fault));
         return "null";

@@ -51,6 +51,8 @@ public:
     // What was met since the last take.
     [[nodiscard]] std::vector<nested_value> take_nested() { return std::exchange(nested_, {}); }
     [[nodiscard]] std::vector<exclusive_value> take_exclusive() { return std::exchange(exclusive_, {}); }
+    // JSON members: for each text with `${file:…}` in it, its pointer and an array of its parts, which are texts and {"file": path}.
+    [[nodiscard]] std::string take_secret_files() { return std::exchange(secret_files_, {}); }
 
 private:
     std::string object(const node& value, const schema& against, const place& where);
@@ -69,6 +71,7 @@ private:
     std::vector<std::string>& secrets_;
     std::vector<nested_value> nested_;
     std::vector<exclusive_value> exclusive_;
+    std::string secret_files_;
 };
 
 // Without a schema: plain words of JSON are what they are in JSON, everything else is text.

@@ -171,6 +171,8 @@ private:
         } else if (const auto own = own_.find(name); own != own_.end()) {
             found = own->second->text;
             into.is_secret |= own->second->is_secret;
+            if (!found.empty())
+                for (const file_span& one : own->second->files) into.files.push_back({one.path, into.text.size() + one.offset, one.size});
         } else if (!what.standard) {
             return fail(into, path, "the variable " + name + " is not set and has no default" + near(name));
         }
@@ -186,6 +188,7 @@ private:
         if (!at->second) return fail(into, path, at->second.error().text);
         into.is_quoted = true;
         into.is_secret = true;
+        into.files.push_back({name, into.text.size(), at->second->size()});
         return add(*at->second, into, path);
     }
 

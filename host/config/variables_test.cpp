@@ -86,7 +86,9 @@ TEST_CASE("what came out is never looked at again, and a dollar can be written")
     CHECK(user("'$${A}'", from) == R"({"user":"${A}"})");
     CHECK(user("'$$${A}'", from) == R"({"user":"$${B}"})");
     CHECK(user("'a$$b$'", from) == R"({"user":"a$b$"})");
-    CHECK(user("'$${payload:x} $$${payload:x} ${gen:uuid}'", from) == R"({"user":"${payload:x} $${payload:x} ${gen:uuid}"})");
+    const planned tokens = plan("r: {input: {login: {user: '$${payload:x} $$${payload:x} ${gen:uuid}'}}}", from);
+    CHECK(tokens.routes.at(0).definition.input.config == R"({"user":"${payload:x} $${payload:x} ${gen:uuid}"})");
+    CHECK(tokens.lines == lines{"f.yaml:1:27: warning: r.input.login.user: looks like a template, but this field is used as literal text"});
     CHECK(complaints("r: {input: {login: {user: '${A:-${B}}'}}}").at(0).ends_with("the default of a variable cannot hold another one"));
 }
 

@@ -8,6 +8,7 @@
 #include "host/loading/trust.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace mqb::loading {
@@ -232,6 +233,20 @@ core::result<void> plugin_catalogue::register_into(core::CustomEndpointFactory& 
     add(names.handlers, handlers, [this](const std::string& name) { return find_handler(name); });
     if (!faults.empty()) return core::failure{core::status::bad_config, std::move(faults)};
     return {};
+}
+
+std::vector<std::string> plugin_catalogue::clashes(const std::function<bool(const offer&)>& is_built_in) const {
+    std::vector<std::string> out;
+    std::map<std::string, std::string> first_files;
+    for (const candidate& c : files_)
+        for (const offer& o : c.is_usable() ? c.about.offers : std::vector<offer>{}) {
+            const std::string what = "the " + std::string{to_text(o.kind)} + " \"" + o.name + '"', file = c.found.file.string();
+            if (is_built_in(o))
+                out.push_back(what + " of " + file + " is not used, because the host has one of that name built in");
+            else if (const auto [first, is_new] = first_files.try_emplace(what, file); !is_new)
+                out.push_back(what + " is offered by two files: " + first->second + " and " + file + "; remove one of them");
+        }
+    return out;
 }
 
 std::vector<catalogue_entry> plugin_catalogue::list(bool verify) {

@@ -11,6 +11,7 @@
 
 #include <boost/assert/source_location.hpp>
 #include <boost/system/result.hpp>
+#include <functional>
 
 #include <cstdint>
 #include <filesystem>
@@ -76,6 +77,8 @@ public:
 
     // Every file, with its SHA-256. Files that nothing describes are described in a child process; with verify, all are.
     [[nodiscard]] std::vector<catalogue_entry> list(bool verify);
+    // One line for each name that two files offer, or that the host has built in. Knows only the files that have been described.
+    [[nodiscard]] std::vector<std::string> clashes(const std::function<bool(const offer&)>& is_built_in) const;
 
     // Opens the library that offers the name. The text of a failure names every file that was looked at and near matches.
     [[nodiscard]] lookup_result<core::endpoint_factory> find_endpoint(std::string_view name);

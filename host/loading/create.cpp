@@ -56,6 +56,8 @@ core::result<void> creation::prepare() {
     c.directory = text_of(context_.directory);
     c.children = mqb_list_of(children_.data(), static_cast<std::uint32_t>(children_.size()), sizeof(mqb_child));
     c.input_flags = context_.input_flags;
+    c.required_flags = context_.requires_at_least_once ? MQB_ACKNOWLEDGES : 0;
+    c.shutdown_timeout_ms = context_.shutdown_timeout_ms;
     c.made = nullptr;
     return {};
 }

@@ -21,8 +21,9 @@ using core::expressions::value;
 using templates_list = std::vector<core::templates::text_template>;
 
 struct template_field {
-    std::uint32_t place;    // in the document
-    std::string_view kind;  // "path", "json", "optional", or empty
+    std::uint32_t place;            // in the document
+    std::string_view kind;          // "path", "json", "optional", or empty
+    const json::value* separators;  // null: it names no destination
 };
 
 class search {
@@ -34,7 +35,7 @@ public:
         const json::object& s = schema.get_object();
         const value v = in_.at(place);
         if (const json::value* mark = s.if_contains("x-mqb-template"); mark && is_set(*mark) && v.is_text())
-            found.push_back({place, mark->is_string() ? mark->get_string().c_str() : ""});
+            found.push_back({place, mark->is_string() ? mark->get_string().c_str() : "", s.if_contains("x-mqb-separators")});
         if (const json::value* items = s.if_contains("items"); items && v.is_list())
             in_.each_element(place, [&](std::uint32_t item) { look(*items, item); });
         if (!v.is_object()) return;
@@ -97,7 +98,11 @@ core::result<prepared_config> prepare_templates(std::string_view schema, std::st
     for (const template_field& f : fields.found) {
         const std::string text = search::text_of(document.at(f.place));
         using core::templates::escaping;
-        auto made = core::templates::compile(text, f.kind == "path" ? escaping::path : f.kind == "json" ? escaping::json : escaping::none);
+        auto made = f.separators && f.separators->is_string()
+                        ? core::templates::compile_destination(text, f.separators->get_string().c_str())
+                        : core::templates::compile(text, f.kind == "path"   ? escaping::path
+                                                         : f.kind == "json" ? escaping::json
+                                                                            : escaping::none);
         if (!made) return core::failure{core::status::bad_config, made.error().text, core::expressions::excerpt(text, made.error())};
         const std::string_view raw = document.raw(f.place);
         const auto begin = static_cast<std::size_t>(raw.data() - config.data());

@@ -55,6 +55,15 @@ void add_built_in(config::known_types& to) {
     core::add_builtin(to.middlewares);
 }
 
+std::vector<std::string> name_clashes(const loading::plugin_catalogue& in) {
+    config::known_types built_in;
+    add_built_in(built_in);
+    return in.clashes([&](const loading::offer& one) {
+        return (one.kind == loading::offer_kind::endpoint && built_in.endpoints.find(one.name)) ||
+               (one.kind == loading::offer_kind::middleware && built_in.middlewares.find(one.name));
+    });
+}
+
 void look_up(const config::type_names& names, loading::plugin_catalogue& in, config::known_types& to) {
     for (const std::string& name : names.endpoints)
         look_up_one(name, to.endpoints, to.missing_endpoints, to.broken_endpoints, [&] { return in.find_endpoint(name); });

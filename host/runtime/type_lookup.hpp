@@ -20,5 +20,7 @@ struct plugin_options {
 void add_built_in(config::known_types& to);
 // Looks every name up; what is missing or broken is noted there.
 void look_up(const config::type_names& names, loading::plugin_catalogue& in, config::known_types& to);
+// Names that two plugin files offer, or a file and the host, as one line each.
+[[nodiscard]] std::vector<std::string> name_clashes(const loading::plugin_catalogue& in);
 
 }  // namespace mqb::host

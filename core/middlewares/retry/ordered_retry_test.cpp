@@ -83,19 +83,28 @@ TEST_CASE("when a message is given up, everything behind it goes back unsent, al
     CHECK(s.clock.next() == UINT64_MAX);
 }
 
-TEST_CASE("a message that ends uncertain, or that somebody below gave up, takes what is behind it back with it") {
-    for (const char ends : {'?', 'e'}) {
-        setting s;
-        named_send x{"ab"}, y{"c"};
-        s.retry->send(x);
-        s.retry->send(y);
-        s.inner.answer(std::string{ends} + "u");
-        s.inner.answer("u");
-        s.deliver();
-        CHECK(x.results() == std::string{ends} + "u");
-        CHECK(y.results() == "u");
-        CHECK(s.inner.log.size() == 2);
-    }
+TEST_CASE("a message that an inner middleware gave up takes what is behind it back with it") {
+    setting s;
+    named_send x{"ab"}, y{"c"};
+    s.retry->send(x);
+    s.retry->send(y);
+    s.inner.answer("eu");
+    s.inner.answer("u");
+    s.deliver();
+    CHECK(x.results() == "eu");
+    CHECK(y.results() == "u");
+    CHECK(s.inner.log.size() == 2);
+}
+
+TEST_CASE("an uncertain message is retried in its place") {
+    setting s;
+    named_send x{"ab"};
+    s.retry->send(x);
+    s.inner.answer("?u");
+    until_next(s.clock, s.box);
+    s.inner.answer("dd");
+    CHECK(x.results() == "d*d");
+    CHECK(s.inner.log == texts{"ab", "a2b"});
 }
 
 TEST_CASE("a refused message holds nobody up") {

@@ -13,7 +13,7 @@ std::string_view retry_factory::schema() const noexcept {
     "max_attempts": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 3, "description": "tries in all; 0 is 1"},
     "initial_interval_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 100, "description": "pause after the first try"},
     "max_interval_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 5000, "description": "the longest pause"},
-    "multiplier": {"type": "number", "minimum": 0, "default": 2.0, "description": "by which the pause grows with each try"},
+    "multiplier": {"type": "number", "minimum": 0, "default": 2.0, "x-mqb-warnings": [{"below": 1, "text": "is below 1, so each backoff is shorter than the one before"}], "description": "by which the pause grows with each try"},
     "jitter": {"type": "number", "minimum": 0, "maximum": 1, "default": 0.2, "description": "share of a pause by which it is longer or shorter, at random; 0: the pauses are exact"},
     "max_elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 0, "description": "no try starts so long after the first; 0: no limit"}
   },

@@ -11,7 +11,10 @@ namespace mqb::core {
 namespace {
 constexpr std::string_view attempt_key = "mq_bridge.retry.attempt";
 
-bool is_failing(const outcome& o) noexcept { return o.sent() == send_result::again && !(o.flags & exhausted); }
+// An uncertain outcome of a call that completed, such as a request that timed out, is a failed attempt too.
+bool is_failing(const outcome& o, status call) noexcept {
+    return (o.sent() == send_result::again || (o.sent() == send_result::uncertain && call == status::ok)) && !(o.flags & exhausted);
+}
 }  // namespace
 
 void retry_send::take(send_call& c, std::uint64_t number) {
@@ -113,7 +116,7 @@ bool retry_send::is_clean() const noexcept {
 bool retry_send::asks_for_more() const noexcept {
     if (!may_try_again()) return false;
     for (std::uint32_t k = 0; k < messages.count; ++k)
-        if (is_failing(upper->outcomes[upper_index(k)])) return true;
+        if (is_failing(upper->outcomes[upper_index(k)], came)) return true;
     return false;
 }
 
@@ -137,7 +140,7 @@ retry_send::verdict retry_send::judge(const retry_policy& policy, std::uint64_t 
     for (std::uint32_t k = 0; goes_on && k < messages.count; ++k) {
         const std::uint32_t i = upper_index(k);
         const outcome& o = upper->outcomes[i];
-        if (is_failing(o) || (rule == unsent::count && o.sent() == send_result::unsent)) {
+        if (is_failing(o, came) || (rule == unsent::count && o.sent() == send_result::unsent)) {
             failed(i, policy, now, jitter);
             behind = states_[i].waits ? states_[i].due : now;
             goes_again = true;
@@ -164,7 +167,8 @@ retry_send::verdict retry_send::judge(const retry_policy& policy, std::uint64_t 
 void retry_send::failed(std::uint32_t i, const retry_policy& policy, std::uint64_t now, jitter_source& jitter) {
     try_state& t = states_[i];
     if (t.tries++ == 0) t.first_at = sent_at_;
-    const outcome& o = upper->outcomes[i];
+    outcome& o = upper->outcomes[i];
+    if (o.sent() == send_result::uncertain) o.flags |= was_uncertain;
     const std::uint64_t asked = o.sent() == send_result::again ? o.number : 0;
     t.due = later(now, std::max(policy.pause(t.tries, jitter.next()), asked));
     t.waits = !policy.is_over(t.tries, t.first_at, t.due);

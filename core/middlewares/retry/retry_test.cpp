@@ -109,7 +109,7 @@ TEST_CASE("the messages of a batch that an ordered endpoint refused for now go a
     CHECK(x.results() == "ddddd");
 }
 
-TEST_CASE("only what was refused for now goes again, at whatever place of the batch, and keeps its place") {
+TEST_CASE("only what failed retryably or is uncertain is retried, at whatever place of the batch, and keeps its place") {
     const std::string classes = "dar?ef";
     for (const char first : classes)
         for (const char second : classes)
@@ -117,16 +117,15 @@ TEST_CASE("only what was refused for now goes again, at whatever place of the ba
                 setting s{exact};
                 const std::string letters{first, second, third};
                 s.inner.script = {letters};
-                const auto failed = std::ranges::count(letters, 'a');
+                const auto failed = std::ranges::count(letters, 'a') + std::ranges::count(letters, '?');
                 if (failed) s.inner.script.push_back(std::string(static_cast<std::size_t>(failed), 'd'));
                 named_send x{"abc"};
                 s.run(x);
-                std::string again, expected = letters;
-                for (std::size_t i = 0; i < 3; ++i)
-                    if (letters[i] == 'a') {
-                        ((again += static_cast<char>('a' + i)) += '2');
-                        expected[i] = 'd';
-                    }
+                std::string again, expected;
+                for (std::size_t i = 0; i < 3; ++i) {
+                    if (letters[i] == 'a' || letters[i] == '?') (again += static_cast<char>('a' + i)) += '2';
+                    expected += letters[i] == 'a' ? "d" : letters[i] == '?' ? "d*" : std::string{letters[i]};
+                }
                 CAPTURE(letters);
                 CHECK(x.results() == expected);
                 CHECK(s.inner.log == (failed ? texts{"abc", again} : texts{"abc"}));
@@ -143,10 +142,10 @@ TEST_CASE("what came back unsent behind a failed message goes with it, without h
     CHECK(s.inner.log == texts{"abcd", "b2cd", "b3cd", "c2d"});
     CHECK(s.inner.times == times{0, 1000, 3000, 4000});
     CHECK(x.results() == "dddd");
-    s.inner.script = {"?u"};
+    s.inner.script = {"eu"};
     named_send y{"ab"};
     s.run(y);
-    CHECK(y.results() == "?u");
+    CHECK(y.results() == "eu");
 }
 
 TEST_CASE("what stands behind a message that is given up goes at once") {

@@ -31,6 +31,12 @@ std::string replay_request(std::string_view route, const state::letter_filter& w
     return "{\"do\":\"replay\",\"route\":" + json_string(route) + ",\"filter\":" + state::to_config(which) + '}';
 }
 
+std::string host_requests::status() const {
+    std::vector<route_report> routes = all_.all_reports();
+    for (route_report& route : routes) route.warnings = log_.recent_warnings(route.name);
+    return status_json(host_, routes, clean_);
+}
+
 std::function<void()> host_requests::handle(std::string_view request, answer give) {
     const auto refuse = [&](const std::string& text) { give("{\"error\":" + json_string(clean_.clean(text)) + '}'); };
     boost::system::error_code failed;
@@ -39,7 +45,7 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     const json::object& asked = read.get_object();
     const std::string what = text_at(asked, "do");
     const std::string route = text_at(asked, "route");
-    if (what == "status") return all_.ask_lags([this, give] { give(status_json(host_, all_.all_reports(), clean_)); }), nullptr;
+    if (what == "status") return all_.ask_lags([this, give] { give(status()); }), nullptr;
     if (what == "replay") {
         const json::value* filter = asked.if_contains("filter");
         return replay(route, filter ? json::serialize(*filter) : "{}", give);

@@ -6,20 +6,24 @@
 #pragma once
 
 #include "host/cli/admin/server.hpp"
+#include "host/cli/logs/line_logger.hpp"
 #include "host/cli/routes/supervisor.hpp"
 
 namespace mqb::host::admin {
 
 class host_requests final : public requests {
 public:
-    host_requests(supervisor& all, const scrubber& clean, host_facts host) : all_(all), clean_(clean), host_(std::move(host)) {}
+    host_requests(supervisor& all, const scrubber& clean, line_logger& log, host_facts host)
+        : all_(all), clean_(clean), log_(log), host_(std::move(host)) {}
     std::function<void()> handle(std::string_view request, answer give) override;
 
 private:
+    [[nodiscard]] std::string status() const;
     std::function<void()> replay(const std::string& route, const std::string& filter, const answer& give);
 
     supervisor& all_;
     const scrubber& clean_;
+    line_logger& log_;
     const host_facts host_;
 };
 

@@ -10,6 +10,9 @@ namespace mqb::host {
 
 namespace {
 
+constexpr std::string_view peer_variables[] = {"MQ_BRIDGE_DRAIN_IDLE_TIMEOUT_MS", "MQ_BRIDGE_DRAIN_JOIN_TIMEOUT_MS",
+                                               "MQ_BRIDGE_KAFKA_PREFETCH", "MQ_BRIDGE_KAFKA_PREFETCH_BYTES"};
+
 // A file may be empty beside others; to run nothing at all and call it done would hide a file that was lost.
 void refuse_no_routes(const config::route_set& set, config::findings& to) {
     const auto has_none = [](const config::route_file& file) { return file.routes.empty(); };
@@ -39,6 +42,10 @@ loaded_routes load_routes(const std::vector<std::string>& names, plugin_options 
         look_up(unknown, catalogue, out.types);
     }
     out.warnings = catalogue.warnings();
+    for (std::string& text : name_clashes(catalogue)) out.warnings.push_back(std::move(text));
+    for (const auto& [name, value] : variables)
+        if (std::ranges::count(peer_variables, name) != 0)
+            out.warnings.push_back("the variable " + name + " tunes mq-bridge and has no effect here");
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
     return out;
 }

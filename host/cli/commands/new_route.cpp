@@ -12,6 +12,7 @@ namespace mqb::host {
 namespace {
 
 std::string starter_value(const config::property& field, const std::string& type, const std::string& name) {
+    if (field.what.suggested) return config::json_string(*field.what.suggested);
     if (field.what.standard) return *field.what.standard;
     if (!field.what.takes(config::is_string)) return "1";
     if (!field.what.choices.empty()) return config::json_string(field.what.choices.front());
@@ -22,7 +23,8 @@ std::string starter_value(const config::property& field, const std::string& type
 std::string starter_fields(const core::endpoint_factory& factory, config::schema of, const std::string& type, const std::string& name,
                            core::side which) {
     std::erase_if(of.properties, [&](const config::property& one) { return (one.what.sides & which) == 0 || one.what.is_deprecated; });
-    for (config::property& one : of.properties) one.is_required |= one.what.uri == "authority" || one.what.uri == "path";
+    for (config::property& one : of.properties)
+        one.is_required |= one.what.uri == "authority" || one.what.uri == "path" || one.what.suggested.has_value();
     // What a schema cannot say the plugin does: it names a field that it misses.
     for (bool has_grown = true; has_grown;) {
         std::string json;

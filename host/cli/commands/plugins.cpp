@@ -60,7 +60,9 @@ int list_plugins(const plugins_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     const std::vector<loading::catalogue_entry> all = catalogue.list(options.verify);
     for (const std::string& text : catalogue.warnings()) std::cerr << "warning: " << text << '\n';
-    bool is_good = true;
+    const std::vector<std::string> clashes = name_clashes(catalogue);
+    for (const std::string& text : clashes) std::cerr << "warning: " << text << '\n';
+    bool is_good = clashes.empty();
     for (const loading::catalogue_entry& e : all) is_good = is_good && e.state != loading::file_state::unusable;
     if (options.json) {
         std::cout << json(all);

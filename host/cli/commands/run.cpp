@@ -15,15 +15,15 @@ namespace {
 
 // Where an operator's requests come in.
 struct operator_door {
-    operator_door(supervisor& all, const scrubber& clean)
-        : requests(all, clean, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {}
+    operator_door(supervisor& all, const scrubber& clean, line_logger& log)
+        : requests(all, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {}
     admin::host_requests requests;
     std::unique_ptr<admin::server> server;
 };
 
 // Messages are worth more than the status: a file system without sockets is told and no more.
-std::shared_ptr<void> open_door(supervisor& all, const host_state& kept, const scrubber& clean, core::logger& log) {
-    auto out = std::make_shared<operator_door>(all, clean);
+std::shared_ptr<void> open_door(supervisor& all, const host_state& kept, const scrubber& clean, line_logger& log) {
+    auto out = std::make_shared<operator_door>(all, clean, log);
     auto opened = admin::server::open(all.control(), kept.directory.socket_file(), out->requests);
     if (!opened) {
         log.write(core::log_level::warning, "", "", opened.error().text + "; status, pause, resume and dlq replay cannot reach this host");

@@ -36,7 +36,8 @@ std::string age_at(const json::object& in, const char* key) {
 
 // These, and whatever else is not zero somewhere.
 constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
-constexpr std::array<std::string_view, 7> no_counters{"state", "since", "cause", "next_try", "lag", "in_flight_bytes", "counts"};
+constexpr std::array<std::string_view, 8> no_counters{"state", "since",           "cause",  "next_try",
+                                                      "lag",   "in_flight_bytes", "counts", "warnings"};
 
 std::vector<std::string> counters_to_show(const json::object& routes) {
     std::vector<std::string> out;
@@ -77,6 +78,9 @@ void print(const json::object& status) {
         const json::object& counts = object_at(of, "counts");
         for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
+        if (const json::value* warnings = of.if_contains("warnings"); warnings && warnings->is_array())
+            for (const json::value& text : warnings->get_array())
+                if (text.is_string()) causes += name + ": warning: " + harmless(text.get_string().c_str()) + '\n';
         if (text_at(of, "next_try") != "-") causes += name + ": tries again at " + text_at(of, "next_try") + '\n';
     }
     std::cout << aligned(rows, 2) << causes;

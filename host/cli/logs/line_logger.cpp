@@ -67,6 +67,7 @@ void line_logger::write_at(clock::time_point now, core::log_level level, std::st
         put(now, at->first, 1);
     } else {
         ++at->second.untold;
+        at->second.last = now;
     }
 }
 
@@ -82,10 +83,22 @@ void line_logger::tell_old(clock::time_point now) {
             at = recent_.erase(at);
         } else {
             put(now, at->first, at->second.untold);
-            at->second = {now, 0};
+            at->second = {now, 0, at->second.last};
             at = is_full ? recent_.erase(at) : std::next(at);
         }
     }
+}
+
+std::vector<std::string> line_logger::recent_warnings(std::string_view route, clock::time_point now) {
+    constexpr std::size_t max_warnings = 10;
+    std::vector<std::string> out;
+    std::lock_guard lock{mutex_};
+    auto at = recent_.lower_bound({core::log_level::warning, std::string{route}, {}, {}});
+    for (; at != recent_.end() && at->first.level == core::log_level::warning && at->first.route == route && out.size() < max_warnings;
+         ++at)
+        if (now - at->second.last < collapse_window)
+            out.push_back(at->first.endpoint + (at->first.endpoint.empty() ? "" : ": ") + at->first.text);
+    return out;
 }
 
 void line_logger::flush() noexcept {

@@ -10,6 +10,7 @@
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace mqb::host {
 
@@ -19,7 +20,7 @@ class line_logger final : public core::logger {
 public:
     using clock = std::chrono::system_clock;
     // The same event again within this time is counted, not written.
-    static constexpr auto collapse_window = std::chrono::seconds{10};
+    static constexpr auto collapse_window = std::chrono::seconds{60};
 
     explicit line_logger(int descriptor, core::log_level lowest = core::log_level::info, log_format format = log_format::human)
         : descriptor_(descriptor), lowest_(lowest), format_(format) {}
@@ -34,6 +35,8 @@ public:
     void write_at(clock::time_point now, core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text);
     // Writes what has been counted and not told.
     void flush() noexcept;
+    // The warnings of a route that occurred within the collapse window, at most ten.
+    [[nodiscard]] std::vector<std::string> recent_warnings(std::string_view route, clock::time_point now = clock::now());
 
 private:
     struct event {
@@ -44,6 +47,7 @@ private:
     struct repetition {
         clock::time_point since;  // of the last line
         std::uint64_t untold = 0;
+        clock::time_point last = since;
     };
     void put(clock::time_point now, const event& e, std::uint64_t times);
     [[nodiscard]] std::string line_of(clock::time_point now, const event& e, std::uint64_t times) const;

@@ -71,10 +71,22 @@ TEST_CASE("an event that repeats is counted and told later") {
     line_logger log{to.descriptor()};
     for (int i = 0; i < 5; ++i) log.write_at(noon + i * 1s, log_level::info, "r", "", "again");
     CHECK(to.text() == "2023-11-14T22:13:20.123Z info r: again\n");
-    log.write_at(noon + 11s, log_level::info, "r", "", "other");
-    CHECK(to.text() == "2023-11-14T22:13:31.123Z info r: again (4 times more)\n2023-11-14T22:13:31.123Z info r: other\n");
-    log.write_at(noon + 30s, log_level::info, "r", "", "again");
-    CHECK(to.text() == "2023-11-14T22:13:50.123Z info r: again\n");
+    log.write_at(noon + 59s, log_level::info, "r", "", "again");
+    CHECK(to.text() == "");
+    log.write_at(noon + 61s, log_level::info, "r", "", "other");
+    CHECK(to.text() == "2023-11-14T22:14:21.123Z info r: again (5 times more)\n2023-11-14T22:14:21.123Z info r: other\n");
+    log.write_at(noon + 130s, log_level::info, "r", "", "again");
+    CHECK(to.text() == "2023-11-14T22:15:30.123Z info r: again\n");
+}
+
+TEST_CASE("a warning is recent for a minute after it last occurred") {
+    reader to;
+    line_logger log{to.descriptor()};
+    for (const auto after : {0s, 50s}) log.write_at(noon + after, log_level::warning, "r", "input", "unreadable");
+    log.write_at(noon + 50s, log_level::warning, "other", "input", "elsewhere");
+    log.write_at(noon + 70s, log_level::info, "r", "input", "no warning");
+    CHECK(log.recent_warnings("r", noon + 100s) == std::vector<std::string>{"input: unreadable"});
+    CHECK(log.recent_warnings("r", noon + 111s).empty());
 }
 
 TEST_CASE("what was counted is told at the end") {

@@ -31,6 +31,7 @@ core::route_definition replay_of(const core::route_definition& route, state::let
     out.drain = true;
     out.on_error = core::error_policy::reject;
     out.dead_letters = {};
+    out.counts_source_deliveries = false;
     if (out.max_deliveries == 0) out.max_deliveries = most_presentations;
     return out;
 }

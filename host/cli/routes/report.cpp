@@ -138,7 +138,10 @@ std::string status_json(const host_facts& host, std::span<const route_report> ro
         out += (i == 0 ? "" : ",") + json_string(routes[i].name) + ":{\"state\":" + json_string(core::to_text(s.state)) +
                ",\"since\":" + time_or_null(s.since) + ",\"cause\":" + (s.cause.empty() ? "null" : json_string(clean.clean(s.cause))) +
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
-               ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s) + '}';
+               ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s);
+        std::string warnings;
+        for (const std::string& text : routes[i].warnings) warnings += (warnings.empty() ? "" : ",") + json_string(text);
+        out += warnings.empty() ? "}" : ",\"warnings\":[" + warnings + "]}";
     }
     return out + "}}";
 }

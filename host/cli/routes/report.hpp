@@ -14,6 +14,7 @@ namespace mqb::host {
 struct route_report {
     std::string name;
     core::route_snapshot snapshot;
+    std::vector<std::string> warnings = {};  // of the last minute; only in the status
 
     // Nothing is lost, left unsettled or miscounted.
     [[nodiscard]] bool is_clean() const noexcept;
@@ -28,7 +29,7 @@ struct host_facts {
 [[nodiscard]] std::string table(std::span<const route_report> routes, const scrubber& clean);
 [[nodiscard]] std::string summary_json(std::span<const route_report> routes, const scrubber& clean);
 // One line: {"host": {"pid","version","since"}, "routes": {NAME: {"state","since","cause","next_try","lag","in_flight_bytes" and the
-// counters}}}; times are RFC 3339 in UTC; null: there is none.
+// counters, and "warnings" if there are any}}}; times are RFC 3339 in UTC; null: there is none.
 [[nodiscard]] std::string status_json(const host_facts& host, std::span<const route_report> routes, const scrubber& clean);
 // The object of one route in the summary.
 [[nodiscard]] std::string summary_of(const route_report& route, const scrubber& clean);

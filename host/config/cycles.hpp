@@ -1,0 +1,35 @@
+// Finds routes that feed each other, by comparing the addresses of their inputs and outputs.
+#pragma once
+
+#include "core/nested.hpp"
+#include "host/config/finding.hpp"
+#include "host/config/schema.hpp"
+
+#include <string>
+#include <vector>
+
+namespace mqb::config {
+
+// Where one endpoint reads or writes, from the options that its schema marks with x-mqb-address.
+struct endpoint_address {
+    const schema* type = nullptr;  // the same for the aliases of a type
+    core::side which = core::consumer_side;
+    std::string route, path;
+    position at;
+    std::vector<std::string> servers, scopes, names;
+    std::string wildcards;  // the separator of levels, the wildcard for one level, and that for the rest
+    bool names_files = false;
+};
+
+// None if the schema marks no option. `config` is the validated JSON.
+[[nodiscard]] std::optional<endpoint_address> address_of(const schema& type, const std::string& config, const std::string& route);
+
+struct route_cycle {
+    std::vector<std::string> routes;  // sorted
+    const endpoint_address* output;   // one of those that close the cycle
+};
+
+// Each group of routes in which a message can return to a route that it has passed.
+[[nodiscard]] std::vector<route_cycle> find_cycles(const std::vector<endpoint_address>& all);
+
+}  // namespace mqb::config

@@ -1,0 +1,51 @@
+#include "host/config/option_warnings.hpp"
+
+#include "host/config/scalar.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+namespace mqb::config {
+
+namespace {
+
+// The value of an option as text, with a boolean in its JSON spelling. None: the route file does not set it.
+std::optional<std::string> given_value(const node& options, const schema& against, std::string_view name) {
+    const property* const wanted = against.find(name);
+    for (const entry& one : options.entries) {
+        if (!wanted || against.find(one.key) != wanted || one.value->what == shape::null) continue;
+        const auto flag = wanted->what.types == is_bool ? read_bool(one.value->text) : std::nullopt;
+        return flag ? *flag ? "true" : "false" : one.value->text;
+    }
+    return {};
+}
+
+bool applies(const warning_rule& rule, const std::string& value, const node& options, const schema& against) {
+    const auto has = [&](const auto& sibling) {
+        const auto given = given_value(options, against, sibling.first);
+        return given && (sibling.second == "*" || *given == sibling.second);
+    };
+    const auto lacks = [&](const std::string& sibling) { return !given_value(options, against, sibling); };
+    return value == rule.equals.value_or(value) && (!rule.below || std::strtod(value.c_str(), nullptr) < *rule.below) &&
+           std::ranges::all_of(rule.with, has) && std::ranges::all_of(rule.without, lacks);
+}
+
+}  // namespace
+
+void warn_of_options(const node& options, const schema& against, const place& where, bool accepts_loss, findings& to) {
+    for (const entry& one : options.entries) {
+        const property* const option = against.find(one.key);
+        const auto value = option && !option->what.warnings.empty() ? given_value(options, against, one.key) : std::nullopt;
+        if (!value) continue;
+        for (const warning_rule& rule : option->what.warnings) {
+            if ((rule.sides & where.side) == 0 || (rule.is_about_loss && accepts_loss) || !applies(rule, *value, options, against))
+                continue;
+            to.warning(one.at, joined(where.path, one.key),
+                       rule.is_about_loss
+                           ? "makes the route at most once: " + rule.text + ". Set required_delivery: at_most_once to accept that"
+                           : rule.text);
+        }
+    }
+}
+
+}  // namespace mqb::config

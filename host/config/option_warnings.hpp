@@ -1,0 +1,11 @@
+// Warnings about options that are valid but have no effect or weaken delivery, as their schemas declare them.
+#pragma once
+
+#include "host/config/validation.hpp"
+
+namespace mqb::config {
+
+// `options` is the map of one endpoint or middleware. `accepts_loss`: the route has `required_delivery: at_most_once`.
+void warn_of_options(const node& options, const schema& against, const place& where, bool accepts_loss, findings& to);
+
+}  // namespace mqb::config
