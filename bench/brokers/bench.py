@@ -3,7 +3,8 @@
 bare client. Medians of rounds that run in turn; wall time is that of the whole process.
 
 The floor of Kafka needs librdkafka 2.2: MQB_BENCH_RDKAFKA names a folder with one, for the floor alone. MQB_BENCH_PEERS names one with bento,
-mq-bridge-app and rdkafka_performance, which then run too, at their best known tuning. With --memory: the peak at two backlogs instead."""
+mq-bridge-app and rdkafka_performance, which then run too, at their best known tuning. With --memory: the peak at two backlogs instead.
+With --templated: an output with a template against one with a fixed destination."""
 import concurrent.futures
 import itertools
 import json
@@ -123,6 +124,18 @@ class Bench:
         self.compare("push -> pull, two processes", mqbridge=lambda: pair(pull, lambda: self.write("-", format="raw")),
                      floor=lambda: pair(lambda: self.loop("pull"), lambda: self.loop("push")))
 
+    def templated(self):
+        """A template over 100 destinations against a fixed one. The destinations exist after the first round."""
+        server, name = self.server, next(NAMES)
+        self.lines.write_text("".join(f'{{"to":{n % 100:2},"text":"{"x" * 180}"}}\n' for n in range(self.count)))
+        more = {"kafka": {"partitions": 1}, "nats": {"stream": name}}.get(server.type, {})
+
+        def write(suffix):
+            subject = {"subject": f"{name}.{suffix}"} if server.type == "nats" else {}
+            return lambda: self.write(f"{name}_{suffix}", **more, **subject)
+
+        self.compare(f"file -> {server.type}, 100 destinations", mqbridge=write("${payload:to}"), fixed=write("all"))
+
     def memory(self):
         """Of the first ten seconds at each backlog."""
         name = self.empty()
@@ -183,10 +196,13 @@ class Bench:
 
 if __name__ == "__main__":
     os.environ.update(MQB_KAFKA_HEAP="1g", MQB_TEST_BUILD=str(BIN.parent))
+    modes = {"--memory", "--templated"} & set(sys.argv)
     for kind in (*servers.ALL, servers.ZeroMq):
-        if kind.type in (set(sys.argv[2:]) - {"--memory"} or ("kafka nats amqp mqtt".split() if "--memory" in sys.argv else COUNTS)):
+        if kind.type in (set(sys.argv[2:]) - modes or ("kafka nats amqp mqtt".split() if modes else COUNTS)):
             with kind("set_tcp_nodelay true" if kind.type == "mqtt" else "") as running:
                 if "--memory" in sys.argv:
                     Bench(running, 1_000_000).memory()
+                elif "--templated" in sys.argv:
+                    Bench(running, COUNTS[kind.type]).templated()
                 else:
                     getattr(Bench, kind.type, Bench.hop)(Bench(running, COUNTS[kind.type]))

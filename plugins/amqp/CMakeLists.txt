@@ -9,4 +9,5 @@ pkg_check_modules(amqp_client QUIET IMPORTED_TARGET librabbitmq>=0.11 openssl)
 mqb_plugin_needs(amqp amqp_client_FOUND "rabbitmq-c 0.11 or later and OpenSSL (Debian: librabbitmq-dev, libssl-dev)")
 
 mqb_add_plugin(amqp LIBS PkgConfig::amqp_client
-    SOURCES config.cpp connection.cpp connection_frames.cpp consumer.cpp field.cpp plugin.cpp properties.cpp publisher.cpp)
+    SOURCES config.cpp connection.cpp connection_frames.cpp consumer.cpp field.cpp plugin.cpp properties.cpp publisher.cpp
+    replier.cpp stream_position.cpp topology.cpp)

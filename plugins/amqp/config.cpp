@@ -4,44 +4,63 @@
 
 namespace mqb::amqp {
 
-broker::url config::server() const {
-    const std::uint16_t port = tls.is_on() ? 5671 : 5672;
-    const broker::scheme schemes[] = {{"amqp", port}, {"amqps", 5671, true}, {"rabbitmq", port}, {"rabbitmqs", 5671, true}};
-    return {url, schemes};
-}
+namespace {
 
-int config::number_in_url(const std::string& name, int standard) const {
-    const auto all = server().parameters;
-    const int number = all.contains(name) ? broker::number_in<int>(all.at(name)).value_or(-1) : standard;
-    if (number < 0) throw sdk::bad_config("url: ", name, " has to be a number");
-    return number;
-}
-
-void config::check(std::uint32_t) const {
-    check_shared();
-    for (const auto& [name, value] : server().parameters) {
+void check_parameters(const broker::url& server) {
+    for (const auto& [name, value] : server.parameters) {
         if (name == "heartbeat" || name == "frame_max" || name == "channel_max" || name == "connection_timeout")
-            (void)number_in_url(name, 0);
+            (void)number_in_url(server, name, 0);
         else if (name != "auth_mechanism")
             throw sdk::bad_config("url: there is no parameter \"", name, '"');
         else if (value != "plain" && value != "external")
             throw sdk::bad_config("url: auth_mechanism is plain or external");
     }
+}
+
+}  // namespace
+
+std::vector<broker::url> config::servers() const {
+    const std::uint16_t port = tls.is_on() ? 5671 : 5672;
+    const broker::scheme schemes[] = {{"amqp", port}, {"amqps", 5671, true}, {"rabbitmq", port}, {"rabbitmqs", 5671, true}};
+    return broker::parse_servers(url, schemes);
+}
+
+int number_in_url(const broker::url& server, const std::string& name, int standard) {
+    const auto& all = server.parameters;
+    const int number = all.contains(name) ? broker::number_in<int>(all.at(name)).value_or(-1) : standard;
+    if (number < 0) throw sdk::bad_config("url: ", name, " has to be a number");
+    return number;
+}
+
+void config::check(std::uint32_t side) const {
+    check_shared();
+    std::ranges::for_each(servers(), check_parameters);
+    broker::check_name_field("queue", queue, side);
+    broker::check_name_field("exchange", exchange, side);
     if (queue.size() > 255 || exchange.size() > 255) throw sdk::bad_config("queue and exchange have at most 255 bytes");
+    if (routing_key && routing_key->size() > 255) throw sdk::bad_config("routing_key: has at most 255 bytes");
+    if (std::ranges::any_of(bindings, [](const std::string& key) { return key.size() > 255; }))
+        throw sdk::bad_config("bindings: a key has at most 255 bytes");
+    if ((binds() || exchange_type) && !exchange.is_set() && !subscribe_mode)
+        throw sdk::bad_config(binds() ? "bindings" : "exchange_type", ": needs exchange");
+    if (routing_key && queue.has_tokens()) throw sdk::bad_config("queue: cannot be a template when routing_key is set");
+    if (queue_arguments.contains("x-queue-type")) throw sdk::bad_config("queue_arguments: set queue_type instead of x-queue-type");
+    if (queue_type.value_or("classic") != "classic" && (no_persistence || subscribe_mode))
+        throw sdk::bad_config("queue_type: a ", *queue_type, " queue is durable: remove no_persistence and subscribe_mode");
+    if (start) (void)broker::start_position::parse(*start);
+    if (start && (queue_type ? queue_type != "stream" : !no_declare_queue)) throw sdk::bad_config("start: needs queue_type: stream");
 }
 
 config config::in_route(const sdk::context& made) const {
-    const broker::url said = server();
     config out = *this;
-    if (queue.empty()) out.queue = made.route();
-    if (subscribe_mode && exchange.empty()) out.exchange = out.queue;
-    if (!username) out.username = said.user;
-    if (!password) out.password = said.password;
-    out.tls.required = tls.required || said.has_tls;
-    out.connect_timeout_ms = number_in_url("connection_timeout", connect_timeout_ms);
+    if (!queue.is_set() && !routing_key) out.queue = made.route();
+    if (subscribe_mode && !exchange.is_set()) out.exchange = out.queue;
+    if (subscribe_mode && !exchange_type && !binds() && !routing_key) out.exchange_type = "fanout";
+    out.connect_timeout_ms = number_in_url(servers().front(), "connection_timeout", connect_timeout_ms);
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     out.check(made.side());
-    warn_of_risks(made.host(), said.address(), out.password && !out.tls.is_on());
+    for (const broker::url& server : servers())
+        warn_of_risks(made.host(), server.address(), (password || server.password) && !tls.is_on() && !server.has_tls);
     return out;
 }
 

@@ -1,54 +1,123 @@
 // config: what a route file may say about an amqp endpoint.
 #pragma once
 
+#include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/failover.hpp>
 #include <mqb/sdk/broker/settings.hpp>
-#include <mqb/sdk/broker/url.hpp>
+#include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/context.hpp>
 
 namespace mqb::amqp {
 
 namespace broker = sdk::broker;
 
+// Of a queue or a binding.
+using arguments = std::map<std::string, sdk::json_value>;
+
 struct config : broker::settings {
-    std::string url, queue, exchange;
-    bool subscribe_mode, no_persistence, no_declare_queue;
+    std::string url;
+    sdk::name_field queue, exchange;
+    std::optional<sdk::name_field> routing_key;
+    std::optional<std::string> exchange_type, queue_type, start;
+    std::vector<std::string> bindings;
+    arguments queue_arguments, binding_arguments;
+    bool subscribe_mode, no_persistence, no_declare_queue, mandatory;
     std::uint16_t prefetch_count;
+    std::uint32_t max_destinations;
 
     static constexpr auto options() {
         using sdk::option;
+        constexpr std::string_view scalar = R"("type":["string","integer","boolean"])";
+        constexpr std::string_view needs_declaring =
+            R"([{"with":{"no_declare_queue":"true"},"text":"has no effect with no_declare_queue: true"}])";
         return sdk::options(
                    option("url", &config::url)
                        .required()
                        .not_empty()
                        .uri_driver()
-                       .doc("`amqp[s]://user:password@host:port/vhost`, with `heartbeat` (10 s), `frame_max`, `connection_timeout` (ms), "
-                            "`auth_mechanism` (`plain`, `external`)."),
-                   option("queue", &config::queue).not_empty().doc("Unset: the name of the route. Of an output it is the routing key too."),
+                       .address("server")
+                       .doc("`amqp[s]://user:password@host:port/vhost`. Separate several servers with commas. The parameters are "
+                            "`heartbeat` (10 s), `frame_max`, `connection_timeout` (ms) and `auth_mechanism` (`plain` or `external`)."),
+                   option("queue", &config::queue)
+                       .not_empty()
+                       .destination(".*#")
+                       .address("name .*#")
+                       .doc("The queue; the default is the route's name. An output takes a template, and uses it as the routing key unless "
+                            "`routing_key` is set."),
                    option("exchange", &config::exchange)
                        .by_default("")
-                       .doc("Where an output publishes. It has to be there, and nothing is bound to it."),
+                       .destination()
+                       .address("scope")
+                       .warns(
+                           R"([{"sides":["consumer"],"without":["bindings","binding_arguments","subscribe_mode"],"text":"has no effect on an input without bindings; to bind the queue, add a list such as bindings: [order.#]"}])")
+                       .doc("The exchange that an output publishes to, or that `bindings` refer to. An output takes a template."),
+                   option("exchange_type", &config::exchange_type)
+                       .not_empty()
+                       .doc("Declares the exchange with this type, such as `topic`, `direct`, `fanout` or `headers`. Without it the "
+                            "exchange must exist."),
+                   option("routing_key", &config::routing_key)
+                       .destination(".*#")
+                       .publisher_only()
+                       .address("name .*#")
+                       .doc("The routing key, which may be a template. With it, the output declares a queue only if `queue` is set."),
+                   option("bindings", &config::bindings)
+                       .consumer_only()
+                       .address("name .*#")
+                       .doc("The binding keys with which the input binds its queue to `exchange`."),
+                   option("binding_arguments", &config::binding_arguments)
+                       .schema(scalar)
+                       .consumer_only()
+                       .doc("The arguments of the bindings, such as `x-match` and header values for a headers exchange."),
+                   option("queue_type", &config::queue_type)
+                       .value("classic")
+                       .value("quorum")
+                       .value("stream")
+                       .doc("The type of the queue. The default is the broker's."),
+                   option("queue_arguments", &config::queue_arguments)
+                       .schema(scalar)
+                       .warns(needs_declaring)
+                       .doc("The arguments with which the queue is declared, such as `x-dead-letter-exchange`."),
+                   option("start", &config::start)
+                       .consumer_only()
+                       .doc("Where the input starts in a stream when it has no stored position: `earliest` (the default), `latest`, an "
+                            "offset or an RFC 3339 time."),
                    option("subscribe_mode", &config::subscribe_mode)
                        .by_default(false)
-                       .doc("A fanout exchange, named by `exchange` or `queue`. Each input has a queue of its own, for as long as it is "
-                            "connected."),
+                       .warns(
+                           R"([{"is":"true","sides":["consumer"],"loss":true,"text":"the input's queue is deleted when its connection ends"}])")
+                       .doc("Broadcasts through an exchange, by default a fanout exchange named by `exchange` or `queue`. Each input has a "
+                            "temporary queue of its own."),
                    option("prefetch_count", &config::prefetch_count)
                        .by_default(100)
                        .at_least(1)
                        .consumer_only()
-                       .doc("Messages that are unacknowledged at once."),
-                   option("no_persistence", &config::no_persistence).by_default(false).doc("Queue and messages do not outlive the broker."),
+                       .doc("The maximum number of unacknowledged messages."),
+                   option("no_persistence", &config::no_persistence)
+                       .by_default(false)
+                       .doc("Declares a transient queue and publishes transient messages, which a broker restart loses."),
                    option("no_declare_queue", &config::no_declare_queue)
                        .by_default(false)
-                       .doc("Takes the queue as it is, with whatever arguments.")) +
+                       .doc("Uses the existing queue with whatever type and arguments it has."),
+                   option("mandatory", &config::mandatory)
+                       .by_default(true)
+                       .publisher_only()
+                       .warns(R"([{"is":"false","loss":true,"text":"the broker confirms messages that it routes to no queue"}])")
+                       .doc("Treats a message that no queue takes as failed. Turn it off for a delayed-message exchange, which returns "
+                            "every message."),
+                   broker::max_destinations_option(&config::max_destinations)) +
                settings::options();
     }
 
     // All throw bad_config.
     void check(std::uint32_t side) const;
-    broker::url server() const;
-    int number_in_url(const std::string& name, int standard) const;
-    // With what the URL and the route say; warns of risks.
+    std::vector<broker::url> servers() const;
+    // With the defaults that depend on the route; warns of risks.
     config in_route(const sdk::context& made) const;
+
+    bool binds() const noexcept { return !bindings.empty() || !binding_arguments.empty(); }
 };
+
+// Throws bad_config.
+int number_in_url(const broker::url& server, const std::string& name, int standard);
 
 }  // namespace mqb::amqp

@@ -12,7 +12,7 @@ timeval interval_of(int ms) { return {ms / 1000, ms % 1000 * 1000}; }
 
 }  // namespace
 
-amqp_socket_t* connection::tls_socket() {
+amqp_socket_t* connection::tls_socket(const std::string& host) {
     const broker::tls_settings& tls = config_.tls;
     amqp_socket_t* const made = amqp_ssl_socket_new(get());
     if (!made) throw std::bad_alloc();
@@ -20,7 +20,6 @@ amqp_socket_t* connection::tls_socket() {
     amqp_ssl_socket_set_verify_peer(made, !tls.accept_invalid_certs);
     // OpenSSL compares the name: the library knows no addresses in certificates.
     amqp_ssl_socket_set_verify_hostname(made, false);
-    const std::string host = config_.server().host;
     X509_VERIFY_PARAM* const wanted = SSL_CTX_get0_param(context);
     if (!X509_VERIFY_PARAM_set1_ip_asc(wanted, host.c_str()) && !X509_VERIFY_PARAM_set1_host(wanted, host.c_str(), 0))
         throw std::bad_alloc();
@@ -32,11 +31,19 @@ amqp_socket_t* connection::tls_socket() {
     return made;
 }
 
-void connection::open() {
+void connection::open(const connection* beside) {
     config_.check_files();
-    const broker::url server = config_.server();
+    if (beside) failover_ = beside->failover_;
+    failover_.connect(config_.servers(), [this](const broker::url& server) { open_at(server); });
+}
+
+void connection::open_at(const broker::url& server) {
+    close(false);
+    address_ = server.address();
     state_.reset(amqp_new_connection());
-    amqp_socket_t* const made = !state_ ? nullptr : config_.tls.is_on() ? tls_socket() : amqp_tcp_socket_new(get());
+    amqp_socket_t* const made = !state_                                 ? nullptr
+                                : config_.tls.is_on() || server.has_tls ? tls_socket(server.host)
+                                                                        : amqp_tcp_socket_new(get());
     if (!made) throw std::bad_alloc();
     const timeval timeout = interval_of(config_.connect_timeout_ms);
     if (const int status = amqp_socket_open_noblock(made, server.host.c_str(), server.port, &timeout))
@@ -62,15 +69,17 @@ void connection::log_in(const broker::url& server) {
                                   {bytes_of("connection_name"), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("mqbridge")}}}};
     const amqp_table_t client{2, about};
     const bool is_external = server.parameters.contains("auth_mechanism") && server.parameters.at("auth_mechanism") == "external";
-    require(amqp_login_with_properties(get(), server.path.empty() ? "/" : server.path.c_str(), channel,
-                                       std::max(config_.number_in_url("frame_max", AMQP_DEFAULT_FRAME_SIZE), AMQP_FRAME_MIN_SIZE),
-                                       config_.number_in_url("heartbeat", 10), &client,
-                                       is_external ? AMQP_SASL_METHOD_EXTERNAL : AMQP_SASL_METHOD_PLAIN,
-                                       config_.username.value_or("guest").c_str(), config_.password.value_or("guest").c_str()));
+    // 0 means no limit in AMQP, and RabbitMQ 4 closes the connection for less than 8192.
+    const int frame_max = number_in_url(server, "frame_max", 0);
+    require(amqp_login_with_properties(
+        get(), server.path.empty() ? "/" : server.path.c_str(), side_channel,
+        frame_max == 0 ? AMQP_DEFAULT_FRAME_SIZE : std::max(frame_max, 8192), number_in_url(server, "heartbeat", 10), &client,
+        is_external ? AMQP_SASL_METHOD_EXTERNAL : AMQP_SASL_METHOD_PLAIN, config_.username.value_or(server.user.value_or("guest")).c_str(),
+        config_.password.value_or(server.password.value_or("guest")).c_str()));
 }
 
 void connection::take_large_frames() {
-    require(amqp_tune_connection(get(), channel, std::max(amqp_get_frame_max(get()), 1 << 20), amqp_get_heartbeat(get())));
+    require(amqp_tune_connection(get(), side_channel, std::max(amqp_get_frame_max(get()), 1 << 20), amqp_get_heartbeat(get())));
 }
 
 void connection::close(bool in_order) noexcept {
@@ -83,7 +92,7 @@ void connection::close(bool in_order) noexcept {
             amqp_connection_close(get(), AMQP_REPLY_SUCCESS);
     }
     state_.reset();
-    is_blocked_ = is_corked_ = false;
+    is_blocked_ = is_corked_ = has_side_channel_ = false;
     std::lock_guard lock(mutex_);
     if (socket_ >= 0) ::close(std::exchange(socket_, -1));
 }
@@ -103,29 +112,23 @@ void connection::require(const amqp_rpc_reply_t& reply) {
     require(reply.library_error ? reply.library_error : AMQP_STATUS_UNEXPECTED_STATE);
 }
 
-void connection::declare() {
-    const bool is_durable = !config_.no_persistence;
-    if (config_.no_declare_queue) return;
-    if (config_.subscribe_mode)
-        amqp_exchange_declare(get(), channel, bytes_of(config_.exchange), bytes_of("fanout"), false, is_durable, false, false,
-                              amqp_empty_table);
-    else
-        amqp_queue_declare(get(), channel, bytes_of(config_.queue), false, is_durable, false, false, amqp_empty_table);
-    require_answer();
+std::optional<refusal> connection::attempt(const std::function<void()>& request) {
+    flush();
+    if (!std::exchange(has_side_channel_, true)) amqp_channel_open(get(), side_channel), require_answer();
+    request();
+    const amqp_rpc_reply_t reply = amqp_get_rpc_reply(get());
+    if (reply.reply_type != AMQP_RESPONSE_SERVER_EXCEPTION || reply.reply.id != AMQP_CHANNEL_CLOSE_METHOD)
+        return require(reply), std::nullopt;
+    const auto& closed = *static_cast<const amqp_channel_close_t*>(reply.reply.decoded);
+    refusal why{closed.reply_code, std::string(view_of(closed.reply_text))};
+    amqp_channel_close_ok_t closed_ok{};
+    require(amqp_send_method(get(), side_channel, AMQP_CHANNEL_CLOSE_OK_METHOD, &closed_ok));
+    has_side_channel_ = false;
+    return why;
 }
 
-void connection::require_exchange() {
-    amqp_exchange_declare(get(), channel, bytes_of(config_.exchange), bytes_of("direct"), true, false, false, false, amqp_empty_table);
-    require_answer();
-}
-
-std::string connection::bind_own_queue() {
-    const auto* const made = amqp_queue_declare(get(), channel, amqp_empty_bytes, false, false, true, true, amqp_empty_table);
-    require_answer();
-    std::string name(view_of(made->queue));
-    amqp_queue_bind(get(), channel, bytes_of(name), bytes_of(config_.exchange), amqp_empty_bytes, amqp_empty_table);
-    require_answer();
-    return name;
+void connection::close_side_channel() {
+    if (std::exchange(has_side_channel_, false)) require(amqp_channel_close(get(), side_channel, AMQP_REPLY_SUCCESS));
 }
 
 std::uint32_t connection::messages_in(std::string_view queue) {
@@ -134,9 +137,9 @@ std::uint32_t connection::messages_in(std::string_view queue) {
     return found->message_count;
 }
 
-void connection::consume(std::string_view queue, bool acknowledges) {
+void connection::consume(std::string_view queue, bool acknowledges, amqp_table_t options) {
     if (acknowledges) amqp_basic_qos(get(), channel, 0, config_.prefetch_count, false), require_answer();
-    amqp_basic_consume(get(), channel, bytes_of(queue), amqp_empty_bytes, false, !acknowledges, false, amqp_empty_table);
+    amqp_basic_consume(get(), channel, bytes_of(queue), amqp_empty_bytes, false, !acknowledges, false, options);
     require_answer();
 }
 
@@ -152,11 +155,10 @@ void connection::try_reading(std::string_view queue) {
     }
 }
 
-void connection::try_writing() {
+void connection::try_writing(std::string_view exchange, std::string_view key) {
     amqp_tx_select(get(), channel);
     require_answer();
-    require(
-        amqp_basic_publish(get(), channel, bytes_of(config_.exchange), bytes_of(config_.queue), false, false, nullptr, amqp_empty_bytes));
+    require(amqp_basic_publish(get(), channel, bytes_of(exchange), bytes_of(key), false, false, nullptr, amqp_empty_bytes));
     amqp_tx_rollback(get(), channel);
     require_answer();
 }

@@ -1,4 +1,4 @@
-// connection: one connection of rabbitmq-c with one channel, read without waiting.
+// connection: one connection of rabbitmq-c with one channel for messages and one for requests that may be refused, read without waiting.
 #pragma once
 
 #include "properties.hpp"
@@ -7,24 +7,36 @@
 
 namespace mqb::amqp {
 
-constexpr amqp_channel_t channel = 1;
+constexpr amqp_channel_t channel = 1, side_channel = 2;
+
+// Why the broker has closed a channel.
+struct refusal {
+    int code;
+    std::string text;
+};
 
 // What the broker sends unasked.
 struct incoming {
     enum class kind { delivery, returned, ack, nack } what = kind::delivery;
     std::uint64_t tag = 0;
     bool is_multiple = false, is_redelivered = false;
-    std::string why;  // it was returned
+    std::string why;                // it was returned
+    std::size_t returned_from = 0;  // as hash_of_destination
     broker::arrival head;
     std::string body;
 };
+
+inline std::size_t hash_of_destination(std::string_view exchange, std::string_view key) noexcept {
+    return std::hash<std::string_view>{}(exchange)*31 + std::hash<std::string_view>{}(key);
+}
 
 // Threads: one, but for interrupt. Errors: bad_config for what the broker refuses while it is set up, else disconnected.
 class connection {
 public:
     connection(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
 
-    void open();
+    // To the first server that answers, beginning with that of the last connection, or with that of `beside`.
+    void open(const connection* beside = nullptr);
     // For one that does not publish: the broker exceeds frame_max where it has added headers, such as x-death.
     void take_large_frames();
     // in_order: waits until the broker has seen everything.
@@ -33,16 +45,19 @@ public:
     void interrupt() noexcept;
     int socket() const noexcept { return socket_; }
 
-    // Each waits for its answer. declare: the queue, or with subscribe_mode the exchange, of the configuration.
-    void declare();
-    void require_exchange();
-    std::string bind_own_queue();
+    const std::string& address() const noexcept { return address_; }
+    amqp_connection_state_t get() const noexcept { return state_.get(); }
+
+    // Each waits for its answer.
+    // `request` makes calls of the library on side_channel, and stops at the first that fails. A refusal leaves the connection usable.
+    std::optional<refusal> attempt(const std::function<void()>& request);
+    void close_side_channel();
     std::uint32_t messages_in(std::string_view queue);
-    void consume(std::string_view queue, bool acknowledges);
+    void consume(std::string_view queue, bool acknowledges, amqp_table_t options = amqp_empty_table);
     void select_confirms();
     // Each is the last thing that its connection does.
     void try_reading(std::string_view queue);
-    void try_writing();
+    void try_writing(std::string_view exchange, std::string_view key);
 
     // Null: nothing whole is there. Valid until the next call, and may be moved from. Keeps the heartbeats going.
     incoming* next();
@@ -59,8 +74,8 @@ public:
     void flush() noexcept { cork(false); }
 
 private:
-    amqp_connection_state_t get() const noexcept { return state_.get(); }
-    amqp_socket_t* tls_socket();
+    void open_at(const broker::url& server);
+    amqp_socket_t* tls_socket(const std::string& host);
     void log_in(const broker::url& server);
     void cork(bool is_on) noexcept;
     bool take_method(const amqp_method_t& method);
@@ -70,7 +85,8 @@ private:
 
     const sdk::host_ref host_;
     const config& config_;
-    const std::string address_ = config_.server().address();
+    broker::failover failover_;
+    std::string address_;
     broker::omissions left_out_{host_};
     property_writer writer_{host_, config_, left_out_};
     broker::owned<amqp_connection_state_t_, amqp_destroy_connection> state_;
@@ -81,7 +97,7 @@ private:
     std::uint64_t size_limit_ = UINT64_MAX;  // which the broker tells only by closing a channel; outlives the connection
     std::string frame_;
     broker::pace heartbeat_;
-    bool is_blocked_ = false, is_corked_ = false;
+    bool is_blocked_ = false, is_corked_ = false, has_side_channel_ = false;
 };
 
 }  // namespace mqb::amqp

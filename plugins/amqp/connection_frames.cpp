@@ -15,11 +15,9 @@ const Method& as(const amqp_method_t& method) {
 
 // Of channel or connection.
 sdk::failure closed_by_broker(const std::string& address, const auto& close) {
-    const std::string_view text = view_of(close.reply_text);
-    const bool differs = text.find("inequivalent arg") != text.npos;
-    const bool is_final = differs || close.reply_code == AMQP_ACCESS_REFUSED || close.reply_code == AMQP_NOT_ALLOWED;
+    const bool is_final = close.reply_code == AMQP_ACCESS_REFUSED || close.reply_code == AMQP_NOT_ALLOWED;
     return {is_final ? sdk::status::bad_config : sdk::status::disconnected,
-            sdk::join(address, ": ", close.reply_code, ' ', text, differs ? "; no_declare_queue: true takes it as it is" : "")};
+            sdk::join(address, ": ", close.reply_code, ' ', view_of(close.reply_text))};
 }
 
 }  // namespace
@@ -33,6 +31,7 @@ incoming* connection::next() {
         const int status = amqp_simple_wait_frame_noblock(get(), &frame, &wait);
         if (status == AMQP_STATUS_TIMEOUT) return nullptr;
         require(status);
+        if (frame.channel == side_channel) continue;
         if (frame.frame_type == AMQP_FRAME_METHOD) {
             if (take_method(frame.payload.method)) return &next_;
             continue;
@@ -52,7 +51,7 @@ incoming* connection::next() {
 // True: it is whole, without properties and body.
 bool connection::take_method(const amqp_method_t& method) {
     const auto begin = [&](incoming::kind what, std::uint64_t tag, bool is_multiple) {
-        next_ = {what, tag, is_multiple, false, {}, {}, {}};
+        next_ = {what, tag, is_multiple, false, {}, 0, {}, {}};
     };
     switch (method.id) {
         case AMQP_BASIC_ACK_METHOD:
@@ -66,12 +65,14 @@ bool connection::take_method(const amqp_method_t& method) {
             if (config_.source_metadata)
                 next_.head.any("mqb.src.amqp_routing_key", view_of(of.routing_key))
                     .any("mqb.src.amqp_exchange", view_of(of.exchange))
-                    .number("mqb.src.amqp_delivery_tag", static_cast<std::int64_t>(of.delivery_tag));
+                    .number("mqb.src.amqp_delivery_tag", static_cast<std::int64_t>(of.delivery_tag))
+                    .flag("mqb.src.amqp_redelivered", of.redelivered != 0);
             return false;
         }
         case AMQP_BASIC_RETURN_METHOD: {
             const auto& of = as<amqp_basic_return_t>(method);
             begin(incoming::kind::returned, 0, false);
+            next_.returned_from = hash_of_destination(view_of(of.exchange), view_of(of.routing_key));
             next_.why = sdk::join(of.reply_code, ' ', view_of(of.reply_text), ": exchange \"", view_of(of.exchange), "\", routing key \"",
                                   view_of(of.routing_key), '"');
             return false;

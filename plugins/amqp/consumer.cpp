@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::amqp {
 
 // No NACK: the broker knows no delay, and would bring a message that always fails thousands of times a second (C033).
@@ -11,11 +13,25 @@ sdk::promises consumer::promise(const config& with) {
 
 // Consuming begins with the first receive: `check --connect` makes no message a redelivered one.
 void consumer::open() {
+    broker::reread_secrets(config_);
     connection_.open();
     connection_.take_large_frames();
-    connection_.declare();
-    queue_ = config_.subscribe_mode ? connection_.bind_own_queue() : config_.queue;
+    const bool binds = config_.subscribe_mode || config_.binds();
+    if (binds || config_.exchange_type) topology_.prepare_exchange(config_.exchange);
+    queue_ = config_.subscribe_mode ? topology_.declare_temporary_queue() : std::string(config_.queue);
+    if (!config_.subscribe_mode) topology_.prepare_queue(queue_);
     if (config_.no_declare_queue) connection_.messages_in(queue_);
+    if (binds) topology_.bind(queue_);
+    if (!is_stream_) is_stream_ = !config_.subscribe_mode && topology_.inspect(queue_);
+    if (config_.start && !*is_stream_) throw sdk::bad_config("start: the queue \"", queue_, "\" is not a stream");
+}
+
+void consumer::start_consuming() {
+    if (!*is_stream_) return connection_.consume(queue_, true);
+    if (!position_.is_persistent()) topology_.guarantee().weakened("the position in a stream needs a state directory");
+    amqp_table_entry_t offset{bytes_of("x-stream-offset"), position_.resume()};
+    connection_.consume(queue_, true, {1, &offset});
+    quiet_.restart();
 }
 
 void consumer::close() noexcept {
@@ -26,28 +42,56 @@ void consumer::close() noexcept {
     backlog_bytes_ = 0;
     unsettled_.clear();
     acknowledged_.clear();
+    rejected_.clear();
+    returned_.clear();
 }
 
 void consumer::serve() {
-    try {
-        while (replies_.socket() >= 0 && replies_.next()) {}
-    } catch (const sdk::failure& failed) {
-        host().warning("replies may be lost: ", failed.what());
-        replies_.close(false);
-    }
-    if (is_asked() && !std::exchange(is_consuming_, true)) connection_.consume(queue_, true);
+    replies_.serve();
+    if (is_asked() && !std::exchange(is_consuming_, true)) start_consuming();
+    if (is_asked() && !returned_.empty()) requeue_returned();
     while (!is_full()) {
         incoming* const one = connection_.next();
         if (!one) return;
-        if (one->what == incoming::kind::delivery) backlog_bytes_ += backlog_.emplace_back(std::move(*one)).body.size();
+        if (one->what == incoming::kind::delivery) accept(*one);
     }
     connection_.keep_alive();
+}
+
+void consumer::accept(incoming& delivery) {
+    if (*is_stream_) {
+        const auto header = delivery.head.metadata().get("x-stream-offset");
+        const auto offset = header ? header->as_int() : std::nullopt;
+        if (offset) position_.delivered(delivery.tag, *offset);
+        is_stream_ = offset.has_value();  // another broker may ignore the consumer argument
+    }
+    backlog_bytes_ += backlog_.emplace_back(std::move(delivery)).body.size();
+}
+
+// Not at a stop: the broker would deliver them to this consumer again, and a quorum queue counts each delivery against its limit.
+void consumer::requeue_returned() {
+    if (*is_stream_) throw sdk::disconnected("reading the stream \"", queue_, "\" again from its oldest unsettled message");
+    for (const std::uint64_t tag : std::exchange(returned_, {})) unsettled_.erase(tag), connection_.reject(tag, true);
+    connection_.flush();
+}
+
+// 0: more than one, and unknown. On a first delivery the header is left over from another queue.
+std::uint32_t consumer::delivery_count(const incoming& one) {
+    if (!one.is_redelivered) return 1;
+    const auto header = one.head.metadata().get("x-delivery-count");
+    const std::int64_t earlier = std::clamp<std::int64_t>(header ? header->as_int().value_or(0) : 0, 0, INT32_MAX);
+    if (earlier >= 2 && !std::exchange(has_warned_of_count_, true))
+        host().warn(sdk::join("a message in the quorum queue \"", queue_, "\" has been delivered ", earlier,
+                              " times before. RabbitMQ drops it at the ",
+                              "queue's delivery limit, by default 20 from version 4 on: set max_deliveries below that, or give the queue a "
+                              "dead-letter exchange"));
+    return earlier == 0 ? 0 : static_cast<std::uint32_t>(earlier) + 1;
 }
 
 void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk::receive_call& call) {
     for (; !backlog_.empty() && to.takes(call, backlog_.front().body.size()); backlog_.pop_front()) {
         const incoming& one = backlog_.front();
-        one.head.add_to(to, one.body).delivery_count(one.is_redelivered ? 0 : 1);
+        one.head.add_to(to, one.body).delivery_count(delivery_count(one));
         tags.push_back(one.tag);
         unsettled_.insert(unsettled_.end(), one.tag);
         backlog_bytes_ -= one.body.size();
@@ -57,8 +101,9 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk:
 
 // Twice: the first answer may overtake the last deliveries.
 bool consumer::is_drained() {
-    if (!quiet_.is_due(tick / 2)) return false;
-    const bool is_empty = connection_.messages_in(queue_) == 0 && connection_.messages_in(queue_) == 0;
+    // A stream keeps what has been read, and AMQP cannot ask for its last offset.
+    if (!quiet_.is_due(*is_stream_ ? 10 * tick : tick / 2)) return false;
+    const bool is_empty = (connection_.messages_in(queue_) == 0 && connection_.messages_in(queue_) == 0) || *is_stream_;
     serve();
     if (!backlog_.empty()) hurry();
     return is_empty && backlog_.empty();
@@ -66,18 +111,16 @@ bool consumer::is_drained() {
 
 bool consumer::record(const std::uint64_t& tag, const sdk::settle_entry& entry) {
     unsettled_.erase(tag);
-    entry.disposition() == MQB_REJECT ? connection_.reject(tag, false) : acknowledged_.push_back(tag);
+    if (*is_stream_) position_.settled(tag), quiet_.restart();
+    (entry.disposition() == MQB_REJECT && !*is_stream_ ? rejected_ : acknowledged_).push_back(tag);
     return true;
-}
-
-void consumer::give_back(const std::uint64_t& tag) {
-    unsettled_.erase(tag);
-    connection_.reject(tag, true);
 }
 
 // One frame for all that have nothing unsettled before them.
 void consumer::flush() {
-    replies_.flush();
+    for (const std::string& why : replies_.flush()) drop_reply(why);
+    if (*is_stream_) position_.save();
+    for (const std::uint64_t tag : std::exchange(rejected_, {})) connection_.reject(tag, false);
     std::ranges::sort(acknowledged_);
     auto behind = unsettled_.empty() ? acknowledged_.end() : std::ranges::lower_bound(acknowledged_, *unsettled_.begin());
     if (behind != acknowledged_.begin()) connection_.acknowledge(behind[-1], true);
@@ -86,18 +129,9 @@ void consumer::flush() {
     connection_.flush();
 }
 
-void consumer::reply(const std::uint64_t&, sdk::message_view question, sdk::message_view answer) {
-    const auto address = broker::addressing::of_answer_to(question);
-    const std::string queue = broker::reply_address(question);
-    if (replies_.socket() < 0) replies_.open();
-    try {
-        replies_.publish("", queue, false, answer, &address);
-    } catch (const sdk::failure& failed) { throw sdk::rejected(failed.what()); }
-}
-
 // The answer would come behind all that has no room.
 std::optional<std::uint64_t> consumer::lag() {
-    return is_full() ? std::nullopt : std::optional(connection_.messages_in(queue_) + backlog_.size());
+    return is_full() || *is_stream_ ? std::nullopt : std::optional(connection_.messages_in(queue_) + backlog_.size());
 }
 
 }  // namespace mqb::amqp

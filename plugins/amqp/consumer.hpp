@@ -1,7 +1,9 @@
 // consumer: consumes one queue. Its receipts are delivery tags.
 #pragma once
 
-#include "connection.hpp"
+#include "replier.hpp"
+#include "stream_position.hpp"
+#include "topology.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
@@ -10,7 +12,9 @@ namespace mqb::amqp {
 
 class consumer final : public broker::consumer<std::uint64_t> {
 public:
-    consumer(const sdk::context& made, const config& with) : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)) {}
+    consumer(const sdk::context& made, const config& with)
+        : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)), topology_(connection_, config_, made),
+          position_(made, config_) {}
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -24,23 +28,33 @@ private:
     void take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk::receive_call& call) override;
     bool is_drained() override;
     bool record(const std::uint64_t& tag, const sdk::settle_entry& entry) override;
-    void reply(const std::uint64_t&, sdk::message_view question, sdk::message_view answer) override;
-    void give_back(const std::uint64_t& tag) override;
+    void reply(const std::uint64_t&, sdk::message_view question, sdk::message_view answer) override { replies_.add(question, answer); }
+    void give_back(const std::uint64_t& tag) override { returned_.push_back(tag); }
     void flush() override;
     std::optional<std::uint64_t> lag() override;
 
     bool is_full() const noexcept { return backlog_bytes_ >= 8 << 20; }  // prefetch_count knows no sizes
 
-    const config config_;
+    void start_consuming();
+    void accept(incoming& delivery);
+    void requeue_returned();
+    std::uint32_t delivery_count(const incoming& one);
+
+    config config_;
     connection connection_{host(), config_};
-    // Of its own: the broker closes it for some addresses, and their questions would come again for ever.
-    connection replies_{host(), config_};
+    replier replies_{host(), config_, connection_};
+    topology topology_;
+    stream_position position_;
+    std::optional<bool> is_stream_;  // none: not inspected yet
+    bool has_warned_of_count_ = false;
     std::string queue_;
     bool is_consuming_ = false;
     std::deque<incoming> backlog_;
     std::size_t backlog_bytes_ = 0;
     std::set<std::uint64_t> unsettled_;
     std::vector<std::uint64_t> acknowledged_;  // and not written
+    std::vector<std::uint64_t> rejected_;      // and not written
+    std::vector<std::uint64_t> returned_;      // they are requeued when messages are asked for again, or by closing the channel
     broker::pace quiet_;
 };
 

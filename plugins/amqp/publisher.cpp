@@ -1,5 +1,7 @@
 #include "publisher.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::amqp {
 
 namespace {
@@ -8,10 +10,20 @@ constexpr const char* direct_reply_to = "amq.rabbitmq.reply-to";
 
 }  // namespace
 
+sdk::promises publisher::promise(const config& with) {
+    sdk::promises all = broker::publisher::promise(with);
+    return with.mandatory || with.request_reply ? all : all.unconfirmed();
+}
+
 void publisher::open() {
+    broker::reread_secrets(config_);
     connection_.open();
-    connection_.declare();
-    if (!config_.exchange.empty()) connection_.require_exchange();
+    const bool has_queue = !config_.queue.empty() && !config_.subscribe_mode && !exchanges_.is_templated();
+    if (has_queue) topology_.prepare_queue(config_.queue);
+    topology_.prepare_exchange(config_.exchange);
+    if (has_queue && config_.exchange.empty() && !is_inspected_) topology_.inspect(config_.queue);
+    if (config_.no_persistence) topology_.guarantee().weakened("no_persistence is set, so a broker restart loses messages");
+    is_inspected_ = true;
     if (config_.request_reply) connection_.consume(direct_reply_to, false);
     connection_.select_confirms();
 }
@@ -20,13 +32,35 @@ void publisher::open() {
 void publisher::try_permissions() {
     connection_.close(true);
     connection_.open();
-    connection_.try_writing();
+    if (!is_templated()) connection_.try_writing(config_.exchange, config_.routing_key.value_or(config_.queue));
 }
 
 void publisher::close() noexcept {
     connection_.close(is_stopping());
     unconfirmed_.clear();
+    prepared_.clear();
     published_ = 0;
+}
+
+// Publishing to an exchange that is missing or forbidden would close the channel of all messages. False: wait for the next turn.
+bool publisher::prepare(const std::string& exchange, const std::string& key) try {
+    if (exchange.size() > 255) exchanges_.reject("is longer than 255 bytes");
+    if (key.size() > 255) keys_.reject("is longer than 255 bytes");
+    if (keys_.is_templated() && exchange.empty() && key.starts_with("amq.")) keys_.reject("is reserved by the broker");
+    const bool declares_queue = exchange.empty() && config_.queue.has_tokens() && !config_.no_declare_queue;
+    const std::string& name = declares_queue ? key : exchange;
+    if ((!declares_queue && !exchanges_.is_templated()) || prepared_.find(name)) return true;
+    hurry();  // the library queues the frames that arrive while it waits
+    if (turn_.is_due(tick)) return false;
+    return prepared_.get(name, [&] {
+        if (declares_queue) return topology_.prepare_queue(key), true;
+        topology_.prepare_exchange(exchange);
+        topology_.require_writable(exchange, key);
+        return true;
+    });
+} catch (const sdk::failure& failed) {
+    if (failed.answer == sdk::status::bad_config) throw sdk::rejected(failed.what());
+    throw;
 }
 
 // The library would wait in its write, and read neither confirms nor why the broker takes nothing.
@@ -40,16 +74,20 @@ bool publisher::has_room() {
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (connection_.is_blocked() || !has_room()) return false;
+    const std::string &exchange = exchanges_.of(message), &key = keys_.of(message);
+    if (is_templated() && !prepare(exchange, key)) return false;
     unchecked_bytes_ += message.payload().size() + message.metadata().raw().size + 100;
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {direct_reply_to, correlation_of(number)};
-    connection_.publish(config_.exchange, config_.queue, !config_.subscribe_mode, message, address ? &*address : nullptr);
-    unconfirmed_.emplace_hint(unconfirmed_.end(), ++published_, number);
+    connection_.publish(exchange, key, config_.mandatory && !config_.subscribe_mode, message, address ? &*address : nullptr);
+    unconfirmed_.emplace_hint(unconfirmed_.end(), ++published_,
+                              unconfirmed{number, is_templated() ? hash_of_destination(exchange, key) : 0});
     return true;
 }
 
 void publisher::serve() {
     waits_for_room_ = false;
+    turn_.restart();
     while (const incoming* one = connection_.next()) {
         if (one->what == incoming::kind::delivery)
             answered(one->head, one->body);
@@ -65,16 +103,20 @@ void publisher::take_confirm(const incoming& confirm) {
     for (auto at = confirm.is_multiple ? unconfirmed_.begin() : unconfirmed_.lower_bound(confirm.tag); at != end;
          at = unconfirmed_.erase(at)) {
         if (confirm.what == incoming::kind::ack)
-            confirmed(at->second);
+            confirmed(at->second.number);
         else
-            put_off(at->second, sdk::join("the broker has not taken it (basic.nack): is the queue of \"", config_.queue, "\" full?"));
+            put_off(at->second.number, sdk::join("the broker has not taken it (basic.nack): is the queue ",
+                                                 config_.queue.empty() ? "" : "of " + broker::quoted(config_.queue) + ' ', "full?"));
     }
 }
 
 // It comes without its number, and is confirmed afterwards (C025). All that it might be have failed: a repeat is better than a loss.
 void publisher::take_returned(const incoming& returned) {
-    for (const auto& [tag, number] : unconfirmed_)
-        if (const auto message = message_of(number); message && message->text() == returned.body) put_off(number, returned.why);
+    for (const auto& [tag, one] : unconfirmed_) {
+        const auto message = is_templated() && one.destination != returned.returned_from ? std::nullopt : message_of(one.number);
+        if (message && message->text() == returned.body)
+            is_templated() ? refused(one.number, returned.why) : put_off(one.number, returned.why);
+    }
 }
 
 }  // namespace mqb::amqp

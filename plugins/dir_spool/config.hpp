@@ -20,7 +20,12 @@ struct config {
 
     static constexpr auto options() {
         return sdk::options(
-            sdk::option("path", &config::path).required().not_empty().uri_path().doc("The directory; made if it is not there."),
+            sdk::option("path", &config::path)
+                .required()
+                .not_empty()
+                .uri_path()
+                .address("path")
+                .doc("The directory; made if it is not there."),
             sdk::option("naming_pattern", &config::naming_pattern)
                 .by_default("{seq:09}")
                 .publisher_only()

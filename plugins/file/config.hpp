@@ -102,6 +102,7 @@ struct config {
                 .not_empty()
                 .uri_path()
                 .exclusive_path()
+                .address("path")
                 .doc("The file; of an input also all that match `*`, `?` or `[…]`, or, with a `/` at its end, all of a folder; of an "
                      "output also a template, such as `out/${metadata:country}.jsonl` (README.md). `-`, `/dev/stdin` and `/dev/stdout` "
                      "are the standard streams; other devices and FIFOs are refused."),
@@ -123,6 +124,7 @@ struct config {
                 .value("consume", read_mode::consume)
                 .value("subscribe", read_mode::subscribe)
                 .value("group_subscribe", read_mode::group_subscribe)
+                .warns(R"([{"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
                 .consumer_only()
                 .uri_query()
                 .doc("`consume`: from the first byte on every start. `subscribe`: from its end on. `group_subscribe`: from where the group "

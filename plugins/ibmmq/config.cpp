@@ -61,17 +61,20 @@ int config::report_options() const {
     return all;
 }
 
-void config::check(std::uint32_t) const {
+void config::check(std::uint32_t side) const {
+    broker::check_name_field("queue", queue, side);
+    if (topic) broker::check_name_field("topic", *topic, side);
     check_connection(*this);
     if (!queue.empty()) check_name("queue", queue);
     check_name("reply_queue", reply_queue);
     check_name("reply_queue_manager", reply_queue_manager);
     check_length("format", format, sizeof(MQMD::Format));
-    if (topic && !queue.empty()) throw sdk::bad_config("topic: not together with queue");
+    if (topic && queue.is_set()) throw sdk::bad_config("topic: not together with queue");
     if (subscription && !topic) throw sdk::bad_config("subscription: needs topic");
     if (browse && topic) throw sdk::bad_config("browse: is for queues");
     if (report_options() != 0 && !reply_queue && !request_reply) throw sdk::bad_config("report: needs reply_queue");
-    if (reply_queue == queue) throw sdk::bad_config("reply_queue: each question would be its own answer: name another queue");
+    if (reply_queue && *reply_queue == queue)
+        throw sdk::bad_config("reply_queue: each question would be its own answer: name another queue");
     if (request_reply && topic) throw sdk::bad_config("request_reply: needs a queue: each subscriber of a topic sees other ids");
     if (ccsid && !converter().convert("", ccsid_utf8, *ccsid))
         throw sdk::bad_config("ccsid: this system does not know the code page ", *ccsid);
@@ -79,7 +82,7 @@ void config::check(std::uint32_t) const {
 
 config config::in_route(const sdk::context& made) const {
     config out = *this;
-    if (queue.empty() && !topic) out.queue = made.route(), out.check(made.side());
+    if (!queue.is_set() && !topic) out.queue = made.route(), out.check(made.side());
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     out.tls.accept_invalid_certs = security.accept_invalid_certs;
     out.warn_of_risks(made.host(), url.empty() ? queue_manager : url,

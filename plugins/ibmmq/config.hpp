@@ -1,7 +1,8 @@
 // config: what a route file may say about an ibmmq endpoint.
 #pragma once
 
-#include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/context.hpp>
 
 namespace mqb::ibmmq {
@@ -18,16 +19,22 @@ struct channel_tls {
         using self = channel_tls;
         using sdk::option;
         return sdk::options(
-            option("required", &self::required).by_default(false).doc("Turns TLS on. So does any of the others."),
-            option("cipher_spec", &self::cipher_spec).not_empty().doc("Has to fit SSLCIPH of the channel. Unset: ANY_TLS12_OR_HIGHER."),
-            option("cert_file", &self::key_repository).alias("key_repository").doc("The key repository, without `.kdb`. Unset: MQSSLKEYR."),
+            option("required", &self::required).by_default(false).doc("Enables TLS. Setting any other TLS option also enables it."),
+            option("cipher_spec", &self::cipher_spec)
+                .not_empty()
+                .doc("The cipher specification, which must match the channel's SSLCIPH. The default is ANY_TLS12_OR_HIGHER."),
+            option("cert_file", &self::key_repository)
+                .alias("key_repository")
+                .doc("The path of the key repository, without `.kdb`. The default is the variable MQSSLKEYR."),
             option("cert_password", &self::key_repository_password)
                 .alias("key_repository_password")
                 .secret()
-                .doc("Its password, from MQ 9.3 on. Unset: its stash file."),
-            option("certificate_label", &self::certificate_label).doc("Of the certificate of this client in it."),
-            option("peer_name", &self::peer_name).doc("What the distinguished name of the server has to match."),
-            option("accept_invalid_certs", &self::accept_invalid_certs).by_default(false).doc("The server is not verified."));
+                .doc("The password of the key repository, from MQ 9.3 on. By default its stash file is used."),
+            option("certificate_label", &self::certificate_label).doc("The label of the client certificate in the key repository."),
+            option("peer_name", &self::peer_name).doc("The pattern that the server's distinguished name must match."),
+            option("accept_invalid_certs", &self::accept_invalid_certs)
+                .by_default(false)
+                .doc("Disables verification of the server's certificate."));
     }
     bool is_on() const noexcept {
         return required || cipher_spec || key_repository || certificate_label || peer_name || accept_invalid_certs;
@@ -35,8 +42,10 @@ struct channel_tls {
 };
 
 struct config : broker::settings {
-    std::string url, queue_manager, channel, queue, exit_data;
-    std::optional<std::string> ccdt_url, topic, subscription, format, reply_queue, reply_queue_manager, exit;
+    std::string url, queue_manager, channel, exit_data;
+    sdk::name_field queue;
+    std::optional<sdk::name_field> topic;
+    std::optional<std::string> ccdt_url, subscription, format, reply_queue, reply_queue_manager, exit;
     std::vector<std::string> report;
     channel_tls security;
     correlation_by correlation;
@@ -51,91 +60,116 @@ struct config : broker::settings {
                    option("url", &config::url)
                        .not_empty()
                        .uri_authority()
-                       .doc("`host(port)` or `host:port`; several with commas. Needs `channel`."),
-                   option("queue_manager", &config::queue_manager).required().doc("Its name; `*GROUP` with a channel table."),
-                   option("channel", &config::channel).not_empty().doc("Of the type SVRCONN."),
-                   option("ccdt_url", &config::ccdt_url).not_empty().doc("A channel table, in the place of `url` and `channel`."),
-                   option("bindings", &config::bindings).by_default(false).doc("A queue manager on this machine, in the place of both."),
+                       .address("server")
+                       .doc("`host(port)` or `host:port`. Separate several servers with commas. Needs `channel`."),
+                   option("queue_manager", &config::queue_manager)
+                       .required()
+                       .address("scope")
+                       .doc("The name of the queue manager, or `*GROUP` with a channel table."),
+                   option("channel", &config::channel).not_empty().doc("The name of a server-connection (SVRCONN) channel."),
+                   option("ccdt_url", &config::ccdt_url)
+                       .not_empty()
+                       .doc("A client channel definition table, used instead of `url` and `channel`."),
+                   option("bindings", &config::bindings)
+                       .by_default(false)
+                       .doc("Connects to a queue manager on this machine, without a channel."),
                    option("tls", &config::security)
                        .doc("`required`, `cipher_spec`, `key_repository`, `key_repository_password`, `certificate_label`, `peer_name`, "
                             "`accept_invalid_certs`."),
-                   option("queue", &config::queue).not_empty().uri_path().doc("Unset: the name of the route."),
-                   option("topic", &config::topic).not_empty().doc("A topic string, in the place of a queue. An input takes `#` and `+`."),
+                   option("queue", &config::queue)
+                       .not_empty()
+                       .uri_path()
+                       .destination()
+                       .address("name /+#")
+                       .doc("The queue; the default is the route's name. An output takes a template."),
+                   option("topic", &config::topic)
+                       .not_empty()
+                       .destination("/")
+                       .address("name /+#")
+                       .warns(
+                           R"([{"sides":["consumer"],"without":["subscription"],"loss":true,"text":"without a subscription name the subscription ends with the connection"}])")
+                       .doc("A topic string, used instead of a queue. An output takes a template. An input takes `#` and `+`."),
                    option("subscription", &config::subscription)
                        .not_empty()
                        .consumer_only()
-                       .doc("The name of a durable one. Unset: it ends with the connection."),
+                       .doc("The name of a durable subscription. Without it, the subscription ends with the connection."),
                    option("max_message_size", &config::max_message_size)
                        .by_default(4 << 20)
                        .size()
                        .at_least(1)
                        .at_most(100 << 20)
-                       .doc("A longer message is a dead letter."),
+                       .doc("A larger message is dead-lettered."),
                    option("wait_timeout_ms", &config::wait_timeout_ms)
                        .by_default(1000)
                        .at_least(1)
-                       .doc("Of one MQGET on an empty queue, at most 2000: a stop waits for it."),
-                   option("browse", &config::browse).by_default(false).consumer_only().doc("Leaves the messages in the queue."),
-                   option("convert", &config::convert).by_default(true).doc("What is got in the format MQSTR becomes UTF-8."),
+                       .doc("How long one MQGET waits on an empty queue. Values above 2000 mean 2000, because a stop waits for the call."),
+                   option("browse", &config::browse)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc("Reads messages without removing them from the queue."),
+                   option("convert", &config::convert).by_default(true).doc("Converts received messages in the format MQSTR to UTF-8."),
                    option("logical_order", &config::logical_order)
                        .by_default(false)
                        .consumer_only()
-                       .doc("Groups come when they are whole, in their order, each as one batch."),
+                       .doc("Reads only complete groups, in their order, each as one batch."),
                    option("complete_messages", &config::complete_messages)
                        .by_default(false)
                        .consumer_only()
-                       .doc("Segments are put together."),
+                       .doc("Reassembles segmented messages."),
                    option("action_reports", &config::action_reports)
                        .by_default(false)
                        .consumer_only()
                        .doc("Sends the PAN and NAN reports that a message asks for."),
                    option("format", &config::format)
-                       .doc("Of what is put without `ibmmq.format`, such as `MQSTR`. Unset: none; a reply has that of its question."),
+                       .doc("The format of a message without the metadata `ibmmq.format`, such as `MQSTR`. By default a reply has the "
+                            "format of its request, and other messages have none."),
                    option("ccsid", &config::ccsid)
                        .at_least(1)
                        .doc("The code page into which MQSTR in UTF-8 is converted before it is put."),
                    option("properties", &config::properties)
                        .by_default(true)
-                       .doc("Metadata are put as properties, which older programs see as an MQRFH2."),
+                       .doc("Sends metadata as message properties, which older programs see as an MQRFH2 header."),
                    option("persistent", &config::persistent)
                        .by_default(true)
                        .publisher_only()
-                       .doc("Of a message without the metadata `persistent`."),
+                       .doc("The persistence of a message without the metadata `persistent`."),
                    option("segmentation", &config::segmentation)
                        .by_default(false)
                        .publisher_only()
-                       .doc("The queue manager may cut a message that is too long for the queue."),
+                       .doc("Lets the queue manager segment a message that is too long for the queue."),
                    option("new_message_id", &config::new_message_id)
                        .by_default(false)
                        .publisher_only()
-                       .doc("The queue manager makes each MsgId, and the id does not travel."),
+                       .doc("Lets the queue manager generate each MsgId instead of carrying the message id in it."),
                    option("pass_context", &config::pass_context)
                        .by_default(false)
                        .publisher_only()
-                       .doc("User, application and put time are those of the metadata. Needs `+setall`."),
+                       .doc("Takes the user, application and put time from the metadata. Needs the authority `+setall`."),
                    option("report", &config::report)
                        .publisher_only()
-                       .doc("Reports to `reply_queue`: any of `coa`, `cod`, `expiration`, `exception`, `pan`, `nan`."),
+                       .doc("The reports to request for `reply_queue`: any of `coa`, `cod`, `expiration`, `exception`, `pan`, `nan`."),
                    option("reply_queue", &config::reply_queue)
                        .publisher_only()
-                       .doc("For answers and reports. Unset with `request_reply`: one made of SYSTEM.DEFAULT.MODEL.QUEUE."),
+                       .doc("The queue for responses and reports. With `request_reply` the default is a temporary queue from "
+                            "SYSTEM.DEFAULT.MODEL.QUEUE."),
                    option("reply_queue_manager", &config::reply_queue_manager)
                        .publisher_only()
-                       .doc("As others know it. Unset: the own one."),
+                       .doc("The queue manager of `reply_queue`, as remote queue managers know it. The default is the connected one."),
                    option("correlation", &config::correlation)
                        .by_default("correlation_id")
                        .value("correlation_id", correlation_by::correlation_id)
                        .value("message_id", correlation_by::message_id)
                        .publisher_only()
-                       .doc("What of its question an answer has as CorrelId."),
+                       .doc("The field of a request that its response carries as CorrelId."),
                    option("exit", &config::exit).not_empty().doc("The name of a plugin with user exits."),
-                   option("exit_data", &config::exit_data).doc("A text for it."),
+                   option("exit_data", &config::exit_data).doc("A string that is passed to the user exits."),
                    option("disable_status_inq", &config::disable_status_inq)
                        .by_default(false)
-                       .doc("No MQINQ: no lag, and no backout queue."),
+                       .doc("Makes no MQINQ calls. The input then reports no lag and uses no backout queue."),
                    option("internal_buffer_size", &config::internal_buffer_size)
                        .by_default(100)
-                       .doc("Accepted for files of others: nothing is buffered.")) +
+                       .without_effect()
+                       .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
                login_options() + source_options() + request_options();
     }
 
@@ -146,6 +180,8 @@ struct config : broker::settings {
     int report_options() const;
 
     std::string target() const { return topic ? "topic " + *topic : "queue " + queue; }
+    // IBM MQ cannot mark browsed messages together with the options for groups and segments.
+    bool marks_browsed() const noexcept { return browse && !logical_order && !complete_messages; }
 };
 
 }  // namespace mqb::ibmmq

@@ -12,13 +12,14 @@ constexpr std::chrono::seconds pause_after_refusal{1};
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::batch).unsettled(0, 1).stable_identity().takes(MQB_REPLY);
-    if (with.browse) return all;
+    if (with.browse) return with.marks_browsed() ? all : all.clear(MQB_ACKNOWLEDGES);
     all.takes(MQB_REJECT);
     return with.topic && !with.subscription ? all.clear(MQB_ACKNOWLEDGES) : all.keeps_position();
 }
 
 void consumer::open() {
     if (!stuck_.empty() && broker::clock::now() < not_before_) throw sdk::retry_later(stuck_);
+    broker::reread_secrets(config_);
     connection_.emplace(host(), config_);
     if (config_.topic) {
         queue_ = connection_->subscribe();
@@ -50,8 +51,12 @@ void consumer::close() noexcept {
     is_inhibited_ = false;
 }
 
+// A message with a higher priority, or one that was committed late, appears before the browse cursor. So browsed messages are marked,
+// and at the end of the queue the input looks for unmarked ones from its beginning.
 MQGMO consumer::get_options(bool waits) const {
-    return {.Options = (config_.browse ? MQGMO_BROWSE_NEXT | MQGMO_NO_SYNCPOINT : MQGMO_SYNCPOINT) | (waits ? MQGMO_WAIT : 0) |
+    const MQLONG marking = config_.marks_browsed() ? MQGMO_UNMARKED_BROWSE_MSG | MQGMO_MARK_BROWSE_HANDLE : 0;
+    const MQLONG browsing = (rescans_ ? MQGMO_BROWSE_FIRST : MQGMO_BROWSE_NEXT) | marking | MQGMO_NO_SYNCPOINT;
+    return {.Options = (config_.browse ? browsing : MQGMO_SYNCPOINT) | (waits && (rescans_ || marking == 0) ? MQGMO_WAIT : 0) |
                        (config_.logical_order ? MQGMO_LOGICAL_ORDER | MQGMO_ALL_MSGS_AVAILABLE : 0) |
                        (config_.complete_messages ? MQGMO_COMPLETE_MSG : 0),
             .WaitInterval = std::min(config_.wait_timeout_ms, longest_wait_ms),
@@ -75,8 +80,10 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         if (is_inhibited_ && got.reason != MQRC_GET_INHIBITED) is_inhibited_ = false, host().connected();
         if (got.has_failed()) {
             note_no_message(got.reason, is_in_group);
+            if (is_empty_ && config_.marks_browsed()) is_empty_ = std::exchange(rescans_, true);
             break;
         }
+        rescans_ = false;
         // One that was backed out goes without others, whose counts would grow with its own.
         const bool is_suspect = got_.descriptor.BackoutCount > 0 && (threshold_ > 0 || !stuck_.empty());
         add(to, receipts, options, got);

@@ -47,7 +47,8 @@ private:
     void report_action(const MQMD& of, bool is_positive);
     void require_unit_of_work(completion done);
 
-    const config config_;
+    config config_;
+    bool rescans_ = false;  // browsing has reached the end of the queue
     user_exit exits_;
     std::optional<connection> connection_;
     MQHOBJ queue_ = MQHO_NONE;

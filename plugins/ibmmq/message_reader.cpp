@@ -44,7 +44,7 @@ void message_reader::read(const wire_message& message, completion got) {
     payload = message.data;
     add_id(head, keys::message_id, from.MsgId);
     if (!is_none(from.GroupId)) add_id(head, keys::group_id, from.GroupId);
-    if (!is_none(from.CorrelId)) {
+    if (!is_none(from.CorrelId) && !config_.topic) {  // that of a publication identifies the subscription
         const std::string_view text = bytes_in(from.CorrelId).substr(0, bytes_in(from.CorrelId).find_last_not_of('\0') + 1);
         const bool is_readable = sdk::is_utf8(text) && std::ranges::none_of(text, [](unsigned char c) { return c < ' '; });
         is_readable ? void(head.text(keys::correlation_id, text)) : add_id(head, keys::correlation_id, from.CorrelId);

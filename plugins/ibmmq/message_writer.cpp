@@ -39,8 +39,11 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
     if (message.has_id()) fill(to.MsgId, id_mark), std::ranges::copy(message.id(), to.MsgId + id_mark.size());
     if (config_.pass_context) fill_put_time(to, sdk::time_point::from_ns(static_cast<std::int64_t>(host_.wall())));
     const bool is_from_mq = message.metadata().get(keys::message_id).has_value(), is_addressed = question || config_.request_reply;
+    const bool is_publication = config_.topic && !question;
     const auto field = [&](const sdk::metadata_entry& entry) {
         if (entry.key().starts_with(dialect.prefix)) return take_own(entry), true;
+        // A subscriber's copy has a new MsgId and the CorrelId of its subscription, so both travel as properties.
+        if (is_publication && entry.key() == keys::correlation_id) return take_canonical(entry, is_from_mq), false;
         return (is_addressed && broker::addressing::replaces(entry.key())) || take_canonical(entry, is_from_mq);
     };
     broker::each_header(dialect, message, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
@@ -49,6 +52,11 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
     if (config_.properties && broker::is_tombstone(message))
         made_.properties.push_back(
             property_of(keys::tombstone, *sdk::metadata_block().text(keys::tombstone, "true").view().get(keys::tombstone)));
+    if (config_.properties && is_publication && !config_.new_message_id && broker::carries_id(message, broker::id_policy::always)) {
+        sdk::metadata_block id;
+        id.text(broker::id_header, broker::hex_of(message.id().data()));
+        made_.properties.push_back(property_of(broker::id_header, *id.view().get(broker::id_header)));
+    }
     if (config_.reply_queue) fill(to.ReplyToQ, *config_.reply_queue), fill(to.ReplyToQMgr, "");
     if (config_.reply_queue_manager) fill(to.ReplyToQMgr, *config_.reply_queue_manager);
     to.Report = (to.Report & ~reports_of_a_hop) | reports_;

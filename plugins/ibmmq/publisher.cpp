@@ -9,12 +9,31 @@ constexpr std::size_t most_ended = 4096, most_answers_at_once = 1024;
 
 }  // namespace
 
+// Points into the name.
+MQOD publisher::target_named(const std::string& name) const {
+    return config_.topic ? MQOD{.Version = 4, .ObjectType = MQOT_TOPIC, .ObjectString = variable(name)} : queue_named(name);
+}
+
+const std::string& publisher::name_for(sdk::message_view message) {
+    constexpr std::size_t max_topic_size = 10240;
+    const std::string& name = names_.of(message);
+    if (!names_.is_templated()) return name;
+    if (config_.topic && (name.size() > max_topic_size || name.find_first_of("#+") != name.npos))
+        names_.reject("has a wildcard or is too long");
+    if (!config_.topic && (!is_object_name(name) || name.starts_with("SYSTEM.")))
+        names_.reject("is not a valid queue name, or is reserved");
+    return name;
+}
+
+// A templated destination is opened and closed by each MQPUT1, so no handles accumulate.
 void publisher::open() {
+    broker::reread_secrets(config_);
     connection_.emplace(host(), config_);
-    MQOD target =
-        config_.topic ? MQOD{.Version = 4, .ObjectType = MQOT_TOPIC, .ObjectString = variable(*config_.topic)} : queue_named(config_.queue);
-    require(connection_->open(target, MQOO_OUTPUT | (config_.pass_context ? MQOO_SET_ALL_CONTEXT : 0), target_),
-            "MQOPEN " + config_.target());
+    if (!names_.is_templated()) {
+        MQOD target = target_named(config_.topic ? *config_.topic : config_.queue);
+        require(connection_->open(target, MQOO_OUTPUT | (config_.pass_context ? MQOO_SET_ALL_CONTEXT : 0), target_),
+                "MQOPEN " + config_.target());
+    }
     if (!config_.request_reply) return;
     const std::string name = config_.reply_queue.value_or("SYSTEM.DEFAULT.MODEL.QUEUE");
     MQOD queue = queue_named(name);
@@ -45,16 +64,22 @@ void publisher::make_question(MQMD& descriptor, MQPMO& options) const {
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (message.index() == 0 && !uncommitted_.empty()) return hurry(), false;
+    const std::string& name = name_for(message);
     wire_message& made = writer_.of(message);
     MQPMO options = put_options((config_.new_message_id ? MQPMO_NEW_MSG_ID : 0) | (config_.pass_context ? MQPMO_SET_ALL_CONTEXT : 0));
     if (config_.request_reply) make_question(made.descriptor, options);
     exits_.before_put(made, options);
-    const completion done = connection_->put(target_, made, options);
+    const completion done =
+        names_.is_templated() ? connection_->put_one(target_named(name), made, options) : connection_->put(target_, made, options);
     const bool has_to_wait = done.has_failed() && remedy_of(done.reason) == remedy::wait;
-    const auto why = [&] { return failure_of(sdk::join("MQPUT of ", made.data.size(), " bytes to the ", config_.target()), done.reason); };
+    const auto why = [&] {
+        return failure_of(sdk::join("MQPUT of ", made.data.size(), " bytes to the ", config_.topic ? "topic " : "queue ", name),
+                          done.reason);
+    };
     if (!uncommitted_.empty() && (has_to_wait || done.reason == MQRC_SYNCPOINT_LIMIT_REACHED)) return hurry(), false;
     if (std::exchange(is_held_up_, has_to_wait) != has_to_wait) has_to_wait ? host().reconnecting(why().what()) : host().connected();
     if (has_to_wait) return false;
+    if (done.has_failed() && names_.is_templated() && remedy_of(done.reason) == remedy::configure) throw sdk::rejected(why().what());
     if (done.has_failed()) throw why();
     uncommitted_.push_back(number);
     if (config_.request_reply) remember(number, made.descriptor);

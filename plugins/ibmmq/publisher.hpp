@@ -22,11 +22,14 @@ private:
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
+    MQOD target_named(const std::string& name) const;
+    const std::string& name_for(sdk::message_view message);
     void make_question(MQMD& descriptor, MQPMO& options) const;
     void remember(broker::ticket number, const MQMD& question);
     bool take_answer(std::string_view correlation, bool waits);
 
-    const config config_;
+    config config_;
+    broker::destination names_{host(), config_.topic ? "topic" : "queue", config_.topic.value_or(config_.queue)};
     user_exit exits_;
     std::optional<connection> connection_;
     MQHOBJ target_ = MQHO_NONE, answers_ = MQHO_NONE;

@@ -75,4 +75,30 @@ std::optional<int> size_limit(const client& of, const std::string& topic, int ti
     return {};
 }
 
+partition_list committed_offsets(const client& of, const rd_kafka_topic_partition_list_t& partitions, int timeout_ms) {
+    partition_list offsets(rd_kafka_topic_partition_list_copy(&partitions));
+    auto error = rd_kafka_committed(of.get(), offsets.get(), timeout_ms);
+    for (int i = 0; i < offsets->cnt && !error; ++i) error = offsets->elems[i].err;
+    if (error) throw sdk::disconnected("cannot fetch the offsets of the group: ", rd_kafka_err2str(error));
+    return offsets;
+}
+
+void set_start(const client& of, rd_kafka_topic_partition_t& partition, const broker::start_position& start, int timeout_ms) {
+    using kind = broker::start_position::kind;
+    if (start.from == kind::earliest) {
+        partition.offset = RD_KAFKA_OFFSET_BEGINNING;
+    } else if (start.from == kind::time) {
+        const partition_list query(rd_kafka_topic_partition_list_new(1));
+        rd_kafka_topic_partition_list_add(query.get(), partition.topic, partition.partition)->offset = start.time.ms();
+        const auto error = rd_kafka_offsets_for_times(of.get(), query.get(), timeout_ms);
+        if (error || query->elems->err) fail_topic(partition.topic, error ? error : query->elems->err);
+        partition.offset = query->elems->offset;
+    } else {
+        std::int64_t low = 0, high = 0;
+        if (const auto error = rd_kafka_query_watermark_offsets(of.get(), partition.topic, partition.partition, &low, &high, timeout_ms))
+            fail_topic(partition.topic, error);
+        partition.offset = start.from == kind::latest ? high : std::clamp(start.offset, low, std::max(low, high));
+    }
+}
+
 }  // namespace mqb::kafka

@@ -12,4 +12,9 @@ int require_topic(const client& of, const std::string& topic, const config& with
 // max.message.bytes; none: the cluster does not tell.
 std::optional<int> size_limit(const client& of, const std::string& topic, int timeout_ms);
 
+// A copy of the list with the group's offsets, which are negative where it has none.
+partition_list committed_offsets(const client& of, const rd_kafka_topic_partition_list_t& partitions, int timeout_ms);
+// Sets the offset of one partition in an assignment.
+void set_start(const client& of, rd_kafka_topic_partition_t& partition, const broker::start_position& start, int timeout_ms);
+
 }  // namespace mqb::kafka

@@ -69,6 +69,11 @@ void assignment::set_committed(const rd_kafka_topic_partition_list_t& all) {
         if (partition* one = name.err ? nullptr : named(name)) one->committed = name.offset;
 }
 
+void assignment::set_resumed_at(const rd_kafka_topic_partition_list_t& committed) {
+    for (const auto& name : elements(committed))
+        if (partition* one = name.offset < 0 ? nullptr : named(name)) one->resumed_at = name.offset;
+}
+
 bool assignment::is_at_end() const noexcept {
     return std::ranges::all_of(all_, [](const partition& one) { return one.end >= 0 && !one.is_revoked; });
 }

@@ -13,9 +13,10 @@ struct partition {
     broker::position_ids ids;
     std::uint64_t lane = 0;
     std::int64_t given = -1, settled = -1, committed = -1;
-    std::int64_t end = -1;    // where the client has found its end, behind markers of transactions; -1: records came since
-    bool is_revoked = false;  // nothing more of it is given
-    bool is_rewound = false;  // it is to be read again from `settled`
+    std::int64_t end = -1;         // where the client has found its end, behind markers of transactions; -1: records came since
+    std::int64_t resumed_at = -1;  // the group's offset when the partition was assigned
+    bool is_revoked = false;       // nothing more of it is given
+    bool is_rewound = false;       // it is to be read again from `settled`
 
     // Behind the markers too, so that no tool shows a lag for them (C014).
     std::int64_t position() const noexcept { return settled == given && !is_rewound ? std::max(settled, end) : settled; }
@@ -43,6 +44,7 @@ public:
     // Null: none.
     partition_list take_rewound();
     partition_list uncommitted() const;
+    void set_resumed_at(const rd_kafka_topic_partition_list_t& committed);
     void set_committed(const rd_kafka_topic_partition_list_t& all);
 
     bool is_empty() const noexcept { return all_.empty(); }

@@ -14,6 +14,31 @@ bool is_about_access(const std::vector<std::string>& pair) {
     return pair[0].starts_with("security.") || pair[0].find("sasl.") != std::string::npos || pair[0].find("ssl.") != std::string::npos;
 }
 
+// librdkafka refuses some combinations of properties that are set, and cannot unset one.
+bool conflicts(std::string_view default_name, const properties& options) {
+    const auto number = [&](std::string_view name, int otherwise) {
+        return broker::number_in<int>(value_of(options, name).value_or("")).value_or(otherwise);
+    };
+    if (default_name == "session.timeout.ms" || default_name == "heartbeat.interval.ms" || default_name == "partition.assignment.strategy")
+        return value_of(options, "group.protocol") == "consumer";
+    if (default_name == "fetch.max.bytes") return value_of(options, "message.max.bytes") || value_of(options, "receive.message.max.bytes");
+    if (default_name != "enable.idempotence") return false;
+    return number("max.in.flight", number("max.in.flight.requests.per.connection", 5)) > 5 ||
+           number("retries", number("message.send.max.retries", 1)) == 0;
+}
+
+// A connection that ends during the TLS or SASL handshake is reported with the same codes as a refusal.
+bool is_permanent(rd_kafka_resp_err_t error, std::string_view text) {
+    if (error == RD_KAFKA_RESP_ERR__SSL) return broker::is_certificate_error(text);
+    return text.find("Disconnected") == text.npos && text.find("transport failure") == text.npos;
+}
+
+std::string login_hint(std::string_view text) {
+    if (rd_kafka_version() >= 0x02060100 || text.find("SCRAM") == text.npos) return {};
+    return sdk::join("; Kafka 4 refuses every SCRAM login from librdkafka before 2.6.1, and this is ", rd_kafka_version_str(),
+                     ": see the README of the kafka plugin");
+}
+
 properties all_properties(const config& with, rd_kafka_type_t type, const properties& ours) {
     properties all{{"bootstrap.servers", with.url},
                    {"client.id", "mqbridge"},
@@ -42,10 +67,11 @@ properties all_properties(const config& with, rd_kafka_type_t type, const proper
         add("enable.auto.offset.store", "false");
         add(fetch_backoff.data(), "5");
     }
-    std::ranges::copy(ours, std::back_inserter(all));
+    const properties& options = reads ? with.consumer_options : with.producer_options;
+    std::ranges::copy_if(ours, std::back_inserter(all), [&](const auto& pair) { return !conflicts(pair[0], options); });
     // The client for replies logs in as the other one does.
     std::ranges::copy_if(reads ? with.producer_options : with.consumer_options, std::back_inserter(all), is_about_access);
-    std::ranges::copy(reads ? with.consumer_options : with.producer_options, std::back_inserter(all));
+    std::ranges::copy(options, std::back_inserter(all));
     return all;
 }
 
@@ -155,6 +181,8 @@ event client::next_event() {
 // A connection has failed. Whether all have, and when one works again, the client does not tell reliably.
 void client::probe() {
     is_doubted_ = !is_answered(400);
+    // A new client reads passwords and certificates again.
+    if (std::exchange(was_denied_, false) && is_doubted_) throw sdk::disconnected(last_error_);
     if (is_doubted_ && !is_down_) set_trouble(last_error_);
     if (!is_doubted_ && is_down_) recovered();
     is_down_ = is_doubted_;
@@ -170,7 +198,8 @@ void client::note(rd_kafka_event_t* error) {
             return;
         case RD_KAFKA_RESP_ERR__AUTHENTICATION:
         case RD_KAFKA_RESP_ERR__SSL:
-            if (!is_reached_) throw sdk::bad_config(text);
+            if (!is_reached_ && is_permanent(rd_kafka_event_error(error), text)) throw sdk::bad_config(text, login_hint(text));
+            was_denied_ = is_reached_;
             [[fallthrough]];
         case RD_KAFKA_RESP_ERR__TRANSPORT:
         case RD_KAFKA_RESP_ERR__RESOLVE:

@@ -59,7 +59,7 @@ private:
     broker::owned<rd_kafka_t, rd_kafka_destroy> handle_;
     queue events_;
     std::string last_error_;
-    bool is_reached_ = false, is_doubted_ = false, is_down_ = false, is_in_trouble_ = false;
+    bool is_reached_ = false, is_doubted_ = false, is_down_ = false, is_in_trouble_ = false, was_denied_ = false;
     broker::pace probe_;
 };
 

@@ -34,12 +34,17 @@ bool is_topic_name(std::string_view name) noexcept {
     return !name.empty() && name.size() <= 249 && name != "." && name != ".." && name.find_first_not_of(legal) == name.npos;
 }
 
+std::optional<std::string_view> value_of(const properties& all, std::string_view name) noexcept {
+    std::optional<std::string_view> value;
+    for (const auto& pair : all)
+        if (pair[0] == name) value = pair[1];
+    return value;
+}
+
 std::vector<std::string> config::topics(std::string_view route) const {
-    std::vector<std::string> all;
-    if (topic.is(sdk::json_kind::null)) all.emplace_back(route);
-    if (topic.is(sdk::json_kind::text)) all = topic.text.starts_with('^') ? std::vector{topic.text} : broker::split(topic.text, ',');
-    for (const sdk::json_value& item : topic.items) all.push_back(item.text);
-    if (all.empty()) throw sdk::bad_config("topic: names none");
+    if (topic.has_tokens()) return {};
+    std::vector<std::string> all = topic.list;
+    if (all.empty()) all = topic.starts_with('^') ? topic.names() : broker::split(topic.empty() ? route : std::string_view(topic), ',');
     for (const std::string& name : all)
         if (!name.starts_with('^')) check_name("topic", name);
     return all;
@@ -50,9 +55,16 @@ void config::check(std::uint32_t side) const {
     if (url.find('@') != url.npos) throw sdk::bad_config("url: takes no credentials: say username and password");
     if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password go together");
     const auto all = topics("route");
-    if (side == MQB_SIDE_PUBLISHER && (all.size() > 1 || all[0].starts_with('^'))) throw sdk::bad_config("topic: an output takes one name");
+    broker::check_name_field("topic", topic, side);
+    if (side == MQB_SIDE_PUBLISHER && (all.size() > 1 || topic.starts_with('^'))) throw sdk::bad_config("topic: an output takes one name");
     if (reply_topic) check_name("reply_topic", *reply_topic);
-    if (reply_topic == all[0]) throw sdk::bad_config("reply_topic: each question would be its own answer: name another topic");
+    if (!all.empty() && reply_topic == all[0])
+        throw sdk::bad_config("reply_topic: must differ from topic, or each request would be its own response");
+    if (request_reply && topic.has_tokens() && !reply_topic)
+        throw sdk::bad_config("request_reply: needs reply_topic when topic is a template");
+    if (!partition.empty() && broker::number_in<std::int32_t>(partition).value_or(-1) < 0)
+        throw sdk::bad_config("partition: must be a number from 0, or a template");
+    (void)start_position();
     check_properties("consumer_options", consumer_options);
     check_properties("producer_options", producer_options);
 }

@@ -1,7 +1,9 @@
 // config: what a route file may say about a kafka endpoint.
 #pragma once
 
+#include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/broker/start_position.hpp>
 
 namespace mqb::kafka {
 
@@ -11,50 +13,98 @@ namespace broker = sdk::broker;
 using properties = std::vector<std::vector<std::string>>;
 
 struct config : broker::settings {
-    std::string url;
-    sdk::json_value topic;
-    std::optional<std::string> group_id, partition_key, reply_topic;
+    std::string url, partitioner;
+    sdk::name_field topic, partition;
+    std::optional<sdk::name_field> partition_key;
+    std::optional<std::string> group_id, reply_topic, start;
     properties consumer_options, producer_options;
     int partitions;
+    std::uint32_t max_destinations, max_uncommitted;
     bool create_topic, shared;
 
     static constexpr auto options() {
         using sdk::option;
-        return sdk::options(
-                   option("url", &config::url).alias("brokers").required().not_empty().uri_authority().doc("`host:port[,host:port]`."),
-                   option("topic", &config::topic)
-                       .schema(R"("type":["string","array"],"items":{"type":"string"})")
-                       .doc("Unset: the name of the route. An input also takes a list, names with commas, or `^regex`."),
-                   option("group_id", &config::group_id)
-                       .not_empty()
-                       .consumer_only()
-                       .doc("A consumer group, which begins with the earliest record. Unset: only what comes from now on, and no position "
-                            "is kept."),
-                   option("partition_key", &config::partition_key)
-                       .publisher_only()
-                       .doc("The metadata whose value is the key of a record. Else `key`, else the id."),
-                   option("create_topic", &config::create_topic)
-                       .by_default(true)
-                       .publisher_only()
-                       .doc("Creates a topic that is missing at the start."),
-                   option("partitions", &config::partitions).by_default(6).at_least(1).publisher_only().doc("Of a topic that is created."),
-                   option("reply_topic", &config::reply_topic)
-                       .publisher_only()
-                       .doc("Where answers are expected; several may share it. Unset: `TOPIC.replies`."),
-                   option("consumer_options", &config::consumer_options)
-                       .doc("`[name, value]` of librdkafka, over ours. On an output: for reading answers."),
-                   option("producer_options", &config::producer_options).doc("The same for writing. On an input: for replies."),
-                   option("shared", &config::shared)
-                       .by_default(true)
-                       .doc("Accepted for files of others: each endpoint has a client of its own.")) +
+        return sdk::options(option("url", &config::url)
+                                .alias("brokers")
+                                .required()
+                                .not_empty()
+                                .uri_authority()
+                                .address("server")
+                                .doc("The bootstrap servers, as `host:port[,host:port]`."),
+                            option("topic", &config::topic)
+                                .or_list()
+                                .destination()
+                                .address("names")
+                                .doc("The topic; the default is the route's name. An output takes a template. An input takes a list, "
+                                     "comma-separated names or `^regex`."),
+                            option("group_id", &config::group_id)
+                                .not_empty()
+                                .consumer_only()
+                                .doc("The consumer group. Without one, the input stores no position and is at most once."),
+                            option("start", &config::start)
+                                .consumer_only()
+                                .doc("Where a partition without a committed offset starts: `earliest`, `latest`, an offset or an RFC 3339 "
+                                     "time. The default is `earliest` with a group and `latest` without."),
+                            option("max_uncommitted", &config::max_uncommitted)
+                                .by_default(10000)
+                                .at_least(1)
+                                .consumer_only()
+                                .doc("Reading pauses while this many settled records are not committed."),
+                            option("partition_key", &config::partition_key)
+                                .publisher_only()
+                                .doc("The record key: a template, or the name of a metadata entry. The default is the metadata `key`, or "
+                                     "else the message id."),
+                            option("partition", &config::partition)
+                                .not_empty()
+                                .publisher_only()
+                                .doc("The partition, as a number or a template. By default the partitioner chooses it from the key."),
+                            option("partitioner", &config::partitioner)
+                                .by_default("crc32")
+                                .value("crc32")
+                                .value("murmur2")
+                                .value("fnv1a")
+                                .suggested("murmur2")
+                                .publisher_only()
+                                .warns(R"([{"with":{"partition":"*"},"text":"has no effect, because partition is set"}])")
+                                .doc("The hash that maps a key to a partition. Java producers use `murmur2`."),
+                            option("create_topic", &config::create_topic)
+                                .by_default(true)
+                                .publisher_only()
+                                .doc("Creates the topic if it does not exist."),
+                            option("partitions", &config::partitions)
+                                .by_default(6)
+                                .at_least(1)
+                                .publisher_only()
+                                .warns(R"([{"with":{"create_topic":"false"},"text":"has no effect with create_topic: false"}])")
+                                .doc("The number of partitions of a topic that the output creates."),
+                            broker::max_destinations_option(&config::max_destinations),
+                            option("reply_topic", &config::reply_topic)
+                                .publisher_only()
+                                .doc("The topic for responses, which several outputs may share. The default is `TOPIC.replies`."),
+                            option("consumer_options", &config::consumer_options)
+                                .doc("librdkafka consumer properties as `[name, value]` pairs. They override the plugin's defaults. An "
+                                     "output uses them to read responses."),
+                            option("producer_options", &config::producer_options)
+                                .doc("librdkafka producer properties as `[name, value]` pairs. They override the plugin's defaults. An "
+                                     "input uses them to send replies."),
+                            option("shared", &config::shared)
+                                .by_default(true)
+                                .without_effect()
+                                .doc("Accepted for compatibility with mq-bridge and has no effect. Each endpoint uses its own client.")) +
                settings::options();
     }
 
-    // Both throw bad_config.
+    // All throw bad_config.
     void check(std::uint32_t side) const;
+    // None if the topic is a template.
     std::vector<std::string> topics(std::string_view route) const;
+    broker::start_position start_position() const {
+        return broker::start_position::parse(start.value_or(group_id ? "earliest" : "latest"));
+    }
 };
 
+// The last value that the list gives to a property.
+std::optional<std::string_view> value_of(const properties& all, std::string_view name) noexcept;
 bool is_topic_name(std::string_view name) noexcept;
 
 }  // namespace mqb::kafka

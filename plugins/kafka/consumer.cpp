@@ -2,6 +2,8 @@
 
 #include "admin.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
 
 namespace mqb::kafka {
@@ -10,7 +12,8 @@ consumer::consumer(const sdk::context& made, config with)
     : broker::consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
       names_source_(config_.source_metadata || sdk::environment_asks_for_source()) {
     config_.warn_of_risks(host(), config_.url, false);
-    if (drains_ && !config_.group_id) host().warning("without a group_id reading begins at the end, where a drain is over: name a group");
+    if (drains_ && !config_.group_id && !config_.start)
+        host().warning("without a group_id reading begins at the end, where a drain is over: name a group, or set start");
     for (const std::string& topic : topics_)
         if (drains_ && topic.starts_with('^')) throw sdk::bad_config("topic: a pattern has no end to drain to: name the topics");
 }
@@ -22,8 +25,9 @@ sdk::promises consumer::promise(const config& with) {
 }
 
 void consumer::open() {
+    broker::reread_secrets(config_);
     const properties ours{{"group.id", config_.group_id.value_or("event-sub-" + broker::unique_name())},
-                          {"auto.offset.reset", config_.group_id ? "earliest" : "latest"},
+                          {"auto.offset.reset", config_.group_id || config_.start ? "earliest" : "latest"},
                           {"partition.assignment.strategy", "cooperative-sticky"},
                           {"enable.partition.eof", "true"},
                           // 7 % of the rate; a damaged record would leave with a new checksum.
@@ -65,6 +69,7 @@ void consumer::close() noexcept {
     assigned_at_.reset();
     is_committing_ = has_joined_ = was_assigned_ = false;
     replies_in_flight_.clear();
+    settled_count_ = committing_count_ = committed_count_ = 0;
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
@@ -73,6 +78,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         for (int i = 0; i < rewound->cnt; ++i)
             if (rewound->elems[i].err) throw sdk::disconnected("cannot read again: ", rd_kafka_err2str(rewound->elems[i].err));
     }
+    if (is_at_commit_limit()) return;
     queued_ = std::max(queued_, rd_kafka_queue_length(records_.get()));
     for (; !fetched_.empty() || fetch(); fetched_.pop_front()) {
         const rd_kafka_message_t& next = *fetched_.front();
@@ -105,7 +111,11 @@ void consumer::drop_fetched(const partition* of) {
 
 void consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to) {
     const std::string_view payload = read_record(from, arrival_, left_out_);
-    if (!arrival_.id) arrival_.id = of.ids.at(static_cast<std::uint64_t>(from.offset));
+    // The timestamp tells a record from the one that had its offset in an earlier topic of the same name.
+    const std::int64_t timestamp = rd_kafka_message_timestamp(&from, nullptr);
+    const auto offset = static_cast<std::uint64_t>(from.offset);
+    if (!arrival_.id) arrival_.id = timestamp < 0 ? of.ids.at(offset) : of.ids.at(offset, timestamp);
+    if (from.offset != of.given) note_gap(of, from.offset);
     if (names_source_)
         arrival_.text("mqb.src.kafka_topic", of.topic)
             .number("mqb.src.kafka_partition", of.number)
@@ -116,8 +126,26 @@ void consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to
     of.end = -1;
 }
 
+// Offsets are also skipped by compaction and transaction markers. It is a gap only if the log now begins after the expected offset.
+void consumer::note_gap(const partition& of, std::int64_t next_offset) {
+    const std::int64_t expected = std::max({of.given, of.end, of.resumed_at});
+    if (expected < 0 || next_offset <= expected) return;
+    std::int64_t low = -1, high = -1;
+    rd_kafka_get_watermark_offsets(client_->get(), of.topic.c_str(), of.number, &low, &high);
+    const std::int64_t missed = std::min(low, next_offset) - expected;
+    if (low <= expected) return;
+    broker::report_gap(host(),
+                       sdk::join("topic \"", of.topic, "\", partition ", of.number, ": the broker deleted ", missed,
+                                 " records from offset ", expected, " on before they were read"),
+                       missed);
+}
+
 void consumer::note_error(const rd_kafka_message_t& error, partition& of) {
-    if (error.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return of.end = error.offset, client_->recovered();
+    if (error.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+        note_gap(of, error.offset);
+        of.end = error.offset;
+        return client_->recovered();
+    }
     const std::string text =
         sdk::join("topic \"", of.topic, "\", partition ", of.number, ", offset ", error.offset, ": ", rd_kafka_message_errstr(&error));
     switch (error.err) {
@@ -141,7 +169,7 @@ bool consumer::is_drained() {
 
 bool consumer::record(const receipt& of, const sdk::settle_entry&) {
     partition* const in = partitions_.of_lane(of.lane);
-    if (in) in->settled = of.offset + 1;
+    if (in) in->settled = of.offset + 1, ++settled_count_;
     return in != nullptr;
 }
 

@@ -39,10 +39,13 @@ private:
     bool fetch();
     void drop_fetched(const partition* of);
     void add(const rd_kafka_message_t& from, partition& of, sdk::batch& to);
+    void note_gap(const partition& of, std::int64_t next_offset);
+    bool is_at_commit_limit() const noexcept { return config_.group_id && settled_count_ - committed_count_ >= config_.max_uncommitted; }
     void note_error(const rd_kafka_message_t& error, partition& of);
     // ---- consumer_group.cpp ----
     void join();
     void rebalance(event change);
+    void position(rd_kafka_topic_partition_list_t& assigned);
     void apply(rd_kafka_event_t* change);
     void end_revocation();
     void start_commit();
@@ -51,7 +54,7 @@ private:
     bool await_replies(int timeout_ms);
     void leave();
 
-    const config config_;
+    config config_;
     const std::vector<std::string> topics_;
     const bool drains_, names_source_;
     std::optional<broker::doorbell> bell_;
@@ -61,7 +64,7 @@ private:
     assignment partitions_;
     broker::arrival arrival_;
     broker::omissions left_out_{host()};
-    record_writer writer_{config_};
+    record_writer writer_{host(), config_};
     std::size_t queued_ = 0;  // the most records that waited since the fetchers were woken
 
     std::optional<broker::clock::time_point> assigned_at_;  // none: a rebalance is under way
@@ -73,6 +76,8 @@ private:
     std::uint64_t last_reply_ = 0;
     partition_list next_commit_;  // waits for the replies up to this one:
     std::uint64_t last_reply_of_commit_ = 0;
+    // Records that were settled; of those, the ones in the commit that is prepared or under way, and the ones that are committed.
+    std::uint64_t settled_count_ = 0, committing_count_ = 0, committed_count_ = 0;
 };
 
 }  // namespace mqb::kafka

@@ -1,6 +1,8 @@
 // consumer_group: what a consumer says to its group: commits, rebalances, leaving.
 #include "consumer.hpp"
 
+#include "admin.hpp"
+
 namespace mqb::kafka {
 
 namespace {
@@ -20,7 +22,9 @@ void consumer::serve() {
     if (revocation_ && revoked_.is_due(revocation_time)) end_revocation();
     await_commit(0);
     await_replies(0);
-    if (!is_committing_ && committed_.is_due(commit_period)) start_commit();
+    // Early enough not to pause reading, but not in a loop while commits fail.
+    const bool is_urgent = 2 * (settled_count_ - committing_count_) >= config_.max_uncommitted;
+    if (!is_committing_ && (is_urgent || committed_.is_due(commit_period))) start_commit();
 }
 
 // With the first receive: `check --connect` is no rebalance for a group that is at work.
@@ -54,9 +58,10 @@ void consumer::try_permissions() {
 
 void consumer::rebalance(event change) {
     if (revocation_) end_revocation();
-    const rd_kafka_topic_partition_list_t& list = *rd_kafka_event_topic_partition_list(change.get());
+    rd_kafka_topic_partition_list_t& list = *rd_kafka_event_topic_partition_list(change.get());
     if (rd_kafka_event_error(change.get()) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS) {
         partitions_.add(*client_, list, records_.get());
+        if (list.cnt != 0 && (config_.group_id || config_.start)) position(list);
         apply(change.get());
         assigned_at_ = broker::clock::now();
         if (list.cnt != 0) client_->recovered(), host().info("partitions assigned: ", list.cnt);
@@ -71,6 +76,23 @@ void consumer::rebalance(event change) {
     revoked_.restart();
     host().lanes_ending(++token_, lanes, host().now() + (is_lost ? 0 : std::uint64_t{std::chrono::nanoseconds(revocation_time).count()}));
     if (is_lost) end_revocation();
+}
+
+// The option `start` applies to the partitions for which the group has no offset.
+void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
+    partition_list committed;
+    try {
+        if (config_.group_id) committed = committed_offsets(*client_, assigned, config_.connect_timeout_ms);
+    } catch (const sdk::failure&) {
+        if (config_.start) throw;
+        return;  // librdkafka fetches them itself; only a gap would go unreported
+    }
+    if (committed) partitions_.set_resumed_at(*committed);
+    for (int i = 0; config_.start && i < assigned.cnt; ++i) {
+        rd_kafka_topic_partition_t& one = assigned.elems[i];
+        if (!committed || rd_kafka_topic_partition_list_find(committed.get(), one.topic, one.partition)->offset < 0)
+            set_start(*client_, one, config_.start_position(), config_.connect_timeout_ms);
+    }
 }
 
 void consumer::apply(rd_kafka_event_t* change) {
@@ -101,7 +123,8 @@ void consumer::end_revocation() {
 
 void consumer::start_commit() {
     if (!config_.group_id || rd_kafka_assignment_lost(client_->get())) return;
-    if (!next_commit_) next_commit_ = partitions_.uncommitted(), last_reply_of_commit_ = last_reply_;
+    if (!next_commit_) next_commit_ = partitions_.uncommitted(), last_reply_of_commit_ = last_reply_, committing_count_ = settled_count_;
+    if (!next_commit_) committed_count_ = settled_count_;
     // No question is committed before its reply has arrived, or has failed for good.
     if (!replies_in_flight_.empty() && *replies_in_flight_.begin() <= last_reply_of_commit_) return;
     if (const partition_list offsets = std::move(next_commit_))
@@ -116,6 +139,7 @@ void consumer::await_commit(int timeout_ms) {
     if (const auto error = rd_kafka_event_error(answer.get()))
         return host().log(error == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS ? MQB_LOG_DEBUG : MQB_LOG_WARNING,
                           "a commit has failed: ", rd_kafka_err2str(error));
+    committed_count_ = committing_count_;
     if (const auto* offsets = rd_kafka_event_topic_partition_list(answer.get())) partitions_.set_committed(*offsets);
 }
 

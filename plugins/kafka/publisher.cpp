@@ -2,6 +2,8 @@
 
 #include "admin.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::kafka {
 
 namespace {
@@ -23,9 +25,11 @@ bool is_fault_of_a_record(rd_kafka_resp_err_t error) {
 }  // namespace
 
 publisher::publisher(const sdk::context& made, config with)
-    : broker::publisher(made, with), config_(std::move(with)), topic_name_(config_.topics(made.route())[0]),
-      reply_topic_(config_.reply_topic.value_or(topic_name_ + ".replies")) {
+    : broker::publisher(made, with), config_(std::move(with)),
+      topic_name_(config_.topic.has_tokens() ? "" : config_.topics(made.route())[0]),
+      reply_topic_(config_.reply_topic.value_or(topic_name_ + ".replies")), guarantee_(made) {
     config_.warn_of_risks(host(), config_.url, false);
+    if (acks_of(config_) == "0") host().warning("producer_options: acks=0 makes the route at most once");
 }
 
 sdk::promises publisher::promise(const config& with) {
@@ -36,24 +40,71 @@ sdk::promises publisher::promise(const config& with) {
 void publisher::open_producer() {
     const bool waits_for_all = acks_of(config_) == "all" || acks_of(config_) == "-1";
     const properties ours{{"enable.idempotence", waits_for_all ? "true" : "false"},
-                          {"compression.type", "lz4"},
+                          {"compression.type", compresses_ ? "lz4" : "none"},
+                          {"partitioner", (config_.partitioner == "crc32" ? "consistent" : config_.partitioner) + "_random"},
                           // The window of a route is soon full: 0 and 5 ms were both a quarter slower.
                           {"linger.ms", "1"},
                           {"allow.auto.create.topics", "false"},
                           {"queue.buffering.max.kbytes", std::to_string(std::max(16 << 10, size_limit_ >> 9))},
                           {"message.max.bytes", std::to_string(std::clamp(size_limit_, 1000, 1'000'000'000))}};
+    topics_.clear();
+    lookups_ = 0;
     producer_.emplace(host(), config_, RD_KAFKA_PRODUCER, ours, *bell_).reach();
 }
 
 void publisher::open() {
+    broker::reread_secrets(config_);
+    if (acks_of(config_) == "1")
+        guarantee_.weakened("with acks=1 in producer_options, a record is lost if its leader fails before replicating it");
     bell_.emplace();
     open_producer();
-    require_topic(*producer_, topic_name_, config_, config_.partitions);
-    // A client that knows the limit refuses what is too large, and makes no batch that is.
-    const int limit = size_limit(*producer_, topic_name_, config_.connect_timeout_ms).value_or(size_limit_);
-    if (std::exchange(size_limit_, limit) != limit) open_producer();
-    topic_.reset(rd_kafka_topic_new(producer_->get(), topic_name_.c_str(), nullptr));
+    if (!topic_names_.is_templated()) {
+        fixed_topic_.partitions = require_topic(*producer_, topic_name_, config_, config_.partitions);
+        if (broker::number_in<int>(config_.partition) >= fixed_topic_.partitions)
+            throw sdk::bad_config("partition: the topic \"", topic_name_, "\" has only ", fixed_topic_.partitions, " partitions");
+        // A client that knows the limit refuses what is too large, and makes no batch that is.
+        const int limit = size_limit(*producer_, topic_name_, config_.connect_timeout_ms).value_or(size_limit_);
+        if (std::exchange(size_limit_, limit) != limit) open_producer();
+        fixed_topic_.handle.reset(rd_kafka_topic_new(producer_->get(), topic_name_.c_str(), nullptr));
+    }
     if (config_.request_reply) open_answers();
+}
+
+// Null: the message has to wait for the next turn.
+publisher::topic* publisher::templated_topic(const std::string& name) {
+    if (topic* const known = topics_.find(name)) return known;
+    if (!is_topic_name(name) || name.starts_with("__"))
+        topic_names_.reject("is not a valid topic name: 1 to 249 of a-z A-Z 0-9 . _ -, not beginning with __");
+    if (turn_.is_due(tick)) return hurry(), nullptr;
+    // librdkafka keeps every topic that it was asked about until the producer is destroyed.
+    if (lookups_ >= 2 * std::uint64_t{config_.max_destinations}) {
+        if (in_flight_ != 0) return nullptr;
+        open_producer();
+    }
+    return &topics_.get(name, [&] { return open_topic(name); });
+}
+
+publisher::topic publisher::open_topic(const std::string& name) try {
+    ++lookups_;
+    const int count = config_.create_topic ? require_topic(*producer_, name, config_, config_.partitions)
+                                           : count_partitions(*producer_, name, config_.connect_timeout_ms);
+    if (count == 0) topic_names_.reject("does not exist, and create_topic is false");
+    return {topic_handle(rd_kafka_topic_new(producer_->get(), name.c_str(), nullptr)), count};
+} catch (const sdk::failure& failed) {
+    if (failed.answer == sdk::status::bad_config) throw sdk::rejected(failed.what());
+    throw;
+}
+
+std::int32_t publisher::partition_of(sdk::message_view message, topic& in) {
+    if (!config_.partition.is_set()) return RD_KAFKA_PARTITION_UA;
+    const std::int32_t number = broker::number_in<std::int32_t>(partition_numbers_.of(message)).value_or(-1);
+    if (number < 0) partition_numbers_.reject("is not a partition number");
+    const char* const name = rd_kafka_topic_name(in.handle.get());
+    if (number >= in.partitions && in.counted.is_due(std::chrono::seconds(1)))
+        in.partitions = std::max(in.partitions, count_partitions(*producer_, name, config_.connect_timeout_ms));
+    if (number >= in.partitions)
+        partition_numbers_.reject(sdk::join("does not exist: the topic \"", name, "\" has only ", in.partitions, " partitions"));
+    return number;
 }
 
 // From the ends as they are before the first question leaves.
@@ -74,7 +125,8 @@ void publisher::close() noexcept {
     if (answers_) rd_kafka_consumer_close(answers_->get());  // it is in no group: nobody is waited for
     answers_.reset();
     if (producer_) rd_kafka_purge(producer_->get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT | RD_KAFKA_PURGE_F_NON_BLOCKING);
-    topic_.reset();
+    fixed_topic_.handle.reset();
+    topics_.clear();
     producer_.reset();
     in_flight_ = 0;
 }
@@ -82,20 +134,25 @@ void publisher::close() noexcept {
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const auto suspect = suspects_.find(sdk::view(message.id()));
     if (in_flight_ != 0 && (has_suspect_in_flight_ || suspect != suspects_.end())) return false;
+    topic* const to = topic_names_.is_templated() ? templated_topic(topic_names_.of(message)) : &fixed_topic_;
+    if (!to) return false;
+    const std::int32_t partition = partition_of(message, *to);
     has_suspect_in_flight_ = suspect != suspects_.end();
     if (has_suspect_in_flight_) suspects_.erase(suspect);
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {reply_topic_, correlation_of(number)};
-    const rd_kafka_resp_err_t error = writer_.produce(*producer_, topic_.get(), message, address ? &*address : nullptr, number);
+    const rd_kafka_resp_err_t error =
+        writer_.produce(*producer_, to->handle.get(), message, address ? &*address : nullptr, number, partition);
     if (!error) return ++in_flight_, true;
     if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL && in_flight_ != 0) return false;
-    const std::string text = why(error, message.payload().size());
+    const std::string text = why(to->handle.get(), error, message.payload().size());
     if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL || is_fault_of_a_record(error)) throw sdk::rejected(text);
     throw sdk::disconnected(text);
 }
 
 void publisher::serve() {
     bell_->reset();
+    turn_.restart();
     while (const event reports = producer_->next_event()) {
         const bool was_alone = rd_kafka_event_message_count(reports.get()) == 1;
         while (const rd_kafka_message_t* record = rd_kafka_event_message_next(reports.get())) report(*record, was_alone);
@@ -111,16 +168,23 @@ void publisher::report(const rd_kafka_message_t& record, bool was_alone) {
     // When a later batch succeeds, librdkafka reports the failed ones before it as delivered, without an offset. That inference is wrong
     // for a producer's first batch to a partition: a broker that has no state for the producer accepts any sequence number.
     if (!record.err && record.offset == RD_KAFKA_OFFSET_INVALID && acks_of(config_) != "0")
-        return uncertain(number, sdk::join("topic \"", topic_name_, "\": the broker did not confirm the record"));
+        return uncertain(number, sdk::join("topic \"", rd_kafka_topic_name(record.rkt), "\": the broker did not confirm the record"));
     if (!record.err) return producer_->recovered(), confirmed(number);
-    const std::string text = why(record.err, record.len);
-    if (record.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) return put_off(number, text);
+    const std::string text = why(record.rkt, record.err, record.len);
+    if (record.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)
+        return topic_names_.is_templated() ? refused(number, text) : put_off(number, text);
+    if (record.err == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT || record.err == RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE) {
+        const bool is_chosen =
+            value_of(config_.producer_options, "compression.type") || value_of(config_.producer_options, "compression.codec");
+        if (!is_chosen && std::exchange(compresses_, false)) throw sdk::disconnected(text, "; reconnecting without compression");
+        throw sdk::bad_config(text, is_chosen ? "; try another compression.type in producer_options" : "");
+    }
     if (!is_fault_of_a_record(record.err))
         return rd_kafka_message_status(&record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED ? put_off(number, text) : uncertain(number, text);
     if (was_alone) return refused(number, text);
     if (suspects_.size() >= most_suspects) suspects_.clear();
     if (const auto message = message_of(number)) suspects_.emplace(sdk::view(message->id()));
-    put_off(number, sdk::join("topic \"", topic_name_, "\": its batch was refused: ", rd_kafka_err2str(record.err)));
+    put_off(number, sdk::join("topic \"", rd_kafka_topic_name(record.rkt), "\": its batch was refused: ", rd_kafka_err2str(record.err)));
 }
 
 void publisher::take_answer(const rd_kafka_message_t& record) {
@@ -129,8 +193,8 @@ void publisher::take_answer(const rd_kafka_message_t& record) {
     answered(answer, payload);
 }
 
-std::string publisher::why(rd_kafka_resp_err_t error, std::size_t size) const {
-    const std::string text = sdk::join("topic \"", topic_name_, "\": ", rd_kafka_err2str(error));
+std::string publisher::why(const rd_kafka_topic_t* of, rd_kafka_resp_err_t error, std::size_t size) const {
+    const std::string text = sdk::join("topic \"", rd_kafka_topic_name(of), "\": ", rd_kafka_err2str(error));
     if (error != RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) return text;
     const int limit = std::min(size_limit_, std::stoi(producer_->property("message.max.bytes")));
     return sdk::join(text, ": ", size, " bytes, beside key and headers; the limit is ", limit, " or less");

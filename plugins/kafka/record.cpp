@@ -40,6 +40,10 @@ std::string_view read_record(const rd_kafka_message_t& from, broker::arrival& to
 
 // data null: no key.
 std::string_view record_writer::key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form) {
+    if (config_.partition_key && config_.partition_key->has_tokens()) {
+        if (host_.render({config_.partition_key->number}, message.raw(), key_)) return key_;
+        throw sdk::rejected("partition_key: the message has no value for the template");
+    }
     if (const auto named = config_.partition_key ? message.metadata().get(*config_.partition_key) : std::nullopt) key = named, form = {};
     if (!key) return sdk::view(message.id());
     if (key->is_null() || (form == "null" && key->value().empty())) return {};
@@ -48,7 +52,7 @@ std::string_view record_writer::key_of(sdk::message_view message, std::optional<
 }
 
 rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message,
-                                           const broker::addressing* address, std::uint64_t mark) {
+                                           const broker::addressing* address, std::uint64_t mark, std::int32_t partition) {
     broker::owned<rd_kafka_headers_t, rd_kafka_headers_destroy> headers;
     const auto add = [&](std::string_view name, std::string_view value) {
         if (!headers) headers.reset(rd_kafka_headers_new(4));
@@ -72,10 +76,10 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
 
     const std::string_view key = key_of(message, own_key, form),
                            value = broker::is_tombstone(message) ? std::string_view() : message.text();
-    const rd_kafka_resp_err_t error =
-        rd_kafka_producev(to.get(), RD_KAFKA_VTYPE_RKT, topic, RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY, RD_KAFKA_VTYPE_KEY, key.data(),
-                          key.size(), RD_KAFKA_VTYPE_VALUE, value.data(), value.size(), RD_KAFKA_VTYPE_TIMESTAMP, ms,
-                          RD_KAFKA_VTYPE_HEADERS, headers.get(), RD_KAFKA_VTYPE_OPAQUE, reinterpret_cast<void*>(mark), RD_KAFKA_VTYPE_END);
+    const rd_kafka_resp_err_t error = rd_kafka_producev(
+        to.get(), RD_KAFKA_VTYPE_RKT, topic, RD_KAFKA_VTYPE_PARTITION, partition, RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY,
+        RD_KAFKA_VTYPE_KEY, key.data(), key.size(), RD_KAFKA_VTYPE_VALUE, value.data(), value.size(), RD_KAFKA_VTYPE_TIMESTAMP, ms,
+        RD_KAFKA_VTYPE_HEADERS, headers.get(), RD_KAFKA_VTYPE_OPAQUE, reinterpret_cast<void*>(mark), RD_KAFKA_VTYPE_END);
     if (!error) (void)headers.release();  // the record has them
     return error;
 }

@@ -13,14 +13,15 @@ std::string_view read_record(const rd_kafka_message_t& from, broker::arrival& to
 // Threads: one.
 class record_writer {
 public:
-    explicit record_writer(const config& with) noexcept : config_(with) {}
+    record_writer(sdk::host_ref host, const config& with) noexcept : host_(host), config_(with) {}
     // Copies the message into the client. `mark` comes back with its delivery report. `address` may be null.
     rd_kafka_resp_err_t produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message, const broker::addressing* address,
-                                std::uint64_t mark);
+                                std::uint64_t mark, std::int32_t partition = RD_KAFKA_PARTITION_UA);
 
 private:
     std::string_view key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form);
 
+    const sdk::host_ref host_;
     const config& config_;
     std::string key_, value_;  // text forms
 };

@@ -11,6 +11,7 @@ struct config {
     std::string topic;
     std::uint32_t capacity;
     std::uint64_t capacity_bytes;
+    std::uint32_t frame_timeout_ms;
     bool ack;
     bool request_reply;
     std::uint64_t request_timeout_ms;
@@ -25,6 +26,7 @@ struct config {
                 .required()
                 .not_empty()
                 .uri_path()
+                .address("name")
                 .doc("`name` or `memory://name`: a channel of this process. `ipc://name`, `ipc:///path` or `unix:///path`: a socket."),
             option("capacity", &config::capacity)
                 .by_default(100)
@@ -41,6 +43,12 @@ struct config {
                 .uri_query()
                 .doc("On an output: a message is delivered when the reader has settled it. On an input from a socket: a sender that does "
                      "not ask for that is warned of."),
+            option("frame_timeout_ms", &config::frame_timeout_ms)
+                .by_default(30000)
+                .at_least(1)
+                .consumer_only()
+                .uri_query()
+                .doc("On a socket, closes the connection of a sender that stays silent this long in the middle of a frame."),
             option("request_reply", &config::request_reply)
                 .by_default(false)
                 .publisher_only()

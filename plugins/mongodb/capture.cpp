@@ -1,5 +1,7 @@
 #include "capture.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 namespace mqb::mongodb {
 
 namespace {
@@ -35,10 +37,22 @@ document filter_of_changes(value filter) {
 capture::stream capture::watch(value token) const {
     const document wanted{{"$or", document::array({filter_of_changes(filter_), document{{"fullDocument", nullptr}}})}};
     const document pipeline = document::array({document{{"$project", document{{"updateDescription", 0}}}}, document{{"$match", wanted}}});
-    const document options{{"fullDocument", "updateLookup"}, {"maxAwaitTimeMS", std::int64_t{await_time.count()}}, {"startAfter", token}};
+    const document options{{"fullDocument", "updateLookup"},
+                           {"maxAwaitTimeMS", std::int64_t{await_time.count()}},
+                           {"startAfter", token},
+                           {"collation", collation_["collation"]}};
     stream made(mongoc_collection_watch(client_->collection(config_.collection).get(), pipeline.get(), options.get()));
     require_working(made.get());
     return made;
+}
+
+// A query uses the collation of its collection, and a change stream does not.
+void capture::read_collation() try {
+    const document listed = client_->read({{"listCollections", 1}, {"filter", document{{"name", config_.collection}}}});
+    collation_ = document{{"collation", listed["cursor.firstBatch.0.options.collation"]}};
+} catch (const server_error& failed) {
+    if (failed.code != codes::unauthorized) throw;
+    host_.warn("without the privilege listCollections, receive_query compares changes without the collection's collation");
 }
 
 // A stream that is asked for no event tells where it begins. The cursor times out where it cannot be killed.
@@ -58,6 +72,7 @@ void capture::open(const client& with) {
     const bool follows = config_.reading() != mode::snapshot;
     if (const document about = with.read({{"isMaster", 1}}); follows && !about["setName"].exists() && about["msg"].bytes() != "isdbgrid")
         throw sdk::bad_config("capturing changes needs a replica set: say consume: snapshot or consume: delete");
+    if (follows && !filter_.is_empty()) read_collation();
     if (config_.cursor_id) store_.emplace(config_, with);
     if (settled_.is_empty() && store_) settled_ = store_->load();
     if (settled_.is_empty()) {
@@ -149,6 +164,8 @@ bool capture::read_change() {
         describe(operation, event["documentKey._id"]);
         const std::int64_t time = event["clusterTime"].number();
         ordinal_ = std::exchange(last_time_, time) == time ? ordinal_ + 1 : 0;
+        if (config_.change_timestamp && !reader_.head.metadata().get(broker::keys::timestamp))
+            reader_.head.time(broker::keys::timestamp, {time >> 32, 0});
         if (config_.source_metadata)
             reader_.head.number("mqb.src.mongodb_cluster_time", time)
                 .number("mqb.src.mongodb_ordinal", ordinal_)
@@ -173,7 +190,7 @@ void capture::lose_history(const server_error& why) {
                               "on_history_lost: start_from_now; ", why.what());
     changes_.reset();
     read_ = position_now();
-    host_.warn(sdk::join("there is a gap in the changes of ", config_.name(), ", which go on from now: ", why.what()));
+    broker::report_gap(host_, sdk::join("there is a gap in the changes of ", config_.name(), ", which go on from now: ", why.what()));
     settle_gap();
 }
 

@@ -32,6 +32,7 @@ private:
     using stream = broker::owned<mongoc_change_stream_t, mongoc_change_stream_destroy>;
 
     stream watch(value token) const;
+    void read_collation();
     document position_now() const;
     void rewind() noexcept;
     bool read_next();
@@ -44,6 +45,7 @@ private:
     const sdk::host_ref host_;
     const config& config_;
     const document filter_ = filter_of(config_);
+    document collation_;  // {collation}, or empty
     const client* client_ = nullptr;
     std::optional<checkpoint> store_;
     std::optional<cursor> snapshot_;

@@ -6,11 +6,11 @@ namespace {
 
 sdk::status class_of(int code) {
     // The categories Network, NotPrimary, Shutdown, Interruption, ExceededTimeLimit, StaleShardVersion, WriteConcern and CursorInvalidated;
-    // internal errors, conflicts, and what a server without room or under load says.
-    constexpr int passing[] = {1,   6,    7,    8,     24,    43,    46,    50,    63,    64,    82,    83,   89,  90,
-                               91,  107,  112,  117,   133,   134,   146,   150,   175,   189,   202,   211,  234, 237,
-                               249, 262,  279,  317,   358,   365,   371,   384,   391,   402,   407,   433,  449, 450,
-                               462, 8000, 9001, 10107, 11600, 11601, 11602, 12501, 13388, 13435, 13436, 14031};
+    // internal errors, conflicts, and what a server without room or under load says (16500: Cosmos DB throttles).
+    constexpr int passing[] = {1,    6,    7,     8,     24,    43,    46,    50,    63,    64,    82,    83,   89,  90,  91,
+                               107,  112,  117,   133,   134,   146,   150,   175,   189,   202,   211,   234,  237, 249, 261,
+                               262,  264,  279,   317,   358,   365,   371,   384,   391,   402,   407,   433,  449, 450, 462,
+                               8000, 9001, 10107, 11600, 11601, 11602, 12501, 13388, 13435, 13436, 14031, 16500};
     // Unauthorized, AuthenticationFailed, InvalidNamespace, write concerns that cannot be, a view, a database of another case.
     constexpr int of_configuration[] = {codes::unauthorized, 18, 73, 79, 100, 166, 13297};
     if (std::ranges::count(passing, code) != 0) return sdk::status::disconnected;
@@ -69,6 +69,11 @@ document client::write(const document& command) const {
 }
 
 cursor client::find(const std::string& in, const document& filter, const document& options) const {
+    const broker::owned<mongoc_read_prefs_t, mongoc_read_prefs_destroy> primary(mongoc_read_prefs_new(MONGOC_READ_PRIMARY));
+    return cursor(mongoc_collection_find_with_opts(collection(in).get(), filter.get(), options.get(), primary.get()));
+}
+
+cursor client::look_up(const std::string& in, const document& filter, const document& options) const {
     return cursor(mongoc_collection_find_with_opts(collection(in).get(), filter.get(), options.get(), nullptr));
 }
 

@@ -45,7 +45,10 @@ public:
     document read(const document& command) const;
     // With the write concern. The first error of a document is thrown too.
     document write(const document& command) const;
+    // On the primary, whatever the read preference of the URL: a secondary may not yet have what was just written or reported.
     cursor find(const std::string& in, const document& filter, const document& options = {}) const;
+    // With the read preference of the URL.
+    cursor look_up(const std::string& in, const document& filter, const document& options) const;
     // How many have matched.
     std::int64_t update_all(const std::string& in, const document& filter, const document& change) const;
     void delete_all(const std::string& in, const document& filter) const;

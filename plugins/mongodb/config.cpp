@@ -12,7 +12,9 @@ bool is_collection_name(std::string_view name) noexcept {
 }
 
 void config::check(std::uint32_t side) const {
-    pool::check_url(url);
+    pool::check_url(url, *this);
+    broker::check_name_field("collection", collection, side);
+    if (request_reply && collection.has_tokens()) throw sdk::bad_config("collection: cannot be a template with request_reply");
     if (tls.key_file && !tls.cert_file) throw sdk::bad_config("tls: key_file needs cert_file");
     if (database.size() > 63 || database.find_first_of("/\\. \"$") != database.npos)
         throw sdk::bad_config("database: a name has at most 63 bytes, and none of / \\ . \" $ and blank");
@@ -32,7 +34,7 @@ void config::check(std::uint32_t side) const {
 
 config config::in_route(const sdk::context& made) const {
     config out = *this;
-    if (collection.empty()) out.collection = made.route(), out.check(made.side());
+    if (!collection.is_set()) out.collection = made.route(), out.check(made.side());
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     warn_of_risks(made.host(), "the server", false);
     return out;

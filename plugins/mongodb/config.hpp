@@ -1,6 +1,7 @@
 // config: what a route file may say about a mongodb endpoint.
 #pragma once
 
+#include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/context.hpp>
 
@@ -15,14 +16,16 @@ enum class duplicates { automatic, ignore, refuse };
 enum class lost_history { fail, start_from_now };
 
 struct config : broker::settings {
-    std::string url, database, collection;
+    std::string url, database;
+    sdk::name_field collection;
+    std::uint32_t max_destinations;
     std::optional<std::string> receive_query, cursor_id, checkpoint_store, meta_collection, update_batch_field;
     std::optional<mode> consume;
     form format;
     json_style extended_json;
     duplicates on_duplicate;
     lost_history on_history_lost;
-    bool change_stream, report_outcome, shared;
+    bool change_stream, change_timestamp, report_outcome, shared;
     int polling_interval_ms, reply_polling_ms, lease_seconds;
     std::optional<std::int64_t> ttl_seconds, capped_size_bytes;
     sdk::json_value id_field, find, aggregate_query, update;  // the number of a template; id_field may be a text
@@ -30,115 +33,136 @@ struct config : broker::settings {
     static constexpr auto options() {
         using sdk::option;
         constexpr std::string_view json_template = R"("type":"string","x-mqb-template":"json")";
-        return sdk::options(option("url", &config::url)
-                                .required()
-                                .not_empty()
-                                .uri_driver()
-                                .doc("A connection string, with all that libmongoc takes in one."),
-                            option("database", &config::database).required().not_empty().doc("Its name."),
-                            option("collection", &config::collection).not_empty().doc("Unset: the name of the route."),
-                            option("format", &config::format)
-                                .by_default("normal")
-                                .value("normal", form::normal)
-                                .value("json", form::json)
-                                .value("text", form::text)
-                                .value("raw", form::raw)
-                                .value("envelope", form::normal)
-                                .value("envelope_json", form::json)
-                                .value("envelope_text", form::text)
-                                .value("payload", form::raw)
-                                .doc("How a message or a reply is stored."),
-                            option("extended_json", &config::extended_json)
-                                .by_default("exact")
-                                .value("exact", json_style::exact)
-                                .value("relaxed", json_style::relaxed)
-                                .value("canonical", json_style::canonical)
-                                .doc("How a document becomes a payload."),
-                            option("consume", &config::consume)
-                                .value("delete", mode::queue)
-                                .value("consumer", mode::queue)
-                                .value("snapshot", mode::snapshot)
-                                .value("capture_new", mode::capture_new)
-                                .value("capture_all", mode::capture_all)
-                                .consumer_only()
-                                .doc("Unset: `capture_all`."),
-                            option("change_stream", &config::change_stream)
-                                .by_default(false)
-                                .consumer_only()
-                                .doc("The older way to say `capture_new`."),
-                            option("receive_query", &config::receive_query).consumer_only().doc("A filter, as a text of Extended JSON."),
-                            option("polling_interval_ms", &config::polling_interval_ms)
-                                .by_default(100)
-                                .at_least(1)
-                                .consumer_only()
-                                .doc("`delete`: how often an empty queue is asked."),
-                            option("lease_seconds", &config::lease_seconds)
-                                .by_default(60)
-                                .at_least(2)
-                                .consumer_only()
-                                .doc("`delete`: when the documents of an input that has died come again."),
-                            option("cursor_id", &config::cursor_id)
-                                .not_empty()
-                                .consumer_only()
-                                .doc("The name under which a snapshot or capture keeps its position."),
-                            option("checkpoint_store", &config::checkpoint_store)
-                                .not_empty()
-                                .consumer_only()
-                                .doc("Where. Unset: in the collection `mqb_cursors_COLLECTION`."),
-                            option("on_history_lost", &config::on_history_lost)
-                                .by_default("fail")
-                                .value("fail", lost_history::fail)
-                                .value("start_from_now", lost_history::start_from_now)
-                                .consumer_only()
-                                .doc("Where the oplog no longer has that position."),
-                            option("id_field", &config::id_field)
-                                .schema(R"("type":"string","minLength":1,"x-mqb-template":"optional")")
-                                .publisher_only()
-                                .doc("The field of the payload, or a template, that is the `_id`."),
-                            option("on_duplicate", &config::on_duplicate)
-                                .by_default("auto")
-                                .value("auto", duplicates::automatic)
-                                .value("ignore", duplicates::ignore)
-                                .value("refuse", duplicates::refuse)
-                                .publisher_only()
-                                .doc("Of an `_id`. `auto`: refused only with `format: raw` and no `id_field`."),
-                            option("report_outcome", &config::report_outcome)
-                                .by_default(false)
-                                .publisher_only()
-                                .doc("Answers with the message and `mongodb.outcome`: `inserted` or `existed`."),
-                            option("ttl_seconds", &config::ttl_seconds)
-                                .at_least(0)
-                                .at_most(INT32_MAX)
-                                .publisher_only()
-                                .doc("An index that removes documents so long after `created_at`."),
-                            option("capped_size_bytes", &config::capped_size_bytes)
-                                .at_least(1)
-                                .publisher_only()
-                                .doc("A collection that is missing is made a capped one."),
-                            option("find", &config::find)
-                                .schema(json_template)
-                                .publisher_only()
-                                .doc("A template of a filter: answers with the first match."),
-                            option("aggregate_query", &config::aggregate_query)
-                                .schema(json_template)
-                                .publisher_only()
-                                .doc("A template of a pipeline: answers with its first result."),
-                            option("update", &config::update)
-                                .schema(json_template)
-                                .publisher_only()
-                                .doc("A template of an update: upserts the match of `find`, and answers with it."),
-                            option("reply_polling_ms", &config::reply_polling_ms)
-                                .by_default(50)
-                                .at_least(1)
-                                .publisher_only()
-                                .doc("How often `COLLECTION_replies` is asked."),
-                            option("shared", &config::shared)
-                                .by_default(true)
-                                .doc("Outputs with the same URL and login have one pool of connections."),
-                            option("update_batch_field", &config::update_batch_field)
-                                .publisher_only()
-                                .doc("Accepted for files of others: each message is one update."),
-                            option("meta_collection", &config::meta_collection).doc("Accepted for files of others.")) +
+        return sdk::options(
+                   option("url", &config::url)
+                       .required()
+                       .not_empty()
+                       .uri_driver()
+                       .address("server")
+                       .doc("A MongoDB connection string. It may name several servers and any option of libmongoc."),
+                   option("database", &config::database).required().not_empty().address("scope").doc("The name of the database."),
+                   option("collection", &config::collection)
+                       .not_empty()
+                       .destination()
+                       .address("name")
+                       .doc("The collection; the default is the route's name. An output takes a template."),
+                   broker::max_destinations_option(&config::max_destinations),
+                   option("format", &config::format)
+                       .by_default("normal")
+                       .value("normal", form::normal)
+                       .value("json", form::json)
+                       .value("text", form::text)
+                       .value("raw", form::raw)
+                       .value("envelope", form::normal)
+                       .value("envelope_json", form::json)
+                       .value("envelope_text", form::text)
+                       .value("payload", form::raw)
+                       .doc("The form in which a message or a reply is stored."),
+                   option("extended_json", &config::extended_json)
+                       .by_default("exact")
+                       .value("exact", json_style::exact)
+                       .value("relaxed", json_style::relaxed)
+                       .value("canonical", json_style::canonical)
+                       .doc("The Extended JSON style in which a document becomes a payload."),
+                   option("consume", &config::consume)
+                       .value("delete", mode::queue)
+                       .value("consumer", mode::queue)
+                       .value("snapshot", mode::snapshot)
+                       .value("capture_new", mode::capture_new)
+                       .value("capture_all", mode::capture_all)
+                       .consumer_only()
+                       .warns(
+                           R"([{"is":"capture_new","without":["cursor_id"],"loss":true,"text":"without cursor_id each run starts at the end of the change stream"}])")
+                       .doc("How the input reads the collection. The default is `capture_all`."),
+                   option("change_stream", &config::change_stream)
+                       .by_default(false)
+                       .consumer_only()
+                       .warns(
+                           R"([{"with":{"consume":"*"},"text":"has no effect, because consume is set"},)"
+                           R"({"is":"true","without":["consume","cursor_id"],"loss":true,"text":"without cursor_id each run starts at the end of the change stream"}])")
+                       .doc("An older spelling of `consume: capture_new`."),
+                   option("change_timestamp", &config::change_timestamp)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc("Sets the metadata `timestamp` of a captured change to its cluster time, unless the document has one."),
+                   option("receive_query", &config::receive_query)
+                       .consumer_only()
+                       .doc("A filter for the documents to read, as a string of Extended JSON."),
+                   option("polling_interval_ms", &config::polling_interval_ms)
+                       .by_default(100)
+                       .at_least(1)
+                       .consumer_only()
+                       .doc("With `consume: delete`, how often an empty collection is polled."),
+                   option("lease_seconds", &config::lease_seconds)
+                       .by_default(60)
+                       .at_least(2)
+                       .consumer_only()
+                       .doc("With `consume: delete`, how long after a crash claimed documents are redelivered."),
+                   option("cursor_id", &config::cursor_id)
+                       .not_empty()
+                       .consumer_only()
+                       .doc("The name under which a snapshot or capture stores its position."),
+                   option("checkpoint_store", &config::checkpoint_store)
+                       .not_empty()
+                       .consumer_only()
+                       .doc("Where the position is stored. The default is the collection `mqb_cursors_COLLECTION`."),
+                   option("on_history_lost", &config::on_history_lost)
+                       .by_default("fail")
+                       .value("fail", lost_history::fail)
+                       .value("start_from_now", lost_history::start_from_now)
+                       .consumer_only()
+                       .doc("What happens when the oplog no longer contains the stored position."),
+                   option("id_field", &config::id_field)
+                       .schema(R"("type":"string","minLength":1,"x-mqb-template":"optional")")
+                       .publisher_only()
+                       .doc("The payload field, or a template, that provides the `_id`."),
+                   option("on_duplicate", &config::on_duplicate)
+                       .by_default("auto")
+                       .value("auto", duplicates::automatic)
+                       .value("ignore", duplicates::ignore)
+                       .value("refuse", duplicates::refuse)
+                       .publisher_only()
+                       .doc("What happens to a duplicate `_id`. `auto` rejects it only with `format: raw` and no `id_field`."),
+                   option("report_outcome", &config::report_outcome)
+                       .by_default(false)
+                       .publisher_only()
+                       .doc("Responds with the message and the metadata `mongodb.outcome`: `inserted` or `existed`."),
+                   option("ttl_seconds", &config::ttl_seconds)
+                       .at_least(0)
+                       .at_most(INT32_MAX)
+                       .publisher_only()
+                       .doc("Creates a TTL index that removes documents this long after `created_at`."),
+                   option("capped_size_bytes", &config::capped_size_bytes)
+                       .at_least(1)
+                       .publisher_only()
+                       .doc("Creates a missing collection as a capped collection of this size."),
+                   option("find", &config::find)
+                       .schema(json_template)
+                       .publisher_only()
+                       .doc("A filter template. The output responds with the first matching document."),
+                   option("aggregate_query", &config::aggregate_query)
+                       .schema(json_template)
+                       .publisher_only()
+                       .doc("A pipeline template. The output responds with its first result."),
+                   option("update", &config::update)
+                       .schema(json_template)
+                       .publisher_only()
+                       .doc("An update template. The output upserts the match of `find` and responds with it."),
+                   option("reply_polling_ms", &config::reply_polling_ms)
+                       .by_default(50)
+                       .at_least(1)
+                       .publisher_only()
+                       .doc("How often `COLLECTION_replies` is polled for responses."),
+                   option("shared", &config::shared)
+                       .by_default(true)
+                       .doc("Lets outputs with the same URL and credentials share a connection pool."),
+                   option("update_batch_field", &config::update_batch_field)
+                       .publisher_only()
+                       .without_effect()
+                       .doc("Accepted for compatibility with mq-bridge and has no effect. Each message is one update."),
+                   option("meta_collection", &config::meta_collection)
+                       .without_effect()
+                       .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
                login_options() + connection_options() + source_options() + request_options();
     }
 

@@ -3,6 +3,8 @@
 #include "capture.hpp"
 #include "queue.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::mongodb {
 
 consumer::consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made), config_(with.in_route(made)) {
@@ -23,6 +25,7 @@ sdk::promises consumer::promise(const config& with) {
 
 // Its cursors hold the client for good, which would starve a pool that is shared.
 void consumer::open() {
+    broker::reread_secrets(config_);
     client_.emplace(pool::of(config_.url, config_, false), config_.database).reach();
     source_->open(*client_);
 }

@@ -31,7 +31,7 @@ private:
 
     void write_replies();
 
-    const config config_;
+    config config_;
     std::optional<client> client_;
     std::unique_ptr<source> source_;
     document_writer writer_{host(), config_};

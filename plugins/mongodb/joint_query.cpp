@@ -38,7 +38,7 @@ void joint_query::run(const client& server, const std::string& collection, const
     // A match by a list, a double or a collation may be that of anybody, and many for one value take long: then the rest is asked alone.
     const std::int64_t most = 4 * std::ssize(asked);
     std::int64_t known = 0, all = 0;
-    cursor found = server.find(collection, rest_.add(field_, document{{"$in", values_}}), {{"limit", most}, {"batchSize", most}});
+    cursor found = server.look_up(collection, rest_.add(field_, document{{"$in", values_}}), {{"limit", most}, {"batchSize", most}});
     for (value one; !is_empty() && (one = found.next()).exists(); ++all) {
         const std::string its = comparable(one[field_.c_str()]);
         known += asked.contains(its);
@@ -46,7 +46,7 @@ void joint_query::run(const client& server, const std::string& collection, const
     }
     for (; !is_empty(); waiting_.erase(waiting_.begin())) {
         const auto& [number, filter] = waiting_.begin()->second;
-        known == all&& all < most ? answer(number, {}) : answer(number, server.find(collection, filter, {{"limit", 1}}).next());
+        known == all&& all < most ? answer(number, {}) : answer(number, server.look_up(collection, filter, {{"limit", 1}}).next());
     }
 }
 

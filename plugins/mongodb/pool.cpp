@@ -1,6 +1,7 @@
 #include "pool.hpp"
 
 #include <sys/mman.h>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
@@ -39,6 +40,13 @@ uri parse_uri(const std::string& url) {
     return made;
 }
 
+// libmongoc refuses an authMechanism that needs a user if the URL has none, before the user can be set.
+std::string with_user(std::string url) {
+    const std::size_t hosts = url.find("://") + 3;
+    if (url.find("authMechanism=") == url.npos || url.find('@', hosts) < url.find_first_of("/?", hosts) || hosts > url.size()) return url;
+    return url.insert(hosts, "user@");
+}
+
 void set_defaults(mongoc_uri_t* in, int connect_timeout_ms) {
     const std::pair<const char*, int> timeouts[] = {{MONGOC_URI_SERVERSELECTIONTIMEOUTMS, connect_timeout_ms},
                                                     {MONGOC_URI_CONNECTTIMEOUTMS, connect_timeout_ms},
@@ -61,26 +69,28 @@ collection_url collection_url::read(const std::string& text) {
                       second = std::min(text.find('/', first + 1), end);
     const auto between = [&](std::size_t slash, std::size_t to) { return slash < to ? text.substr(slash + 1, to - slash - 1) : ""; };
     collection_url out{text.substr(0, second) + text.substr(end), between(first, second), between(second, end)};
-    parse_uri(out.url);
+    parse_uri(with_user(out.url));
     return out;
 }
 
-void pool::check_url(const std::string& url) { parse_uri(url); }
+void pool::check_url(const std::string& url, const broker::settings& with) { parse_uri(with.username ? with_user(url) : url); }
 
 std::shared_ptr<pool> pool::of(const std::string& url, const broker::settings& with, bool is_shared) {
     if (!is_shared) return std::make_shared<pool>(url, with);
     const broker::tls_settings& tls = with.tls;
-    const std::vector<std::optional<std::string>> key{url,
-                                                      with.username,
-                                                      with.password,
-                                                      tls.ca_file,
-                                                      tls.cert_file,
-                                                      tls.key_file,
-                                                      tls.cert_password,
-                                                      sdk::join(int{tls.required}, int{tls.accept_invalid_certs}, with.connect_timeout_ms)};
+    // A certificate that was replaced needs a new pool.
+    std::string versions;
+    for (const auto& file : {tls.ca_file, tls.cert_file, tls.key_file})
+        if (std::error_code failed; file)
+            versions += sdk::join(std::filesystem::last_write_time(*file, failed).time_since_epoch().count(), ' ');
+    const std::vector<std::optional<std::string>> key{
+        url,           versions,          with.username,
+        with.password, tls.ca_file,       tls.cert_file,
+        tls.key_file,  tls.cert_password, sdk::join(int{tls.required}, int{tls.accept_invalid_certs}, with.connect_timeout_ms)};
     static std::mutex mutex;
     static std::map<std::vector<std::optional<std::string>>, std::weak_ptr<pool>> all;
     std::lock_guard lock(mutex);
+    std::erase_if(all, [](const auto& one) { return one.second.expired(); });
     std::shared_ptr<pool> found = all[key].lock();
     if (!found) all[key] = found = std::make_shared<pool>(url, with);
     return found;
@@ -88,7 +98,7 @@ std::shared_ptr<pool> pool::of(const std::string& url, const broker::settings& w
 
 pool::pool(const std::string& url, const broker::settings& with) {
     with.check_files();
-    const uri all = parse_uri(url);
+    const uri all = parse_uri(with.username ? with_user(url) : url);
     if (const char* name = mongoc_uri_get_srv_hostname(all.get())) servers_ = name;
     for (const auto* one = mongoc_uri_get_hosts(all.get()); one; one = one->next)
         servers_.append(servers_.empty() ? "" : ",").append(one->host_and_port);

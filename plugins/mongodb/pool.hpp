@@ -21,7 +21,7 @@ class pool {
 public:
     // is_shared: one for all that have the same URL and login.
     static std::shared_ptr<pool> of(const std::string& url, const broker::settings& with, bool is_shared);
-    static void check_url(const std::string& url);
+    static void check_url(const std::string& url, const broker::settings& with);
 
     pool(const std::string& url, const broker::settings& with);
     mongoc_client_pool_t* get() const noexcept { return handle_.get(); }

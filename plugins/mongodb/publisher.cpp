@@ -1,10 +1,13 @@
 #include "publisher.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::mongodb {
 
 namespace {
 
-constexpr std::size_t bulk_bytes = 480 << 10;   // the library copies it twice, into fresh memory: 4 MiB cost a third more time
+constexpr std::size_t bulk_bytes = 480 << 10;  // the library copies it twice, into fresh memory: 4 MiB cost a third more time
+constexpr std::size_t max_bulks = 256;
 constexpr std::int64_t life_of_replies = 3600;  // seconds: who has asked may be gone
 
 parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json_value& number, sdk::message_view message) try {
@@ -24,10 +27,11 @@ sdk::promises publisher::promise(const config& with) {
 }
 
 void publisher::open() {
+    broker::reread_secrets(config_);
     pool_ = pool::of(config_.url, config_, config_.shared);
     server().reach();
     try {
-        prepare_collection();
+        if (!collections_.is_templated()) prepare_collection(config_.collection);
     } catch (const server_error& failed) {
         if (failed.answer != sdk::status::rejected) throw;
         throw sdk::bad_config(config_.name(), ": ", failed.what());
@@ -35,84 +39,104 @@ void publisher::open() {
     end_turn();
 }
 
-void publisher::prepare_collection() {
+void publisher::prepare_collection(const std::string& name) {
     try {
-        if (config_.capped_size_bytes)
-            server().write({{"create", config_.collection}, {"capped", true}, {"size", *config_.capped_size_bytes}});
+        if (config_.capped_size_bytes) server().write({{"create", name}, {"capped", true}, {"size", *config_.capped_size_bytes}});
     } catch (const server_error& failed) {
         if (failed.code != codes::namespace_exists) throw;
     }
-    if (config_.ttl_seconds) server().create_index(config_.collection, {{"created_at", 1}}, *config_.ttl_seconds);
+    if (config_.ttl_seconds) server().create_index(name, {{"created_at", 1}}, *config_.ttl_seconds);
     if (!config_.request_reply) return;
     server().create_index(replies_, {{"metadata.correlation_id", 1}});
     server().create_index(replies_, {{"created_at", 1}}, config_.ttl_seconds.value_or(life_of_replies));
 }
 
+const std::string& publisher::collection_of(sdk::message_view message) try {
+    const std::string& name = collections_.of(message);
+    if (!collections_.is_templated()) return name;
+    if (!is_collection_name(name) || name.starts_with("mqb_")) collections_.reject("is not a valid collection name, or is reserved");
+    if (!config_.looks_up()) prepared_.get(name, [&] { return prepare_collection(name), true; });
+    return name;
+} catch (const server_error& failed) {
+    if (failed.answer == sdk::status::disconnected) throw;
+    collections_.reject(sdk::join("cannot be prepared: ", failed.what()));
+}
+
 void publisher::try_permissions() {
+    if (collections_.is_templated()) return;
     server().require_actions(config_.collection, {config::is_set(config_.update) ? "update" : config_.looks_up() ? "find" : "insert"});
 }
 
 void publisher::end_turn() noexcept {
-    bulk_.reset();
-    tickets_.clear();
+    bulks_.clear();
     bytes_ = 0;
     questions_ = {};
     client_.reset();
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
-    if (config_.looks_up() ? turn_.is_due(tick) || questions_.is_full() : bytes_ >= bulk_bytes) return hurry(), false;
+    if (config_.looks_up() ? turn_.is_due(tick) || questions_.is_full() : bytes_ >= bulk_bytes || bulks_.size() >= max_bulks)
+        return hurry(), false;
     if (config_.looks_up()) return look_up(number, message), true;
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {replies_, correlation_of(number)};
     const sdk::byte_view bytes = sdk::bytes_of(writer_.of(message, address ? &*address : nullptr).bytes());
     bson_t stored;
     bson_init_static(&stored, bytes.data(), bytes.size());
-    if (!bulk_)
-        bulk_.reset(mongoc_collection_create_bulk_operation_with_opts(server().collection(config_.collection).get(),
-                                                                      document{{"ordered", false}}.get()));
+    const std::string& collection = collection_of(message);
+    bulk& to = bulks_[collection];
+    if (!to.operation)
+        to.operation.reset(
+            mongoc_collection_create_bulk_operation_with_opts(server().collection(collection).get(), document{{"ordered", false}}.get()));
     static const document as_it_is{{"validate", false}};  // the server knows better what it takes
-    if (bson_error_t error; !mongoc_bulk_operation_insert_with_opts(bulk_.get(), &stored, as_it_is.get(), &error)) fail(error);
-    tickets_.push_back(number);
+    if (bson_error_t error; !mongoc_bulk_operation_insert_with_opts(to.operation.get(), &stored, as_it_is.get(), &error)) fail(error);
+    to.tickets.push_back(number);
     bytes_ += bytes.size();
     return true;
 }
 
 void publisher::flush() {
-    if (!tickets_.empty()) write_bulk();
+    for (const auto& [collection, documents] : bulks_)
+        if (!documents.tickets.empty()) write_bulk(collection, documents);
     if (!questions_.is_empty()) ask_jointly();
     end_turn();
 }
 
 // Without the write concern not even a duplicate is sure to stay.
-void publisher::write_bulk() {
+void publisher::write_bulk(const std::string& collection, const bulk& documents) {
+    const std::vector<broker::ticket>& tickets = documents.tickets;
     reply_room room;
     bson_error_t error{};
-    mongoc_bulk_operation_execute(bulk_.get(), &room.raw, &error);
+    mongoc_bulk_operation_execute(documents.operation.get(), &room.raw, &error);
     const value answer(&room.raw);
     if (const value concern = answer["writeConcernErrors.0"]; concern.exists()) throw server_error(concern);
     std::map<std::size_t, value> errors;
     answer["writeErrors"].each([&](std::string_view, value one) { errors.emplace(one["index"].number(), one); });
-    if (answer["nInserted"].number() + std::ssize(errors) != std::ssize(tickets_)) fail(error);
-    for (std::size_t i = 0; i < tickets_.size(); ++i) errors.contains(i) ? take_error(tickets_[i], errors[i]) : written(tickets_[i], true);
+    if (answer["nInserted"].number() + std::ssize(errors) != std::ssize(tickets)) {
+        if (!collections_.is_templated() || error.domain != MONGOC_ERROR_SERVER || error.code != codes::unauthorized) fail(error);
+        for (const broker::ticket number : tickets) refused(number, error.message);
+        return;
+    }
+    for (std::size_t i = 0; i < tickets.size(); ++i)
+        errors.contains(i) ? take_error(collection, tickets[i], errors[i]) : written(tickets[i], true);
 }
 
-void publisher::take_error(broker::ticket number, value said) {
+void publisher::take_error(const std::string& collection, broker::ticket number, value said) {
     const server_error error(said);
-    if (error.answer == sdk::status::bad_config) throw error;
-    if (error.code == codes::duplicate_key && config_.ignores_duplicates() && exists(number, said)) return written(number, false);
-    error.answer == sdk::status::rejected ? refused(number, error.what()) : put_off(number, error.what());
+    if (error.answer == sdk::status::bad_config && !collections_.is_templated()) throw error;
+    if (error.code == codes::duplicate_key && config_.ignores_duplicates() && exists(collection, number, said))
+        return written(number, false);
+    error.answer != sdk::status::disconnected ? refused(number, error.what()) : put_off(number, error.what());
 }
 
 // The server names only one index that is violated. Where nobody has said what a duplicate is, another payload under that id is none.
-bool publisher::exists(broker::ticket number, value error) {
+bool publisher::exists(const std::string& collection, broker::ticket number, value error) {
     const bool compares = config_.on_duplicate == duplicates::automatic && !config::is_set(config_.id_field);
     if (!compares && error["keyPattern._id"].exists()) return true;
     const value ours = writer_.of(*message_of(number), nullptr);
     if (!ours["_id"].exists()) return false;
     try {
-        cursor found =
-            server().find(config_.collection, {{"_id", document{{"$eq", ours["_id"]}}}}, {{"projection", document{{"payload", 1}}}});
+        cursor found = server().find(collection, {{"_id", document{{"$eq", ours["_id"]}}}}, {{"projection", document{{"payload", 1}}}});
         const value theirs = found.next();
         return theirs.exists() && (!compares || document{{"p", theirs["payload"]}} == document{{"p", ours["payload"]}});
     } catch (const server_error& failed) {
@@ -150,19 +174,20 @@ void publisher::ask_jointly() try {
 
 void publisher::look_up(broker::ticket number, sdk::message_view message) {
     const auto answer = [&](value found) { answer_with(number, found); };
+    const std::string& collection = collection_of(message);
     if (config::is_set(config_.aggregate_query)) {
         const parsed_json stages = rendered(host(), "aggregate_query", config_.aggregate_query, message);
         if (!stages.get().is(BSON_TYPE_ARRAY)) throw sdk::rejected("aggregate_query: it is no array of stages");
-        return answer(cursor(mongoc_collection_aggregate(server().collection(config_.collection).get(), MONGOC_QUERY_NONE,
+        return answer(cursor(mongoc_collection_aggregate(server().collection(collection).get(), MONGOC_QUERY_NONE,
                                                          document{{"pipeline", stages.get()}}.get(), nullptr, nullptr))
                           .next());
     }
     const document filter = document::copy_of(rendered(host(), "find", config_.find, message).object());
-    if (!config::is_set(config_.update) && questions_.add(number, filter)) return;
-    if (!config::is_set(config_.update)) return answer(server().find(config_.collection, filter, {{"limit", 1}}).next());
+    if (!config::is_set(config_.update) && !collections_.is_templated() && questions_.add(number, filter)) return;
+    if (!config::is_set(config_.update)) return answer(server().look_up(collection, filter, {{"limit", 1}}).next());
     const parsed_json change = rendered(host(), "update", config_.update, message);
     answer(server().write(
-        {{"findAndModify", config_.collection}, {"query", filter}, {"update", change.get()}, {"upsert", true}, {"new", true}})["value"]);
+        {{"findAndModify", collection}, {"query", filter}, {"update", change.get()}, {"upsert", true}, {"new", true}})["value"]);
 }
 
 void publisher::serve() {

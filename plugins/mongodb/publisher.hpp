@@ -1,4 +1,4 @@
-// publisher: inserts what its sends have as one unordered bulk, with an outcome for each document; or answers each message by a query.
+// publisher: inserts what its sends have as one unordered bulk per collection, with an outcome for each document; or answers each message by a query.
 #pragma once
 
 #include "joint_query.hpp"
@@ -16,19 +16,25 @@ public:
 
 private:
     void open() override;
-    void close() noexcept override { end_turn(), pool_.reset(); }
+    void close() noexcept override { end_turn(), pool_.reset(), prepared_.clear(); }
     void serve() override;
     pollfd watched() override { return {-1, 0, 0}; }
     void try_permissions() override;
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
+    struct bulk {
+        broker::owned<mongoc_bulk_operation_t, mongoc_bulk_operation_destroy> operation;
+        std::vector<broker::ticket> tickets;  // of its documents
+    };
+
     client& server() { return client_ ? *client_ : client_.emplace(pool_, config_.database); }
     void end_turn() noexcept;
-    void prepare_collection();
-    void write_bulk();
-    void take_error(broker::ticket number, value said);
-    bool exists(broker::ticket number, value error);
+    void prepare_collection(const std::string& name);
+    const std::string& collection_of(sdk::message_view message);
+    void write_bulk(const std::string& collection, const bulk& documents);
+    void take_error(const std::string& collection, broker::ticket number, value said);
+    bool exists(const std::string& collection, broker::ticket number, value error);
     void written(broker::ticket number, bool is_new);
     void look_up(broker::ticket number, sdk::message_view message);
     void answer_with(broker::ticket number, value found);
@@ -36,12 +42,13 @@ private:
     void respond(broker::ticket number, std::string_view key, std::string_view text, std::optional<std::string_view> payload,
                  std::uint64_t as = MQB_DELIVERED);
 
-    const config config_;
+    config config_;
+    broker::destination collections_{host(), "collection", config_.collection};
+    broker::destination_cache<bool> prepared_{config_.max_destinations};
     const std::string replies_ = config_.collection + "_replies";
     std::shared_ptr<pool> pool_;
-    std::optional<client> client_;  // for one turn
-    broker::owned<mongoc_bulk_operation_t, mongoc_bulk_operation_destroy> bulk_;
-    std::vector<broker::ticket> tickets_;  // of its documents
+    std::optional<client> client_;       // for one turn
+    std::map<std::string, bulk> bulks_;  // by collection
     std::size_t bytes_ = 0;
     joint_query questions_;
     document_writer writer_{host(), config_};

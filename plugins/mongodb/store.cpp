@@ -1,5 +1,7 @@
 #include "store.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::mongodb {
 
 namespace {
@@ -77,6 +79,8 @@ collection_url store_config::place() const {
 }
 
 void store::connect() {
+    broker::reread_secrets(config_);
+    place_ = config_.place();
     server_.emplace(pool::of(place_.url, config_, false), place_.database).reach();
     try {
         server_->create_index(place_.collection, {{"expires_at", 1}}, 0);

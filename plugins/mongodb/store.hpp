@@ -40,8 +40,8 @@ private:
     void scan(const sdk::store_entry& entry);
     cursor find(value ids, bool with_values, std::int64_t most);
 
-    const store_config config_;
-    const collection_url place_;
+    store_config config_;
+    collection_url place_;
     std::optional<client> server_;
     std::mt19937_64 random_{std::uint64_t{std::random_device{}()} << 32 | std::random_device{}()};
     std::int64_t version_ = 0;  // of all that the present apply puts

@@ -16,24 +16,31 @@ bool is_topic(const std::string& text) {
     return is_text(text) && std::ranges::count(text, '/') < most_levels && mosquitto_pub_topic_check(text.c_str()) == MOSQ_ERR_SUCCESS;
 }
 
-broker::url config::server() const {
+std::vector<broker::url> config::servers() const {
     const std::uint16_t port = tls.is_on() || psk ? 8883 : 1883;
     const broker::scheme schemes[] = {{"mqtt", port}, {"tcp", port}, {"mqtts", 8883, true}, {"ssl", 8883, true}};
-    broker::url said(url, schemes);
-    if (!said.parameters.empty()) throw sdk::bad_config("url: there is no parameter \"", said.parameters.begin()->first, '"');
-    // The client tries only the first address of a name, and brokers seldom listen at ::1.
-    if (said.host == "localhost" && !said.has_tls && !tls.is_on()) said.host = "127.0.0.1";
-    return said;
+    std::vector<broker::url> all = broker::parse_servers(url, schemes);
+    for (broker::url& said : all) {
+        if (!said.parameters.empty()) throw sdk::bad_config("url: there is no parameter \"", said.parameters.begin()->first, '"');
+        // The client tries only the first address of a name, and brokers seldom listen at ::1.
+        if (said.host == "localhost" && !said.has_tls && !tls.is_on()) said.host = "127.0.0.1";
+    }
+    return all;
 }
 
 void config::check(std::uint32_t side) const {
     check_shared();
-    (void)server();
-    if (side == MQB_SIDE_PUBLISHER && !topic.empty() && !is_topic(topic))
-        throw sdk::bad_config("topic: \"", topic, "\" is none to publish to: it has no +, no # and no control characters");
-    if (!topic.empty() && (!is_text(topic) || mosquitto_sub_topic_check(topic.c_str()) != MOSQ_ERR_SUCCESS))
-        throw sdk::bad_config("topic: \"", topic, "\" is no filter: + is a whole level, # the whole last one");
-    if (reply_topic && (!is_topic(*reply_topic) || reply_topic == topic))
+    (void)servers();
+    broker::check_name_field("topic", topic, side);
+    for (const std::string& name : topic.names()) {
+        if (side == MQB_SIDE_PUBLISHER && !is_topic(name))
+            throw sdk::bad_config("topic: \"", name, "\" is none to publish to: it has no +, no # and no control characters");
+        if (!is_text(name) || mosquitto_sub_topic_check(name.c_str()) != MOSQ_ERR_SUCCESS)
+            throw sdk::bad_config("topic: \"", name, "\" is no filter: + is a whole level, # the whole last one");
+    }
+    if (!envelope && !is_v5() && message_id_header == broker::id_policy::always)
+        throw sdk::bad_config("message_id_header: with protocol: v3 the id needs the envelope");
+    if (reply_topic && (!is_topic(*reply_topic) || *reply_topic == topic))
         throw sdk::bad_config("reply_topic: has to be another topic, without wildcards");
     if (client_id && !is_text(*client_id)) throw sdk::bad_config("client_id: has control characters");
     if (!is_v5() && (request_reply || ignore_stored)) throw sdk::bad_config("request_reply and ignore_stored need protocol: v5");
@@ -41,19 +48,24 @@ void config::check(std::uint32_t side) const {
 }
 
 config config::in_route(const sdk::context& made) const {
-    const broker::url said = server();
     config out = *this;
-    if (topic.empty()) out.topic = made.route();
-    if (!username) out.username = said.user;
-    if (!password) out.password = said.password;
+    if (!topic.is_set()) out.topic = made.route();
     if (qos < 0 || qos > 2) out.qos = 1;
     if (keep_alive_seconds != 0) out.keep_alive_seconds = std::max<std::uint16_t>(keep_alive_seconds, 5);
     // In an old session the broker would take a new message of QoS 2 for the repeat of one with the same packet id.
     if (made.side() == MQB_SIDE_PUBLISHER) out.clean_session = true;
-    out.tls.required = tls.required || said.has_tls;
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     out.check(made.side());
-    warn_of_risks(made.host(), said.address(), out.password && !out.tls.is_on() && !psk);
+    for (const broker::url& server : servers())
+        warn_of_risks(made.host(), server.address(), (password || server.password) && !tls.is_on() && !server.has_tls && !psk);
+    return out;
+}
+
+config config::for_server(const broker::url& server) const {
+    config out = *this;
+    if (!username) out.username = server.user;
+    if (!password) out.password = server.password;
+    out.tls.required = tls.required || server.has_tls;
     return out;
 }
 

@@ -1,8 +1,9 @@
 // config: what a route file may say about an mqtt endpoint.
 #pragma once
 
+#include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/failover.hpp>
 #include <mqb/sdk/broker/settings.hpp>
-#include <mqb/sdk/broker/url.hpp>
 #include <mqb/sdk/context.hpp>
 
 namespace mqb::mqtt {
@@ -13,14 +14,15 @@ enum class version { v3, v5 };
 enum class retention { never, as_received, always };
 
 struct config : broker::settings {
-    std::string url, topic;
+    std::string url;
+    sdk::name_field topic;
     std::optional<std::string> client_id, reply_topic, psk, psk_identity;
     std::uint16_t queue_capacity, keep_alive_seconds;
     std::optional<std::uint16_t> max_inflight;
     std::optional<std::uint32_t> session_expiry_interval;
     std::uint32_t max_message_bytes;
     int qos;
-    bool clean_session, ignore_stored;
+    bool clean_session, ignore_stored, envelope;
     version protocol;
     retention retain;
 
@@ -31,61 +33,90 @@ struct config : broker::settings {
                        .required()
                        .not_empty()
                        .uri_driver()
-                       .doc("`mqtt://` or `tcp://host:1883`; `mqtts://` or `ssl://host:8883`."),
+                       .address("server")
+                       .doc(
+                           "`mqtt://host:1883` or `mqtts://host:8883` (also `tcp://` and `ssl://`). Separate several servers with commas."),
                    option("topic", &config::topic)
                        .not_empty()
+                       .or_list()
+                       .destination("/")
                        .uri_path()
-                       .doc("Unset: the name of the route. An input takes `+`, `#` and `$share/GROUP/…`."),
+                       .address("name /+#")
+                       .doc("The topic; the default is the route's name. An output takes a template. An input takes one filter or a list, "
+                            "with `+`, `#` and `$share/GROUP/…`."),
                    option("client_id", &config::client_id)
                        .not_empty()
-                       .doc("Names the session. Unset: `mq-bridge-ROUTE`, of an output with `-out`."),
-                   option("qos", &config::qos).by_default(1).doc("0, 1 or 2; any other is 1. An input subscribes with at most 1."),
+                       .doc("The client identifier, which names the session. The default is `mq-bridge-ROUTE`, followed by `-out` on an "
+                            "output."),
+                   option("qos", &config::qos)
+                       .by_default(1)
+                       .warns(R"([{"is":"0","loss":true,"text":"messages with QoS 0 are not acknowledged"}])")
+                       .doc("The quality of service: 0, 1 or 2. Any other value means 1. An input subscribes with at most 1."),
                    option("protocol", &config::protocol)
                        .by_default("v5")
                        .value("v5", version::v5)
                        .value("v3", version::v3)
-                       .doc("MQTT 5 or 3.1.1."),
+                       .warns(
+                           R"([{"is":"v3","sides":["publisher"],"without":["envelope"],"text":"v3 has no headers, so a message with metadata is sent in a JSON envelope. Set envelope: false to send the payload unchanged, or true to keep this"}])")
+                       .doc("The protocol version: MQTT 5 or 3.1.1."),
+                   option("envelope", &config::envelope)
+                       .by_default(true)
+                       .publisher_only()
+                       .doc("With `protocol: v3`, wraps a message that has metadata in a JSON envelope. If false, the payload is sent "
+                            "unchanged and the metadata is dropped."),
                    option("clean_session", &config::clean_session)
                        .by_default(false)
-                       .doc("The broker keeps nothing for an input that is away. An output is always clean."),
+                       .warns(
+                           R"([{"is":"true","sides":["consumer"],"loss":true,"text":"the broker discards the session when the connection ends"}])")
+                       .doc("Makes the broker discard the session of an input when it disconnects. An output always uses a clean session."),
                    option("session_expiry_interval", &config::session_expiry_interval)
-                       .doc("Seconds for which it does, in MQTT 5. Unset: 3600."),
+                       .warns(
+                           R"([{"with":{"clean_session":"true"},"text":"has no effect with clean_session: true"},)"
+                           R"({"with":{"protocol":"v3"},"text":"has no effect with protocol: v3"},)"
+                           R"({"is":"0","sides":["consumer"],"loss":true,"text":"the broker discards the session when the connection ends"}])")
+                       .doc("How many seconds an MQTT 5 broker keeps the session of a disconnected input. The default is 3600."),
                    option("keep_alive_seconds", &config::keep_alive_seconds)
                        .by_default(20)
-                       .doc("Between pings: 5 at least, or 0 for none."),
-                   option("queue_capacity", &config::queue_capacity).by_default(100).at_least(1).doc("The default of `max_inflight`."),
+                       .doc("The interval between pings: at least 5, or 0 to disable them."),
+                   option("queue_capacity", &config::queue_capacity)
+                       .by_default(100)
+                       .at_least(1)
+                       .warns(R"([{"with":{"max_inflight":"*"},"text":"has no effect, because max_inflight is set"}])")
+                       .doc("The default for `max_inflight`."),
                    option("max_inflight", &config::max_inflight)
                        .at_least(1)
-                       .doc("Messages that are unacknowledged at once, if the broker allows as many."),
+                       .doc("The maximum number of unacknowledged messages, if the broker allows that many."),
                    option("ignore_stored", &config::ignore_stored)
                        .by_default(false)
                        .consumer_only()
-                       .doc("Retained messages come to a new session only, not at each connect. MQTT 5."),
+                       .doc("Receives retained messages only in a new session, not at every connect. Needs MQTT 5."),
                    option("retain", &config::retain)
                        .by_default("never")
                        .value("never", retention::never)
                        .value("as_received", retention::as_received)
                        .value("always", retention::always)
                        .publisher_only()
-                       .doc("The retain flag. `as_received`: what `mqtt.retain` says."),
+                       .doc("When to set the retain flag. `as_received` follows the metadata `mqtt.retain`."),
                    option("max_message_bytes", &config::max_message_bytes)
                        .by_default("10 MiB")
                        .size()
                        .at_most(250 << 20)
-                       .doc("A longer payload is not published."),
+                       .doc("A message with a larger payload is rejected instead of published."),
                    option("reply_topic", &config::reply_topic)
                        .publisher_only()
-                       .doc("Where answers are expected. Unset: one of its own below `mqbridge/replies/`."),
-                   option("psk_identity", &config::psk_identity).doc("For TLS with a pre-shared key in the place of certificates."),
-                   option("psk", &config::psk).secret().doc("That key, in hex.")) +
+                       .doc("The topic for responses. The default is a unique topic below `mqbridge/replies/`."),
+                   option("psk_identity", &config::psk_identity).doc("The identity for TLS with a pre-shared key instead of certificates."),
+                   option("psk", &config::psk).secret().doc("The pre-shared key, in hexadecimal.")) +
                settings::options();
     }
 
     // All throw bad_config.
     void check(std::uint32_t side) const;
-    broker::url server() const;
-    // With what the URL and the route say; warns of risks.
+    std::vector<broker::url> servers() const;
+    // With the defaults that depend on the route; warns of risks.
     config in_route(const sdk::context& made) const;
+    // With the credentials and the scheme of one server's URL.
+    config for_server(const broker::url& server) const;
 
     bool is_v5() const noexcept { return protocol == version::v5; }
     std::uint16_t window() const noexcept { return max_inflight.value_or(queue_capacity); }

@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::mqtt {
 
 sdk::promises consumer::promise(const config& with) {
@@ -10,14 +12,33 @@ sdk::promises consumer::promise(const config& with) {
 }
 
 void consumer::open() {
-    session_.emplace(config_, id_.claim(), config_.topic, left_out_, [this] { return is_stopping(); });
+    broker::reread_secrets(config_);
+    const std::string& id = id_.claim();
+    failover_.connect(config_.servers(), [&](const broker::url& server) {
+        session_.emplace(config_, server, id, config_.topic.names(), left_out_, [this] { return is_stopping(); });
+    });
+    if (promise(config_).has(MQB_KEEPS_POSITION)) check_session();
     quiet_.restart();
 }
 
+void consumer::check_session() {
+    const std::string address = session_->server().address();
+    if (session_->imposed_expiry() == 0u) guarantee_.weakened(address + " discards the session when the connection ends");
+    if (std::exchange(had_session_, true) && !session_->is_resumed())
+        broker::report_gap(host(), address + " does not have the session: messages that were queued in it or published meanwhile are lost");
+}
+
 void consumer::close() noexcept {
-    if (session_ && (is_stopping() || is_given_back_)) session_->part(may_write());
+    if (replies_ && is_stopping()) replies_->part(true);
+    if (session_ && is_stopping() && !session_->part(may_write(), shutdown_timeout_ / 2))
+        host().warning(
+            "the broker has not confirmed the last acknowledgements within half of shutdown_timeout_ms: delivered messages may be "
+            "redelivered");
+    if (session_ && !is_stopping() && is_given_back_) session_->part(false);
     session_.reset();
-    unsettled_ = unacknowledged_ = 0;
+    replies_.reset();
+    unconfirmed_replies_ = 0;
+    unsettled_ = unacknowledged_ = in_window_ = 0;
     is_given_back_ = has_asked_for_end_ = false;
 }
 
@@ -25,14 +46,19 @@ void consumer::serve() {
     // MQTT has no other way to have a message again.
     if (is_given_back_ && is_asked() && unsettled_ == 0) close(), open();
     session_->confirmations.clear();
+    try {
+        while (replies_ && replies_->read()) {}
+        if (replies_) replies_->write();
+    } catch (const sdk::failure&) { replies_.reset(); }  // it is idle, and the next reply connects again
     // The library expects the answer to its ping, which nobody would read while nothing is asked for.
     may_write() && (is_asked() || session_->has_unwritten()) ? flush() : session_->keep_alive();
 }
 
 void consumer::flush() {
+    await_replies();
     if (!may_write()) return;
     session_->write();
-    unacknowledged_ = 0;
+    unacknowledged_ = in_window_ = 0;
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
@@ -46,11 +72,15 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         }
         if (!to.takes(call, messages.front().payload.size())) break;
         messages.front().head.add_to(to, messages.front().payload);
+        in_window_ += messages.front().needs_acknowledgement;
         messages.pop_front();
     }
     receipts.resize(to.size());
     unsettled_ += to.size();
     unacknowledged_ += to.size();
+    if (config_.is_v5() && config_.qos != 0 && in_window_ > config_.window() && !std::exchange(has_warned_of_window_, true))
+        host().warn(sdk::join("the broker sends more unacknowledged messages than max_inflight allows (", config_.window(),
+                              "), as Mosquitto 2.0.11 does: a crash may repeat many of them"));
     if (to.size() != 0) quiet_.restart(), has_asked_for_end_ = false;
 }
 
@@ -67,7 +97,37 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
     // Under $ a broker takes orders, which a sender must not give in our name.
     if (!is_topic(topic) || topic.starts_with('$')) throw sdk::rejected("its reply_to is no topic for answers");
     const auto address = broker::addressing::of_answer_to(question);
-    session_->publish(topic, 1, false, answer, &address);
+    reply_session().publish(topic, 1, false, answer, &address);
+    if (replies_) ++unconfirmed_replies_;
+}
+
+session& consumer::reply_session() {
+    if (replies_ || shares_session_) return replies_ ? *replies_ : *session_;
+    config clean = config_;
+    clean.clean_session = true;
+    try {
+        return replies_.emplace(clean, session_->server(), id_.claim() + "-replies", std::vector<std::string>{}, left_out_,
+                                [] { return false; });
+    } catch (const sdk::failure& refused) {
+        if (refused.answer != sdk::status::bad_config) throw;
+        shares_session_ = true;
+        host().warn(sdk::join("requests are acknowledged before their replies are confirmed, because a second client is refused: ",
+                              refused.what()));
+        return *session_;
+    }
+}
+
+void consumer::await_replies() {
+    if (unconfirmed_replies_ == 0) return;
+    try {
+        replies_->wait_until([this] { return replies_->confirmations.size() >= unconfirmed_replies_; }, [] { return false; });
+        for (const auto& confirmation : std::exchange(replies_->confirmations, {}))
+            if (confirmation.reason >= 128) drop_reply(mosquitto_reason_string(confirmation.reason));
+    } catch (const protocol_error& refused) {
+        drop_reply(refused.what());  // redelivering the request would produce the same reply
+        replies_.reset();
+    }
+    unconfirmed_replies_ = 0;
 }
 
 }  // namespace mqb::mqtt

@@ -1,10 +1,11 @@
-// consumer: subscribes to one filter. It reads one batch, and lets the session write its acknowledgements only when all of it is settled.
+// consumer: subscribes to filters. It reads one batch, and lets the session write its acknowledgements only when all of it is settled.
 #pragma once
 
 #include "client_id.hpp"
 #include "session.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/promises.hpp>
 
 namespace mqb::mqtt {
@@ -15,7 +16,8 @@ struct receipt {};
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), id_(made, config_) {}
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), id_(made, config_), guarantee_(made),
+          shutdown_timeout_(made.shutdown_timeout()) {}
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -35,11 +37,24 @@ private:
     // Not while a packet is half written: a ping would stand in the middle of it.
     bool may_read() const noexcept { return !may_write() || !session_->has_unwritten(); }
 
-    const config config_;
+    void check_session();
+    session& reply_session();
+    void await_replies();
+
+    config config_;
     client_id id_;
+    broker::guarantee guarantee_;
+    const std::chrono::milliseconds shutdown_timeout_;
+    broker::failover failover_;
     broker::omissions left_out_{host()};
     std::optional<session> session_;
+    // The library queues acknowledgements ahead of replies, so replies need a connection of their own to be confirmed first.
+    std::optional<session> replies_;
+    std::size_t unconfirmed_replies_ = 0;
+    bool shares_session_ = false;  // the broker has refused that connection
+    bool had_session_ = false, has_warned_of_window_ = false;
     std::uint32_t unsettled_ = 0, unacknowledged_ = 0;  // the latter: given since the last write
+    std::uint32_t in_window_ = 0;                       // of those, the ones with QoS 1
     bool is_given_back_ = false, has_asked_for_end_ = false;
     broker::pace quiet_;
 };

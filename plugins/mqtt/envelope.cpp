@@ -9,6 +9,9 @@ namespace {
 
 constexpr broker::dialect of_envelopes{"mqtt.", {}};
 
+// Notes of the bridge itself are no reason for an envelope.
+bool is_incidental(std::string_view key) { return key == broker::keys::original_format || key == broker::keys::hops; }
+
 }  // namespace
 
 void open_envelope(incoming& message, broker::omissions& left_out) {
@@ -20,10 +23,14 @@ void open_envelope(incoming& message, broker::omissions& left_out) {
 std::string envelope_of(sdk::message_view message, const broker::addressing* address, broker::id_policy ids) {
     const broker::text_headers headers = broker::text_headers_of(of_envelopes, message, address);
     std::string json;
-    // That a line of a file was no envelope is no reason to make one.
-    if (headers.size() != headers.count(broker::keys::original_format) || ids == broker::id_policy::always)
+    if (!std::ranges::all_of(headers, is_incidental, &broker::text_headers::value_type::first) || ids == broker::id_policy::always)
         broker::append_envelope(json, message, headers);
     return json;
+}
+
+void omit_metadata(sdk::message_view message, broker::omissions& left_out) {
+    for (const auto& [name, value] : broker::text_headers_of(of_envelopes, message, nullptr))
+        if (!is_incidental(name)) left_out.add(name, "MQTT 3.1.1 has no headers, and envelope is false");
 }
 
 }  // namespace mqb::mqtt

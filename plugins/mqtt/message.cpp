@@ -24,19 +24,24 @@ bool add_property(property_list& to, const sdk::metadata_entry& entry, sdk::mess
     std::string scratch;
     const std::string value(broker::bytes_form(entry, scratch));
     const std::string_view key = entry.key();
+    const auto added = [&](int error, std::size_t size) { return !error && (to.size += 1 + size, true); };
     if (key == keys::content_type)
-        return is_text(value) && !mosquitto_property_add_string(&to.first, MQTT_PROP_CONTENT_TYPE, value.c_str());
-    if (key == keys::reply_to) return is_topic(value) && !mosquitto_property_add_string(&to.first, MQTT_PROP_RESPONSE_TOPIC, value.c_str());
+        return is_text(value) && added(mosquitto_property_add_string(&to.first, MQTT_PROP_CONTENT_TYPE, value.c_str()), 2 + value.size());
+    if (key == keys::reply_to)
+        return is_topic(value) &&
+               added(mosquitto_property_add_string(&to.first, MQTT_PROP_RESPONSE_TOPIC, value.c_str()), 2 + value.size());
     if (key == keys::correlation_id)
         return !value.empty() && value.size() <= UINT16_MAX &&
-               !mosquitto_property_add_binary(&to.first, MQTT_PROP_CORRELATION_DATA, value.data(),
-                                              static_cast<std::uint16_t>(value.size()));
+               added(mosquitto_property_add_binary(&to.first, MQTT_PROP_CORRELATION_DATA, value.data(),
+                                                   static_cast<std::uint16_t>(value.size())),
+                     2 + value.size());
     if (key == format_key)
-        return !mosquitto_property_add_byte(&to.first, MQTT_PROP_PAYLOAD_FORMAT_INDICATOR, value == "1" && sdk::is_utf8(of.text()));
+        return added(mosquitto_property_add_byte(&to.first, MQTT_PROP_PAYLOAD_FORMAT_INDICATOR, value == "1" && sdk::is_utf8(of.text())),
+                     1);
     const auto time = key == keys::expiry ? broker::time_of(entry) : std::nullopt;
     if (!time) return false;
     const auto seconds = static_cast<std::uint32_t>(std::clamp<std::int64_t>((time->ms() - now.ms()) / 1000, 1, UINT32_MAX));
-    return !mosquitto_property_add_int32(&to.first, MQTT_PROP_MESSAGE_EXPIRY_INTERVAL, seconds);
+    return added(mosquitto_property_add_int32(&to.first, MQTT_PROP_MESSAGE_EXPIRY_INTERVAL, seconds), 4);
 }
 
 }  // namespace
@@ -64,6 +69,8 @@ void write_properties(sdk::message_view from, const broker::addressing* address,
         if (!is_text(name) || (!value.empty() && !is_text(value)) ||
             mosquitto_property_add_string_pair(&to.first, MQTT_PROP_USER_PROPERTY, std::string(name).c_str(), value.c_str()))
             left_out.add(name, "a property of MQTT has at most 65535 bytes and no control characters");
+        else
+            to.size += 5 + name.size() + value.size();
     };
     const auto field = [&](const sdk::metadata_entry& entry) {
         const bool is_last = from.metadata().get(entry.key())->key().data() == entry.key().data();  // a property stands there once

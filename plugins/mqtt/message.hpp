@@ -15,10 +15,12 @@ inline constexpr std::string_view retain_key = "mqtt.retain";
 struct incoming {
     broker::arrival head;
     std::string payload;
+    bool needs_acknowledgement = false;
 };
 
 struct property_list {
     mosquitto_property* first = nullptr;
+    std::size_t size = 0;  // on the wire
     property_list() = default;
     property_list(const property_list&) = delete;
     ~property_list() { mosquitto_property_free_all(&first); }
@@ -33,5 +35,7 @@ void write_properties(sdk::message_view from, const broker::addressing* address,
 void open_envelope(incoming& message, broker::omissions& left_out);
 // Empty: it has no metadata, and goes as it is.
 std::string envelope_of(sdk::message_view message, const broker::addressing* address, broker::id_policy ids);
+// Counts the metadata that an envelope would have carried.
+void omit_metadata(sdk::message_view message, broker::omissions& left_out);
 
 }  // namespace mqb::mqtt

@@ -1,5 +1,7 @@
 #include "publisher.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::mqtt {
 
 sdk::promises publisher::promise(const config& with) {
@@ -8,7 +10,14 @@ sdk::promises publisher::promise(const config& with) {
 }
 
 void publisher::open() {
-    session_.emplace(config_, id_.claim(), reply_topic_, left_out_, [this] { return is_stopping(); });
+    broker::reread_secrets(config_);
+    const std::string& id = id_.claim();
+    const auto filters = reply_topic_.empty() ? std::vector<std::string>{} : std::vector{reply_topic_};
+    failover_.connect(config_.servers(), [&](const broker::url& server) {
+        session_.emplace(config_, server, id, filters, left_out_, [this] { return is_stopping(); });
+        if (config_.retain != retention::never && !session_->can_retain())
+            throw sdk::bad_config("retain: ", server.address(), " does not support retained messages");
+    });
 }
 
 void publisher::close() noexcept {
@@ -18,13 +27,18 @@ void publisher::close() noexcept {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
-    if (unconfirmed_.size() >= config_.window()) return false;
+    if (unconfirmed_.size() >= (to_send_alone_ != 0 || is_alone_ ? 1 : config_.window())) return false;
+    const std::string& topic = topics_.of(message);
+    if (topics_.is_templated() && !is_topic(topic))
+        topics_.reject("is not a valid topic: it has a wildcard, a control character or too many levels");
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {reply_topic_, correlation_of(number)};
     const auto flag = config_.retain == retention::as_received ? message.metadata().get(retain_key) : std::nullopt;
     const bool retains = config_.retain == retention::always || (flag && broker::flag_of(*flag) == true);
-    const int packet = session_->publish(config_.topic, config_.qos, retains, message, address ? &*address : nullptr);
+    const int packet = session_->publish(topic, config_.qos, retains, message, address ? &*address : nullptr);
     if (!unconfirmed_.emplace(packet, number).second) throw sdk::disconnected("the broker has left a message unconfirmed for 65535 others");
+    is_alone_ = to_send_alone_ != 0;
+    to_send_alone_ -= is_alone_;
     return true;
 }
 
@@ -36,11 +50,25 @@ void publisher::flush() {
 void publisher::serve() {
     try {
         while (session_->messages.size() < config_.window() && session_->read()) {}
+    } catch (const protocol_error& error) {
+        take_all();
+        isolate_or_refuse(error);
+        throw;
     } catch (const sdk::failure&) {
         take_all();  // a broker may refuse a message and close the connection: it must not come again
         throw;
     }
     take_all();
+}
+
+// From 2.0.12 on, libmosquitto treats Mosquitto's PUBACK for an oversized message as a protocol error, and does not name the message.
+void publisher::isolate_or_refuse(const protocol_error& error) {
+    if (unconfirmed_.size() != 1) {
+        to_send_alone_ = std::max(to_send_alone_, unconfirmed_.size());
+        return;
+    }
+    refused(unconfirmed_.begin()->second,
+            sdk::join(error.what(), " The message probably exceeds the broker's size limit: set max_message_bytes to that limit"));
 }
 
 void publisher::take_all() {
@@ -54,7 +82,8 @@ void publisher::take_all() {
 void publisher::take_confirmation(broker::ticket number, int reason) {
     if (reason == MQTT_RC_SUCCESS) return confirmed(number);
     if (!message_of(number)) return;  // cancelled: the host may be freeing us, and takes no warning
-    const std::string why = sdk::join("topic \"", config_.topic, "\": ", mosquitto_reason_string(reason));
+    const std::string why = sdk::join("topic ", topics_.is_templated() ? "from the template" : broker::quoted(config_.topic), ": ",
+                                      mosquitto_reason_string(reason));
     switch (reason) {
         case MQTT_RC_NO_MATCHING_SUBSCRIBERS:
             if (config_.request_reply) return put_off(number, why);

@@ -1,4 +1,4 @@
-// publisher: publishes to one topic. A message is done with its PUBACK or PUBCOMP; with QoS 0 when it is written.
+// publisher: publishes to topics. A message is done with its PUBACK or PUBCOMP; with QoS 0 when it is written.
 #pragma once
 
 #include "client_id.hpp"
@@ -23,15 +23,20 @@ private:
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
+    void isolate_or_refuse(const protocol_error& error);
     void take_all();
     void take_confirmation(broker::ticket number, int reason);
 
-    const config config_;
+    config config_;
+    broker::destination topics_{host(), "topic", config_.topic};
+    broker::failover failover_;
     const std::string reply_topic_ = config_.request_reply ? config_.reply_topic.value_or("mqbridge/replies/" + name()) : "";
     client_id id_;
     broker::omissions left_out_{host()};
     std::optional<session> session_;
     std::map<int, broker::ticket> unconfirmed_;  // by packet
+    std::size_t to_send_alone_ = 0;              // messages, after a protocol error that one of them may have caused
+    bool is_alone_ = false;
     bool has_told_of_nobody_ = false;
 };
 

@@ -1,5 +1,7 @@
 #include "session.hpp"
 
+#include <mqb/sdk/unique_fd.hpp>
+
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -37,9 +39,9 @@ private:
 
 }  // namespace
 
-session::session(const config& with, const std::string& id, const std::string& filter, broker::omissions& left_out,
-                 const std::function<bool()>& is_stopping)
-    : config_(with), address_(with.server().address()), id_(id), left_out_(left_out) {
+session::session(const config& with, const broker::url& server, const std::string& id, std::vector<std::string> filters,
+                 broker::omissions& left_out, const std::function<bool()>& is_stopping)
+    : config_(with.for_server(server)), server_(server), address_(server.address()), id_(id), left_out_(left_out) {
     [[maybe_unused]] static const int once = mosquitto_lib_init();
     handle_.reset(mosquitto_new(id.c_str(), with.clean_session, this));
     if (!handle_) throw sdk::retry_later("no client: ", std::generic_category().message(errno));
@@ -57,14 +59,16 @@ session::session(const config& with, const std::string& id, const std::string& f
             mosquitto_property_add_int32(&wanted.first, MQTT_PROP_SESSION_EXPIRY_INTERVAL, with.session_expiry_interval.value_or(3600)));
         mosquitto_connect_bind_v5(get(), nullptr, 0, 0, nullptr, wanted.first);
     }
-    const broker::url server = with.server();
     require(mosquitto_connect_async(get(), server.host.c_str(), server.port, with.keep_alive_seconds));
     wait_until([&] { return is_connected_; }, is_stopping);
-    if (filter.empty()) return;
+    if (filters.empty()) return;
     // Of QoS 2 the library gives a message only when the broker has forgotten it.
     const int how =
         MQTT_SUB_OPT_RETAIN_AS_PUBLISHED | (with.ignore_stored ? MQTT_SUB_OPT_SEND_RETAIN_NEW : MQTT_SUB_OPT_SEND_RETAIN_ALWAYS);
-    require(mosquitto_subscribe_v5(get(), nullptr, filter.c_str(), std::min(with.qos, 1), with.is_v5() ? how : 0, nullptr));
+    std::vector<char*> names;
+    for (std::string& filter : filters) names.push_back(filter.data());
+    require(mosquitto_subscribe_multiple(get(), nullptr, static_cast<int>(names.size()), names.data(), std::min(with.qos, 1),
+                                         with.is_v5() ? how : 0, nullptr));
     wait_until([&] { return is_subscribed_ || !messages.empty(); }, is_stopping);
 }
 
@@ -79,23 +83,32 @@ void session::on(void* raw, const auto& work) noexcept {
 }
 
 void session::set_callbacks() {
-    mosquitto_connect_v5_callback_set(get(), [](mosquitto*, void* raw, int code, int, const mosquitto_property* said) {
+    mosquitto_connect_v5_callback_set(get(), [](mosquitto*, void* raw, int code, int flags, const mosquitto_property* said) {
         on(raw, [&](session& self) {
             if (code != 0) throw refusal(self.address_, code);
             mosquitto_property_read_int32(said, MQTT_PROP_MAXIMUM_PACKET_SIZE, &self.packet_limit_, false);
+            mosquitto_property_read_byte(said, MQTT_PROP_RETAIN_AVAILABLE, &self.retain_available_, false);
+            if (std::uint32_t seconds = 0; mosquitto_property_read_int32(said, MQTT_PROP_SESSION_EXPIRY_INTERVAL, &seconds, false))
+                self.imposed_expiry_ = seconds;
+            self.is_resumed_ = (flags & 1) != 0;
             self.is_connected_ = true;
         });
     });
     mosquitto_disconnect_callback_set(get(), [](mosquitto*, void* raw, int code) {
         if (code >= 128)
             on(raw, [&](session& self) {
-                throw sdk::disconnected(self.address_, " has sent \"", self.id_, "\" away: ", mosquitto_reason_string(code));
+                const sdk::failure why =
+                    sdk::disconnected(self.address_, " has sent \"", self.id_, "\" away: ", mosquitto_reason_string(code));
+                if (code == MQTT_RC_PACKET_TOO_LARGE) throw protocol_error(why);
+                throw why;
             });
     });
-    mosquitto_subscribe_callback_set(get(), [](mosquitto*, void* raw, int, int, const int* granted) {
+    mosquitto_subscribe_callback_set(get(), [](mosquitto*, void* raw, int, int count, const int* granted) {
         on(raw, [&](session& self) {
-            if (*granted >= 128) throw sdk::bad_config(self.address_, " refuses the subscription: ", mosquitto_reason_string(*granted));
-            if (*granted == 0 && self.config_.qos != 0) throw sdk::bad_config(self.address_, " grants only QoS 0: say qos: 0");
+            for (const int qos : std::span(granted, static_cast<std::size_t>(count))) {
+                if (qos >= 128) throw sdk::bad_config(self.address_, " refuses the subscription: ", mosquitto_reason_string(qos));
+                if (qos == 0 && self.config_.qos != 0) throw sdk::bad_config(self.address_, " grants only QoS 0: say qos: 0");
+            }
             self.is_subscribed_ = true;
         });
     });
@@ -149,6 +162,13 @@ void session::require(int error) {
     const std::string why = error == MOSQ_ERR_ERRNO       ? std::generic_category().message(of_system)
                             : error == MOSQ_ERR_KEEPALIVE ? "no answer to a ping"
                                                           : mosquitto_strerror(error);
+    // The session would deliver the same message after every reconnect.
+    if (is_connected_ && error == MOSQ_ERR_MALFORMED_UTF8)
+        throw sdk::bad_config(address_, ": libmosquitto cannot read the next message, because its topic or a property has a control ",
+                              "character or invalid UTF-8. Set protocol: v3 to read it without properties, or use a new client_id, ",
+                              "which abandons the messages in this session");
+    if (is_connected_ && (error == MOSQ_ERR_PROTOCOL || error == MOSQ_ERR_MALFORMED_PACKET))
+        throw protocol_error(sdk::disconnected(address_, ": ", why));
     if (is_connected_)
         throw sdk::disconnected(address_, ": ", why, " (the broker is gone, or another client \"", id_, "\" has taken over the session)");
     const bool is_final = logged_.find("certificate") != logged_.npos || logged_.find("Unable to load") != logged_.npos;
@@ -160,8 +180,9 @@ void session::take_message(const mosquitto_message& message, const mosquitto_pro
     incoming& one = messages.emplace_back();
     if (message.payload) one.payload.assign(static_cast<const char*>(message.payload), static_cast<std::size_t>(message.payloadlen));
     config_.is_v5() ? read_properties(properties, wall_time(), one.head, left_out_) : open_envelope(one, left_out_);
+    one.needs_acknowledgement = message.qos != 0;
     if (message.retain) one.head.flag(retain_key, true);
-    if (config_.source_metadata) one.head.any("mqb.src.mqtt_topic", message.topic);
+    if (config_.source_metadata) one.head.any("mqb.src.mqtt_topic", message.topic).number("mqb.src.mqtt_qos", message.qos);
 }
 
 pollfd session::watched(bool reads, bool writes) const noexcept {
@@ -191,24 +212,43 @@ void session::keep_alive() {
 }
 
 // To close with bytes unread resets the connection, and the broker may drop what it has not read (C035).
-void session::part(bool with_queue) noexcept {
-    pollfd own{::fcntl(mosquitto_socket(get()), F_DUPFD_CLOEXEC, 0), POLLIN, 0};
-    if (own.fd < 0) return;
-    if (with_queue) mosquitto_disconnect(get()), mosquitto_loop_write(get(), 1);
-    ::shutdown(own.fd, SHUT_WR);
+bool session::part(bool with_queue, std::chrono::milliseconds patience) noexcept {
+    const sdk::unique_fd own(::fcntl(mosquitto_socket(get()), F_DUPFD_CLOEXEC, 0));
+    if (!own) return false;
+    if (with_queue) mosquitto_disconnect(get());
     char unread[16384];
-    for (broker::pace waited;
-         !waited.is_due(std::chrono::seconds(1)) && ::poll(&own, 1, 1000) == 1 && ::read(own.fd, unread, sizeof unread) > 0;) {}
-    ::close(own.fd);
+    bool writes = with_queue, is_shut = false;
+    for (broker::pace waited; !waited.is_due(patience);) {
+        writes = writes && mosquitto_loop_write(get(), 1) == MOSQ_ERR_SUCCESS && has_unwritten();
+        if (!writes && !std::exchange(is_shut, true)) ::shutdown(own.get(), SHUT_WR);
+        pollfd ready{own.get(), static_cast<short>(writes ? POLLIN | POLLOUT : POLLIN), 0};
+        if (::poll(&ready, 1, 50) == 1 && (ready.revents & ~POLLOUT) != 0 && ::read(own.get(), unread, sizeof unread) <= 0) return !writes;
+    }
+    return false;
+}
+
+// libmosquitto's own check leaves out some bytes. A packet that passes it and fails the later one aborts or stalls the client.
+std::size_t session::packet_size(std::size_t topic, int qos, std::size_t properties, std::size_t payload) const noexcept {
+    const auto with_length = [](std::size_t size) { return size + (size < 128 ? 1 : size < 16384 ? 2 : size < 2097152 ? 3 : 4); };
+    return 1 + with_length(2 + topic + (qos == 0 ? 0 : 2) + (config_.is_v5() ? with_length(properties) : 0) + payload);
 }
 
 int session::publish(const std::string& topic, int qos, bool retains, sdk::message_view message, const broker::addressing* address) {
     property_list properties;
-    if (config_.is_v5()) write_properties(message, address, config_.message_id_header, wall_time(), properties, left_out_);
-    const std::string envelope = config_.is_v5() ? "" : envelope_of(message, address, config_.message_id_header);
+    std::string envelope;
+    if (config_.is_v5())
+        write_properties(message, address, config_.message_id_header, wall_time(), properties, left_out_);
+    else if (config_.envelope)
+        envelope = envelope_of(message, address, config_.message_id_header);
+    else
+        omit_metadata(message, left_out_);
     const std::string_view payload = envelope.empty() ? message.text() : envelope;
     if (payload.size() > config_.max_message_bytes)
         throw sdk::rejected(payload.size(), " bytes are more than max_message_bytes, ", config_.max_message_bytes);
+    if (const std::size_t size = packet_size(topic.size(), qos, properties.size, payload.size());
+        packet_limit_ != 0 && size > packet_limit_)
+        throw sdk::rejected("a payload of ", payload.size(), " bytes makes a packet of ", size, " bytes; the broker's limit is ",
+                            packet_limit_);
     int packet = 0;
     const int error = mosquitto_publish_v5(get(), &packet, topic.c_str(), static_cast<int>(payload.size()), payload.data(), qos, retains,
                                            properties.first);

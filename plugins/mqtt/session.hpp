@@ -10,6 +10,11 @@
 
 namespace mqb::mqtt {
 
+// libmosquitto has dropped the connection because of a packet, or the broker because one of ours was too large.
+struct protocol_error : sdk::failure {
+    explicit protocol_error(const sdk::failure& why) : failure(why) {}
+};
+
 // Threads: one. Errors: bad_config for what the broker refuses, else disconnected.
 class session {
 public:
@@ -17,9 +22,9 @@ public:
         int packet, reason;
     };
 
-    // Connects, and subscribes unless `filter` is empty. Ends early when `is_stopping()`. The first message may be there afterwards.
-    session(const config& with, const std::string& id, const std::string& filter, broker::omissions& left_out,
-            const std::function<bool()>& is_stopping);
+    // Connects, and subscribes to the filters. Ends early when `is_stopping()`. The first message may be there afterwards.
+    session(const config& with, const broker::url& server, const std::string& id, std::vector<std::string> filters,
+            broker::omissions& left_out, const std::function<bool()>& is_stopping);
     session(const session&) = delete;
 
     pollfd watched(bool reads, bool writes) const noexcept;
@@ -30,8 +35,16 @@ public:
     bool has_unwritten() const noexcept { return mosquitto_want_write(get()); }
     // In the place of write(): a ping past the queue, so that the broker waits for as long as the route needs.
     void keep_alive();
-    // Waits a moment for the broker to have read everything. with_queue: writes that, and DISCONNECT.
-    void part(bool with_queue) noexcept;
+    // Waits for the broker to have read everything; false: it has not within `patience`. with_queue: writes that, and DISCONNECT.
+    bool part(bool with_queue, std::chrono::milliseconds patience = std::chrono::seconds(1)) noexcept;
+    // Reads and writes until `holds()`, for at most connect_timeout_ms.
+    void wait_until(const std::function<bool()>& holds, const std::function<bool()>& is_stopping);
+
+    // From the broker's CONNACK.
+    bool is_resumed() const noexcept { return is_resumed_; }
+    bool can_retain() const noexcept { return retain_available_ != 0; }
+    std::optional<std::uint32_t> imposed_expiry() const noexcept { return imposed_expiry_; }
+    const broker::url& server() const noexcept { return server_; }
 
     // The number of its packet. Throws rejected. `address` may be null.
     int publish(const std::string& topic, int qos, bool retains, sdk::message_view message, const broker::addressing* address);
@@ -48,11 +61,12 @@ private:
     void set_callbacks();
     void set_access();
     void take_message(const mosquitto_message& message, const mosquitto_property* properties);
-    void wait_until(const std::function<bool()>& holds, const std::function<bool()>& is_stopping);
+    std::size_t packet_size(std::size_t topic, int qos, std::size_t properties, std::size_t payload) const noexcept;
     void require(int error);
     static void on(void* self, const auto& work) noexcept;
 
-    const config& config_;
+    const config config_;
+    const broker::url server_;
     const std::string address_, id_;
     broker::omissions& left_out_;
     broker::owned<mosquitto, mosquitto_destroy> handle_;
@@ -61,7 +75,9 @@ private:
     std::uint64_t callbacks_ = 0;
     std::uint32_t packet_limit_ = 0;
     int round_trips_ = 0;
-    bool is_connected_ = false, is_subscribed_ = false;
+    bool is_connected_ = false, is_subscribed_ = false, is_resumed_ = false;
+    std::uint8_t retain_available_ = 1;
+    std::optional<std::uint32_t> imposed_expiry_;
     broker::pace ping_;
 };
 

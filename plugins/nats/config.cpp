@@ -24,6 +24,31 @@ bool is_subject(std::string_view text, bool takes_wildcards) {
     });
 }
 
+bool overlap(std::string_view first, std::string_view second) {
+    const auto a = broker::split(first, '.'), b = broker::split(second, '.');
+    for (std::size_t i = 0; i < a.size() && i < b.size(); ++i) {
+        if (a[i] == ">" || b[i] == ">") return true;
+        if (a[i] != b[i] && a[i] != "*" && b[i] != "*") return false;
+    }
+    return a.size() == b.size();
+}
+
+bool covers(std::string_view outer, std::string_view inner) {
+    const auto a = broker::split(outer, '.'), b = broker::split(inner, '.');
+    for (std::size_t i = 0; i < a.size() && i < b.size(); ++i) {
+        if (a[i] == ">") return true;
+        if (b[i] == ">" || (a[i] != b[i] && a[i] != "*")) return false;
+    }
+    return a.size() == b.size();
+}
+
+broker::url parse_server(std::string_view url) { return {url, schemes}; }
+
+std::string config::start_policy() const {
+    constexpr const char* names[] = {"all", "new", "by_start_sequence", "by_start_time"};
+    return start ? names[static_cast<int>(broker::start_position::parse(*start).from)] : deliver_policy;
+}
+
 std::vector<broker::url> config::servers() const {
     std::vector<broker::url> all;
     for (const std::string& one : broker::split(url, ',')) {
@@ -37,9 +62,20 @@ void config::check(std::uint32_t side) const {
     check_shared();
     (void)servers();
     const bool reads = side == MQB_SIDE_CONSUMER;
-    if (!subject.empty() && !is_subject(subject, reads))
-        throw sdk::bad_config("subject: \"", subject, "\" is none: words with dots between them, without blanks",
-                              reads ? ", > only at the end" : " and wildcards");
+    broker::check_name_field("subject", subject, side);
+    const std::vector<std::string> subjects = subject.names();
+    for (auto one = subjects.begin(); one != subjects.end(); ++one) {
+        if (!is_subject(*one, reads))
+            throw sdk::bad_config("subject: \"", *one, "\" is none: words with dots between them, without blanks",
+                                  reads ? ", > only at the end" : " and wildcards");
+        for (auto other = subjects.begin(); other != one; ++other)
+            if (overlap(*one, *other)) throw sdk::bad_config("subject: \"", *other, "\" and \"", *one, "\" overlap");
+    }
+    for (const std::string& one : stream_subjects)
+        if (!is_subject(one, true)) throw sdk::bad_config("stream_subjects: \"", one, "\" is not a valid subject");
+    if (start_policy() != deliver_policy && deliver_policy != "all") throw sdk::bad_config("start: cannot be combined with deliver_policy");
+    if (tls_handshake_first && NATS_VERSION_NUMBER < 0x030900)
+        throw sdk::bad_config("tls_handshake_first: needs nats.c 3.9 or later, and this plugin was built with " NATS_VERSION_STRING);
     check_name("stream", stream);
     check_name("durable", durable);
     if (reads && !stream && !no_jetstream) throw sdk::bad_config("stream: an input needs one, or no_jetstream: true");
@@ -50,16 +86,13 @@ void config::check(std::uint32_t side) const {
 
 config config::in_route(const sdk::context& made) const {
     config out = *this;
-    if (subject.empty()) out.subject = made.route();
+    if (!subject.is_set()) out.subject = made.route();
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     out.check(made.side());
-    for (const broker::url& server : servers()) {
-        out.tls.required = out.tls.required || server.has_tls;
-        if (out.username || out.token) continue;
-        (server.password ? out.username : out.token) = server.user;
-        out.password = server.password;
-    }
-    warn_of_risks(made.host(), servers()[0].address(), (out.password || out.token) && !out.tls.is_on());
+    const std::vector<broker::url> all = servers();
+    out.tls.required = tls.required || tls_handshake_first || std::ranges::any_of(all, &broker::url::has_tls);
+    for (const broker::url& server : all)
+        warn_of_risks(made.host(), server.address(), (password || token || server.user) && !out.tls.is_on());
     return out;
 }
 

@@ -1,64 +1,17 @@
 #include "connection.hpp"
 
+#include <malloc.h>
 #include <condition_variable>
 
 namespace mqb::nats {
 
 namespace {
 
-using option_set = broker::owned<natsOptions, natsOptions_Destroy>;
-
 // Core NATS does not wait for a reader: so much is kept for a slow route, first by us and then by the library.
-constexpr std::size_t inbox_bytes = 4 << 20, bytes_of_each = 256;
+constexpr std::size_t inbox_bytes = 4 << 20;
 constexpr int pending_messages = 100'000, pending_bytes = 64 << 20;
 
-void set_option(natsStatus status) {
-    if (status != NATS_OK) throw sdk::bad_config(reason(status));
-}
-
-void set_tls(natsOptions* to, const broker::tls_settings& tls) {
-    set_option(natsOptions_SetSecure(to, true));
-    set_option(natsOptions_SkipServerVerification(to, tls.accept_invalid_certs));
-    if (tls.ca_file) set_option(natsOptions_LoadCATrustedCertificates(to, tls.ca_file->c_str()));
-    if (tls.cert_file) set_option(natsOptions_LoadCertificatesChain(to, tls.cert_file->c_str(), tls.key_file->c_str()));
-}
-
-option_set options_of(const config& with) {
-    with.check_files();
-    natsOptions* to = nullptr;
-    set_option(natsOptions_Create(&to));
-    option_set made(to);
-    std::deque<std::string> urls;
-    std::vector<const char*> servers;
-    for (const broker::url& one : with.servers()) servers.push_back(urls.emplace_back("nats://" + one.address()).c_str());
-    set_option(natsOptions_SetServers(to, servers.data(), static_cast<int>(servers.size())));
-    set_option(natsOptions_SetName(to, "mqbridge"));
-    set_option(natsOptions_SetAllowReconnect(to, false));
-    set_option(natsOptions_SetTimeout(to, with.connect_timeout_ms));
-    set_option(natsOptions_SetWriteDeadline(to, with.connect_timeout_ms));
-    set_option(natsOptions_SetPingInterval(to, 5000));  // a half-open connection is found in 15 s instead of 6 minutes
-    // The default one prints; check() asks for what it would be told.
-    set_option(natsOptions_SetErrorHandler(
-        to, [](natsConnection*, natsSubscription*, natsStatus, void*) {}, nullptr));
-    if (with.token)
-        set_option(natsOptions_SetToken(to, with.token->c_str()));
-    else if (with.username)
-        set_option(natsOptions_SetUserInfo(to, with.username->c_str(), with.password.value_or("").c_str()));
-    if (with.credentials_file) set_option(natsOptions_SetUserCredentialsFromFiles(to, with.credentials_file->c_str(), nullptr));
-    if (with.nkey) set_option(natsOptions_SetNKeyFromSeed(to, with.nkey->c_str(), with.nkey_seed_file->c_str()));
-    if (with.tls.is_on()) set_tls(to, with.tls);
-    return made;
-}
-
 }  // namespace
-
-std::string reason(natsStatus status) {
-    natsStatus last = NATS_OK;
-    const char* const text = nats_GetLastError(&last);
-    if (!text || last != status) return natsStatus_GetText(status);
-    const std::string_view all = text;  // "(file.c:12): what"
-    return std::string(all.starts_with('(') && all.find("): ") != all.npos ? all.substr(all.find("): ") + 3) : all);
-}
 
 struct connection::inbox {
     broker::doorbell bell;
@@ -66,46 +19,48 @@ struct connection::inbox {
     std::condition_variable changed;
     std::vector<message> all;
     std::size_t bytes = 0;
-    bool is_closed = false, has_ended = false;
+    std::size_t subscriptions = 0;  // that have not ended
+    int pending_limit = pending_messages;
+    bool is_closed = false;
     std::shared_ptr<inbox> until_the_end;
 
-    static void put(natsConnection*, natsSubscription*, natsMsg* one, void* raw) noexcept {
+    static void put(natsConnection*, natsSubscription* from, natsMsg* one, void* raw) noexcept {
         inbox& self = *static_cast<inbox*>(raw);
+        // A message is one allocation with its headers, which the library's byte limit does not count.
+        const std::size_t size = ::malloc_usable_size(one);
+        const auto fitting = static_cast<int>(
+            pending_bytes / std::max<std::size_t>(size - std::min(size, static_cast<std::size_t>(natsMsg_GetDataLength(one))), 1));
         std::unique_lock lock(self.mutex);
+        if (fitting < self.pending_limit) natsSubscription_SetPendingLimits(from, self.pending_limit = std::max(fitting, 1), pending_bytes);
         self.changed.wait(lock, [&] { return self.bytes < inbox_bytes || self.is_closed; });
-        self.bytes += bytes_of_each + static_cast<std::size_t>(natsMsg_GetDataLength(one));
+        self.bytes += size;
         self.all.emplace_back(one);
         const bool is_first = self.all.size() == 1;
         lock.unlock();
         if (is_first) self.bell.ring();
     }
     static void end(void* raw) noexcept {
-        const std::shared_ptr<inbox> self = std::move(static_cast<inbox*>(raw)->until_the_end);
-        std::lock_guard lock(self->mutex);
-        self->has_ended = true;
-        self->changed.notify_all();
-        self->bell.ring();
+        inbox& self = *static_cast<inbox*>(raw);
+        std::shared_ptr<inbox> last;  // released after the lock
+        std::lock_guard lock(self.mutex);
+        if (--self.subscriptions == 0) last = std::move(self.until_the_end);
+        self.changed.notify_all();
+        self.bell.ring();
     }
 };
 
-connection::connection(const config& with) : config_(with), inbox_(std::make_shared<inbox>()) {
-    for (const broker::url& one : with.servers()) servers_ += (servers_.empty() ? "" : ",") + one.address();
-    natsConnection* made = nullptr;
-    const natsStatus status = natsConnection_Connect(&made, options_of(with).get());
-    handle_.reset(made);
-    if (status == NATS_OK) return;
-    const bool is_final = status == NATS_CONNECTION_AUTH_FAILED || status == NATS_SSL_ERROR || status == NATS_SECURE_CONNECTION_REQUIRED ||
-                          status == NATS_SECURE_CONNECTION_WANTED;
-    throw sdk::failure(is_final ? sdk::status::bad_config : sdk::status::retry,
-                       sdk::join("cannot connect to ", servers_, ": ", reason(status)));
+connection::connection(const config& with, connector& by)
+    : config_(with), connector_(by), inbox_(std::make_shared<inbox>()), handle_(by.connect(with)) {
+    servers_ = by.address();
 }
 
 connection::~connection() {
+    connector_.remember_cluster(get());
     natsConnection_Close(get());
     std::unique_lock lock(inbox_->mutex);
     inbox_->is_closed = true;
     inbox_->changed.notify_all();
-    if (subscription_) inbox_->changed.wait_for(lock, std::chrono::seconds(1), [&] { return inbox_->has_ended; });
+    inbox_->changed.wait_for(lock, std::chrono::seconds(1), [&] { return inbox_->subscriptions == 0; });
 }
 
 pollfd connection::watched() const noexcept { return {inbox_->bell.descriptor(), POLLIN, 0}; }
@@ -118,23 +73,28 @@ void connection::require(natsStatus status) {
 
 void connection::subscribe(const std::string& subject, const std::string& group) {
     natsSubscription* made = nullptr;
-    inbox_->until_the_end = inbox_;
     const natsStatus status = group.empty()
                                   ? natsConnection_Subscribe(&made, get(), subject.c_str(), inbox::put, inbox_.get())
                                   : natsConnection_QueueSubscribe(&made, get(), subject.c_str(), group.c_str(), inbox::put, inbox_.get());
-    if (!made) inbox_->until_the_end.reset();
     require(status);
-    subscription_.reset(made);
+    subscriptions_.emplace_back(made);
+    {
+        std::lock_guard lock(inbox_->mutex);
+        inbox_->until_the_end = inbox_;
+        ++inbox_->subscriptions;
+    }
     require(natsSubscription_SetOnCompleteCB(made, inbox::end, inbox_.get()));
     require(natsSubscription_SetPendingLimits(made, pending_messages, pending_bytes));
     round_trip();
 }
 
-void connection::unsubscribe() { require(natsSubscription_Drain(subscription_.get())); }
+void connection::unsubscribe() {
+    for (const auto& one : subscriptions_) require(natsSubscription_Drain(one.get()));
+}
 
 bool connection::has_ended() const {
     std::lock_guard lock(inbox_->mutex);
-    return inbox_->has_ended && inbox_->all.empty();
+    return inbox_->subscriptions == 0 && inbox_->all.empty();
 }
 
 void connection::check() {
@@ -160,9 +120,13 @@ void connection::collect(std::deque<message>& to) {
 }
 
 std::int64_t connection::take_dropped() {
-    const std::int64_t before = dropped_;
-    natsSubscription_GetDropped(subscription_.get(), &dropped_);
-    return dropped_ - before;
+    std::int64_t all = 0;
+    for (const auto& one : subscriptions_) {
+        std::int64_t dropped = 0;
+        if (natsSubscription_GetDropped(one.get(), &dropped) != NATS_OK) return 0;
+        all += dropped;
+    }
+    return all - std::exchange(dropped_, all);
 }
 
 void connection::publish(const char* subject, std::string_view body, const char* reply) {

@@ -1,8 +1,8 @@
-// connection: one connection of nats.c with one subscription, whose messages wait for our thread. It never reconnects by itself: what the
+// connection: one connection of nats.c with subscriptions, whose messages wait for our thread. It never reconnects by itself: what the
 // library would keep meanwhile counts as sent without being so (C018).
 #pragma once
 
-#include "config.hpp"
+#include "connector.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
 
@@ -12,13 +12,10 @@ namespace mqb::nats {
 
 using message = broker::owned<natsMsg, natsMsg_Destroy>;
 
-// What the last call of this thread has failed with.
-std::string reason(natsStatus status);
-
 // Threads: one. Errors: disconnected, or bad_config for what the server does not permit.
 class connection {
 public:
-    explicit connection(const config& with);
+    connection(const config& with, connector& by);
     connection(const connection&) = delete;
     ~connection();
 
@@ -51,10 +48,11 @@ private:
     void require(natsStatus status);
 
     const config& config_;
+    connector& connector_;
     std::string servers_, denied_;  // for people
     std::shared_ptr<inbox> inbox_;  // with the thread of the subscription, which may outlive this
-    broker::owned<natsConnection, natsConnection_Destroy> handle_;
-    broker::owned<natsSubscription, natsSubscription_Destroy> subscription_;
+    connection_handle handle_;
+    std::vector<broker::owned<natsSubscription, natsSubscription_Destroy>> subscriptions_;
     std::int64_t dropped_ = 0;
 };
 

@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::nats {
 
 namespace {
@@ -18,29 +20,51 @@ sdk::promises consumer::promise(const config& with) {
     if (with.no_jetstream) return all.emptied_at_stop();
     all.stable_identity().takes(MQB_NACK).takes(MQB_REJECT);
     if (!with.subscriber_mode) all.keeps_position();
-    return with.subscriber_mode && with.deliver_policy != js_DeliverAll ? all : all.acknowledges(sdk::settles::message);
+    return with.subscriber_mode && (with.start_policy() != "all" && !with.start_policy().starts_with("by_"))
+               ? all
+               : all.acknowledges(sdk::settles::message);
 }
 
 void consumer::open() {
-    connection_.emplace(config_).on_denied_reply = [this](const std::string& why) { host().warning("a reply is dropped: ", why); };
-    if (config_.no_jetstream)
-        connection_->subscribe(config_.subject, config_.subscriber_mode ? "" : "mq-bridge-" + config_.stream.value_or("core"));
-    else
+    broker::reread_secrets(config_);
+    connection_.emplace(config_, connector_).on_denied_reply = [this](const std::string& why) {
+        host().warning("a reply is dropped: ", why);
+    };
+    if (config_.no_jetstream) {
+        for (const std::string& subject : config_.subject.names())
+            connection_->subscribe(subject, config_.subscriber_mode ? "" : "mq-bridge-" + config_.stream.value_or("core"));
+    } else {
         open_jetstream();
+    }
     quiet_.restart();
 }
 
 void consumer::open_jetstream() {
-    ids_ = broker::position_ids(jetstream_.emplace(*connection_, config_).require_stream());
+    const stream_info stream = jetstream_.emplace(*connection_, config_).require_stream(MQB_SIDE_CONSUMER);
+    ids_ = broker::position_ids(stream.identity);
     consumer_ = jetstream_->require_consumer();
-    const jsConsumerConfig& is = *consumer_->Config;
-    ack_wait_ = std::chrono::nanoseconds(is.BackOffLen > 0 ? *std::min_element(is.BackOff, is.BackOff + is.BackOffLen) : is.AckWait);
-    if (is.BackOffLen > 0)
-        host().warn(sdk::join("consumer \"", consumer_->Name, "\": its backoff overrules ack_wait; deadlines are extended in time"));
-    if (is.MaxDeliver > 0)
-        host().warn(sdk::join("consumer \"", consumer_->Name, "\": the server gives a message up after ", is.MaxDeliver, " deliveries"));
+    report_limits(stream);
     inbox_ = "_INBOX." + broker::unique_name();
     connection_->subscribe(inbox_);
+}
+
+void consumer::report_limits(const stream_info& stream) {
+    const std::string name = sdk::join("the consumer \"", consumer_.name, '"');
+    const bool wants_all = std::ranges::all_of(stream.stored_subjects, [&](const std::string& stored) {
+        return std::ranges::any_of(config_.subject.names(), [&](const std::string& wanted) { return covers(wanted, stored); });
+    });
+    if (stream.is_in_memory) guarantee_.weakened(sdk::join("the stream \"", *config_.stream, "\" is stored in memory"));
+    if (consumer_.max_deliver > 0) guarantee_.weakened(sdk::join(name, " gives a message up after ", consumer_.max_deliver, " deliveries"));
+    if (consumer_.has_backoff) host().warn(name + ": its backoff overrules ack_wait; deadlines are extended in time");
+    if (consumer_.filters.empty() && !wants_all) host().warn(name + " has no filter, so subject has no effect");
+    const std::int64_t missed = stream.first_sequence - 1 - std::max(consumer_.delivered_sequence, gap_reported_to_);
+    if (consumer_.is_new || !stream.has_limits_retention || missed <= 0) return;
+    gap_reported_to_ = stream.first_sequence - 1;
+    const bool is_exact = wants_all || consumer_.filters.empty();
+    broker::report_gap(host(),
+                       sdk::join("the stream \"", *config_.stream, "\" discarded ", missed, " messages before ", name, " reached them",
+                                 is_exact ? "" : "; some or all may have had other subjects"),
+                       is_exact ? std::optional(missed) : std::nullopt);
 }
 
 // What was read ahead goes back now, so that the next consumer need not wait for its deadline.
@@ -51,7 +75,7 @@ void consumer::return_read_ahead() {
         ::poll(&rung, 1, 10);
     }
     // The question makes the server forget our pull. 2.9 would try to serve that, and repeat another message in the place of this one.
-    jetstream_->consumer(consumer_->Name);
+    jetstream_->consumer(consumer_.name);
     tell_of_all_held("-NAK");
 }
 
@@ -64,6 +88,8 @@ void consumer::close() noexcept {
     } catch (const std::exception& failed) { host().warning("the last acknowledgements and replies may be lost: ", failed.what()); }
     backlog_.clear();
     returned_.clear();
+    deferred_.clear();
+    has_unconfirmed_replies_ = false;
     held_.clear();
     awaited_ = 0;
     is_unsubscribed_ = false;
@@ -79,7 +105,7 @@ void consumer::serve() {
     else if (backlog_.empty())
         connection_->collect(backlog_);
     if (jetstream_ || backlog_.empty()) connection_->check();  // what core NATS has brought does not come again
-    if (jetstream_ && extended_.is_due(ack_wait_ / 3)) tell_of_all_held("+WPI");
+    if (jetstream_ && extended_.is_due(consumer_.ack_wait / 3)) tell_of_all_held("+WPI");
     if (const std::int64_t dropped = connection_->take_dropped(); dropped > 0 && !jetstream_) {
         host().count("messages_dropped", dropped);
         host().warning(dropped, " messages are lost: core NATS does not wait for a slow route");
@@ -99,22 +125,21 @@ void consumer::collect_pulled() {
         const bool was_in_vain = std::exchange(awaited_, 0) == asked_;
         const std::string_view status = header_of(one, "Status"), text = header_of(one, "Description");
         if (was_in_vain && text.ends_with("Exceeds MaxBytes"))
-            throw sdk::disconnected("consumer \"", consumer_->Name, "\": the next message is larger than its max_bytes: raise that");
+            throw sdk::disconnected("consumer \"", consumer_.name, "\": the next message is larger than its max_bytes: raise that");
         const bool is_end_of_pull = status == "408" || status == "404" || text.ends_with("Exceeds MaxBytes") || text == "Batch Completed";
-        if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_->Name, "\": ", status, ' ', text);
+        if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_.name, "\": ", status, ' ', text);
     }
 }
 
 void consumer::pull(std::uint32_t messages) {
     if (awaited_ != 0 && !pulled_.is_due(3 * pull_time)) return;
-    if (awaited_ != 0) jetstream_->consumer(consumer_->Name);  // silence may mean that it is gone
-    const jsConsumerConfig& is = *consumer_->Config;
+    if (awaited_ != 0) jetstream_->consumer(consumer_.name);  // silence may mean that it is gone
     const std::int64_t bytes = std::max(pull_bytes, natsConnection_GetMaxPayload(connection_->get()) + 8192);
-    awaited_ = asked_ = within(messages, is.MaxRequestBatch);
+    awaited_ = asked_ = within(messages, consumer_.max_batch);
     pulled_.restart();
-    connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_->Name).c_str(),
-                         sdk::join(R"({"batch":)", awaited_, R"(,"max_bytes":)", within(bytes, is.MaxRequestMaxBytes), R"(,"expires":)",
-                                   within(pull_time.count(), is.MaxRequestExpires), '}'),
+    connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_.name).c_str(),
+                         sdk::join(R"({"batch":)", awaited_, R"(,"max_bytes":)", within(bytes, consumer_.max_bytes), R"(,"expires":)",
+                                   within(pull_time.count(), consumer_.max_expires), '}'),
                          inbox_.c_str());
 }
 
@@ -129,7 +154,11 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         if (const auto named = arrival_.id ? "" : header_of(one, "Nats-Msg-Id"); !named.empty()) arrival_.id = sdk::id_from_text(named);
         if (reply && !jetstream_) arrival_.any(broker::keys::reply_to, reply);
         if (config_.source_metadata) arrival_.any("mqb.src.nats_subject", natsMsg_GetSubject(one.get()));
-        if (config_.source_metadata && jetstream_) arrival_.number("mqb.src.nats_stream_sequence", static_cast<std::int64_t>(as.sequence));
+        if (config_.source_metadata && jetstream_)
+            arrival_.number("mqb.src.nats_stream_sequence", static_cast<std::int64_t>(as.sequence))
+                .time("mqb.src.nats_timestamp", sdk::time_point::from_ns(as.stored_ns));
+        if (config_.stream_timestamp && jetstream_ && !arrival_.metadata().get(broker::keys::timestamp))
+            arrival_.time(broker::keys::timestamp, sdk::time_point::from_ns(as.stored_ns));
         arrival_.add_to(to, payload_of(one)).delivery_count(as.count);
         receipts.push_back(jetstream_ ? held_.emplace(held_.end(), reply) : held_.end());
     }
@@ -141,14 +170,22 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
 bool consumer::is_drained() {
     if (!jetstream_) return is_unsubscribed_ ? connection_->has_ended() : quiet_.is_due(5 * tick);
     if (!quiet_.is_due(tick / 2)) return false;
-    const consumer_info now = jetstream_->consumer(consumer_->Name);
-    return now->NumPending == 0 && now->NumAckPending <= std::ssize(held_);
+    const consumer_info now = jetstream_->consumer(consumer_.name);
+    return now.pending == 0 && now.ack_pending <= std::ssize(held_);
 }
 
 void consumer::acknowledge(const receipt& of, std::string_view word) {
     if (!jetstream_) return;
+    if (has_unconfirmed_replies_) return (void)deferred_.emplace_back(of, word);
     connection_->publish(of->c_str(), word);
     held_.erase(of);
+}
+
+// A request is acknowledged only after the server has accepted its reply.
+void consumer::flush() {
+    if (!std::exchange(has_unconfirmed_replies_, false)) return;
+    connection_->round_trip();
+    for (const auto& [of, word] : std::exchange(deferred_, {})) acknowledge(of, word);
 }
 
 void consumer::tell_of_all_held(std::string_view word) {
@@ -173,10 +210,12 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
     if (const auto id = broker::addressing::of_answer_to(question).correlation_id)
         natsMsgHeader_Set(made.get(), broker::keys::correlation_id.data(), id->c_str());
     connection_->publish(made);
+    has_unconfirmed_replies_ = jetstream_.has_value();
 }
 
 std::optional<std::uint64_t> consumer::lag() {
-    return jetstream_ ? std::optional(jetstream_->consumer(consumer_->Name)->NumPending + backlog_.size()) : std::nullopt;
+    return jetstream_ ? std::optional(static_cast<std::uint64_t>(jetstream_->consumer(consumer_.name).pending) + backlog_.size())
+                      : std::nullopt;
 }
 
 void consumer::unsubscribe() {

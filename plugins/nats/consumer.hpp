@@ -5,6 +5,7 @@
 #include "message.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/promises.hpp>
 
 #include <list>
@@ -16,7 +17,8 @@ using receipt = std::list<std::string>::const_iterator;
 
 class consumer final : public broker::consumer<receipt> {
 public:
-    consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made), config_(with.in_route(made)) {}
+    consumer(const sdk::context& made, const config& with)
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made) {}
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -30,17 +32,21 @@ private:
     bool record(const receipt& of, const sdk::settle_entry& entry) override;
     void reply(const receipt& of, sdk::message_view question, sdk::message_view answer) override;
     void give_back(const receipt& of) override { returned_.push_back(of); }
+    void flush() override;
     std::optional<std::uint64_t> lag() override;
     void unsubscribe() override;
 
     void open_jetstream();
+    void report_limits(const stream_info& stream);
     void return_read_ahead();
     void pull(std::uint32_t messages);
     void collect_pulled();
     void acknowledge(const receipt& of, std::string_view word);
     void tell_of_all_held(std::string_view word);
 
-    const config config_;
+    config config_;
+    broker::guarantee guarantee_;
+    connector connector_{[this] { return is_stopping(); }};
     std::optional<connection> connection_;
     std::deque<message> backlog_;
     broker::arrival arrival_;
@@ -56,7 +62,9 @@ private:
     std::vector<receipt> returned_;         // of those; they go back when messages are asked for again, or at the end
     std::int64_t asked_ = 0, awaited_ = 0;  // of the one pull that is open
     broker::pace pulled_, extended_;
-    std::chrono::nanoseconds ack_wait_{};
+    bool has_unconfirmed_replies_ = false;
+    std::vector<std::pair<receipt, std::string>> deferred_;  // acknowledgements that wait for those replies
+    std::int64_t gap_reported_to_ = 0;                       // a stream sequence
 };
 
 }  // namespace mqb::nats

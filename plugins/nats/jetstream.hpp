@@ -5,33 +5,53 @@
 
 namespace mqb::nats {
 
-using consumer_info = broker::owned<jsConsumerInfo, jsConsumerInfo_Destroy>;
+struct stream_info {
+    std::string identity;                                // differs from that of an earlier stream of the same name
+    std::vector<std::string> subjects, stored_subjects;  // the latter: after the stream's subject transform
+    bool has_sources = false;                            // it is filled from other streams too
+    bool is_in_memory = false, discards_unread = false, has_limits_retention = false;
+    std::int64_t first_sequence = 0;
+};
 
+// A limit of 0 is none.
+struct consumer_info {
+    std::string name;
+    std::vector<std::string> filters;
+    std::chrono::nanoseconds ack_wait{};  // the shortest backoff, if it has any
+    bool has_backoff = false, is_new = false;
+    std::int64_t max_deliver = 0, max_batch = 0, max_bytes = 0, max_expires = 0;
+    std::int64_t pending = 0, ack_pending = 0, delivered_sequence = 0;
+};
+
+// Uses the JSON API directly: nats.c 3.4 does not know the fields that NATS 2.10 added.
 // Threads: one. Each call blocks for a round trip or two. Errors: bad_config for what the server refuses, else disconnected.
 class jetstream {
 public:
-    jetstream(connection& on, const config& with);
+    jetstream(connection& on, const config& with) : on_(on), config_(with) {}
 
-    // Creates it if it is missing. Answers what tells it from all others, also from an earlier one of its name.
-    std::string require_stream();
-    // One that is there is taken as it is.
+    // Creates it if it is missing, and checks that the endpoint's subjects are in it.
+    stream_info require_stream(std::uint32_t side);
+    // An existing consumer is checked and never changed.
     consumer_info require_consumer();
     consumer_info consumer(const std::string& name);
 
 private:
-    void require(natsStatus status, std::string_view what);
+    sdk::json_value request(const std::string& operation, const std::string& body = {});
+    void require(const sdk::json_value& response, std::string_view what) const;
+    std::string stream_config() const;
+    std::string consumer_config(const std::string& durable) const;
+    bool has_messages_of(const std::string& subject);
 
     connection& on_;
     const config& config_;
-    broker::owned<jsCtx, jsCtx_Destroy> context_;
-    jsErrCode code_{};  // of the last answer
 };
 
 struct delivery {
     std::uint64_t sequence = 0;  // in the stream
     std::uint32_t count = 0;
+    std::int64_t stored_ns = 0;
 };
-// $JS.ACK[.domain.account].stream.consumer.count.sequence.…; zeros for another subject.
+// $JS.ACK[.domain.account].stream.consumer.count.sequence.consumer-sequence.time.…; zeros for another subject.
 delivery delivery_of(std::string_view ack_subject) noexcept;
 
 }  // namespace mqb::nats

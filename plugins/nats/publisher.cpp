@@ -2,13 +2,16 @@
 
 #include "jetstream.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::nats {
 
 namespace {
 
 constexpr std::string_view inbox_prefix = "_INBOX.";
 constexpr std::size_t most_unconfirmed = 8192;
-constexpr int headers_too_large = 10097;  // an err_code that nats.c 3.4 has no name for
+constexpr int ttl_disabled = 10166;  // an err_code that nats.c 3.4 has no name for
+constexpr const char* ttl_header = "Nats-TTL";
 constexpr std::chrono::seconds confirmation_time{5};
 
 }  // namespace
@@ -20,10 +23,39 @@ sdk::promises publisher::promise(const config& with) {
 }
 
 void publisher::open() {
-    connection_.emplace(config_);
-    if (config_.stream && !config_.no_jetstream && !config_.request_reply) jetstream(*connection_, config_).require_stream();
+    broker::reread_secrets(config_);
+    connection_.emplace(config_, connector_);
+    if (config_.stream && !config_.no_jetstream && !config_.request_reply) open_stream();
     if (expects_replies()) connection_->subscribe(sdk::join(inbox_prefix, name(), ".*"));
 }
+
+void publisher::open_stream() {
+    const stream_info stream = jetstream(*connection_, config_).require_stream(MQB_SIDE_PUBLISHER);
+    const std::string name = sdk::join("the stream \"", *config_.stream, '"');
+    if (stream.is_in_memory) guarantee_.weakened(name + " is stored in memory");
+    if (stream.discards_unread) guarantee_.weakened(name + " has interest retention and no consumer, so it discards every message");
+    stream_subjects_ = stream.subjects;
+}
+
+const std::string& publisher::subject_of(sdk::message_view from) {
+    const std::string& subject = subjects_.of(from);
+    if (!subjects_.is_templated()) return subject;
+    if (!is_subject(subject, false))
+        subjects_.reject("is not a valid subject: it has a space, a wildcard or an empty token, or is too long");
+    const auto is_in_stream = [&] {
+        return stream_subjects_.empty() ||
+               std::ranges::any_of(stream_subjects_, [&](const std::string& one) { return overlap(one, subject); });
+    };
+    if (is_in_stream()) return subject;
+    if (stream_checked_.is_due(std::chrono::seconds(1))) open_stream();  // subjects may have been added
+    if (!is_in_stream()) subjects_.reject(sdk::join("is not in the stream \"", *config_.stream, '"'));
+    return subject;
+}
+
+std::string publisher::subject_text(broker::ticket number) try {
+    const auto from = message_of(number);
+    return broker::quoted(from ? subjects_.of(*from) : config_.subject);
+} catch (const sdk::failure&) { return "of the template"; }
 
 void publisher::close() noexcept {
     replies_.clear();
@@ -34,7 +66,10 @@ void publisher::close() noexcept {
 bool publisher::publish(broker::ticket number, sdk::message_view from) {
     if (unconfirmed_.size() >= most_unconfirmed) return false;
     const std::string reply = expects_replies() ? sdk::join(inbox_prefix, correlation_of(number)) : "";
-    connection_->publish(write_message(from, config_.subject, reply.empty() ? nullptr : reply.c_str(), config_, left_out_));
+    const message made = write_message(from, subject_of(from), reply.empty() ? nullptr : reply.c_str(), config_, left_out_);
+    if (!forwards_ttl_ && natsMsgHeader_Delete(made.get(), ttl_header) == NATS_OK)
+        left_out_.add(ttl_header, "the stream does not allow message TTLs");
+    connection_->publish(made);
     if (unconfirmed_.empty()) progress_.restart();
     if (!config_.request_reply) unconfirmed_.push_back(number);
     return true;
@@ -54,7 +89,7 @@ void publisher::serve() {
         if (!number) continue;
         if (natsMsg_IsNoResponders(reply.get())) {
             put_off(*number,
-                    sdk::join(config_.request_reply ? "nobody answers" : "no stream takes", " the subject \"", config_.subject, '"'));
+                    sdk::join(config_.request_reply ? "nobody answers" : "no stream takes", " the subject ", subject_text(*number)));
         } else if (config_.request_reply) {
             broker::arrival answer;
             read_message(reply, answer, left_out_);
@@ -68,7 +103,8 @@ void publisher::serve() {
     if (waiting != unconfirmed_.begin()) progress_.restart();
     unconfirmed_.erase(unconfirmed_.begin(), waiting);
     if (!unconfirmed_.empty() && progress_.is_due(confirmation_time))
-        throw sdk::disconnected("no stream has confirmed the subject \"", config_.subject, "\" for ", confirmation_time.count(), " s");
+        throw sdk::disconnected("no stream has confirmed the subject ", subject_text(unconfirmed_.front()), " for ",
+                                confirmation_time.count(), " s");
 }
 
 // Whoever else is subscribed to the subject may answer too: that confirms nothing.
@@ -81,8 +117,11 @@ void publisher::take_confirmation(broker::ticket number, std::string_view json) 
         return confirmed(number, answer.find("duplicate") && answer.find("duplicate")->boolean ? MQB_DUPLICATE : MQB_DELIVERED);
     if (!error || !error->find("err_code") || !error->find("description")) return;
     const int code = error->find("err_code")->as_integer<int>().value_or(0);
-    const std::string why = sdk::join("subject \"", config_.subject, "\": ", error->find("description")->text);
-    const bool is_final = code == JSStreamMessageExceedsMaximumErr || code == headers_too_large || code == JSStreamRollupFailedErr;
+    const std::string why = sdk::join("subject ", subject_text(number), ": ", error->find("description")->text);
+    if (code == ttl_disabled) forwards_ttl_ = false;
+    // Class 400 blames the message, such as its size or one of its headers, except where the stream is sealed.
+    const bool is_bad_request = error->find("code") && error->find("code")->as_integer<int>() == 400;
+    const bool is_final = code == JSStreamRollupFailedErr || (is_bad_request && code != JSStreamSealedErr && code != ttl_disabled);
     is_final ? refused(number, why) : put_off(number, why);
 } catch (const sdk::json_error&) {}
 

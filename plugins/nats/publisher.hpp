@@ -1,15 +1,17 @@
-// publisher: writes to one subject. Confirmations of JetStream and answers come to one inbox, each under the number of its message.
+// publisher: publishes to subjects. Confirmations of JetStream and answers come to one inbox, each under the number of its message.
 #pragma once
 
 #include "message.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
 
 namespace mqb::nats {
 
 class publisher final : public broker::publisher {
 public:
-    publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with.in_route(made)) {}
+    publisher(const sdk::context& made, const config& with)
+        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made) {}
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -21,10 +23,19 @@ private:
     bool publish(broker::ticket number, sdk::message_view from) override;
     void flush() override;
 
+    void open_stream();
+    const std::string& subject_of(sdk::message_view from);
+    std::string subject_text(broker::ticket number);
     void take_confirmation(broker::ticket number, std::string_view json);
     bool expects_replies() const noexcept { return config_.request_reply || !config_.no_jetstream; }
 
-    const config config_;
+    config config_;
+    broker::guarantee guarantee_;
+    connector connector_{[this] { return is_stopping(); }};
+    broker::destination subjects_{host(), "subject", config_.subject};
+    std::vector<std::string> stream_subjects_;  // empty: not known
+    broker::pace stream_checked_;
+    bool forwards_ttl_ = true;  // until a stream refuses the header
     std::optional<connection> connection_;
     broker::omissions left_out_{host()};
     std::deque<message> replies_;

@@ -1,5 +1,6 @@
 #include "config.hpp"
 
+#include <strings.h>
 #include <cstdlib>
 #include <sstream>
 
@@ -9,6 +10,14 @@ namespace {
 
 // "OpenTelemetry Environment Variable Specification": an empty one is not set.
 std::string text_or(const char* value, const std::string& standard = {}) { return value && *value ? value : standard; }
+
+// The setting for traces overrides the general one.
+std::string exporter_setting(const std::string& name) {
+    return text_or(std::getenv(("OTEL_EXPORTER_OTLP_TRACES_" + name).c_str()),
+                   text_or(std::getenv(("OTEL_EXPORTER_OTLP_" + name).c_str())));
+}
+
+bool variable_is(const char* name, const char* word) { return ::strcasecmp(text_or(std::getenv(name)).c_str(), word) == 0; }
 
 std::string decoded(std::string_view text) {
     text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
@@ -38,18 +47,18 @@ std::map<std::string, std::string> pairs_of(const std::string& text, std::string
 
 destination config::where() const {
     destination out;
-    if (text_or(std::getenv("OTEL_SDK_DISABLED")) == "true") return out;
+    if (variable_is("OTEL_SDK_DISABLED", "true") || variable_is("OTEL_TRACES_EXPORTER", "none")) return out;
     if (const std::string base = endpoint.value_or(text_or(std::getenv("OTEL_EXPORTER_OTLP_ENDPOINT"))); !base.empty())
         out.url = base + (base.ends_with('/') ? "v1/traces" : "/v1/traces");
     if (!endpoint) out.url = text_or(std::getenv("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"), out.url);
     if (out.url.empty()) return out;
     if (!out.url.starts_with("http://") && !out.url.starts_with("https://"))
         throw sdk::bad_config("endpoint: begins with http:// or https://");
-    if (!endpoint && text_or(std::getenv("OTEL_EXPORTER_OTLP_PROTOCOL")) == "grpc")
+    if (!endpoint && exporter_setting("PROTOCOL") == "grpc")
         throw sdk::bad_config(
             "OTEL_EXPORTER_OTLP_PROTOCOL is grpc, and spans go by http/protobuf: name that port of the collector as endpoint");
-    out.ca_file = ca_file.value_or(text_or(std::getenv("OTEL_EXPORTER_OTLP_CERTIFICATE")));
-    out.headers = pairs_of(headers.value_or(text_or(std::getenv("OTEL_EXPORTER_OTLP_HEADERS"))), "headers");
+    out.ca_file = ca_file.value_or(exporter_setting("CERTIFICATE"));
+    out.headers = pairs_of(headers.value_or(exporter_setting("HEADERS")), "headers");
     out.resource = pairs_of(text_or(std::getenv("OTEL_RESOURCE_ATTRIBUTES")), "OTEL_RESOURCE_ATTRIBUTES");
     std::string& name = out.resource.try_emplace("service.name", "mqbridge").first->second;
     name = service_name.value_or(text_or(std::getenv("OTEL_SERVICE_NAME"), name));

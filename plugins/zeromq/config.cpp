@@ -1,5 +1,7 @@
 #include "config.hpp"
 
+#include <mqb/sdk/broker/failover.hpp>
+
 #include <zmq.h>
 
 namespace mqb::zeromq {
@@ -27,20 +29,29 @@ std::string key_bytes(const std::string& z85) {
 config config::at_side(std::uint32_t side) const {
     config out = *this;
     if (!socket_type) out.socket_type = side == MQB_SIDE_CONSUMER ? pattern::pull : pattern::push;
-    if (url.starts_with("zeromq://") || url.starts_with("zmq://")) out.url.erase(0, url.find("://") + 3);
-    if (out.url.find("://") == url.npos) out.url.insert(0, "tcp://");
     out.is_output = side == MQB_SIDE_PUBLISHER;
     out.request_reply = is_answered();
     return out;
 }
 
+std::vector<std::string> config::addresses() const {
+    std::vector<std::string> all = broker::split_servers(url);
+    for (std::string& one : all) {
+        if (one.starts_with("zeromq://") || one.starts_with("zmq://")) one.erase(0, one.find("://") + 3);
+        if (one.find("://") == one.npos) one.insert(0, "tcp://");
+    }
+    return all;
+}
+
 void config::check(std::uint32_t side) const {
     const bool reads = side == MQB_SIDE_CONSUMER;
-    const std::string address = at_side(side).url;
-    if (address.starts_with("inproc://")) throw sdk::bad_config("url: within one process, use the endpoint memory");
-    if (address.find('?') != url.npos) throw sdk::bad_config("url: takes no parameters");
-    if (address.starts_with("tcp://") && address.find('@') != url.npos)
-        throw sdk::bad_config("url: takes no credentials: say username and password");
+    for (const std::string& address : addresses()) {
+        if (address.starts_with("inproc://")) throw sdk::bad_config("url: within one process, use the endpoint memory");
+        if (address.find('?') != url.npos) throw sdk::bad_config("url: takes no parameters");
+        if (address.starts_with("tcp://") && address.find('@') != url.npos)
+            throw sdk::bad_config("url: takes no credentials: say username and password");
+    }
+    if (topic) broker::check_name_field("topic", *topic, side);
     if (reads && (is(pattern::push) || is(pattern::pub) || is(pattern::req)))
         throw sdk::bad_config("socket_type: an input is pull, sub, rep, dealer or router");
     if (!reads && (is(pattern::pull) || is(pattern::sub) || is(pattern::rep)))

@@ -1,7 +1,8 @@
 // config: what a route file may say about a zeromq endpoint.
 #pragma once
 
-#include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/context.hpp>
 
 namespace mqb::zeromq {
@@ -20,16 +21,17 @@ struct curve_keys {
 
     static constexpr auto options() {
         return sdk::options(
-            sdk::option("secret_key", &curve_keys::secret_key).required().secret().doc("Of this side."),
-            sdk::option("server_key", &curve_keys::server_key).doc("The public key of the server. Unset: this is the server."),
-            sdk::option("client_keys", &curve_keys::client_keys).doc("The public keys that a server lets in. Unset: all."));
+            sdk::option("secret_key", &curve_keys::secret_key).required().secret().doc("This side's secret key."),
+            sdk::option("server_key", &curve_keys::server_key).doc("The server's public key. Without it, this side is the server."),
+            sdk::option("client_keys", &curve_keys::client_keys).doc("The public keys that a server accepts. By default it accepts all."));
     }
 };
 
 struct config : broker::settings {
     std::string url, backend;
     std::optional<pattern> socket_type;
-    std::optional<std::string> topic, routing_id;
+    std::optional<sdk::name_field> topic;
+    std::optional<std::string> routing_id;
     std::optional<curve_keys> curve;
     framing format;
     when_full on_full;
@@ -40,75 +42,94 @@ struct config : broker::settings {
 
     static constexpr auto options() {
         using sdk::option;
-        return sdk::options(option("url", &config::url).required().not_empty().uri_driver().doc("`tcp://host:port` or `ipc:///path`."),
-                            option("socket_type", &config::socket_type)
-                                .value("push", pattern::push)
-                                .value("pull", pattern::pull)
-                                .value("pub", pattern::pub)
-                                .value("sub", pattern::sub)
-                                .value("req", pattern::req)
-                                .value("rep", pattern::rep)
-                                .value("dealer", pattern::dealer)
-                                .value("router", pattern::router)
-                                .doc("Unset: `pull` at an input, `push` at an output."),
-                            option("bind", &config::bind).by_default(false).doc("Listens instead of connecting."),
-                            option("topic", &config::topic).doc("`pub`: the first frame. `sub`: what that begins with."),
-                            option("format", &config::format)
-                                .by_default("raw_framed")
-                                .value("raw_framed", framing::raw_framed)
-                                .value("raw", framing::raw)
-                                .value("json", framing::json)
-                                .value("multipart", framing::multipart)
-                                .doc("What the frames are."),
-                            option("ack", &config::ack).by_default(false).doc("From a `dealer` to a `router`, at both: at least once."),
-                            option("routing_id", &config::routing_id).not_empty().doc("By which a router knows this socket."),
-                            option("high_water_mark", &config::high_water_mark)
-                                .by_default(1000)
-                                .at_least(1)
-                                .doc("Messages that wait in the socket, for each peer."),
-                            option("on_full", &config::on_full)
-                                .by_default("wait")
-                                .value("wait", when_full::wait)
-                                .value("drop", when_full::drop)
-                                .publisher_only()
-                                .doc("What `pub` does at that mark."),
-                            option("wait_for_subscribers", &config::wait_for_subscribers)
-                                .by_default(0)
-                                .at_least(0)
-                                .publisher_only()
-                                .doc("`pub` sends only while its topic has so many subscriptions."),
-                            option("linger_ms", &config::linger_ms)
-                                .by_default(5000)
-                                .at_least(0)
-                                .doc("How long the end waits for what the socket has not sent."),
-                            option("max_message_size", &config::max_message_size)
-                                .by_default(16 << 20)
-                                .size()
-                                .at_least(1024)
-                                .at_most(1 << 30)
-                                .doc("Of all frames of a message."),
-                            option("request_timeout_ms", &config::request_timeout_ms)
-                                .by_default(30000)
-                                .at_least(1)
-                                .publisher_only()
-                                .doc("How long `req` and `ack` wait; then the message is tried again."),
-                            option("curve", &config::curve).doc("`secret_key`, `server_key`, `client_keys`: encrypts and authenticates."),
-                            option("internal_buffer_size", &config::internal_buffer_size)
-                                .by_default(128)
-                                .doc("Accepted for files of others: see `high_water_mark`."),
-                            option("backend", &config::backend)
-                                .by_default("try_omq")
-                                .value("try_omq")
-                                .value("try-omq")
-                                .value("omq")
-                                .value("zmq")
-                                .doc("Accepted for files of others: it is always libzmq.")) +
+        return sdk::options(
+                   option("url", &config::url)
+                       .required()
+                       .not_empty()
+                       .uri_driver()
+                       .address("server")
+                       .doc("`tcp://host:port` or `ipc:///path`. Separate several addresses with commas; the socket uses all of them."),
+                   option("socket_type", &config::socket_type)
+                       .value("push", pattern::push)
+                       .value("pull", pattern::pull)
+                       .value("pub", pattern::pub)
+                       .value("sub", pattern::sub)
+                       .value("req", pattern::req)
+                       .value("rep", pattern::rep)
+                       .value("dealer", pattern::dealer)
+                       .value("router", pattern::router)
+                       .doc("The socket type. The default is `pull` on an input and `push` on an output."),
+                   option("bind", &config::bind).by_default(false).doc("Listens instead of connecting."),
+                   option("topic", &config::topic)
+                       .or_list()
+                       .destination()
+                       .doc("On `pub`, the first frame, which may be a template. On `sub`, the prefix to subscribe to, or a list of "
+                            "prefixes."),
+                   option("format", &config::format)
+                       .by_default("raw_framed")
+                       .value("raw_framed", framing::raw_framed)
+                       .value("raw", framing::raw)
+                       .value("json", framing::json)
+                       .value("multipart", framing::multipart)
+                       .doc("How a message maps to frames."),
+                   option("ack", &config::ack)
+                       .by_default(false)
+                       .doc("Acknowledges each message, for at-least-once delivery. Set it on both the `dealer` output and the `router` "
+                            "input."),
+                   option("routing_id", &config::routing_id).not_empty().doc("The identity by which a router addresses this socket."),
+                   option("high_water_mark", &config::high_water_mark)
+                       .by_default(1000)
+                       .at_least(1)
+                       .doc("How many messages the socket queues for each peer."),
+                   option("on_full", &config::on_full)
+                       .by_default("wait")
+                       .value("wait", when_full::wait)
+                       .value("drop", when_full::drop)
+                       .publisher_only()
+                       .doc("What `pub` does when the high-water mark is reached."),
+                   option("wait_for_subscribers", &config::wait_for_subscribers)
+                       .by_default(0)
+                       .at_least(0)
+                       .publisher_only()
+                       .doc("`pub` sends only while its topic has at least this many subscriptions."),
+                   option("linger_ms", &config::linger_ms)
+                       .by_default(5000)
+                       .at_least(0)
+                       .doc("How long a stop waits for the socket to send its queued messages."),
+                   option("max_message_size", &config::max_message_size)
+                       .by_default(16 << 20)
+                       .size()
+                       .at_least(1024)
+                       .at_most(1 << 30)
+                       .doc("The maximum total size of the frames of a message."),
+                   option("request_timeout_ms", &config::request_timeout_ms)
+                       .by_default(30000)
+                       .at_least(1)
+                       .publisher_only()
+                       .doc("How long `req` and `ack` wait for a response before the message is retried."),
+                   option("curve", &config::curve)
+                       .doc("CURVE encryption and authentication: `secret_key`, `server_key` and `client_keys`."),
+                   option("internal_buffer_size", &config::internal_buffer_size)
+                       .by_default(128)
+                       .without_effect()
+                       .doc("Accepted for compatibility with mq-bridge and has no effect. Use `high_water_mark`."),
+                   option("backend", &config::backend)
+                       .by_default("try_omq")
+                       .value("try_omq")
+                       .value("try-omq")
+                       .value("omq")
+                       .value("zmq")
+                       .without_effect()
+                       .doc("Accepted for compatibility with mq-bridge and has no effect. The backend is always libzmq.")) +
                login_options();
     }
 
     void check(std::uint32_t side) const;  // throws bad_config
-    // With the socket_type of that side and the URL as libzmq takes it.
+    // With the socket_type of that side.
     config at_side(std::uint32_t side) const;
+
+    // As libzmq takes them.
+    std::vector<std::string> addresses() const;
 
     bool is(pattern type) const noexcept { return socket_type == type; }
     // Each message on the wire has one that answers it.

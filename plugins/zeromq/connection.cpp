@@ -1,6 +1,10 @@
 #include "connection.hpp"
 
+#include <mqb/sdk/unique_fd.hpp>
+
 #include <sys/epoll.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 
 namespace mqb::zeromq {
 
@@ -31,6 +35,16 @@ bool is_same_secret(std::string_view given, std::string_view wanted) {
     return difference == 0;
 }
 
+// libzmq unlinks the path of an ipc address before it binds, even if another socket listens there.
+bool has_listener(std::string_view address) {
+    constexpr std::string_view scheme = "ipc://";
+    sockaddr_un place{AF_UNIX, {}};
+    if (!address.starts_with(scheme) || address.size() - scheme.size() >= sizeof place.sun_path) return false;
+    address.copy(place.sun_path, address.npos, scheme.size());
+    const sdk::unique_fd probe(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    return ::connect(probe.get(), reinterpret_cast<const sockaddr*>(&place), sizeof place) == 0 || errno == EAGAIN;
+}
+
 }  // namespace
 
 connection::epoll::epoll() : descriptor(::epoll_create1(EPOLL_CLOEXEC)) {}
@@ -56,7 +70,9 @@ connection::connection(sdk::host_ref host, const config& with) : host_(host), co
     // Nothing is queued for a peer that is not there. An input would drop what it has of one that goes.
     data_->set(ZMQ_IMMEDIATE, int{with.is_output});
     if (with.routing_id) data_->set(ZMQ_ROUTING_ID, *with.routing_id);
-    if (type == ZMQ_SUB) data_->set(ZMQ_SUBSCRIBE, with.topic.value_or(""));
+    if (type == ZMQ_SUB)
+        for (const std::string& prefix : with.topic&& with.topic->is_set() ? with.topic->names() : std::vector<std::string>{""})
+            data_->set(ZMQ_SUBSCRIBE, prefix);
     if (type == ZMQ_XPUB) data_->set(ZMQ_XPUB_NODROP, 1), data_->set(ZMQ_XPUB_VERBOSER, 1);
     if (type == ZMQ_ROUTER) data_->set(ZMQ_ROUTER_MANDATORY, 1), data_->set(ZMQ_ROUTER_HANDOVER, 1);
     secure();
@@ -64,10 +80,12 @@ connection::connection(sdk::host_ref host, const config& with) : host_(host), co
     const int events = failed_handshakes | ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED;
     if (zmq_socket_monitor(data_->get(), monitor_address, events) != 0 || zmq_connect(monitor_->get(), monitor_address) != 0)
         throw sdk::disconnected("no monitor: ", zmq_strerror(errno));
-    if ((with.bind ? zmq_bind : zmq_connect)(data_->get(), with.url.c_str()) != 0) {
-        const int error = errno;
+    for (const std::string& address : with.addresses()) {
+        const bool is_in_use = with.bind && has_listener(address);
+        if (!is_in_use && (with.bind ? zmq_bind : zmq_connect)(data_->get(), address.c_str()) == 0) continue;
+        const int error = is_in_use ? EADDRINUSE : errno;
         throw sdk::failure(error == EADDRINUSE || error == EADDRNOTAVAIL ? sdk::status::retry : sdk::status::bad_config,
-                           sdk::join("cannot ", with.bind ? "bind " : "connect to ", with.url, ": ", zmq_strerror(error),
+                           sdk::join("cannot ", with.bind ? "bind " : "connect to ", address, ": ", zmq_strerror(error),
                                      error == ENODEV ? "; it takes an address, an interface or *, and no name" : ""));
     }
 }

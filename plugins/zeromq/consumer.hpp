@@ -25,7 +25,7 @@ public:
     static sdk::promises promise(const config& with);
 
 private:
-    void open() override { connection_.emplace(host(), config_), quiet_since_ = broker::clock::now(); }
+    void open() override { broker::reread_secrets(config_), connection_.emplace(host(), config_), quiet_since_ = broker::clock::now(); }
     void close() noexcept override;
     void serve() override { connection_->serve(); }
     pollfd watched() override;
@@ -42,7 +42,7 @@ private:
     void settle_one(const receipt& of);
     void address(const question& to);
 
-    const config config_;
+    config config_;
     std::optional<connection> connection_;
     frames frames_;
     frame_reader reader_{host()};

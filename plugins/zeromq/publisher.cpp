@@ -24,7 +24,7 @@ pollfd publisher::watched() {
 void publisher::write(broker::ticket number, sdk::message_view message) {
     writer_.clear();
     if (config_.is_answered()) writer_.add(correlation_of(number)), writer_.add("");
-    if (has_topic_frame()) writer_.add(config_.topic.value_or(""));
+    if (has_topic_frame()) writer_.add(std::string(topics_.of(message)));
     if (config_.is(pattern::router)) {
         const auto to = message.metadata().get(routing_id_key);
         if (!to) throw sdk::rejected("a router needs the metadata ", routing_id_key);
@@ -71,7 +71,7 @@ void publisher::serve() {
 
 // A byte that says whether it begins or ends, then the prefix.
 void publisher::take_subscription(std::string_view frame) {
-    if (frame.empty() || (has_topic_frame() && !config_.topic.value_or("").starts_with(frame.substr(1)))) return;
+    if (frame.empty() || (has_topic_frame() && !topics_.is_templated() && !config_.topic.value_or("").starts_with(frame.substr(1)))) return;
     subscriptions_ = std::max(0, subscriptions_ + (frame[0] == 1) - (frame[0] == 0));
 }
 

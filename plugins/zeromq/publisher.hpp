@@ -16,7 +16,7 @@ public:
     static sdk::promises promise(const config& with);
 
 private:
-    void open() override { connection_.emplace(host(), config_); }
+    void open() override { broker::reread_secrets(config_), connection_.emplace(host(), config_); }
     void close() noexcept override;
     void serve() override;
     pollfd watched() override;
@@ -29,7 +29,8 @@ private:
     void take_subscription(std::string_view frame);
     void take_answer();
 
-    const config config_;
+    config config_;
+    broker::destination topics_{host(), "topic", config_.topic.value_or("")};
     std::optional<connection> connection_;
     frames frames_;
     frame_reader reader_{host()};

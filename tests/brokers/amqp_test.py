@@ -3,12 +3,15 @@ import datetime
 import decimal
 import json
 import struct
+import time
 from unittest import mock
 
 import pika
 
 import bridge
+import bridging
 import contract
+import proxy
 import routes
 import servers
 from routes import LONG, file, numbers, route
@@ -19,6 +22,8 @@ class Wire(bytes):
 
 
 class Amqp(contract.Contract, routes.Case):
+    forbidden_values = ("a.b", "#", "*")
+
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Rabbit("max_message_size = 2000000"))
@@ -136,6 +141,121 @@ class Amqp(contract.Contract, routes.Case):
             self.server.control("set_disk_free_limit", "50MB")
         self.drain(self.append([]), self.server.output(self.name))
         self.assert_all(self.received(self.server.input(self.name)), lines, most_repeats=200)
+
+    def drain_in_one_state(self, source, **more):
+        self.write("received", "")
+        config = self.write("kept.json", json.dumps({"r": route(source, file("received"), **more)}))
+        done = self.bridge("run", config, "--drain", "--state-dir", "kept")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return self.lines("received")
+
+    def test_M02_a_stop_costs_one_delivery_and_the_count_reaches_max_deliveries(self):
+        source, channel = self.server.input(self.name, queue_type="quorum"), self.channel()
+        self.send(["x"], self.server.output(self.name, queue_type="quorum"))
+        for _ in range(3):
+            self.write("script.log", "")
+            running = self.host(r=route(source, self.scripted(*[{"answer": "again"}] * 1000)))
+            self.until(self.sends)
+            self.stop(running, code=1)
+        self.assertIn("has been delivered 2 times before", running.text)
+        self.write("script.log", "")
+        running = self.drain(source, self.scripted(*[{"answer": "again"}] * 1000), max_deliveries=5)
+        self.assertEqual((len(self.sends()), len(self.dead_letters(running))), (2, 1))
+        self.until(lambda: channel.queue_declare(self.name, passive=True).method.message_count == 0)
+
+    def test_M04_F03_a_stream_is_read_from_its_beginning_and_resumed(self):
+        self.channel().queue_declare(self.name, durable=True, arguments={"x-queue-type": "stream"})
+        source, target = self.server.input(self.name, no_declare_queue=True), self.server.output(self.name, no_declare_queue=True)
+        for first in (0, 250):
+            self.send(numbers(250, first), target)
+            self.assertEqual(self.drain_in_one_state(source, require=["at_least_once"]), numbers(250, first))
+        self.assertEqual(self.received(self.server.input(self.name, queue_type="stream", start=497)), numbers(3, 497))
+
+    def test_M04_a_stream_from_latest_misses_nothing_that_follows_its_first_run(self):
+        source, target = self.server.input(self.name, queue_type="stream", start="latest"), self.server.output(self.name, queue_type="stream")
+        self.send(["old"], target)
+        time.sleep(1)  # the stored time has whole seconds
+        self.assertEqual(self.drain_in_one_state(source), [])
+        self.send(["new"], target)
+        self.assertEqual(self.drain_in_one_state(source), ["new"])
+
+    def test_M15_without_mandatory_an_unroutable_message_is_not_retried(self):
+        target = self.server.output(self.name, queue=None, exchange=self.name, exchange_type="topic", routing_key="k", mandatory=False)
+        running = self.send(["x"], target)
+        self.assert_delivered(running.ledgers()["r"], 1)
+        self.assertIn("mandatory: makes the route at most once", running.text)
+
+    def test_M19_any_frame_max_connects(self):
+        for size in (0, 4096):
+            self.send(["x" * 20000], self.server.output(self.name, url=f"{self.server.url()}?frame_max={size}"))
+        self.assertEqual(len(self.received(self.server.input(self.name))), 2)
+
+    @routes.only_current
+    def test_M19_a_broker_without_transient_queues_gets_a_durable_one(self):
+        server = self.enterContext(servers.Rabbit("deprecated_features.permit.transient_nonexcl_queues = false"))
+        self.send(["x"], server.output(self.name, no_persistence=True))
+        self.assertEqual(self.received(server.input(self.name, no_persistence=True)), ["x"])
+
+    def test_F02_an_input_binds_its_queue(self):
+        channel = self.channel()
+        channel.exchange_declare(self.name, "topic", durable=True)
+        source = self.server.input(self.name, exchange=self.name, bindings=["order.#", "refund.*"], queue_arguments={"x-max-priority": 3})
+        self.assertEqual(self.received(source), [])
+        lines = bridging.orders("order", "stock", "refund")
+        running = self.send(lines, self.server.output(self.name, queue=None, exchange=self.name, routing_key="${payload:app}.created"))
+        self.assertIn('routing key "stock.created"', self.dead_letters(running)[0]["error"])
+        self.assertEqual(self.received(source), [lines[0], lines[2]])
+        done = self.check(self.server.input(self.name + "-2", exchange="none", bindings=["a"]), None, "--connect")
+        self.assertEqual((done.returncode, "no exchange 'none'" in done.stdout + done.stderr), (1, True))
+        self.assertIn("exchange: has no effect on an input without bindings", self.check(self.server.input(self.name, exchange="e"), None).stderr)
+
+    def test_F02_a_headers_exchange_and_a_temporary_queue_on_an_existing_exchange(self):
+        source = self.server.input(self.name, exchange=self.name, exchange_type="headers", binding_arguments={"x-match": "all", "kind": "a"})
+        self.assertEqual(self.received(source), [])
+        running = self.until_state(self.host(r=route(self.server.input(self.name, exchange="amq.topic", subscribe_mode=True, bindings=[self.name]), file("out"))))
+        channel = self.channel()
+        for kind in "ab":
+            channel.basic_publish(self.name, "", kind.encode(), pika.BasicProperties(headers={"kind": kind}))
+        channel.basic_publish("amq.topic", self.name, b"broadcast")
+        self.until(self.lines)
+        self.stop(running)
+        self.assertEqual((self.received(source), self.lines()), (["a"], ["broadcast"]))
+
+    def test_F01_a_missing_or_internal_exchange_fails_its_message_alone(self):
+        source, channel = self.server.input(self.name, exchange=self.name + "_web", exchange_type="fanout", bindings=[""]), self.channel()
+        channel.exchange_declare(self.name + "_internal", internal=True)
+        self.received(source)
+        lines = bridging.orders("web", "none", "internal", "web")
+        running = self.send(lines, self.server.output(self.name, queue=None, exchange=self.name + "_${payload:app}", routing_key=""))
+        self.assertEqual((len(self.dead_letters(running)), self.received(source)), (2, [lines[0], lines[3]]))
+
+    def test_F07_no_password_of_a_list_reaches_another_server_or_the_log(self):
+        url = f"{self.server.url()}/%2f,amqp://ada:second-secret@127.0.0.1:1"
+        running = self.send(["x"], self.server.output(self.name, url=url))
+        self.assertNotIn("second-secret", self.server.log() + running.text)
+
+    def test_E14_a_request_is_redelivered_until_its_reply_is_confirmed(self):
+        (replies, _), channel, front = self.prepare(self.name + "-replies"), self.channel(), self.enterContext(proxy.Proxy())
+        self.prepare()
+        swallowed, front.target = [], self.server.port
+
+        def swallow_first_reply(data):
+            return b"" if b"the reply" in data and not swallowed and not swallowed.append(data) else data
+
+        front.rewrite = swallow_first_reply
+        channel.basic_publish("", self.name, b'"request"', pika.BasicProperties(reply_to=self.name + "-replies"))
+        source = self.server.input(self.name, url=self.server.url(port=front.port), connect_timeout_ms=2000)
+        running = self.host(r=route(source, {"static": {"body": "the reply", "raw": True}}))
+        self.until(lambda: running.wait_a_moment() and channel.queue_declare(self.name + "-replies", passive=True).method.message_count)
+        self.assertEqual((len(swallowed), self.received(replies)), (1, ["the reply"]))
+
+    def test_a_queue_that_is_not_durable_weakens_the_guarantee(self):
+        self.channel().queue_declare(self.name)
+        self.assert_weakened(self.append(["x"]), self.server.output(self.name, no_declare_queue=True), "is not durable")
+        self.assert_weakened(self.server.input(self.name, no_declare_queue=True), None, "is not durable")
+
+    def test_sizes_around_the_limit(self):
+        self.assert_sizes_around(2000000, *self.prepare(), overhead=0)
 
     def test_bad_input(self):
         self.assert_refused([("input", {"url": "amqp://a?hartbeat=1"}, 'no parameter "hartbeat"'), ("output", {"queue": "q" * 256}, "255 bytes")])

@@ -13,6 +13,15 @@
 
 MQB_BROKER_CACHE=${MQB_BROKER_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/mqbridge-brokers}
 
+# MQB_SERVERS=current selects the servers of install-current.sh.
+# shellcheck disable=SC2034 # used by the scripts that source this file
+if [ "${MQB_SERVERS-}" = current ]; then
+  PATH=$MQB_BROKER_CACHE/current/bin:$MQB_BROKER_CACHE/current/sbin:$PATH
+  KAFKA_VERSION=4.1.1 KAFKA_JARS=$MQB_BROKER_CACHE/kafka-current RABBITMQ_BIN=$MQB_BROKER_CACHE/current/lib/rabbitmq/sbin
+else
+  KAFKA_VERSION=3.9.2 KAFKA_JARS=$MQB_BROKER_CACHE/kafka RABBITMQ_BIN=/usr/lib/rabbitmq/bin
+fi
+
 die() { echo "${0##*/}: $*" >&2; exit 1; }
 
 need() { command -v "$1" >/dev/null || die "$1 is missing: run ./dev setup"; }

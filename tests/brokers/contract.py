@@ -5,11 +5,12 @@ import socket
 import time
 import urllib.parse
 
+import bridging
 import servers
 from routes import LONG, file, numbers, route
 
 
-class Queues:
+class Queues(bridging.Destinations):
     def competitor(self, number):
         """An input that shares the queue with those of other numbers."""
         return self.server.input(self.name)
@@ -130,7 +131,7 @@ class Queues:
         self.assert_all(self.received(source), numbers(100))
 
 
-class Contract(Queues):
+class Contract(Queues, bridging.Maintenance):
     """And where there is a socket, and questions can be broadcast."""
     takes_locked_keys = True
 
@@ -156,6 +157,14 @@ class Contract(Queues):
             n = int(row["message_id"].replace("-", ""), 16) - 1
             self.assertEqual((json.loads(row["payload"]), row["metadata"]["correlation_id"]), ({"echo" if n % 10 > 1 else "n": n}, f"c{n % 2}"))
             self.assertEqual("no answer within 3000 ms" in row["metadata"].get("mqb.request.error", ""), n % 10 <= 1, row)
+
+    def test_E02_a_request_that_times_out_uses_up_its_attempts(self):
+        self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)
+        self.until_subscribed(self.until_state(self.host(r=route(self.subscriber(1), file("asked")))), ["r"])
+        middlewares = [{"retry": {"max_attempts": 2}}, {"dlq": {"endpoint": file("dead")}}]
+        self.send(["x"], self.asker(request_reply=True, request_timeout_ms=300) | {"middlewares": middlewares})
+        self.until(lambda: len(self.lines("asked")) >= 2)
+        self.assertEqual((self.lines("asked"), self.lines("dead")), (["x", "x"], ["x"]))
 
     def test_C036_a_stop_does_not_wait_for_a_server_that_never_answers(self):
         with socket.create_server(("127.0.0.1", 0)) as mute:
@@ -191,6 +200,7 @@ class Contract(Queues):
                 said += done.stdout + done.stderr
                 self.assertEqual(done.returncode == 0, error is None, done.stdout + done.stderr)
                 self.assertRegex(done.stdout + done.stderr, error or ".")
+        self.assert_rereads_secrets(server, right)
         running = self.host("--log-level", "debug", r=route(server.input(self.name, **right), file("out")), w=route(self.append([]), server.output(self.name, **right)))
         self.until_state(running)
         self.append(numbers(3000))

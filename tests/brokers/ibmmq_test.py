@@ -172,6 +172,30 @@ class Delivery(contract.Queues, Case):
         self.assertEqual((self.received(durable), self.received(passing)), (["prices/a", "prices/b"], []))
         self.assertIn("of another topic", self.drain(self.server.input(self.name, queue=None, topic="x", subscription="kept"), None, code=1).text)
 
+    def test_M09_browsing_finds_a_message_that_arrives_before_its_cursor(self):
+        self.put("low", priority=0)
+        running = self.host(r=route(self.server.input(self.name, browse=True), file("out")))
+        self.until(self.lines)
+        self.put("high", priority=5)
+        self.until(lambda: len(self.lines()) > 1)
+        self.stop(running)
+        self.assertEqual(self.lines(), ["low", "high"])
+
+    def test_M23_id_and_correlation_id_cross_a_topic(self):
+        source = self.server.input(self.name, queue=None, topic="t/#", subscription="kept")
+        self.received(source)
+        sent = [{"message_id": f"0199f3ab-0000-7000-8000-00000000000{n}", "payload": "x", "metadata": more} for n, more in ((1, {"correlation_id": "c"}), (2, {}))]
+        self.append(map(json.dumps, sent))
+        self.drain(file("in", format="text"), self.server.output(self.name, queue=None, topic="t/${message:payload}"))
+        self.assertEqual([(row["message_id"], row["metadata"].get("correlation_id")) for row in self.received(source, "text")],
+                         [(sent[0]["message_id"], "c"), (sent[1]["message_id"], None)])
+
+    def test_M23_a_reason_that_a_message_causes_fails_it_alone(self):
+        for reason in (2236, 2237, 2238, 2239, 2258, 2443):
+            self.inject("MQPUT", reason)
+            (letter,) = self.dead_letters(self.send(["bad", "good"], self.target))
+            self.assertEqual((str(reason) in letter["error"], self.received(self.source)), (True, ["good"]))
+
 
 class Messages(Case):
     def test_C056_text_is_converted_and_binary_is_not(self):
@@ -248,7 +272,7 @@ class Messages(Case):
                 self.assertEqual(self.lines(), ["0"] + [f"re {n}" for n in range(1, 10)])
                 if not fields:
                     answer(questions[0]), answer(questions[1])
-                    self.until(lambda: self.status(asker)["counts"] == {"answers_late": 1, "answers_repeated": 1})
+                    self.until(lambda: self.status(asker).get("counts") == {"answers_late": 1, "answers_repeated": 1})
                 self.stop(asker)
                 self.assertEqual(self.depth("SHARED"), 1)
 

@@ -5,14 +5,14 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=common.sh
 . "$here/common.sh"
 
-jars=$MQB_BROKER_CACHE/kafka
-stamp=$jars-$(sed -n 's,.*<kafka.version>\(.*\)</.*,\1,p' "$here/kafka-pom.xml").done
+jars=$KAFKA_JARS
+stamp=$jars-$KAFKA_VERSION.done
 [ ! -e "$stamp" ] || exit 0
 need mvn
 echo "dev: installing Kafka into $jars"
 rm -rf "$jars" "$jars.jsa"
 mkdir -p "$MQB_BROKER_CACHE"
-mvn -B -q -f "$here/kafka-pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$jars"
+mvn -B -q -f "$here/kafka-pom.xml" "-Dkafka.version=$KAFKA_VERSION" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$jars"
 # One run archives the loaded classes: later starts take half the time.
 scratch=$(mktemp -d)
 MQB_KAFKA_JAVA="-XX:ArchiveClassesAtExit=$jars.jsa" "$here/start-kafka.sh" "$scratch" "$(free_port)"

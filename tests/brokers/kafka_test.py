@@ -1,12 +1,16 @@
 """kafka against Apache Kafka."""
 import base64
+import datetime
+import json
 import os
+import time
 from unittest import mock
 
 import confluent_kafka as kafka
 from confluent_kafka import admin
 
 import bridge
+import bridging
 import contract
 import proxy
 import routes
@@ -15,6 +19,8 @@ from routes import LONG, file, numbers, route
 
 
 class Kafka(contract.Contract, routes.Case):
+    forbidden_values = ("a b", "a/b", "é")
+
     @classmethod
     def setUpClass(cls):
         cls.proxy = cls.enterClassContext(proxy.Proxy())
@@ -33,8 +39,8 @@ class Kafka(contract.Contract, routes.Case):
         for answer in getattr(client, what)(list(items)).values():
             answer.result(bridge.PATIENCE)
 
-    def topic(self, suffix="", **config):
-        self.administer("create_topics", admin.NewTopic(self.name + suffix, 1, 1, config={k.replace("_", "."): v for k, v in config.items()}))
+    def topic(self, suffix="", partitions=1, **config):
+        self.administer("create_topics", admin.NewTopic(self.name + suffix, partitions, 1, config={k.replace("_", "."): v for k, v in config.items()}))
         self.until(lambda: self.name + suffix in admin.AdminClient(self.client).list_topics(timeout=10).topics)
         return self.name + suffix
 
@@ -206,6 +212,132 @@ class Kafka(contract.Contract, routes.Case):
         self.until(lambda: self.produce(["new"]) or self.lines())
         self.stop(running)
         self.assertEqual(set(self.lines()), {"new"})
+
+    def placed(self, topic):
+        """Of each record: partition, key and value."""
+        consumer, found = self.reader(), []
+        partitions = len(consumer.list_topics(topic, bridge.PATIENCE).topics[topic].partitions)
+        consumer.assign([kafka.TopicPartition(topic, number, 0) for number in range(partitions)])
+        while partitions:
+            one = consumer.poll(bridge.PATIENCE)
+            partitions -= bool(one.error())
+            found += [] if one.error() else [(one.partition(), one.key(), one.value())]
+        return sorted(found, key=lambda record: record[0])
+
+    def test_M05_a_recreated_topic_has_new_ids(self):
+        source = self.server.input(self.topic()) | {"middlewares": [{"deduplication": {"store": "keys", "ttl_seconds": 3600}}]}
+        self.produce(numbers(3))
+        self.assertEqual(self.received(source), numbers(3))
+        self.assertEqual(self.received(source | self.subscriber(1)), [])
+        self.administer("delete_topics", self.name)
+        self.until(lambda: self.name not in admin.AdminClient(self.client).list_topics(timeout=10).topics)
+        self.topic()
+        self.produce(numbers(4, 10))
+        self.assertEqual(self.received(source), numbers(4, 10))
+
+    def test_M05_keys_that_the_first_release_stored_still_match(self):
+        once = {"middlewares": [{"deduplication": {"store": "keys", "ttl_seconds": 3600}}]}
+        self.topic()
+        self.produce(numbers(3))
+        ids = [row["message_id"].replace("-", "") for row in self.received(self.subscriber(1), "text")]
+        self.append(json.dumps({"message_id": one[:16] + "000000" + one[22:], "payload": "x"}) for one in ids[:2])
+        self.assertEqual(len(self.received(file("in", format="text") | once)), 2)
+        self.assertEqual(self.received(self.subscriber(2) | once), ["2"])
+
+    def test_M21_options_of_the_route_displace_conflicting_defaults(self):
+        self.send(["x"], self.server.output(self.name, producer_options=[["max.in.flight", "100"]]))
+        self.assertEqual(self.received(self.server.input(self.name, consumer_options=[["message.max.bytes", "10000000"]])), ["x"])
+
+    @routes.only_current
+    def test_M21_the_group_protocol_of_kafka_4(self):
+        self.use_current_library("librdkafka.so.1")
+        self.send(numbers(5), self.server.output(self.name))
+        self.assert_all(self.received(self.server.input(self.name, consumer_options=[["group.protocol", "consumer"]])), numbers(5))
+
+    def test_M21_a_broker_without_lz4_gets_uncompressed_records(self):
+        topic, payload = self.topic().encode(), "x" * 2000
+        unknown, partition_0 = topic.upper(), b"\0\0\0\1\0\0\0\0"
+
+        def refuse_compressed(data):
+            """A compressed batch goes to an unknown topic, and the error of that becomes UNSUPPORTED_FOR_MESSAGE_FORMAT."""
+            if b"\x04\x22\x4d\x18" in data:
+                return data.replace(topic, unknown, 1)
+            return data.replace(unknown + partition_0 + b"\0\3", topic + partition_0 + b"\0\x2b")
+
+        self.enterContext(mock.patch.object(self.proxy, "rewrite", refuse_compressed))
+        url = self.server.url(port=self.proxy.port)
+        self.assertIn("without compression", self.send([payload], self.server.output(self.name, url=url)).text)
+        self.assertEqual([one[1].decode() for one in self.records(self.name)], [payload])
+        chosen = self.server.output(self.name, url=url, producer_options=[["compression.type", "lz4"]])
+        self.assertIn("try another compression.type", self.send([payload], chosen, code=1).text)
+
+    def test_M22_with_murmur2_a_key_keeps_the_partition_that_java_gives_it(self):
+        self.topic(partitions=6)
+        self.produce([{"key": key, "value": key} for key in numbers(100)], partitioner="murmur2_random")
+        self.drain(self.server.input(self.name), self.server.output(self.topic("-out", 6), partitioner="murmur2"))
+        self.assertEqual(self.placed(self.name + "-out"), self.placed(self.name))
+        self.assertEqual(self.bridge("new", "route", "made", "--to", "kafka").returncode, 0)
+        self.assertRegex((self.folder / "made.yaml").read_text(), r'\n +partitioner: "murmur2"')
+
+    def test_F01_topics_are_created_up_to_a_limit_and_the_key_is_a_template(self):
+        lines = bridging.orders("a", "b", "c", "a")
+        (letter,) = self.dead_letters(self.send(lines, self.templated_output(max_destinations=2, partition_key="${payload:app}")))
+        self.assertIn("raise max_destinations", letter["error"])
+        self.assertEqual([one[1:] for one in self.placed(self.name + "_a")], [(b"a", lines[0].encode()), (b"a", lines[3].encode())])
+        running = self.send(bridging.orders(*"uvwxyz", "b"), self.templated_output(max_destinations=2, create_topic=False))
+        self.assertEqual((len(self.dead_letters(running)), len(self.placed(self.name + "_b"))), (6, 2))
+
+    def test_F05_a_mirror_keeps_partitions(self):
+        self.topic(partitions=3)
+        self.produce([{"partition": n % 3, "value": str(n)} for n in range(300)])
+        keep = {"partition": "${metadata:mqb.src.kafka_partition}"}
+        self.drain(self.server.input(self.name, source_metadata=True), self.server.output(self.topic("-out", 3), **keep))
+        self.assertEqual(self.placed(self.name + "-out"), self.placed(self.name))
+        running = self.drain(self.server.input(self.name, group_id="other", source_metadata=True), self.server.output(self.topic("-few", 2), **keep))
+        self.assertIn("has only 2 partitions", self.dead_letters(running)[0]["error"])
+        self.assertEqual((running.ledgers()["r"]["delivered"], running.ledgers()["r"]["dead_lettered"]), (200, 100))
+
+    def test_start_applies_until_the_group_has_an_offset(self):
+        self.topic()
+        now = int(datetime.datetime.now().timestamp())
+        self.produce([{"value": str(n), "timestamp": (now - 100 + 10 * n) * 1000} for n in range(5)])
+        third = datetime.datetime.fromtimestamp(now - 85, datetime.timezone(datetime.timedelta(hours=2))).isoformat()
+        sources = [(self.server.input(self.name, group_id=f"{self.name}-{first}", start=start), first)
+                   for start, first in (("earliest", 0), (third, 2), (3, 3), ("latest", 5))]
+        for source, first in sources:
+            self.assertEqual(self.received(source), numbers(5 - first, first))
+        self.produce(["new"])
+        self.assertEqual([self.received(source) for source, _ in sources], [["new"]] * 4)
+        self.assertEqual(self.received(self.server.input(self.name, group_id=None, start=4)), ["4", "new"])
+
+    def test_E06_records_that_retention_deleted_are_counted(self):
+        source = self.server.input(self.topic())
+        self.produce(numbers(3))
+        self.received(source)
+        self.produce(numbers(4, 3))
+        self.server.delete_records(self.name, 5)
+        running = self.drain(source, file("out"))
+        self.assertEqual((self.lines(), self.counts(running)), (["5", "6"], {"source_gaps": 1, "messages_missed": 2}))
+        self.assertIn("deleted 2 records from offset 3 on", running.text)
+
+    def test_E09_delivery_pauses_while_commits_do_not_reach_the_broker(self):
+        self.topic()
+        self.produce(numbers(15000))
+        source = self.server.input(self.name, max_uncommitted=500) | {"middlewares": [{"limiter": {"messages_per_second": 2000}}]}
+        running = self.host(r=route(source, file("out"), batch_size=10))
+        self.until(self.lines)
+        with self.server.frozen():
+            at_freeze = len(self.lines())
+            time.sleep(1.5)  # long enough to deliver 3000 prefetched records
+            running.close()
+        self.assertLessEqual(len(self.lines()) - at_freeze, 500 + 10 * (8 + 2))
+
+    def test_acks_1_weakens_the_guarantee(self):
+        self.assert_weakened(self.append(["x"]), self.server.output(self.name, producer_options=[["acks", "1"]]), "acks=1")
+
+    def test_sizes_around_the_limit(self):
+        target = self.server.output(self.topic(max_message_bytes="2000"), producer_options=[["compression.type", "none"]])
+        self.assert_sizes_around(2000, self.server.input(self.name), target, overhead=200)
 
     def test_bad_input(self):
         self.assert_refused([("output", {"topic": "a b"}, '"a b" is no name of a topic'), ("output", {"topic": "a,b"}, "an output takes one name"),

@@ -18,6 +18,8 @@ from routes import LONG, file, numbers, route
 
 
 class MongoDb(contract.Contract, routes.Case):
+    forbidden_values = ("a$b",)
+
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.MongoDb())
@@ -56,7 +58,8 @@ class MongoDb(contract.Contract, routes.Case):
         self.own.insert_one({"_id": 3})
         self.until(self.lines)
         self.stop(running)
-        self.assertEqual((self.lines(), running.text.count("gap")), (['{"_id":3}'], 1))
+        self.assertEqual((self.lines(), running.text.count("there is a gap")), (['{"_id":3}'], 1))
+        self.assertEqual(running.ledgers()["r"]["counts"], {"source_gaps": 1})
 
     def test_C045_a_change_that_holds_sixteen_megabytes_twice_arrives_whole(self):
         source, large = self.capture("capture_new"), "x" * ((16 << 20) - 200)
@@ -211,6 +214,37 @@ class MongoDb(contract.Contract, routes.Case):
                            (({"static": "x"}, server.output("c", **login)), "action insert on d.c"), ((server.input("c", consume=None, **login), None), "needs a replica set")):
             done = self.check(*ends, "--connect")
             self.assertEqual((done.returncode, (text or "") in done.stdout + done.stderr), (int(bool(text)), True), done.stdout + done.stderr)
+
+    def server_list(self, *ports):
+        return "mongodb://" + ",".join(f"127.0.0.1:{port}" for port in (*ports, self.server.port)) + "/?replicaSet=tests"
+
+    def test_M07_changes_are_filtered_with_the_collation_of_the_collection(self):
+        self.db.create_collection(self.name, collation={"locale": "en", "strength": 2})
+        source = self.capture(receive_query='{"s":"paid"}')
+        for n in range(2):
+            self.own.insert_many([{"_id": n, "s": "PAID"}, {"s": "open"}])
+            self.assertEqual(self.documents(source), [{"_id": n, "s": "PAID"}])
+
+    def test_M17_throttling_is_retried(self):
+        self.own.insert_one({"_id": 1})
+        for code in (261, 16500):
+            self.fail_command("find", errorCode=code)
+            self.assertEqual(self.documents(self.capture("snapshot", cursor_id=None)), [{"_id": 1}])
+
+    def test_M20_an_auth_mechanism_takes_its_user_from_the_options(self):
+        self.db.client.admin.command("createUser", self.name, pwd=servers.PASSWORD, roles=["root"])
+        url = self.server.url() + "&authMechanism=SCRAM-SHA-256"
+        for password, code in ((servers.PASSWORD, 0), ("wrong", 1)):
+            done = self.check({"static": "x"}, self.server.output(self.name, url=url, username=self.name, password=password), "--connect")
+            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+
+    def test_a_change_has_its_time_on_request(self):
+        sources = [self.capture("capture_new", cursor_id=str(on), change_timestamp=on) for on in (True, False)]
+        self.assertEqual([self.received(source) for source in sources], [[], []])
+        self.own.insert_one({"_id": 1})
+        stamped, plain = (self.received(source, "text")[0]["metadata"] for source in sources)
+        self.assertAlmostEqual(datetime.datetime.fromisoformat(stamped["timestamp"]).timestamp(), time.time(), delta=bridge.PATIENCE)
+        self.assertNotIn("timestamp", plain)
 
     def test_bad_input(self):
         self.assert_refused([("input", {"url": "http://a"}, "no connection string"), ("output", {"url": "mongodb://a/?w=0"}, "w=0"), ("input", {"url": "mongodb://a/?tsl=true"}, "does not know"),

@@ -8,12 +8,15 @@ from paho.mqtt.packettypes import PacketTypes
 
 import bridge
 import contract
+import proxy
 import routes
 import servers
 from routes import LONG, file, numbers, route
 
 
 class Mqtt(contract.Contract, routes.Case):
+    forbidden_values = ("a/b", "+", "#", "\uffff")
+
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Mosquitto("max_packet_size 100000"))
@@ -143,6 +146,116 @@ class Mqtt(contract.Contract, routes.Case):
                 link.sendall(b"\x20\2\0\1")  # CONNACK of 3.1.1: unacceptable protocol version
                 self.assertEqual(running.end(), 1)
         self.assertIn("protocol: v3", running.text)
+
+    def test_M01_sizes_around_the_limit(self):
+        self.assert_sizes_around(100000, *self.prepare(), overhead=120)
+
+    def test_M10_a_message_that_the_library_cannot_read_fails_the_route_with_its_cause(self):
+        self.prepare()
+        properties = paho.Properties(PacketTypes.PUBLISH)
+        properties.UserProperty = [("note", "a_tab")]
+        self.client().publish(self.name, "x", 1, properties=properties).wait_for_publish()
+        front = self.enterContext(proxy.Proxy())
+        front.target, front.rewrite = self.server.port, lambda data: data.replace(b"a_tab", b"a\ttab")  # Mosquitto itself refuses the tab
+        running = self.drain(self.server.input(self.name, url=self.server.url(port=front.port)), None, code=1)
+        self.assertRegex(running.text, "control character.*protocol: v3.*client_id")
+        self.assertEqual(self.received(self.server.input(self.name, protocol="v3")), ["x"])
+
+    def test_M12_a_message_over_message_size_limit_fails_alone(self):
+        if servers.CURRENT:
+            self.use_current_library("libmosquitto.so.1")
+        server = self.enterContext(servers.Mosquitto("message_size_limit 1000"))
+        source, target = self.prepare(server=server)
+        self.assertEqual(len(self.dead_letters(self.send(["a", "x" * 2000, "b"], target))), 1)
+        self.assert_all(self.received(source), ["a", "b"], most_repeats=2)
+
+    def test_M24_a_lost_session_is_counted_and_missing_retention_is_refused(self):
+        server = self.enterContext(servers.Mosquitto("persistence false\nretain_available false"))
+        running = self.until_state(self.host(r=route(server.input(self.name), None)))
+        with server.down():
+            self.until_state(running, "reconnecting")
+        self.assertTrue(running.wait_for("does not have the session"))
+        self.stop(running)
+        self.assertEqual(self.counts(running), {"source_gaps": 1})
+        self.assertIn("does not support retained messages", self.send(["x"], server.output(self.name, retain="always"), code=1).text)
+
+    def test_F04_a_two_way_bridge_delivers_each_message_once_on_each_side(self):
+        other = self.enterContext(servers.Mosquitto())
+        sides = {"up": (self.server, other), "down": (other, self.server)}
+        plain = {name: route(source.input(self.name), target.output(self.name)) for name, (source, target) in sides.items()}
+        self.assertIn("the routes down, up form a cycle", self.bridge("check", self.write("plain.json", json.dumps(plain))).stderr)
+        guard = {"middlewares": [{"echo_guard": {"name": "sites"}}]}
+        running = self.host(**{name: one | {"input": one["input"] | guard} for name, one in plain.items()})
+        clients = [self.client(self.name, server) for server in (self.server, other)]
+        for name in sides:
+            self.until_state(running, name=name)
+        for name, client in zip(sides, clients, strict=True):
+            client.publish(self.name, name, 1)
+        self.until(lambda: [self.status(running, name)["filtered"] for name in sides] == [1, 1])
+        self.until(lambda: all(len(client.got) >= 2 for client in clients))
+        self.stop(running)
+        self.assertEqual([sorted(one.payload for one in client.got) for client in clients], [[b"down", b"up"]] * 2)
+        self.assertNotIn("cycle", running.text)
+
+    def test_F08_without_the_envelope_a_device_gets_the_payload(self):
+        client = self.client(self.name)
+        self.append([json.dumps({"message_id": 1, "payload": "ON", "metadata": {"key": "k", "timestamp": "t"}})])
+        running = self.drain(file("in", format="text"), self.server.output(self.name, protocol="v3", envelope=False))
+        self.until(lambda: client.got)
+        self.assertEqual((client.got[0].payload, self.counts(running)), (b"ON", {"headers_left_out": 2}))
+        self.assertNotIn("JSON envelope", running.text)
+        self.assertIn("JSON envelope", self.check({"static": "x"}, self.server.output(self.name, protocol="v3")).stderr)
+
+    def test_several_filters_and_a_mirror_of_their_topics(self):
+        source = self.server.input(self.name, topic=[f"{self.name}/a/#", f"{self.name}/b"], source_metadata=True)
+        self.received(source)
+        client = self.client(f"copy/{self.name}/#")
+        for topic in ("a/1", "c", "b"):
+            client.publish(f"{self.name}/{topic}", topic, 1).wait_for_publish()
+        self.drain(source, self.server.output("copy/${metadata:mqb.src.mqtt_topic | raw}"))
+        self.until(lambda: len(client.got) == 2)
+        self.assertEqual([one.topic for one in client.got], [f"copy/{self.name}/a/1", f"copy/{self.name}/b"])
+
+    def test_E10_a_stop_waits_until_the_broker_has_read_the_acknowledgements(self):
+        source, target = self.prepare()
+        self.send(numbers(50), target)
+        front = self.enterContext(proxy.Proxy())
+        front.target = self.server.port
+        slow = self.server.input(self.name, url=self.server.url(port=front.port))
+        for timeout, is_confirmed in ((20000, True), (1000, False)):
+            running = self.until_state(self.host(r=route(slow, file("out"), shutdown_timeout_ms=timeout)))
+            self.until(lambda: len(self.lines()) == 50)
+            front.delay = 1.5
+            running.process.terminate()
+            running.end()
+            front.delay = 0
+            self.assertEqual("has not confirmed the last acknowledgements" not in running.text, is_confirmed, running.text)
+        self.assertEqual(self.received(source), [])
+
+    def test_E10_a_broker_that_exceeds_the_window_is_named(self):
+        _, target = self.prepare()
+        self.send(numbers(50), target)
+        front, window = self.enterContext(proxy.Proxy()), b"\x21\0\5"  # Receive Maximum in CONNECT
+        front.target, front.rewrite = self.server.port, lambda data: data.replace(window, b"\x21\1\0", 1) if b"MQTT" in data else data
+        front.delay = 0.05  # the messages arrive together
+        running = self.drain(self.server.input(self.name, url=self.server.url(port=front.port), max_inflight=5), None)
+        self.assertIn("more unacknowledged messages than max_inflight allows (5)", running.text)
+
+    def test_E14_a_request_is_redelivered_until_its_reply_is_confirmed(self):
+        self.prepare()
+        client, front, swallowed = self.client(self.name + "-replies"), self.enterContext(proxy.Proxy()), []
+
+        def swallow_first_reply(data):
+            return b"" if b"the reply" in data and not swallowed and not swallowed.append(data) else data
+
+        front.target, front.rewrite = self.server.port, swallow_first_reply
+        properties = paho.Properties(PacketTypes.PUBLISH)
+        properties.ResponseTopic = self.name + "-replies"
+        client.publish(self.name, "request", 1, properties=properties).wait_for_publish()
+        source = self.server.input(self.name, url=self.server.url(port=front.port), connect_timeout_ms=2000)
+        running = self.host(r=route(source, {"static": {"body": "the reply", "raw": True}}))
+        self.until(lambda: running.wait_a_moment() and client.got)
+        self.assertEqual((len(swallowed), client.got[0].payload), (1, b"the reply"))
 
     def test_bad_input(self):
         self.assert_refused([("output", {"topic": "a/+"}, "is none to publish to"), ("input", {"topic": "a/#/b"}, "is no filter"),

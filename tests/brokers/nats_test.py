@@ -1,6 +1,8 @@
 """nats against nats-server, with and without JetStream."""
+import datetime
 import json
 import socket
+import time
 
 import bridge
 import contract
@@ -11,6 +13,7 @@ from routes import LONG, file, numbers, route
 
 class Nats(contract.Contract, routes.Case):
     takes_locked_keys = False
+    forbidden_values = ("a.b", "*", ">", "a b")
 
     @classmethod
     def setUpClass(cls):
@@ -123,6 +126,120 @@ class Nats(contract.Contract, routes.Case):
     def test_an_older_server_is_named(self):
         with servers.Nats("no_header_support: true") as server:
             self.assertIn("needs NATS 2.2", self.send(["x"], server.output(self.name, no_jetstream=True), code=1).text)
+
+    def templated_output(self, **more):
+        return self.server.output(self.name, subject=self.name + ".${payload:app}", **more)
+
+    def prepare_destination(self, value):
+        return self.server.input(self.name, subject=f"{self.name}.{value}")
+
+    def create_stream(self, **config):
+        self.assertNotIn("error", self.request(f"$JS.API.STREAM.CREATE.{self.name}", json.dumps({"name": self.name, "subjects": [self.name + ".>"]} | config)))
+
+    def create_consumer(self, **config):
+        body = {"stream_name": self.name, "config": {"durable_name": "d", "ack_policy": "explicit"} | config}
+        self.assertNotIn("error", self.request(f"$JS.API.CONSUMER.DURABLE.CREATE.{self.name}.d", json.dumps(body)))
+
+    def test_F01_no_message_chooses_a_system_subject_or_one_outside_the_stream(self):
+        source, _ = self.prepare()
+        subjects = [f"$JS.API.STREAM.DELETE.{self.name}", "elsewhere", f"{self.name}.*", f"{self.name}.all"]
+        running = self.send(subjects, self.server.output(self.name, subject="${message:payload}"))
+        self.assertEqual((len(self.dead_letters(running)), self.received(source)), (3, subjects[3:]))
+
+    def test_M06_a_consumer_without_payloads_is_refused(self):
+        self.create_stream(retention="workqueue")
+        self.create_consumer(headers_only=True)
+        self.send(numbers(3), self.server.output(self.name))
+        self.assertIn("headers_only", self.drain(self.server.input(self.name, durable="d"), None, code=1).text)
+        self.assertEqual(self.request(f"$JS.API.STREAM.INFO.{self.name}")["state"]["messages"], 3)
+
+    @routes.only_current
+    def test_M06_several_filters_and_a_subject_transform(self):
+        self.create_stream(subject_transform={"src": self.name + ".>", "dest": "stored.>"})
+        for token in "abc":
+            self.request(f"{self.name}.{token}", token)
+        self.create_consumer(filter_subjects=["stored.b", "stored.c"])
+        self.assertIn("reads the subject", self.drain(self.server.input(self.name, durable="d", subject="stored.a"), None, code=1).text)
+        self.assertEqual(self.received(self.server.input(self.name, durable="d", subject=["stored.c", "stored.b"])), ["b", "c"])
+        self.assertEqual(self.received(self.server.input(self.name, subject=["stored.a", "stored.c"])), ["a", "c"])
+        self.assertIn('stores "stored.>"', self.drain(self.server.input(self.name, subject=self.name + ".a"), None, code=1).text)
+
+    def test_several_subjects(self):
+        subjects = [self.name + ".a", self.name + ".b"]
+        running = self.until_state(self.host(r=route(self.server.input(self.name, no_jetstream=True, subject=subjects), file("out"))))
+        self.send("acb", self.asker(subject=self.name + ".${message:payload}"))
+        self.until(lambda: sorted(self.lines()) == ["a", "b"])
+        self.stop(running)
+        if not servers.CURRENT:
+            self.assertIn("needs NATS 2.10", self.drain(self.server.input(self.name, subject=subjects), None, code=1).text)
+
+    @routes.only_current
+    def test_M11_a_ttl_that_the_target_does_not_allow_is_left_out(self):
+        self.create_stream(allow_msg_ttl=True)
+        for payload, headers in (("a", ""), ("b", "Nats-TTL: 1h\r\n"), ("c", "")):
+            self.request(self.name + ".all", payload, headers)
+        running = self.drain(self.server.input(self.name), self.server.output(self.name + "-out"), require=["ordered"])
+        self.assertEqual((self.received(self.server.input(self.name + "-out")), self.counts(running)), (list("abc"), {"headers_left_out": 1}))
+        self.append([json.dumps({"message_id": 1, "payload": "x", "metadata": {"Nats-TTL": "soon"}})])
+        self.assertEqual(len(self.dead_letters(self.drain(file("in", format="text"), self.server.output(self.name)))), 1)
+
+    def test_M13_a_tls_handshake_that_stalls_is_given_up(self):
+        with socket.create_server(("127.0.0.1", 0)) as stub:
+            stub.settimeout(bridge.PATIENCE)
+            url = f"tls://127.0.0.1:{stub.getsockname()[1]}"
+            running = self.host(r=route(self.append([]), self.asker(url=url, connect_timeout_ms=500)))
+            for _ in range(2):
+                self.enterContext(stub.accept()[0]).sendall(b'INFO {"tls_required":true,"max_payload":1000}\r\n')
+            self.stop(running)
+        self.assertIn("the handshake did not complete", running.text)
+
+    def test_M17_a_connection_that_ends_during_the_tls_handshake_is_retried(self):
+        with socket.create_server(("127.0.0.1", 0)) as stub:
+            stub.settimeout(bridge.PATIENCE)
+            running = self.host(r=route(self.append([]), self.asker(url=f"tls://127.0.0.1:{stub.getsockname()[1]}")))
+            for _ in range(2):
+                with stub.accept()[0] as link:
+                    link.sendall(b'INFO {"tls_required":true,"max_payload":1000}\r\n')
+                    link.recv(4096)
+                self.assertTrue(running.wait_for("cannot connect"))
+                self.assertIsNone(running.process.poll(), running.text)
+            self.stop(running)
+
+    def test_M18_the_limits_of_the_library_are_named(self):
+        done = self.check({"static": "x"}, self.asker(tls={"required": True}), "--connect")
+        self.assertIn("optional TLS", done.stdout + done.stderr)
+
+    def test_start_and_the_time_of_the_stream(self):
+        self.send(numbers(3), self.server.output(self.name))
+        middle = datetime.datetime.now(datetime.UTC)
+        time.sleep(0.01)
+        self.send(numbers(2, 3), self.server.output(self.name))
+        for start, first in (("earliest", 0), (3, 2), (middle.isoformat(), 3), ("latest", 5)):
+            self.assertEqual(self.received(self.server.input(self.name, durable=f"d{first}", start=start)), numbers(5 - first, first))
+        stamped, plain = (self.received(self.server.input(self.name, durable=str(on), stream_timestamp=on), "text") for on in (True, False))
+        self.assertEqual([datetime.datetime.fromisoformat(row["metadata"]["timestamp"]) > middle for row in stamped], [False] * 3 + [True] * 2)
+        self.assertNotIn("timestamp", plain[0]["metadata"])
+
+    def test_E06_messages_that_a_limit_discarded_are_counted(self):
+        self.create_stream(subjects=[self.name + ".all"], max_msgs=3)
+        self.send(["first"], self.server.output(self.name))
+        self.received(self.server.input(self.name))
+        self.send(numbers(5), self.server.output(self.name))
+        running = self.drain(self.server.input(self.name), file("out"))
+        self.assertEqual((self.lines(), self.counts(running)), (numbers(3, 2), {"source_gaps": 1, "messages_missed": 2}))
+
+    def test_settings_of_a_stream_or_consumer_weaken_the_guarantee(self):
+        self.create_stream(retention="interest")
+        self.assert_weakened(self.append(["x"]), self.server.output(self.name), "interest retention and no consumer")
+        self.create_consumer(max_deliver=3)
+        self.assert_weakened(self.server.input(self.name, durable="d"), None, "after 3 deliveries")
+        self.name += "m"
+        self.create_stream(storage="memory")
+        self.assert_weakened(self.server.input(self.name), None, "stored in memory")
+
+    def test_sizes_around_the_limit(self):
+        server = self.enterContext(servers.Nats("max_payload: 2000"))
+        self.assert_sizes_around(2000, *self.prepare(server=server), overhead=120)
 
     def test_bad_input(self):
         self.assert_refused([("output", {"subject": "a.*"}, '"a.*" is none'), ("input", {"subject": "a b"}, '"a b" is none'),

@@ -4,11 +4,15 @@ import json
 import os
 import pathlib
 import re
+import unittest
 import uuid
+from unittest import mock
 
 import bridge
+import servers
 
 LONG = bool(os.environ.get("MQB_LONG"))
+only_current = unittest.skipUnless(servers.CURRENT, "runs in ./dev ci current")
 
 
 def numbers(count, first=0):
@@ -97,6 +101,18 @@ class Case(bridge.Case):
 
     def dead_letters(self, running):
         return json.loads(self.bridge("dlq", "list", "--json", "--state-dir", running.state).stdout)
+
+    def counts(self, running):
+        return running.ledgers()["r"].get("counts", {})
+
+    def use_current_library(self, name):
+        """Hosts that this test starts from now on use the newer client library."""
+        self.enterContext(mock.patch.dict(os.environ, LD_PRELOAD=f"{servers.CACHE}/current/lib/{name}"))
+
+    def assert_weakened(self, source, target, reason):
+        """The route warns at connect, and fails if it requires at-least-once delivery."""
+        self.assertRegex(self.drain(source, target).text, "delivery is not at least once: .*" + reason)
+        self.assertRegex(self.drain(source, target, code=1, require=["at_least_once"]).text, "requires at_least_once, but .*" + reason)
 
     def assert_all(self, got, wanted, most_repeats=0):
         self.assertEqual((len(set(wanted) - set(got)), len(set(got) - set(wanted))), (0, 0), "missing, foreign")

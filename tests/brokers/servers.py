@@ -8,12 +8,14 @@ import shutil
 import signal
 import socket
 import sqlite3
+import struct
 import subprocess
 import tempfile
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = os.environ.get("MQB_BROKER_CACHE") or os.environ.get("XDG_CACHE_HOME", os.path.expanduser("~/.cache")) + "/mqbridge-brokers"
+CURRENT = os.environ.get("MQB_SERVERS") == "current"  # the servers of install-current.sh instead of Debian's
 PASSWORD = "S3cr3t%21+x"
 
 
@@ -117,6 +119,13 @@ class Kafka(Server):
     def fronted(self):
         return f"advertised.listeners=PLAINTEXT://127.0.0.1:{self.front}\n"
 
+    def delete_records(self, topic, before):
+        """Of partition 0, as retention does. Debian's client has no call for it, so this is the request DeleteRecords, version 0."""
+        request = struct.pack(f">hhihih{len(topic)}siiqi", 21, 0, 1, -1, 1, len(topic), topic.encode(), 1, 0, before, 30000)
+        with socket.create_connection(("127.0.0.1", self.port), 60) as link, link.makefile("rb") as response:
+            link.sendall(struct.pack(">i", len(request)) + request)
+            assert response.read(struct.unpack(">i", response.read(4))[0])[-10:] == struct.pack(">qh", before, 0)
+
     def also_behind(self, proxy):
         """Adds a listener whose clients stay behind the proxy."""
         proxy.target = free_port()
@@ -174,7 +183,7 @@ ssl_options.fail_if_no_peer_cert = true
 
     def control(self, *words):
         own = dict(line.split("=", 1) for line in (self.folder / "env").read_text().splitlines())
-        return subprocess.run(["/usr/lib/rabbitmq/bin/rabbitmqctl", "--silent", *words], env=os.environ | own, check=True, capture_output=True, text=True).stdout
+        return subprocess.run([own["MQB_RABBITMQCTL"], "--silent", *words], env=os.environ | own, check=True, capture_output=True, text=True).stdout
 
 
 class Mosquitto(Server):

@@ -9,7 +9,7 @@ set -euo pipefail
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 need java
-jars=$MQB_BROKER_CACHE/kafka
+jars=$KAFKA_JARS
 [ -d "$jars" ] || die "no jars in $jars: run ./dev setup"
 controller_port=$(free_port)
 

@@ -1,12 +1,13 @@
 #!/bin/bash
 # start-rabbitmq.sh DIR PORT: one RabbitMQ node on 127.0.0.1, user guest/guest.
 # Own node name, home, data and epmd, so that many can run side by side.
+# MQB_RABBITMQ_EPMD  the port of an epmd that is already running, for the nodes of a cluster
 set -euo pipefail
 # shellcheck source=common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 # The wrappers in sbin switch to the user rabbitmq; the scripts below run as anyone.
-bin=/usr/lib/rabbitmq/bin
+bin=$RABBITMQ_BIN
 [ -x "$bin/rabbitmq-server" ] || die "rabbitmq-server is missing: run ./dev setup"
 
 export HOME=$DIR/home # holds .erlang.cookie
@@ -17,7 +18,7 @@ export RABBITMQ_MNESIA_BASE=$DIR/data RABBITMQ_LOG_BASE=$DIR/logs
 export RABBITMQ_CONFIG_FILE=$DIR/rabbitmq RABBITMQ_CONF_ENV_FILE=$DIR/none
 export RABBITMQ_ENABLED_PLUGINS_FILE=$DIR/enabled_plugins
 export RABBITMQ_PID_FILE=$DIR/rabbitmq.pid
-ERL_EPMD_PORT=$(free_port)
+ERL_EPMD_PORT=${MQB_RABBITMQ_EPMD:-$(free_port)}
 RABBITMQ_DIST_PORT=$(free_port)
 export ERL_EPMD_PORT RABBITMQ_DIST_PORT
 
@@ -46,8 +47,10 @@ save_pid "$(cat "$RABBITMQ_PID_FILE")"
 save_pid "$epmd_pid"
 {
   echo "MQB_TEST_AMQP=amqp://guest:guest@127.0.0.1:$PORT"
-  # For rabbitmqctl: set -a; . DIR/env; /usr/lib/rabbitmq/bin/rabbitmqctl ...
+  # For rabbitmqctl: set -a; . DIR/env; $MQB_RABBITMQCTL ...
   echo "HOME=$HOME"
+  echo "PATH=$PATH"
+  echo "MQB_RABBITMQCTL=$bin/rabbitmqctl"
   echo "RABBITMQ_NODENAME=$RABBITMQ_NODENAME"
   echo "ERL_EPMD_PORT=$ERL_EPMD_PORT"
 } >"$DIR/env"

@@ -36,6 +36,22 @@ class ZeroMq(Case):
         self.until(lambda: len(self.lines()) >= count)
         return [(row["payload"], row.get("metadata", {})) for row in map(json.loads, self.lines())]
 
+    def test_M08_check_connect_leaves_the_ipc_address_of_a_running_route(self):
+        url = f"ipc://{self.folder}/socket"
+        source = self.at("pull", url=url, bind=True, format="raw")
+        self.until_state(self.host(r=route(source, file("out"))))
+        done = self.check(source, None, "--connect")
+        self.assertIn("already in use", done.stdout + done.stderr)
+        self.peer(zmq.PUSH, url=url).send(b"x")
+        self.until(lambda: self.lines() == ["x"])
+
+    def test_F01_F07_a_topic_per_message_and_lists_of_addresses_and_prefixes(self):
+        urls = f"tcp://127.0.0.1:{servers.free_port()},{self.server.url()}"
+        reader = self.host(r=route(self.at("sub", url=urls, topic=["a", "c"], format="raw"), file("out")))
+        self.send(["a1", "b2", "c3"], self.at("pub", bind=True, topic="${message:payload}", format="raw", wait_for_subscribers=2))
+        self.until(lambda: reader.wait_a_moment() and {"a1", "c3"} <= set(self.lines()))
+        self.assertNotIn("b2", self.lines())
+
     def test_C050_a_publisher_waits_for_its_subscriber_or_counts_what_nobody_heard(self):
         ledger = self.send(numbers(3), self.at("pub", bind=True)).ledgers()["r"]
         self.assertEqual((ledger["delivered"], ledger["discarded"], ledger["counts"]), (0, 3, {"sent_without_subscriber": 3}))

@@ -21,6 +21,8 @@ FAULTS = {"kill_bridge": 50, "restart_broker": 5, "kill_broker": 5, "cut": 3, "f
          {"kill_bridge": 3, "kill_broker": 1, "cut": 1, "freeze_broker": 1, "slow_down": 1}
 if "MQB_FAULTS" in os.environ:
     FAULTS = json.loads(os.environ["MQB_FAULTS"])
+# Messages that a source may redeliver besides those in flight. Mosquitto 2.0.11 ignores the window, so it has no bound.
+UNCOMMITTED = {"kafka": 10000, "nats": 10000, "amqp": 100, "mqtt": 100 if servers.CURRENT else MESSAGES}
 # A static member takes its partitions over at once; else each kill costs a session timeout.
 INPUT_FIELDS = {"kafka": {"consumer_options": [["group.instance.id", "one"]]}}
 
@@ -87,14 +89,18 @@ class Chaos(routes.Case):
         self.restart_broker()
 
     def progress(self):
-        """Bytes of the file that are acknowledged, or written."""
-        if "file" in self.route["output"]:
-            return (self.folder / "out").stat().st_size
-        return sum(int(one.read_text()) for one in self.folder.glob("in*.offset"))
+        """Distinct messages that are acknowledged, or written. A repeat is no progress."""
+        if "file" not in self.route["output"]:
+            return sum(int(one.read_text()) for one in self.folder.glob("in*.offset")) * MESSAGES // (self.folder / "in").stat().st_size
+        with open(self.folder / "out", "rb") as out:
+            out.seek(self.counted)
+            more = out.read()
+        self.written.update(int(more[at:at + 99]) for at in range(0, len(more) - 99, 100))
+        self.counted += len(more) // 100 * 100
+        return len(self.written)
 
-    def until_moved(self, size):
-        end = 100 * MESSAGES if "file" in self.route["output"] else (self.folder / "in").stat().st_size
-        wanted = min(self.progress() + size, end)
+    def until_moved(self, count):
+        wanted = min(self.progress() + count, MESSAGES)
         self.until(lambda: self.running.wait_a_moment() and self.progress() >= wanted)
 
     def suffer(self, source, target):
@@ -105,11 +111,17 @@ class Chaos(routes.Case):
             faults.sort(key="kill_broker".__eq__)
         self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": MESSAGES // 50 if LONG else 2000}}]}, target, batch_size=100 if LONG else 20)
         self.running, longest = self.host(r=self.route), 0
+        self.written, self.counted, self.faults, self.forgotten = set(), 0, len(faults), 0
         for fault in faults:
-            self.until_moved(self.random.randrange(1, 100 * MESSAGES // len(faults) // 2))
+            self.until_moved(self.random.randrange(1, MESSAGES // len(faults) // 2))
+            if LONG:  # a short run has too few messages to guarantee it on a busy machine
+                self.assertLess(self.progress(), MESSAGES, f"{fault} would hit an idle bridge")
+            repeats = self.counted // 100 - len(self.written)
             getattr(self, fault)()
             began = time.monotonic()
-            self.until_moved(100 * MESSAGES // 400)
+            self.until_moved(MESSAGES // 400)
+            if fault in ("kill_broker", "fill_disk"):  # a broker may lose the acknowledgements that it has not written yet
+                self.forgotten += self.counted // 100 - len(self.written) - repeats
             longest = max(longest, waited := time.monotonic() - began)
             self.assertLess(waited, RECOVERY * (2 if fault == "half_open" else 1), f"{fault}\n{self.running.text}")
         self.running.close()
@@ -126,6 +138,9 @@ class Chaos(routes.Case):
         print(f"\n{what}, MQB_SEED={SEED}: {missing} of {MESSAGES} missing, {len(got) - len(firsts)} repeated, {disordered} out of order by key, "
               f"went on within {recovery:.1f} s", flush=True)
         self.assertEqual((missing, len(firsts)), (0, MESSAGES))
+        # The bound of docs/delivery.md, for each fault and for the kill at the end.
+        in_flight = self.route["batch_size"] * (8 + 2) + (UNCOMMITTED.get(self.server.type, 0) if "file" in self.route["output"] else 0)
+        self.assertLessEqual(len(got) - len(firsts) - self.forgotten, (self.faults + 1) * in_flight, "repeats")
 
     def run_all(self, kind):
         self.random, self.proxy = random.Random(SEED), self.enterContext(proxy.Proxy())

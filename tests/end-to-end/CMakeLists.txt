@@ -49,7 +49,9 @@ foreach(name IN ITEMS
         random_panic
         reader
         request
+        reshaping
         route_tools
+        route_warnings
         schema
         sequence
         shape_faults

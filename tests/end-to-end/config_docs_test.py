@@ -58,11 +58,19 @@ class Docs(bridge.Case):
         self.assertIn("1 passed, 0 failed", self.bridge("test", "routes.yaml").stdout)
 
     def test_examples_and_tables_of_stores_and_otel(self):
-        for page, names in (("stores.md", ("embedded://", "memory://", "mongodb://")), ("../plugins/otel/README.md", ("otel",))):
+        for page, names in (("stores.md", ("embedded://", "memory://", "mongodb://")), ("../plugins/otel/README.md", ("otel",)),
+                            ("../plugins/split/README.md", ("split",))):
             self.check(page, 1)
             for name in names:
                 said = json.loads(self.bridge("describe", name, "--json").stdout)
                 self.assertIn("\n".join(table_of(said["schema"])), (DOCS / page).read_text())
+
+    def test_recipes_for_brokers(self):
+        self.check("brokers.md", 2)
+        for name in ("amqp", "ibmmq", "kafka", "mongodb", "mqtt", "nats", "zeromq"):
+            # Blocks copied from examples/ have tests of their own.
+            text = re.sub(r"<!-- from .*?\n```\n", "", (DOCS.parent / "plugins" / name / "README.md").read_text(), flags=re.S)
+            self.check_text(text, 1)
 
     def test_examples_of_templates(self):
         # The blocks of text there are templates and what they give, which templates_test tries.

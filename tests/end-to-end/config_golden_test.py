@@ -14,6 +14,33 @@ WHEN = dict(line.split("\t")[:2] for line in (GOLDEN / "EXPECT.tsv").read_text()
 # No other file has a warning. Those of 38 are of its disabled routes.
 WARNINGS = {
     "02-routes-key.yaml": ["ui_addr: has no meaning here"],
+    "33-brokers-kafka-nats.yaml": [
+        "k2n.output.nats.delayed_ack: has no effect",
+        "k2n.output.nats.shared: has no effect",
+        "n2k.output.kafka.delayed_ack: has no effect",
+        "n2k.output.kafka.shared: has no effect",
+        "n2k.output.kafka.partitions: has no effect with create_topic: false",
+    ],
+    "34-brokers-amqp-mqtt-zmq.yaml": [
+        "a2m.input.amqp.subscribe_mode: makes the route at most once: the input's queue is deleted when its connection ends. Set required_delivery: at_most_once to accept that",
+        "a2m.output.mqtt.queue_capacity: has no effect, because max_inflight is set",
+        "a2m.output.mqtt.protocol: v3 has no headers, so a message with metadata is sent in a JSON envelope. Set envelope: false to send the payload unchanged, or true to keep this",
+        "a2m.output.mqtt.session_expiry_interval: has no effect with clean_session: true",
+        "a2m.output.mqtt.session_expiry_interval: has no effect with protocol: v3",
+        "a2m.output.mqtt.delayed_ack: has no effect",
+        "m2a.input.mqtt.qos: makes the route at most once: messages with QoS 0 are not acknowledged. Set required_delivery: at_most_once to accept that",
+        "m2a.output.amqp.delayed_ack: has no effect",
+        "z.input.zeromq.internal_buffer_size: has no effect",
+        "z.input.zeromq.backend: has no effect",
+        "z.output.zeromq.backend: has no effect",
+    ],
+    "35-stores-mongo-redis-click.yaml": [
+        "mongo_in.input.mongodb.change_stream: has no effect, because consume is set",
+        "mongo_in.input.mongodb.meta_collection: has no effect",
+    ],
+    "36-ibmmq-aws-grpc-ws.yaml": [
+        "i.input.ibmmq.internal_buffer_size: has no effect",
+    ],
     "38-cdc-and-reader.yaml": [
         'named.input.ref: there is no "some_registered_endpoint" under "endpoints"',
         'named.output.my_sink: no plugin offers the endpoint "my_sink"',

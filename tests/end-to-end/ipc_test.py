@@ -77,6 +77,19 @@ class Listening(ipc.Case):
 
 
 class Frames(ipc.Case):
+    def test_E05_a_sender_that_stops_within_a_frame_is_closed_and_an_idle_one_stays(self):
+        running = self.run_routes("r.yaml", self.reader().replace("ack: false", "ack: false, frame_timeout_ms: 200"), "state")
+        self.until_listening()
+        idle, stalled = self.connect(), self.connect()
+        idle.sendall(frame(message(UUID, b"before")))
+        stalled.sendall(frame(message(UUID, b"cut"))[:-2])
+        self.assertEqual(stalled.recv(1), b"")
+        idle.sendall(frame(message(UUID, b"after")))
+        self.until(lambda: self.lines() == [b"before", b"after"])
+        running.process.terminate()
+        running.end()
+        self.assertEqual(running.ledgers()["reader"]["counts"], {"frames_timed_out": 1})
+
     def test_frames_of_the_peer_are_read(self):
         reader = self.reader().replace("format: raw", "format: normal")
         running = self.run_routes("r.yaml", reader, "state")

@@ -60,6 +60,17 @@ class Otel(bridge.Case):
         self.assertEqual(self.running.end(), 0, self.running.text)
         return [json.loads(line).get("metadata", {}) for line in (self.folder / "out").read_text().splitlines()]
 
+    def test_M25_variables_for_traces_override_the_general_ones(self):
+        general = {"OTEL_EXPORTER_OTLP_ENDPOINT": self.url, "OTEL_EXPORTER_OTLP_HEADERS": "key=general"}
+        for switch in ({"OTEL_SDK_DISABLED": "TRUE"}, {"OTEL_TRACES_EXPORTER": "none"}):
+            with unittest.mock.patch.dict(os.environ, general | switch):
+                self.written([{}])
+            self.assertEqual(self.collector.spans, [])
+        with unittest.mock.patch.dict(os.environ, general, OTEL_EXPORTER_OTLP_TRACES_HEADERS="key=traces", OTEL_EXPORTER_OTLP_PROTOCOL="grpc",
+                                      OTEL_EXPORTER_OTLP_TRACES_PROTOCOL="http/protobuf"):
+            self.written([{}])
+        self.assertEqual(self.collector.about[2], "traces")
+
     def test_a_trace_goes_on_through_input_and_output(self):
         self.enterContext(unittest.mock.patch.dict(os.environ, OTEL_EXPORTER_OTLP_ENDPOINT=self.url, OTEL_EXPORTER_OTLP_HEADERS="key=a%20b",
                                                    OTEL_SERVICE_NAME="shop", OTEL_RESOURCE_ATTRIBUTES="zone=1"))

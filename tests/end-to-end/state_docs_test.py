@@ -55,7 +55,8 @@ class Operating(bridge.Case):
 
 
 class Environment(unittest.TestCase):
-    READ = re.compile(r'(?:getenv|\benvironment)\("(\w+)"\)')
+    READ = re.compile(r'(?:getenv|\benvironment|variable_is)\("(\w+)"[,)]')
+    OTLP = re.compile(r'exporter_setting\("(\w+)"\)')
 
     def test_each_variable(self):
         """The table of docs/operating.md has what the program and its plugins read, and nothing else."""
@@ -64,6 +65,7 @@ class Environment(unittest.TestCase):
             for file in (DOCS.parent / room).rglob("*.?pp"):
                 if not file.name.endswith("_test.cpp"):
                     read |= set(self.READ.findall(file.read_text()))
+                    read |= {"OTEL_EXPORTER_OTLP_" + name for name in self.OTLP.findall(file.read_text())}
         section = (DOCS / "operating.md").read_text().split("\n## Environment\n")[1].split("\n## ")[0]
         told = {name for row in re.findall(r"^\| (`.*?) \|.*$", section, re.M) for name in re.findall(r"`([A-Z_]+)`", row)}
         told |= set(re.findall(r"`(MQB_[A-Z_]+)`", section))

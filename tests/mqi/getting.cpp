@@ -6,7 +6,8 @@ namespace mqb::test_mqi {
 namespace {
 
 constexpr MQLONG browsing = MQGMO_BROWSE_FIRST | MQGMO_BROWSE_NEXT,
-                 grouping = MQGMO_LOGICAL_ORDER | MQGMO_ALL_MSGS_AVAILABLE | MQGMO_COMPLETE_MSG;
+                 grouping = MQGMO_LOGICAL_ORDER | MQGMO_ALL_MSGS_AVAILABLE | MQGMO_COMPLETE_MSG,
+                 marking = MQGMO_MARK_BROWSE_HANDLE | MQGMO_UNMARKED_BROWSE_MSG;
 
 void check_get(const object& from, const MQMD& descriptor, const MQGMO& options) {
     constexpr MQLONG syncpoints = MQGMO_SYNCPOINT | MQGMO_NO_SYNCPOINT,
@@ -15,9 +16,10 @@ void check_get(const object& from, const MQMD& descriptor, const MQGMO& options)
     check_head(descriptor, "MD  ", 2, MQRC_MD_ERROR);
     check_head(options, "GMO ", 4, MQRC_GMO_ERROR);
     for (const MQLONG of : {syncpoints, forms, browsing | MQGMO_SYNCPOINT}) at_most_one(how, of);
-    demand(how & (syncpoints | browsing) &&
-               !(how & ~(syncpoints | forms | browsing | grouping | MQGMO_WAIT | MQGMO_ACCEPT_TRUNCATED_MSG | MQGMO_FAIL_IF_QUIESCING)),
+    demand(how & (syncpoints | browsing) && !(how & ~(syncpoints | forms | browsing | grouping | marking | MQGMO_WAIT |
+                                                      MQGMO_ACCEPT_TRUNCATED_MSG | MQGMO_FAIL_IF_QUIESCING)),
            MQRC_OPTIONS_ERROR);
+    demand(!(how & marking) || (how & browsing && !(how & grouping)), MQRC_OPTIONS_ERROR);
     demand(options.WaitInterval >= MQWI_UNLIMITED, MQRC_WAIT_INTERVAL_ERROR);
     demand(!(how & MQGMO_PROPERTIES_IN_HANDLE) || (options.Version == 4 && options.MsgHandle != MQHM_NONE), MQRC_HMSG_ERROR);
     demand(!(how & MQGMO_LOGICAL_ORDER) || options.Version >= 2, MQRC_WRONG_GMO_VERSION);
@@ -81,6 +83,7 @@ std::vector<message> session::choose(const object& from, const MQMD& wanted, con
             report(one.descriptor, MQRO_EXPIRATION, MQFB_EXPIRATION, false);
             continue;
         }
+        if (options.Options & MQGMO_UNMARKED_BROWSE_MSG && from.marked.contains(one.id)) continue;
         if (!is_wanted(one.descriptor, from, wanted, options)) continue;
         if (options.Options & MQGMO_ALL_MSGS_AVAILABLE && !from.unfinished && rest_of(from.queue, one, true).empty()) continue;
         if (auto parts = options.Options & MQGMO_COMPLETE_MSG ? rest_of(from.queue, one, false) : std::vector{one}; !parts.empty())
@@ -119,6 +122,7 @@ MQLONG session::get(object& from, MQMD& descriptor, MQGMO& options, std::span<ch
                              : sql_("DELETE FROM messages WHERE id = ?", part.id);
     if (!(how & browsing)) report(its, MQRO_COD, MQFB_COD, how & MQGMO_SYNCPOINT);
     if (how & browsing && !from.unfinished) from.browsed = {9 - std::min(its.Priority, 9), whole.id};
+    if (how & MQGMO_MARK_BROWSE_HANDLE) from.marked.insert(whole.id);
     from.unfinished = how & MQGMO_LOGICAL_ORDER && has_next_part(its) ? std::optional(its) : std::nullopt;
     fill(options.ResolvedQName, from.queue);
     if (options.Version >= 2) {

@@ -134,7 +134,8 @@ MQLONG session::put(const object& to, MQMD& given, MQPMO& options, std::string_v
     } else {
         one.folders += folders_of({{"mqps.Top", MQTYPE_STRING, to.topic}});
         for (rows each = sql_("SELECT topic, queue FROM subscriptions"); each; each.next())
-            if (matches(each.text(0) + '/', to.topic + '/')) new_id(its.MsgId), store(each.text(1), one, how & MQPMO_SYNCPOINT);
+            if (matches(each.text(0) + '/', to.topic + '/'))
+                new_id(its.MsgId), fill(its.CorrelId, "of the subscription"), store(each.text(1), one, how & MQPMO_SYNCPOINT);
     }
     return its.Priority > 9 ? MQRC_PRIORITY_EXCEEDS_MAXIMUM : 0;
 }

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 
 namespace mqb::test_mqi {
 
@@ -42,6 +43,7 @@ struct object {
     bool is_alias = false;
     std::pair<MQLONG, std::int64_t> browsed{};  // rank and id
     std::optional<MQMD> unfinished = {};        // the last part of a group that is read in logical order
+    std::set<std::int64_t> marked = {};         // ids of browsed messages
 };
 
 // Functions answer a warning or 0, and throw a refusal.

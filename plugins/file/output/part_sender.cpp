@@ -35,6 +35,10 @@ sdk::status part_sender::send(const sdk::send_call& call) {
     }
     if (const int error = finish(); error != 0) return fail(call, error);
     if (const int error = answer(call); error != 0) return fail_sync(call, error);
+    for (std::uint32_t i = 0; !has_position && i < call.size(); ++i)
+        if (call[i].metadata().get("mqb.src.split_index"))
+            return call.fail(sdk::status::bad_config,
+                             text("`name_by: source_position` cannot name messages from `split`, which share a position"));
     if (!has_position)
         return call.fail(sdk::status::bad_config,
                          text("`name_by: source_position` needs the source position of each message in its metadata; a file input "

@@ -47,6 +47,7 @@ std::string name_for_files(std::string_view kind, std::string_view place, std::s
 }  // namespace
 
 std::optional<source_position> position_reader::look(sdk::metadata_view metadata) {
+    if (metadata.get("mqb.src.split_index")) return std::nullopt;  // the elements of one message share its position
     for (const keys& of : known) {
         const auto place = metadata.get(of.place);
         if (!place || !place->as_text()) continue;

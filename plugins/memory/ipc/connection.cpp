@@ -4,6 +4,7 @@
 
 #include <msgpack/pack.hpp>
 
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <cerrno>
 
@@ -161,6 +162,17 @@ bool connection::read(channel& to) {
     end_ += static_cast<std::size_t>(got);
     bytes_read_ += static_cast<std::uint64_t>(got);
     return take_frames(to);
+}
+
+// Bytes that wait in the socket count as progress: then it is the route that is slow.
+bool connection::has_stalled(std::chrono::milliseconds timeout) {
+    const auto now = std::chrono::steady_clock::now();
+    int unread = 0;
+    if (std::exchange(bytes_at_check_, bytes_read_) != bytes_read_ || begin_ == end_ || ::ioctl(fd(), FIONREAD, &unread) != 0 ||
+        unread != 0)
+        progressed_at_ = now;
+    if (now - progressed_at_ < timeout) return false;
+    return !fail(sdk::join("it sent ", end_ - begin_, " bytes of a frame and then nothing for frame_timeout_ms, ", timeout.count()));
 }
 
 bool connection::take_frames(channel& to) {

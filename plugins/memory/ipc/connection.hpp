@@ -8,6 +8,7 @@
 #include "frame_reader.hpp"
 #include "socket_place.hpp"
 
+#include <chrono>
 #include <memory>
 
 namespace mqb::memory {
@@ -50,6 +51,8 @@ public:
 
     // Reads once and puts the frames that are whole into the channel. False: it is over, `why()` says how.
     bool read(channel& to);
+    // Call it periodically. True: the publisher has sent part of a frame and then nothing for `timeout`; `why()` says so.
+    bool has_stalled(std::chrono::milliseconds timeout);
     // By all reads so far.
     std::uint64_t bytes_read() const noexcept { return bytes_read_; }
     const std::string& why() const noexcept { return why_; }  // empty: the publisher has closed it between two frames
@@ -87,7 +90,8 @@ private:
     block* block_ = nullptr;
     std::size_t begin_ = 0, end_ = 0;  // what is read and not yet cut
     std::size_t next_capacity_;
-    std::uint64_t bytes_read_ = 0;
+    std::uint64_t bytes_read_ = 0, bytes_at_check_ = 0;
+    std::chrono::steady_clock::time_point progressed_at_;
     std::vector<block*> spare_;
 
     bool confirms_ = false, is_shut_ = false;

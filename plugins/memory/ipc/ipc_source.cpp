@@ -19,7 +19,7 @@ void ipc_source::connect() {
     if (listener_) return;
     const std::string path = socket_path(with().where(), true);
     open("ipc://" + path);
-    listener_ = std::make_unique<listener>(host(), path, from(), with().ack);
+    listener_ = std::make_unique<listener>(host(), path, from(), with().ack, std::chrono::milliseconds(with().frame_timeout_ms));
 }
 
 sdk::status ipc_source::receive(sdk::receive_call& call) {

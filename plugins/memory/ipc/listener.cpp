@@ -35,8 +35,9 @@ void control(int epoll, int what, int fd, std::uint32_t events, std::uint64_t nu
 
 }  // namespace
 
-listener::listener(const sdk::host_ref& host, const std::string& path, std::shared_ptr<channel> to, bool wants_confirmed)
-    : host_(host), path_(path), to_(std::move(to)), wants_confirmed_(wants_confirmed), socket_(path),
+listener::listener(const sdk::host_ref& host, const std::string& path, std::shared_ptr<channel> to, bool wants_confirmed,
+                   std::chrono::milliseconds frame_timeout)
+    : host_(host), path_(path), to_(std::move(to)), wants_confirmed_(wants_confirmed), frame_timeout_(frame_timeout), socket_(path),
       inner_(checked(::epoll_create1(EPOLL_CLOEXEC), "epoll")), outer_(checked(::epoll_create1(EPOLL_CLOEXEC), "epoll")),
       stop_(checked(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {
     control(inner_.get(), EPOLL_CTL_ADD, socket_.fd(), EPOLLIN, 0);
@@ -54,13 +55,19 @@ listener::~listener() {
 }
 
 void listener::run() {
-    for (;;) {
+    const auto check_period =
+        std::clamp<std::chrono::milliseconds>(frame_timeout_ / 4, std::chrono::milliseconds(10), std::chrono::seconds(1));
+    for (auto checked = std::chrono::steady_clock::now();;) {
         epoll_event events[2];
-        const int count = ::epoll_wait(outer_.get(), events, 2, accepts_again_at_ ? static_cast<int>(pause_ns / 1'000'000) : -1);
+        const int count =
+            ::epoll_wait(outer_.get(), events, 2,
+                         static_cast<int>(accepts_again_at_ ? static_cast<std::int64_t>(pause_ns / 1'000'000) : check_period.count()));
         if (count < 0 && errno != EINTR) return host_.error("socket ", path_, ": epoll: ", error_text(errno));
         for (int i = 0; i < count; ++i)
             if (events[i].data.u64 == 0) return;
         try {
+            if (const auto now = std::chrono::steady_clock::now(); now - checked >= check_period) checked = now, close_stalled();
+            if (count == 0 && !accepts_again_at_) continue;
             pump();
         } catch (const std::exception& thrown) { host_.error("socket ", path_, ": ", thrown.what()); }
         if (waits_for_anything()) arm();
@@ -175,6 +182,16 @@ void listener::close(connection& one) {
     one.withdraw(*to_);
     if (one.is_read) to_->detach_sender();
     connections_.erase(one.number());
+}
+
+void listener::close_stalled() {
+    std::lock_guard lock(mutex_);
+    for (auto at = connections_.begin(); at != connections_.end();) {
+        connection& one = *at++->second;
+        if (!one.is_read || !one.has_stalled(frame_timeout_)) continue;
+        host_.count("frames_timed_out", 1);
+        close(one);
+    }
 }
 
 void listener::shut() {

@@ -17,7 +17,8 @@ class listener {
 public:
     // Listens at the path from here on, and puts what comes into the channel. wants_confirmed: publishers that do not ask for
     // confirmations are warned of. Throws what listening_socket throws.
-    listener(const sdk::host_ref& host, const std::string& path, std::shared_ptr<channel> to, bool wants_confirmed);
+    listener(const sdk::host_ref& host, const std::string& path, std::shared_ptr<channel> to, bool wants_confirmed,
+             std::chrono::milliseconds frame_timeout);
     listener(const listener&) = delete;
     ~listener();
 
@@ -42,6 +43,7 @@ private:
     void serve(connection& one, std::uint32_t events);
     void watch(connection& one);
     void close(connection& one);
+    void close_stalled();
     void confirm_all();
     bool waits_for_anything();
 
@@ -49,6 +51,7 @@ private:
     const std::string path_;
     const std::shared_ptr<channel> to_;
     const bool wants_confirmed_;
+    const std::chrono::milliseconds frame_timeout_;
     const std::shared_ptr<confirmations> confirmations_ = std::make_shared<confirmations>();
     unfinished_frames unfinished_;  // outlives the connections
     listening_socket socket_;

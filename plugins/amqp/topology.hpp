@@ -1,0 +1,41 @@
+// Declares, binds and inspects exchanges and queues.
+#pragma once
+
+#include "connection.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+
+namespace mqb::amqp {
+
+// Threads: one. Each call waits for the broker. Errors: bad_config for what the broker refuses, else disconnected.
+class topology {
+public:
+    topology(connection& on, const config& with, const sdk::context& made)
+        : on_(on), config_(with), guarantee_(made), is_input_(made.side() == MQB_SIDE_CONSUMER) {}
+
+    // Declares it if the configuration has exchange_type, and otherwise checks that it exists.
+    void prepare_exchange(std::string_view name);
+    // Declares it, unless the configuration has no_declare_queue.
+    void prepare_queue(std::string_view name);
+    std::string declare_temporary_queue();
+    void bind(std::string_view queue);
+    // Fails as publishing would, without closing the channel for messages.
+    void require_writable(std::string_view exchange, std::string_view key);
+    // Reports what is known about the queue that can lose messages, and returns whether it is a stream.
+    bool inspect(std::string_view queue);
+
+    broker::guarantee& guarantee() noexcept { return guarantee_; }
+
+private:
+    std::optional<refusal> try_declaring(std::string_view queue, bool is_durable, const arguments& with);
+    bool accepts_stream_offset(std::string_view queue);
+    void require(const std::optional<refusal>& refused, std::string_view hint = {}) const;
+
+    connection& on_;
+    const config& config_;
+    broker::guarantee guarantee_;
+    const bool is_input_;
+    bool denies_transient_ = false;
+};
+
+}  // namespace mqb::amqp

@@ -1,0 +1,88 @@
+#include "consumer.hpp"
+
+#include <mqb/sdk/metadata_writer.hpp>
+
+#include <algorithm>
+
+namespace mqb::splitting {
+
+namespace {
+
+// Outputs that name records by their source position must not take the elements of one message for repeats.
+constexpr std::string_view index_key = "mqb.src.split_index";
+
+bool has_source_position(sdk::metadata_view metadata) {
+    for (const sdk::metadata_entry entry : metadata)
+        if (entry.key().starts_with("mqb.src.")) return true;
+    return false;
+}
+
+void add_element(const mqb_message& whole, std::string_view element, std::uint64_t number, payload::part& to) {
+    mqb_message made = whole;
+    made.payload = {reinterpret_cast<const std::uint8_t*>(element.data()), element.size(), whole.payload.owner};
+    const sdk::message_view source(&whole);
+    if (source.has_id()) std::ranges::copy(payload::member_id(whole.id, number), made.id);
+    if (has_source_position(source.metadata())) {
+        sdk::metadata_block metadata;
+        metadata.append(source.metadata()).number(index_key, static_cast<std::int64_t>(number));
+        payload::byte_block& kept = to.bytes.emplace_back();
+        kept.append(sdk::view(metadata.buffer()));
+        made.metadata = sdk::borrowed(kept.text());
+    }
+    to.messages.push_back(made);
+}
+
+}  // namespace
+
+struct consumer::split_batch final : payload::expanding_batch {
+    using expanding_batch::expanding_batch;
+    void mark() noexcept override { source_batch::mark(), marked_given_ = given; }
+    void go_back() noexcept override { source_batch::go_back(), given = marked_given_, elements.clear(); }
+
+    std::vector<std::string_view> elements;  // of the message `next`; empty: not found yet
+    std::size_t given = 0;                   // of those
+
+private:
+    std::size_t marked_given_ = 0;
+};
+
+std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_list& messages) {
+    return std::make_unique<split_batch>(batch, messages);
+}
+
+// False: the message has none, and is settled here.
+bool consumer::find_elements(split_batch& from, const mqb_message& whole, std::vector<payload::left_out>& out) {
+    std::string error;
+    if (format_ == unit::lines)
+        from.elements = lines_of(sdk::view(whole.payload));
+    else
+        error = reader_.read(sdk::view(whole.payload), from.elements);
+    if (from.elements.empty()) {
+        out.push_back(error.empty() ? payload::left_out{from.next, MQB_ACK, "filtered", {}} : refused(from.next, error));
+        return false;
+    }
+    if (from.given == 0) from.tallies[from.next].count = from.tallies[from.next].left = from.elements.size();
+    return true;
+}
+
+void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch, payload::part& to, std::vector<payload::left_out>& out) {
+    auto& from = static_cast<split_batch&>(batch);
+    for (std::uint64_t bytes = 0; from.next < from.messages.count; ++from.next) {
+        mqb_message whole;
+        mqb_message_copy(&from.messages, from.next, &whole);
+        if (from.elements.empty() && !find_elements(from, whole, out)) continue;
+        for (; from.given < from.elements.size(); ++from.given) {
+            const std::string_view element = from.elements[from.given];
+            const std::uint64_t size = element.size() + whole.metadata.size;
+            if (to.messages.size() >= call.max_messages() || !call.fits(static_cast<std::uint32_t>(to.messages.size()), bytes, size))
+                return;
+            bytes += size;
+            add_element(whole, element, from.given, to);
+            to.index.push_back(from.next);
+        }
+        from.elements.clear();
+        from.given = 0;
+    }
+}
+
+}  // namespace mqb::splitting

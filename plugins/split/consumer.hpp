@@ -1,0 +1,27 @@
+// Gives the elements of each inner message as messages of their own, with its metadata.
+#pragma once
+
+#include "config.hpp"
+#include "elements.hpp"
+
+#include "payload/expanding_consumer.hpp"
+
+namespace mqb::splitting {
+
+class consumer final : public payload::expanding_consumer {
+public:
+    consumer(const sdk::context& made, const config& with)
+        : expanding_consumer(made, "split", with.policy), format_(with.format), reader_(with.path) {}
+    static void promise(const config&, sdk::promises& inner) noexcept { drop_replies(inner); }
+
+private:
+    struct split_batch;
+    std::unique_ptr<payload::source_batch> open(void* batch, const mqb_list& messages) override;
+    void fill(const sdk::receive_call& call, payload::source_batch& batch, payload::part& to, std::vector<payload::left_out>& out) override;
+    bool find_elements(split_batch& from, const mqb_message& whole, std::vector<payload::left_out>& out);
+
+    const unit format_;
+    array_reader reader_;
+};
+
+}  // namespace mqb::splitting

@@ -1,0 +1,30 @@
+// Finds the elements of a JSON array, or the lines of a text, as views into the payload.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace mqb::splitting {
+
+// Without their line breaks. Empty lines are left out.
+std::vector<std::string_view> lines_of(std::string_view text);
+
+// Threads: one.
+class array_reader {
+public:
+    explicit array_reader(std::string path);
+    array_reader(const array_reader&) = delete;
+    ~array_reader();
+
+    // Each element exactly as it is written. Returns why the payload has no array at the path, or nothing.
+    std::string read(std::string_view json, std::vector<std::string_view>& elements);
+
+private:
+    struct parsers;
+    std::string path_, pointer_;
+    std::unique_ptr<parsers> parsers_;
+};
+
+}  // namespace mqb::splitting

@@ -1,0 +1,118 @@
+"""What `check` and the log say about routes that are valid but will not do what their author expects."""
+import json
+import os
+import shutil
+from unittest import mock
+
+import bridge
+
+
+def file(path, **more):
+    return {"file": {"path": path, "format": "raw"} | more}
+
+
+def memory(topic):
+    return {"memory": {"topic": topic}}
+
+
+class Case(bridge.Case):
+    def check(self, code=0, **routes):
+        done = self.bridge("check", self.write("routes.json", json.dumps(routes)))
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done.stderr
+
+
+class Cycles(Case):
+    def test_E03_each_cycle_is_named(self):
+        spool = {"dir_spool": {"path": "spool"}}
+        dlq = {"middlewares": [{"dlq": {"endpoint": memory("a")}}]}
+        for routes, text in (
+            ({"r": {"input": spool, "output": {"fanout": [file("out"), {"dir_spool": {"path": "./spool"}}]}}},
+             "the route r feeds its own input"),
+            ({"r": {"input": memory("a"), "output": file("out") | dlq}}, "the route r feeds its own input"),
+            ({"x": {"input": file("a"), "output": file("b")}, "y": {"input": file("b"), "output": memory("c")},
+              "z": {"input": memory("c"), "output": file("a")}, "other": {"input": file("b"), "output": None}},
+             "the routes x, y, z form a cycle"),
+            ({"r": {"input": file("in/*.txt"), "output": file("in/${payload:k}.txt")}}, "feeds its own input"),
+        ):
+            with self.subTest(text):
+                self.assertEqual(self.check(**routes).count(text), 1)
+
+    def test_E03_chains_and_guarded_or_disabled_cycles_get_no_warning(self):
+        back = {"input": memory("b"), "output": memory("a")}
+        guarded = memory("b") | {"middlewares": [{"hop_limit": {}}]}
+        for other in (back | {"output": memory("c")}, back | {"enabled": False}, back | {"input": guarded}):
+            self.assertNotIn("warning", self.check(there={"input": memory("a"), "output": memory("b")}, other=other))
+
+    def run_loop(self, output, *middlewares):
+        seed = {"input": file("in", mode="group_subscribe", group_id="g"), "output": memory("loop")}
+        self.write("in", '{"n":0}\n')
+        loop = {"input": memory("loop") | {"middlewares": list(middlewares)}, "output": output}
+        return self.start("run", self.write("routes.json", json.dumps({"seed": seed, "loop": loop})))
+
+    def dead_letters(self):
+        done = self.bridge("dlq", "list", "--json")
+        return json.loads(done.stdout) if done.returncode == 0 else []
+
+    def test_E03_a_circling_message_is_dead_lettered(self):
+        running = self.run_loop({"fanout": [file("out"), memory("loop")]})
+        self.until(self.dead_letters)
+        running.close()
+        (letter,) = self.dead_letters()
+        self.assertIn("passed 10000 routes of a cycle", letter["error"])
+        self.assertEqual(len((self.folder / "out").read_text().splitlines()), 10000)
+
+    def test_E03_a_loop_that_ends_keeps_working(self):
+        self.run_loop({"switch": {"when": [{"if": "n < 2000", "to": memory("loop")}], "default": file("out")}},
+                      {"transform": {"expression": "{n: n + 1}"}})
+        self.until(lambda: (self.folder / "out").exists() and (self.folder / "out").read_text() == '{"n":2000}\n')
+
+
+class Options(Case):
+    def test_F01_a_template_in_a_literal_field(self):
+        said = self.check(r={"input": file("in"), "output": memory("logs-${payload:app}"), "order_by": "${payload:app}", "concurrency": 2})
+        self.assertRegex(said, r"r\.output\.memory\.topic: looks like a template")
+        self.assertEqual(said.count("looks like a template"), 1)
+
+    def test_E07_the_option_that_weakens_delivery_is_named_unless_the_route_accepts_it(self):
+        weak = {"input": file("in", mode="subscribe"), "output": file("out")}
+        self.assertIn("r.input.file.mode: makes the route at most once", self.check(r=weak))
+        self.assertNotIn("warning", self.check(r=weak | {"required_delivery": "at_most_once"}))
+
+    def test_E13_two_deduplications_on_one_table(self):
+        def entry(**more):
+            return {"deduplication": {"store": "sqlite://keys.db?table=t", "ttl_seconds": 60} | more}
+
+        said = self.check(2, r={"input": file("in") | {"middlewares": [entry(), entry()]}, "output": None})
+        self.assertIn("has the same store, table and key as r.input.middlewares[1]", said)
+        self.check(r={"input": file("in") | {"middlewares": [entry(), entry(key="${payload:k}")]}, "output": None})
+
+    def test_E15_settings_without_the_expected_effect(self):
+        shrinking = {"input": file("in"), "output": file("out") | {"middlewares": [{"retry": {"multiplier": 0.5}}]}}
+        with mock.patch.dict(os.environ, MQ_BRIDGE_KAFKA_PREFETCH="1"):
+            said = self.check(r=shrinking)
+        self.assertIn("multiplier: is below 1", said)
+        self.assertIn("MQ_BRIDGE_KAFKA_PREFETCH tunes mq-bridge and has no effect", said)
+        if (bridge.PLUGINS / "libmqb_mongodb.so").exists():
+            target = {"mongodb": {"url": "mongodb://m", "database": "d", "update_batch_field": "f"}}
+            self.assertIn("update_batch_field: has no effect", self.check(r={"input": file("in"), "output": target}))
+
+
+class Conditions(Case):
+    def test_E04_two_files_that_offer_one_name_are_both_named(self):
+        (self.folder / "more").mkdir()
+        shutil.copy(bridge.PLUGINS / "libmqb_pack.so", self.folder / "more" / "libmqb_other.so")
+        done = self.bridge("plugins", "--verify", "--plugin-dir", "more")
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertRegex(done.stderr, r'"unpack" is offered by two files: \S*libmqb_(other|pack).so and \S*libmqb_(other|pack).so')
+
+    def test_E08_status_shows_a_lasting_condition(self):
+        (self.folder / "in").mkdir()
+        os.mkfifo(self.folder / "in" / "pipe.txt")
+        self.start("run", self.write("routes.json", json.dumps({"r": {"input": file("in/*.txt"), "output": None}})))
+        self.until(lambda: "pipe.txt' is not read" in self.bridge("status").stdout)
+        self.assertIn("pipe.txt", json.loads(self.bridge("status", "--json").stdout)["routes"]["r"]["warnings"][0])
+
+
+if __name__ == "__main__":
+    bridge.main()
