@@ -6,7 +6,7 @@ mqb_plugin_needs(memory msgpack_include "the C++ headers of msgpack-c (Debian: l
 
 add_library(memory_parts OBJECT
     address.cpp config.cpp consumer.cpp publisher.cpp
-    channel/admission.cpp channel/broadcast.cpp channel/channel.cpp channel/channel_reading.cpp channel/channel_sink.cpp channel/channel_source.cpp channel/delivery.cpp channel/parcel.cpp channel/ticket.cpp
+    channel/admission.cpp channel/broadcast.cpp channel/channel.cpp channel/channel_reading.cpp channel/channel_sink.cpp channel/channel_source.cpp channel/delivery.cpp channel/parcel.cpp channel/route_link.cpp channel/ticket.cpp
     ipc/connection.cpp ipc/frame_reader.cpp ipc/frame_writer.cpp ipc/ipc_sink.cpp ipc/ipc_source.cpp ipc/listener.cpp
     ipc/outbox.cpp ipc/outgoing.cpp ipc/socket_place.cpp
     store/store.cpp stream/config.cpp stream/stream.cpp stream/stream_sink.cpp stream/stream_source.cpp)

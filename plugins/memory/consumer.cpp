@@ -9,7 +9,7 @@ consumer::consumer(const sdk::context& made, const config& with) : sdk::consumer
     if (with.where().is_socket())
         source_ = std::make_unique<ipc_source>(host(), with);
     else
-        source_ = std::make_unique<channel_source>(host(), with);
+        source_ = std::make_unique<channel_source>(host(), with, std::string(made.route()));
 }
 
 sdk::promises consumer::promise(const config& with) {

@@ -9,7 +9,7 @@ publisher::publisher(const sdk::context& made, const config& with) : sdk::publis
     if (with.where().is_socket())
         sink_ = std::make_unique<ipc_sink>(host(), with);
     else
-        sink_ = std::make_unique<channel_sink>(host(), with);
+        sink_ = std::make_unique<channel_sink>(host(), with, std::string(made.route()));
 }
 
 sdk::promises publisher::promise(const config& with) {

@@ -57,10 +57,24 @@ class Cycles(Case):
     def test_E03_a_circling_message_is_dead_lettered(self):
         running = self.run_loop({"fanout": [file("out"), memory("loop")]})
         self.until(self.dead_letters)
-        running.close()
+        running.process.terminate()
+        self.assertEqual(running.end(), 0, running.text)
         (letter,) = self.dead_letters()
         self.assertIn("passed 10000 routes of a cycle", letter["error"])
         self.assertEqual(len((self.folder / "out").read_text().splitlines()), 10000)
+
+    def test_E03_a_stop_finishes_the_messages_in_a_cycle_of_two_routes(self):
+        self.write("in", '{"n":0}\n' * 3)
+        count = [{"transform": {"expression": "{n: n + 1}"}}]
+        back = {"switch": {"when": [{"if": "n < 3000", "to": memory("a")}], "default": file("out")}}
+        routes = {"seed": {"input": file("in"), "output": memory("a")},
+                  "there": {"input": memory("a") | {"middlewares": count}, "output": {"fanout": [memory("b"), file("seen")]}},
+                  "back": {"input": memory("b"), "output": back}}
+        running = self.start("run", self.write("routes.json", json.dumps(routes)))
+        self.until(lambda: (self.folder / "seen").exists() and (self.folder / "seen").stat().st_size)
+        running.process.terminate()
+        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual((self.folder / "out").read_text(), '{"n":3000}\n' * 3)
 
     def test_E03_a_loop_that_ends_keeps_working(self):
         self.run_loop({"switch": {"when": [{"if": "n < 2000", "to": memory("loop")}], "default": file("out")}},

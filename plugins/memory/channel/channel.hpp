@@ -9,6 +9,7 @@
 #include <deque>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -72,11 +73,13 @@ public:
     // Nothing is in it or with a reader, and nobody waits.
     bool is_unused() const;
     bool has_waiting_reader() const;
+    // How many messages were ever put in, if all of them are settled.
+    std::optional<std::uint64_t> count_if_idle() const;
     // Done: with is filled. Pending: it waits in the line. End: it drains, and nothing can come any more.
     sdk::status receive(reader& who, sdk::receive_call& call);
     void cancel_receive(reader& who, std::uint64_t operation);
     // Ends a receive that waits if nothing can come any more. False: it does not wait now.
-    bool look_again(reader& who, bool has_waited_for_senders);
+    bool look_again(reader& who, bool has_waited_for_senders, bool ignores_senders = false);
     void settled(reader& who, std::uint64_t messages);
     // Back to where they were in the order of the channel; takes their counts.
     void give_back(reader& who, const std::vector<run>& runs);

@@ -30,6 +30,11 @@ bool channel::has_waiting_reader() const {
     return readers_ != nullptr;
 }
 
+std::optional<std::uint64_t> channel::count_if_idle() const {
+    std::lock_guard lock(mutex_);
+    return queue_.empty() && outstanding_ == 0 && waiting_senders_.empty() ? std::optional(next_place_) : std::nullopt;
+}
+
 bool channel::is_over(const reader& who) const {
     return who.drains && queue_.empty() && senders_ == 0 && outstanding_ == who.outstanding && (had_sender_ || who.has_waited_for_senders);
 }
@@ -115,12 +120,12 @@ void channel::cancel_receive(reader& who, std::uint64_t operation) {
     who.call.complete(sdk::status::cancelled);
 }
 
-bool channel::look_again(reader& who, bool has_waited_for_senders) {
+bool channel::look_again(reader& who, bool has_waited_for_senders, bool ignores_senders) {
     {
         std::lock_guard lock(mutex_);
         if (!is_waiting(who)) return false;
         who.has_waited_for_senders = has_waited_for_senders;
-        if (!is_over(who)) return true;
+        if (!is_over(who) && !(ignores_senders && queue_.empty())) return true;
         take_out(who);
     }
     who.call.complete(sdk::status::end);

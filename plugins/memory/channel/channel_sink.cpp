@@ -6,6 +6,7 @@
 namespace mqb::memory {
 
 channel_sink::~channel_sink() {
+    link_.reset();
     if (channel_) channel_->detach_sender();
     if (broadcast_) broadcast_->detach_sender();
     const std::uint64_t left = channel::close(channel_) + broadcast::close(broadcast_);
@@ -20,6 +21,7 @@ void channel_sink::connect() {
         return broadcast_->attach_sender();
     }
     channel_ = channel::open(name, config_.capacity, config_.capacity_bytes);
+    link_.emplace(route_, *channel_, route_link::role::sender);
     channel_->attach_sender();
     connected_ = channel_.get();
 }

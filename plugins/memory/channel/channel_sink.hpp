@@ -4,6 +4,7 @@
 #include "../config.hpp"
 #include "../sink.hpp"
 #include "broadcast.hpp"
+#include "route_link.hpp"
 #include "ticket.hpp"
 
 namespace mqb::memory {
@@ -11,7 +12,7 @@ namespace mqb::memory {
 // Threads: the host's calls one at a time; cancel, and a reader who makes room for a waiting send or settles one, on any thread.
 class channel_sink : public sink {
 public:
-    channel_sink(const sdk::host_ref& host, const config& with) : host_(host), config_(with) {}
+    channel_sink(const sdk::host_ref& host, const config& with, std::string route) : host_(host), config_(with), route_(std::move(route)) {}
     ~channel_sink() override;
 
     void connect() override;
@@ -28,7 +29,9 @@ private:
 
     const sdk::host_ref host_;
     const config config_;
+    const std::string route_;
     std::shared_ptr<channel> channel_;
+    std::optional<route_link> link_;
     std::shared_ptr<broadcast> broadcast_;      // instead, with subscribers
     std::atomic<channel*> connected_{nullptr};  // channel_, for cancel, which may come before it is there
     std::mutex mutex_;

@@ -34,7 +34,8 @@ constexpr lost_answer lost_answers[] = {
 
 }  // namespace
 
-channel_source::channel_source(const sdk::host_ref& host, const config& with) : host_(host), config_(with) {
+channel_source::channel_source(const sdk::host_ref& host, const config& with, std::string route)
+    : host_(host), config_(with), route_(std::move(route)) {
     if (!config_.subscribe_mode) return;
     broadcast_ = broadcast::open(config_.where().name, config_.capacity, config_.capacity_bytes);
     try {
@@ -49,6 +50,7 @@ channel_source::channel_source(const sdk::host_ref& host, const config& with) : 
 channel_source::~channel_source() {
     for (std::size_t i = 0; i < std::size(lost_answers); ++i)
         if (lost_answers_[i] > 1) host().warning("topic \"", config_.where().name, "\": ", lost_answers_[i], lost_answers[i].all);
+    link_.reset();
     delete reader_.with;
     while (idle_) delete std::exchange(idle_, idle_->next);
     if (broadcast_) broadcast_->unsubscribe(channel_), channel_.reset();
@@ -173,6 +175,11 @@ void channel_source::free_batch(void* raw) {
 }
 
 sdk::status channel_source::control(sdk::control_call& call) {
+    if (call.name() == "input.stopping" && channel_ && !route_.empty() && !link_) {
+        link_.emplace(route_, *channel_, route_link::role::stopping_reader);
+        has_link_ = true;
+        return sdk::status::done;
+    }
     if (call.name() != "lag" || !channel_) return sdk::status::unsupported;
     call.answer(sdk::join("{\"messages\":", channel_->messages(), '}'));
     return sdk::status::done;
@@ -192,7 +199,7 @@ void channel_source::look_again_later() {
 
 void channel_source::look_again(bool on_time) {
     looks_again_ = false;
-    if (channel_->look_again(reader_, has_waited_for_senders()) && on_time) look_again_later();
+    if (channel_->look_again(reader_, has_waited_for_senders(), has_link_ && link_->is_in_idle_cycle()) && on_time) look_again_later();
 }
 
 }  // namespace mqb::memory

@@ -4,6 +4,7 @@
 #include "../config.hpp"
 #include "../source.hpp"
 #include "broadcast.hpp"
+#include "route_link.hpp"
 
 namespace mqb::memory {
 
@@ -12,7 +13,7 @@ namespace mqb::memory {
 class channel_source : public source {
 public:
     // A subscriber is one from here on, so that it misses nothing while it connects.
-    channel_source(const sdk::host_ref& host, const config& with);
+    channel_source(const sdk::host_ref& host, const config& with, std::string route = {});
     ~channel_source() override;
 
     void connect() override;
@@ -44,9 +45,12 @@ private:
 
     const sdk::host_ref host_;
     const config config_;
+    const std::string route_;               // empty: it takes no part in cycles
     std::shared_ptr<broadcast> broadcast_;  // of a subscriber
     std::shared_ptr<channel> channel_;
     std::atomic<channel*> connected_{nullptr};  // channel_, for cancel, which may come before it is there
+    std::optional<route_link> link_;
+    std::atomic<bool> has_link_{false};  // for the timer
     reader reader_;
     delivery* idle_ = nullptr;
     bool is_connected_ = false;
