@@ -62,7 +62,9 @@ void topology::prepare_queue(std::string_view name) try {
     if (config_.no_declare_queue) return;
     arguments all = config_.queue_arguments;
     if (config_.queue_type) all.emplace("x-queue-type", text_value(*config_.queue_type));
-    require(try_declaring(name, !config_.no_persistence || denies_transient_, all),
+    auto refused = try_declaring(name, !config_.no_persistence || denies_transient_, all);
+    if (config_.no_persistence && mentions(refused, "arg 'durable'")) refused = try_declaring(name, true, all);
+    require(refused,
             "; no_declare_queue: true uses the existing queue without declaring it");
 } catch (const sdk::failure& failed) {
     // RabbitMQ 4.3 closes the connection for a transient queue. The next one declares a durable queue for the transient messages.

@@ -179,7 +179,7 @@ class Nats(contract.Contract, routes.Case):
         for payload, headers in (("a", ""), ("b", "Nats-TTL: 1h\r\n"), ("c", "")):
             self.request(self.name + ".all", payload, headers)
         running = self.drain(self.server.input(self.name), self.server.output(self.name + "-out"), require=["ordered"])
-        self.assertEqual((self.received(self.server.input(self.name + "-out")), self.counts(running)), (list("abc"), {"headers_left_out": 1}))
+        self.assertEqual((self.counts(running), self.received(self.server.input(self.name + "-out"))), ({"headers_left_out": 1}, list("abc")))
         self.append([json.dumps({"message_id": 1, "payload": "x", "metadata": {"Nats-TTL": "soon"}})])
         self.assertEqual(len(self.dead_letters(self.drain(file("in", format="text"), self.server.output(self.name)))), 1)
 

@@ -34,17 +34,20 @@ log.file = false
 EOF
 add_extra "$DIR/rabbitmq.conf"
 
-setsid epmd -port "$ERL_EPMD_PORT" -address 127.0.0.1 >>"$DIR/log" 2>&1 </dev/null &
-epmd_pid=$!
+epmd_pid=
+if [ -z "${MQB_RABBITMQ_EPMD:-}" ]; then
+  setsid epmd -port "$ERL_EPMD_PORT" -address 127.0.0.1 >>"$DIR/log" 2>&1 </dev/null &
+  epmd_pid=$!
+fi
 launch "$bin/rabbitmq-server"
-save_pid "$epmd_pid"
+[ -z "$epmd_pid" ] || save_pid "$epmd_pid"
 wait_ready 60 port_open "$PORT" # each rabbitmqctl starts a machine of its own
 wait_ready 60 "$bin/rabbitmqctl" --silent await_startup --timeout 5
 # What was launched is the shell around the Erlang machine; name the latter.
 : >"$DIR/pid"
 : >"$DIR/pid.ticks"
 save_pid "$(cat "$RABBITMQ_PID_FILE")"
-save_pid "$epmd_pid"
+[ -z "$epmd_pid" ] || save_pid "$epmd_pid"
 {
   echo "MQB_TEST_AMQP=amqp://guest:guest@127.0.0.1:$PORT"
   # For rabbitmqctl: set -a; . DIR/env; $MQB_RABBITMQCTL ...

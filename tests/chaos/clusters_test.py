@@ -113,6 +113,7 @@ class Members(Case):
         cluster = self.cluster(clusters.MongoDb)
         primary, url = self.leader(), cluster.url() + "&readPreference=secondary&w=1"
         collection = self.enterContext(pymongo.MongoClient(url)).d[self.name]
+        self.drain(cluster.input(self.name), None)  # creates the index, which a paused secondary would hold up
         collection.with_options(write_concern=pymongo.WriteConcern(3)).insert_one({"_id": 0})
         for node in set(cluster.nodes) - {primary}:
             self.enterContext(pymongo.MongoClient(node.url())).admin.command("configureFailPoint", "rsSyncApplyStop", mode="alwaysOn")
