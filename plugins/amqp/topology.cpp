@@ -64,8 +64,7 @@ void topology::prepare_queue(std::string_view name) try {
     if (config_.queue_type) all.emplace("x-queue-type", text_value(*config_.queue_type));
     auto refused = try_declaring(name, !config_.no_persistence || denies_transient_, all);
     if (config_.no_persistence && mentions(refused, "arg 'durable'")) refused = try_declaring(name, true, all);
-    require(refused,
-            "; no_declare_queue: true uses the existing queue without declaring it");
+    require(refused, "; no_declare_queue: true uses the existing queue without declaring it");
 } catch (const sdk::failure& failed) {
     // RabbitMQ 4.3 closes the connection for a transient queue. The next one declares a durable queue for the transient messages.
     if (std::string_view(failed.what()).find("transient_nonexcl_queues") == std::string_view::npos) throw;
