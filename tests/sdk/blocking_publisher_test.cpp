@@ -132,7 +132,7 @@ TEST_CASE("sends that wait behind one that left something undone come back unsen
     CHECK(fails->outcomes[2].result == MQB_UNSENT);
     for (auto* one : {behind.get(), last.get()}) {
         CHECK(one->wait() == sdk::status::retry);
-        CHECK(one->text() == "behind messages that were not sent");
+        CHECK(one->text() == "not sent because an earlier message must be retried first");
         for (const mqb_outcome& outcome : one->outcomes) CHECK(outcome.result == MQB_UNSENT);
     }
     CHECK(cancelled->wait() == sdk::status::cancelled);
@@ -140,7 +140,7 @@ TEST_CASE("sends that wait behind one that left something undone come back unsen
     // One that is started while the end of a failed one is being told may still count as behind it.
     const auto send_again = [&](const char* what) {
         auto call = r->send({testing::message_of(what)});
-        while (call->text() == "behind messages that were not sent") call = r->send({testing::message_of(what)});
+        while (call->text() == "not sent because an earlier message must be retried first") call = r->send({testing::message_of(what)});
         return call->wait();
     };
     for (const char* again : {"!", "c", "d"}) CHECK(send_again(again) == sdk::status::done);

@@ -78,7 +78,7 @@ TEST_CASE("an operation completed inside its start becomes the answer of the sta
     CHECK(call->wait() == sdk::status::end);
     CHECK(call->completions() == 0);
     CHECK(call->text() == "from inside");
-    CHECK(r.said("completed inside its own start") == 1);
+    CHECK(r.said("completed inside the call that started it") == 1);
 }
 
 TEST_CASE("an operation that is dropped ends the call as disconnected") {
@@ -118,13 +118,13 @@ TEST_CASE("a start that answers although it kept its operation stays pending") {
     CHECK(call->was_pending());
     rascal::kept.complete(sdk::status::end);
     CHECK(call->wait() == sdk::status::end);
-    CHECK(r.said("although its operation is still held") == 1);
+    CHECK(r.said("while its operation is still held") == 1);
 }
 
 TEST_CASE("pending without an operation is an error") {
     rascals r;
     CHECK(r.as(conduct::pending_without)->wait() == sdk::status::disconnected);
-    CHECK(r.said("pending without later()") == 1);
+    CHECK(r.said("pending without calling later()") == 1);
 }
 
 TEST_CASE("completing as pending is taken as retry") {
@@ -164,7 +164,7 @@ TEST_CASE("what the host does wrong with batches is named, and does not reach th
     int other = 0;
     using results = std::vector<std::int32_t>;
     CHECK(r.settle(&other, {0}) == results{MQB_SETTLE_GONE});
-    CHECK(r.blamed("settle of a batch that is not alive") == 1);
+    CHECK(r.blamed("settle of a batch that is unknown or already freed") == 1);
     CHECK(r.settle(call->raw().batch, {2}) == results{MQB_SETTLE_GONE});
     CHECK(r.blamed("an index that the batch does not have") == 1);
     CHECK(r.settle(call->raw().batch, {0}, MQB_REJECT) == results{MQB_SETTLE_GONE});
@@ -176,7 +176,7 @@ TEST_CASE("what the host does wrong with batches is named, and does not reach th
     CHECK(rascal::settles == 1);
     r.free_batch(*call);
     r.free_batch(*call);
-    CHECK(r.blamed("free_batch of a batch that is not alive") == 1);
+    CHECK(r.blamed("free_batch of a batch that is unknown or already freed") == 1);
 }
 
 TEST_CASE("an outcome beside the array is not written") {
@@ -185,5 +185,5 @@ TEST_CASE("an outcome beside the array is not written") {
     mqb_send raw{};
     raw.call.explain = [](mqb_call*, std::uint32_t, mqb_text) {};
     sdk::send_call(raw, owner).done(0);
-    CHECK(host.count_lines(MQB_LOG_ERROR, "outcome of message 0 of a send of 0") == 1);
+    CHECK(host.count_lines(MQB_LOG_ERROR, "an outcome was set for message 0 in a send of 0 messages") == 1);
 }

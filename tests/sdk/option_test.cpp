@@ -138,14 +138,14 @@ TEST_CASE("what is wrong is named with its place") {
     CHECK(why("{}") == "url: required");
     CHECK(why(R"({"url":null})") == "url: required");
     CHECK(why(R"({"url":""})") == "url: too short");
-    CHECK(why(R"({"url":1})") == "url: text was expected, not a number");
+    CHECK(why(R"({"url":1})") == "url: a string was expected, not a number");
     CHECK(why(R"({"url":"x","prot":1})") == "prot: unknown key");
     CHECK(why(R"({"url":"x","tls":{"ca":1}})") == "tls/ca: unknown key");
-    CHECK(why(R"({"url":"x","port":70000})") == "port: a whole number in range was expected");
-    CHECK(why(R"({"url":"x","port":1.5})") == "port: a whole number in range was expected");
-    CHECK(why(R"({"url":"x","offset":-3})") == "offset: less than -2");
-    CHECK(why(R"({"url":"x","compression":"lz4"})") == "compression: \"lz4\" is not one of its values");
-    CHECK(why(R"({"url":"x","brokers":["a",1]})") == "brokers/1: text was expected, not a number");
+    CHECK(why(R"({"url":"x","port":70000})") == "port: an integer within the allowed range was expected");
+    CHECK(why(R"({"url":"x","port":1.5})") == "port: an integer within the allowed range was expected");
+    CHECK(why(R"({"url":"x","offset":-3})") == "offset: must be at least -2");
+    CHECK(why(R"({"url":"x","compression":"lz4"})") == "compression: \"lz4\" is not an allowed value");
+    CHECK(why(R"({"url":"x","brokers":["a",1]})") == "brokers/1: a string was expected, not a number");
     CHECK(why(R"({"url":"x","weights":{"a/b":"c"}})") == "weights/a~1b: a number was expected");
     CHECK(why("[]") == "configuration: an object was expected, not an array");
     CHECK(why("{").find("configuration: ") == 0);
@@ -173,5 +173,5 @@ TEST_CASE("a path is a text, or the number of a template") {
     CHECK(numbered.path.empty());
     CHECK(numbered.path.tokens().number == 7u);
     CHECK_THROWS_WITH(sdk::parse_config<target>(R"({"path":""})"), "path: too short");
-    CHECK_THROWS_WITH(sdk::parse_config<target>(R"({"path":true})"), "path: text was expected, not a boolean");
+    CHECK_THROWS_WITH(sdk::parse_config<target>(R"({"path":true})"), "path: a string was expected, not a boolean");
 }

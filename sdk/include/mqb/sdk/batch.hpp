@@ -171,7 +171,7 @@ inline mqb_message& added_message::raw() const noexcept { return batch_->message
 inline void added_message::put_entry(int type, std::string_view key, std::string_view value) {
     const std::size_t size = 8 + key.size() + value.size();
     if (key.empty() || key.size() > UINT16_MAX || value.size() > MQB_META_MAX_SIZE)
-        throw std::length_error("a metadata key has 1 to 65535 bytes, a value at most 16 MiB");
+        throw std::length_error("a metadata key must have 1 to 65535 bytes, and a value at most 16 MiB");
     batch_->prepare(raw().metadata.size + size);
     mqb_buffer& block = raw().metadata;
     std::uint8_t* tail = batch_->slab_->bytes() + batch_->used_;

@@ -21,14 +21,14 @@ public:
     bool freed(const instance& owner, void* batch) {
         std::lock_guard lock(mutex_);
         if (settled_.erase(batch)) return true;
-        owner.host_misbehaves("free_batch of a batch that is not alive; ignored");
+        owner.host_misbehaves("free_batch of a batch that is unknown or already freed; ignored");
         return false;
     }
     // False: the plugin must not see this settle.
     bool may_settle(const instance& owner, const mqb_settle& call, std::uint32_t dispositions) {
         std::lock_guard lock(mutex_);
         const auto found = settled_.find(call.batch);
-        if (found == settled_.end()) return refuse(owner, call, "settle of a batch that is not alive");
+        if (found == settled_.end()) return refuse(owner, call, "settle of a batch that is unknown or already freed");
         for (std::uint32_t i = 0; i < call.entries.count; ++i) {
             const mqb_entry& entry = *mqb_entry_at(&call.entries, i);
             if (entry.index >= found->second.size()) return refuse(owner, call, "settle of an index that the batch does not have");
@@ -50,7 +50,7 @@ public:
 
 private:
     static bool refuse(const instance& owner, const mqb_settle& call, const char* what) {
-        owner.host_misbehaves(what, "; answered gone");
+        owner.host_misbehaves(what, "; reported as gone");
         for (std::uint32_t i = 0; i < call.outcomes.count; ++i) mqb_outcome_at(&call.outcomes, i)->result = MQB_SETTLE_GONE;
         return false;
     }

@@ -32,7 +32,7 @@ private:
         if (!self->keeps_order()) return this->answer(call, one.is_cancelled, MQB_DISCONNECTED, [&] { return self->send(call); });
         mqb_status with = MQB_CANCELLED;
         if (one.is_put_off && !one.is_cancelled && !call.flushes())
-            with = static_cast<mqb_status>(call.fail(status::retry, "behind messages that were not sent"));
+            with = static_cast<mqb_status>(call.fail(status::retry, "not sent because an earlier message must be retried first"));
         else if (!one.is_cancelled)
             with = start(call, MQB_DISCONNECTED, [&] { return self->send(call); });
         if (with == MQB_PENDING) return;

@@ -51,7 +51,7 @@ mqb_status start(Call& call, mqb_status if_thrown, Work&& work) noexcept {
     const mqb_status answer = at_the_edge(call.raw().call, if_thrown, std::forward<Work>(work));
     if (call.owner()->is_starting(&call.raw().call)) return call.owner()->end_start(answer);
     if (answer != MQB_PENDING) return note_end(call, static_cast<status>(answer)), answer;
-    call.owner()->misuse("a start answered pending without later()");
+    call.owner()->misuse("a call returned pending without calling later()");
     return if_thrown;
 }
 

@@ -118,7 +118,7 @@ struct consumer_edge : common_edge<T, consumer, mqb_consumer> {
         } else {
             batch* one = static_cast<batch*>(raw);
             if (checks_minimal && !batch_access::is_living(one))
-                return self.host_misbehaves("free_batch of a batch that is not alive; ignored");
+                return self.host_misbehaves("free_batch of a batch that is unknown or already freed; ignored");
             batch_access::free(one);
         }
     }

@@ -110,17 +110,17 @@ public:
     mqb_status end_start(mqb_status answer) noexcept {
         starting_.store(nullptr, std::memory_order_release);
         if (early_ != MQB_PENDING) return answer == MQB_PENDING ? early_ : answer;
-        if (answer != MQB_PENDING) misuse("a start answered ", answer, " although its operation is still held; taken as pending");
+        if (answer != MQB_PENDING) misuse("a call returned ", answer, " while its operation is still held; treated as pending");
         return MQB_PENDING;
     }
     // Ends an operation on whichever thread; inside its own start the start answers instead, inside a cancel it is put off.
     void finish(mqb_call* call, mqb_status answer, bool dropped) noexcept {
         if (answer == MQB_PENDING) {
-            misuse("an operation was completed with `pending`; taken as retry");
+            misuse("an operation was completed with `pending`; treated as retry");
             answer = MQB_RETRY;
         }
         if (starting_.load(std::memory_order_acquire) == call && pthread_equal(starter_.load(std::memory_order_relaxed), pthread_self())) {
-            if (checks_maximal && !dropped) misuse("an operation was completed inside its own start: return the status instead");
+            if (checks_maximal && !dropped) misuse("an operation was completed inside the call that started it; return the status instead");
             early_ = answer;
             return;
         }

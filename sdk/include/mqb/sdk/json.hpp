@@ -23,7 +23,7 @@ public:
 enum class json_kind : std::uint8_t { null, boolean, number, text, array, object };
 
 inline constexpr const char* name_of(json_kind kind) noexcept {
-    constexpr const char* names[] = {"null", "a boolean", "a number", "text", "an array", "an object"};
+    constexpr const char* names[] = {"null", "a boolean", "a number", "a string", "an array", "an object"};
     return names[static_cast<int>(kind)];
 }
 
@@ -80,13 +80,13 @@ namespace detail {
 class json_reader {
 public:
     json_reader(std::string_view text, json_limits limits) : text_(text), limits_(limits) {
-        if (text.size() > limits.bytes) fail("longer than the limit");
+        if (text.size() > limits.bytes) fail("the JSON exceeds the size limit");
     }
     json_value document() {
         json_value out;
         read(out, 0);
         skip();
-        if (at_ != text_.size()) fail("something follows the value");
+        if (at_ != text_.size()) fail("unexpected data after the value");
         return out;
     }
 
@@ -137,7 +137,7 @@ private:
             if (peek() != '"') fail("a key was expected");
             std::string key;
             read_text(key);
-            if (out.find(key)) fail("a key that is already there");
+            if (out.find(key)) fail("duplicate key");
             expect(':', "a colon was expected");
             out.members.push_back({std::move(key), {}});
             read(out.members.back().value, depth + 1);
@@ -181,10 +181,10 @@ private:
     void read_text(std::string& out) {
         ++at_;
         for (;;) {
-            if (at_ == text_.size()) fail("text without end");
+            if (at_ == text_.size()) fail("unterminated string");
             const unsigned char c = static_cast<unsigned char>(text_[at_]);
             if (c == '"') return void(++at_);
-            if (c < 0x20) fail("a control character in text");
+            if (c < 0x20) fail("unescaped control character in a string");
             if (c == '\\')
                 read_escape(out);
             else if (c < 0x80)
@@ -202,14 +202,14 @@ private:
             out += values[known];
             return;
         }
-        if (c != 'u') fail("an unknown escape");
+        if (c != 'u') fail("unknown escape sequence");
         ++at_;
         std::uint32_t code = four_hex();
-        if (code >= 0xdc00 && code < 0xe000) fail("half of a surrogate pair");
+        if (code >= 0xdc00 && code < 0xe000) fail("unpaired surrogate");
         if (code >= 0xd800 && code < 0xdc00) {
-            if (!word("\\u")) fail("half of a surrogate pair");
+            if (!word("\\u")) fail("unpaired surrogate");
             const std::uint32_t low = four_hex();
-            if (low < 0xdc00 || low >= 0xe000) fail("half of a surrogate pair");
+            if (low < 0xdc00 || low >= 0xe000) fail("unpaired surrogate");
             code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
         }
         put_utf8(out, code);

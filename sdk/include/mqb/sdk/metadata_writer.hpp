@@ -111,7 +111,9 @@ public:
     metadata_view view() const noexcept { return metadata_view(buffer()); }
 
 private:
-    static std::length_error rejected_key() { return std::length_error("a metadata key has 1 to 65535 bytes, a value at most 16 MiB"); }
+    static std::length_error rejected_key() {
+        return std::length_error("a metadata key must have 1 to 65535 bytes, and a value at most 16 MiB");
+    }
     std::vector<std::uint8_t> data_;
 };
 

@@ -17,7 +17,7 @@ class consumer_middleware : public consumer {
 public:
     using own_edge = void;
     explicit consumer_middleware(const context& made) : consumer(made), inner_(made.consumer_child("")) {
-        if (!inner_) throw bad_config("no inner consumer was lent");
+        if (!inner_) throw bad_config("the host provided no inner consumer");
         keeps_book = false;  // batches may be the inner side's
     }
     mqb_consumer* inner() const noexcept { return inner_; }
@@ -27,7 +27,7 @@ public:
         if (!inner_->table->settle) return;
         const auto never = [](mqb_call*, mqb_status) {};  // asked for by the table; the answer is no pending
         mqb_settle call{{sizeof(mqb_settle), 0, detail::next_operation(), never, detail::explain_nothing}, batch, entries, outcomes};
-        if (inner_->table->settle(inner_, &call) == MQB_PENDING) host_misbehaves("a settle of a lent consumer answered pending");
+        if (inner_->table->settle(inner_, &call) == MQB_PENDING) host_misbehaves("settle on a host-provided consumer returned pending");
     }
     void free_inner(void* batch) { inner_->table->free_batch(inner_, batch); }
 
@@ -39,7 +39,7 @@ class publisher_middleware : public publisher {
 public:
     using own_edge = void;
     explicit publisher_middleware(const context& made) : publisher(made), inner_(made.publisher_child("")) {
-        if (!inner_) throw bad_config("no inner publisher was lent");
+        if (!inner_) throw bad_config("the host provided no inner publisher");
     }
     mqb_publisher* inner() const noexcept { return inner_; }
 

@@ -63,7 +63,7 @@ requires(std::derived_from<T, publisher> && !has_own_edge<T>) struct edge_of<T> 
 template <class T, class Config>
 void promise_of(const Config& config, promises& to) {
     if constexpr (std::same_as<T, none>)
-        throw bad_config("this side is not offered");
+        throw bad_config("this direction (input or output) is not supported");
     else if constexpr (changes_promises<T, Config>)
         T::promise(config, to);
     else if constexpr (states_promises<T, Config>)
@@ -73,7 +73,7 @@ void promise_of(const Config& config, promises& to) {
 template <class T, class Config>
 void make_instance(mqb_create& raw, const Config& config) {
     if constexpr (std::same_as<T, none>) {
-        throw bad_config("this side is not offered");
+        throw bad_config("this direction (input or output) is not supported");
     } else {
         auto made = std::make_unique<typename edge_of<T>::made_type>(context(raw), config);
         made->table = &edge_of<T>::table;

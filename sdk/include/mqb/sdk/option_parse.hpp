@@ -34,8 +34,8 @@ void parse_object(Config& to, const json_value& from, const std::string& path);
 
 template <class Number>
 void check_range(Number number, const option_traits& traits, const std::string& path) {
-    if (traits.has_minimum && static_cast<double>(number) < traits.minimum) wrong(path, join("less than ", traits.minimum));
-    if (traits.has_maximum && static_cast<double>(number) > traits.maximum) wrong(path, join("more than ", traits.maximum));
+    if (traits.has_minimum && static_cast<double>(number) < traits.minimum) wrong(path, join("must be at least ", traits.minimum));
+    if (traits.has_maximum && static_cast<double>(number) > traits.maximum) wrong(path, join("must be at most ", traits.maximum));
 }
 
 template <class Member>
@@ -57,7 +57,7 @@ void parse_member(Member& to, const json_value& from, const option_traits& trait
         to = from;
     } else if constexpr (std::same_as<Member, template_field>) {
         to.number = from.as_integer<std::uint32_t>();
-        if (!to.number) wrong(path, "the host gives the number of a template here");
+        if (!to.number) wrong(path, "expected the number of a template compiled by the host");
     } else if constexpr (std::same_as<Member, path_template>) {
         to.clear();
         to.number = from.as_integer<std::uint32_t>();
@@ -86,15 +86,15 @@ void parse_member(Member& to, const json_value& from, const option_traits& trait
         if (!number && traits.is_size && from.is(json_kind::text))
             if (const auto size = size_of(from.text); size && *size <= std::uint64_t(std::numeric_limits<Member>::max()))
                 number = static_cast<Member>(*size);
-        if (!number) wrong(path, from.is(json_kind::number) ? "a whole number in range was expected" : "a number was expected");
+        if (!number) wrong(path, from.is(json_kind::number) ? "an integer within the allowed range was expected" : "a number was expected");
         check_range(to = *number, traits, path);
     } else {
-        if (!from.is(json_kind::text)) wrong_kind(path, "text", from);
+        if (!from.is(json_kind::text)) wrong_kind(path, "a string", from);
         if (traits.has_min_length && from.text.size() < traits.min_length) wrong(path, "too short");
         const option_traits::named_value* known = nullptr;
         for (std::size_t i = 0; i < traits.value_count; ++i)
             if (traits.values[i].name == from.text) known = &traits.values[i];
-        if (traits.value_count && !known) wrong(path, join("\"", from.text, "\" is not one of its values"));
+        if (traits.value_count && !known) wrong(path, join("\"", from.text, "\" is not an allowed value"));
         if constexpr (std::is_enum_v<Member>)
             to = static_cast<Member>(known ? known->value : 0);
         else

@@ -123,7 +123,7 @@ constexpr void write_type(schema_writer& out, const option_traits& traits) {
     } else if constexpr (std::integral<Member>) {
         out.put(R"("type":"integer")");
     } else {
-        static_assert(std::same_as<Member, std::string> || std::is_enum_v<Member>, "a member type that options cannot describe");
+        static_assert(std::same_as<Member, std::string> || std::is_enum_v<Member>, "this member type is not supported as an option");
         out.put(R"("type":"string")");
     }
 }

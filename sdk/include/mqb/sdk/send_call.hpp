@@ -51,7 +51,7 @@ public:
 private:
     bool check(std::uint32_t index) const noexcept {
         if (!checks_minimal || index < size()) return true;
-        owner()->misuse("outcome of message ", index, " of a send of ", size());
+        owner()->misuse("an outcome was set for message ", index, " in a send of ", size(), " messages");
         return false;
     }
     void set(std::uint32_t index, std::int32_t result, std::uint64_t number = 0) const noexcept {

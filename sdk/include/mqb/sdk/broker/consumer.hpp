@@ -67,7 +67,7 @@ protected:
     // For one that is refused after reply() has returned.
     void drop_reply(std::string_view why) {
         host().count("replies_dropped", 1);
-        if (!std::exchange(has_dropped_, true)) host().warn(join("a reply is dropped: ", why, "; others will only be counted"));
+        if (!std::exchange(has_dropped_, true)) host().warn(join("a reply was dropped: ", why, "; further ones are only counted"));
     }
 
 private:

@@ -18,8 +18,8 @@ inline std::string quoted(std::string_view name) {
 
 // For the check() of a configuration: only an output has a message to fill a template, and only an input reads several names.
 inline void check_name_field(std::string_view option, const name_field& field, std::uint32_t side) {
-    if (side == MQB_SIDE_CONSUMER && field.has_tokens()) throw bad_config(option, ": only an output takes a template");
-    if (side == MQB_SIDE_PUBLISHER && field.list.size() > 1) throw bad_config(option, ": an output takes one name");
+    if (side == MQB_SIDE_CONSUMER && field.has_tokens()) throw bad_config(option, ": templates are supported only on outputs");
+    if (side == MQB_SIDE_PUBLISHER && field.list.size() > 1) throw bad_config(option, ": an output takes one name, not a list");
 }
 
 // The value of one option for each message. Threads: one.

@@ -121,7 +121,7 @@ protected:
     // Hands the end of a call to `take(operation<Call>&)` on the thread.
     template <class Call, class Take>
     status hand_over(Call& call, Take take) {
-        if (!thread_.joinable()) return call.fail(status::disconnected, "it is not connected");
+        if (!thread_.joinable()) return call.fail(status::disconnected, "the endpoint is not connected");
         post([take, taken = std::make_shared<operation<Call>>(call.later())] { take(*taken); });
         return status::pending;
     }
@@ -184,7 +184,7 @@ private:
 
     std::atomic<std::uint32_t> cancels_{0};  // that the thread has not seen
     std::atomic<bool> is_stopping_{false};
-    std::optional<failure> closed_ = disconnected("it is not connected");
+    std::optional<failure> closed_ = disconnected("the endpoint is not connected");
     bool was_open_ = false;
     std::chrono::milliseconds wait_ = tick;
     timer alarm_;

@@ -32,7 +32,7 @@ inline std::vector<std::string> split_servers(std::string_view list) {
 inline std::vector<url> parse_servers(std::string_view list, std::span<const scheme> schemes) {
     std::vector<url> servers;
     for (const std::string& one : split_servers(list)) servers.emplace_back(one, schemes);
-    if (servers.empty()) throw bad_config("url: names no server");
+    if (servers.empty()) throw bad_config("url: at least one server is required");
     return servers;
 }
 

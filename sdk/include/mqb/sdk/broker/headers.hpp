@@ -24,7 +24,7 @@ public:
         if (std::exchange(has_told_, true)) return;
         std::string shown;
         append_as_utf8(name.substr(0, 80), shown);
-        host_.warn(join("the header \"", shown, "\" is left out: ", why, "; others will only be counted"));
+        host_.warn(join("the header \"", shown, "\" was dropped: ", why, "; further ones are only counted"));
     }
 
 private:
@@ -67,7 +67,7 @@ public:
     bool is_null(std::string_view payload) const noexcept { return is_tombstone && payload.empty(); }
     // Why no message can be made of it; empty: one can.
     std::string_view fault() const noexcept {
-        return is_too_large_ ? "it has more than 4080 headers, or 16 MiB of them" : std::string_view(fault_);
+        return is_too_large_ ? "the message has more than 4080 headers or more than 16 MiB of headers" : std::string_view(fault_);
     }
     void set_fault(std::string_view why) { fault_.clear(), append_as_utf8(why.substr(0, 4096), fault_); }
     // Copies. With a fault it is a broken record, which becomes a dead letter.
@@ -125,7 +125,7 @@ struct addressing {
 // Where the answer to it goes. Throws rejected.
 inline std::string reply_address(message_view question) {
     const auto to = question.metadata().get(keys::reply_to);
-    if (!to || to->value().empty()) throw rejected("its question has no reply_to");
+    if (!to || to->value().empty()) throw rejected("the request has no reply_to");
     return std::string(to->value());
 }
 

@@ -22,7 +22,7 @@ public:
     publisher(const context& made, const settings& with)
         : endpoint(made), asks_(with.request_reply), timeout_(with.request_timeout_ms), name_(unique_name()) {}
     ~publisher() override {
-        if (late_ + repeated_ > 0) host().warning("answers that were dropped: ", late_, " late, ", repeated_, " repeated");
+        if (late_ + repeated_ > 0) host().warning("responses dropped: ", late_, " late, ", repeated_, " duplicate");
     }
 
     static promises promise(const settings& with) {
@@ -71,7 +71,7 @@ protected:
     void answered(ticket number, const arrival& with, std::string_view payload) {
         open_send* const of = find(number);
         if (!of) return drop_answer(number);
-        if (!with.fault().empty()) return refused(number, join("its answer: ", with.fault()));
+        if (!with.fault().empty()) return refused(number, join("invalid response: ", with.fault()));
         const message_view question = (*of->call)[of->index(number)];
         metadata_block block;
         block.append_without(with.metadata(), [](std::string_view key) { return key == keys::correlation_id; });
@@ -149,7 +149,7 @@ private:
     }
     void complete_decided() {
         for (open_send& one : sends_) {
-            if (one.deadline && clock::now() >= *one.deadline) give_up(one, join("no answer within ", timeout_.count(), " ms"));
+            if (one.deadline && clock::now() >= *one.deadline) give_up(one, join("no response within ", timeout_.count(), " ms"));
             if (one.undecided == 0) one.call.complete(status::done);
         }
         std::erase_if(sends_, [](const open_send& one) { return !one.call; });
@@ -167,7 +167,8 @@ private:
         const bool is_late = given_up_.erase(number) != 0;
         host().count(is_late ? "answers_late" : "answers_repeated", 1);
         if ((is_late ? late_ : repeated_)++ == 0)
-            host().warn(join("an answer came ", is_late ? "too late" : "a second time", " and is dropped; others will only be counted"));
+            host().warn(join("dropped a ", is_late ? "response that arrived after request_timeout_ms" : "duplicate response",
+                             "; further ones are only counted"));
     }
     void abandon(std::uint64_t id) final {
         const auto found = std::ranges::find(sends_, id, [](const open_send& one) { return one.call.id(); });

@@ -89,7 +89,7 @@ struct settings {
 
     // For the check() of a configuration. Throws bad_config.
     void check_shared() const {
-        if (tls.cert_file.has_value() != tls.key_file.has_value()) throw bad_config("tls: cert_file and key_file go together");
+        if (tls.cert_file.has_value() != tls.key_file.has_value()) throw bad_config("tls: cert_file and key_file must be set together");
     }
     // Before connecting, since client libraries do not say which file they miss. Throws bad_config.
     void check_files() const {
@@ -99,9 +99,10 @@ struct settings {
     }
     // For constructors. exposes_secret: a password or token goes to `server` without TLS.
     void warn_of_risks(host_ref host, std::string_view server, bool exposes_secret) const {
-        if (tls.accept_invalid_certs) host.warning("tls.accept_invalid_certs: anybody may pass for ", server);
+        if (tls.accept_invalid_certs)
+            host.warning("tls.accept_invalid_certs disables certificate verification, so any server can impersonate ", server);
         const bool is_local = server.starts_with("localhost:") || server.starts_with("127.") || server.starts_with("[::1]");
-        if (exposes_secret && !is_local) host.warning("the credentials go to ", server, " without TLS");
+        if (exposes_secret && !is_local) host.warning("credentials are sent to ", server, " without TLS; set tls.required to encrypt them");
     }
 };
 

@@ -54,9 +54,10 @@ struct url {
         }
         const bool is_v6 = text.starts_with('[');
         if (const auto digits = cut(text, text.find(':', is_v6 ? text.find(']') : 0))) port = number_in<std::uint16_t>(*digits).value_or(0);
-        if (port == 0) throw bad_config("url: the port is no number from 1 to 65535; in a password, / and ? are written %2F and %3F");
+        if (port == 0) throw bad_config("url: the port must be a number from 1 to 65535; in a password, write / and ? as %2F and %3F");
         host = is_v6 && text.ends_with(']') ? text.substr(1, text.size() - 2) : text;
-        if (host.empty()) throw bad_config("url: names no host, as in ", schemes[0].name, "://localhost:", schemes[0].port);
+        if (host.empty())
+            throw bad_config("url: the host is missing; for example, use ", schemes[0].name, "://localhost:", schemes[0].port);
     }
     // host:port, for people and for clients.
     std::string address() const { return host.find(':') == host.npos ? join(host, ':', port) : join('[', host, "]:", port); }
@@ -73,7 +74,7 @@ private:
         if (found == schemes.end()) {
             std::string all;
             for (const scheme& one : schemes) all += join(' ', one.name, "://");
-            throw bad_config("url: has to begin with one of", all);
+            throw bad_config("url: must begin with one of", all);
         }
         if (end != text.npos) text.remove_prefix(end + 3);
         port = found->port, has_tls = found->has_tls;

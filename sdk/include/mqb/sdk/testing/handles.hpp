@@ -22,7 +22,7 @@ inline void* make(const mqb_factory& factory, std::uint32_t side, std::string_vi
     raw.route = raw.path = raw.instance = text_of("test");
     raw.children = children;
     const mqb_status answer = factory.create(&raw);
-    if (answer != MQB_OK) throw std::runtime_error(join("create answered ", answer, ": ", call.text()));
+    if (answer != MQB_OK) throw std::runtime_error(join("create returned ", answer, ": ", call.text()));
     return raw.made;
 }
 
@@ -35,7 +35,7 @@ inline mqb_promises promises_of(const mqb_factory& factory, std::uint32_t side, 
     call.raw().side = side;
     call.raw().promises = &answer;
     const mqb_status with_status = factory.promises(&call.raw());
-    if (with_status != MQB_OK) throw std::runtime_error(join("promises answered ", with_status, ": ", call.text()));
+    if (with_status != MQB_OK) throw std::runtime_error(join("promises returned ", with_status, ": ", call.text()));
     return answer;
 }
 
