@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks that the pages for plugin authors quote truly.
 
-In docs/abi.md a block quote is a sentence of a header: "> `consumer.h` `free_batch`: words […] words". The words stand in that header,
+In the ABI pages a block quote is a sentence of a header: "> `consumer.h` `free_batch`: words […] words". The words stand in that header,
 in that order, and so does the name. In all pages a fenced block of code comes from a file that is built, named by a comment in front of
 it, "<!-- from tests/c-plugin/tiny.c -->"; a line "…" leaves lines out. Relative links lead somewhere.
 
@@ -11,7 +11,8 @@ import re
 import sys
 import textwrap
 
-PAGES = ["README.md", "docs/abi.md", "docs/writing-a-plugin.md", "docs/architecture.md", "docs/handlers.md", "plugins/memory/README.md"]
+ABI_PAGES = ["docs/abi.md", "docs/abi-recipes.md"]
+PAGES = ["README.md", *ABI_PAGES, "docs/writing-a-plugin.md", "docs/architecture.md", "docs/handlers.md", "plugins/memory/README.md"]
 CODE = {"c", "cpp", "cmake", "json", "yaml"}
 
 root = pathlib.Path(sys.argv[1])
@@ -87,10 +88,13 @@ for page in PAGES + sorted(str(p.relative_to(root)) for p in (root / "docs" / "d
         faults.append(f"{page} is missing")
         continue
     text = (root / page).read_text()
-    if page == "docs/abi.md":
+    if page in ABI_PAGES:
         check_quotes(page, text)
     check_snippets(page, text)
     check_links(page, text)
+
+# The route on this page is checked by an end-to-end test.
+check_links("docs/security.md", (root / "docs" / "security.md").read_text())
 
 print(", ".join(f"{n} {what}" for what, n in counts.items()))
 print("\n".join(faults))
