@@ -1,4 +1,4 @@
-# Two routes of one process, joined by a channel.
+# Two routes in one process, connected by a channel.
 orders:
   exit_on_empty: true
   input: { file: { path: orders.csv, format: csv } }

@@ -1,4 +1,4 @@
-# The other one. It listens, and ends here when its writer has gone.
+# The reading process. It listens on the socket, and exits when the writer disconnects.
 import:
   exit_on_empty: true
   input: { memory: { topic: "unix://${SCRATCH}/orders.sock", ack: true } }

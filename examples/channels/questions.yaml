@@ -1,4 +1,4 @@
-# Each order is a question to another route; its answers are written in the order of the orders.
+# Each order is sent as a request to another route. The responses are written in request order.
 orders:
   exit_on_empty: true
   input: { file: { path: orders.csv, format: csv } }

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# From route to route: through a channel, as questions and answers, to all subscribers of a name, and through a socket to another process.
-#   examples/channels/run.sh [mqbridge | BUILD_FOLDER]    unset: build/release
+# Connects routes through a channel, by request and reply, by publish and subscribe, and through a socket between processes.
+#   examples/channels/run.sh [mqbridge | BUILD_DIR]    the default is build/release
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 program=${1-$here/../../build/release}
 [[ ! -d $program ]] || program=$program/bin/mqbridge
-[[ -x $program ]] || { echo "channels: $program is not there: build first, with ./dev build" >&2 && exit 1; }
+[[ -x $program ]] || { echo "channels: $program was not found; run ./dev build first" >&2 && exit 1; }
 program=$(realpath "$program")
 
 SCRATCH=$(mktemp -d)
@@ -17,11 +17,11 @@ cd "$SCRATCH"
 echo "== one process: mqbridge run channel.yaml"
 "$program" run channel.yaml --state-dir state
 cat bills.jsonl
-echo "== questions and answers: mqbridge run questions.yaml"
+echo "== request and reply: mqbridge run questions.yaml"
 "$program" run questions.yaml --state-dir state
 head -n 2 answers.jsonl
 [[ $(wc -l <answers.jsonl) -eq $(wc -l <bills.jsonl) ]]
-echo "== all subscribers: mqbridge run subscribers.yaml"
+echo "== publish and subscribe: mqbridge run subscribers.yaml"
 "$program" run subscribers.yaml --state-dir state
 cmp billed.jsonl bills.jsonl
 cmp shipped.jsonl bills.jsonl

@@ -1,4 +1,4 @@
-# Every subscriber gets everything.
+# Every subscriber receives every message.
 orders:
   exit_on_empty: true
   input: { file: { path: orders.csv, format: csv } }

@@ -1,4 +1,4 @@
-# The one process: rows of a file become chunks of a spool. It goes on where it was, whatever happened to it.
+# The producer writes each line of a file to the spool. After a crash, it resumes at its saved position.
 export:
   exit_on_empty: true
   input: { file: { path: customers.jsonl, format: raw, mode: group_subscribe, group_id: export } }

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# A durable hand-over between two processes: both are killed while they work, started again, and nothing is missing.
-#   examples/hand-over/run.sh [mqbridge | BUILD_FOLDER]    unset: build/release
+# Passes messages between two processes through a spool. Both are killed and restarted, and no message is lost.
+#   examples/hand-over/run.sh [mqbridge | BUILD_DIR]    the default is build/release
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 program=${1-$here/../../build/release}
 [[ ! -d $program ]] || program=$program/bin/mqbridge
-[[ -x $program ]] || { echo "hand-over: $program is not there: build first, with ./dev build" >&2 && exit 1; }
+[[ -x $program ]] || { echo "hand-over: $program was not found; run ./dev build first" >&2 && exit 1; }
 program=$(realpath "$program")
 
 scratch=$(mktemp -d)

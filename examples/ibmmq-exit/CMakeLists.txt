@@ -1,4 +1,4 @@
-# A plugin with user exits for the endpoint ibmmq. Builds alone too, against an installation.
+# A plugin with user exits for the ibmmq endpoint. It also builds on its own against an installed SDK.
 if(NOT TARGET mqb::sdk)
     cmake_minimum_required(VERSION 3.25)
     project(mqb_transaction_code LANGUAGES C)

@@ -1,8 +1,8 @@
-/* User exits for programs that share a queue: each message begins with a transaction code of eight characters, which is its CorrelId too.
+/* User exits for programs that share a queue: each message begins with an eight-character transaction code, which is also its CorrelId.
  *
  *   ibmmq: {…, exit: transaction_code, exit_data: ORDERS01}
  *
- * An output adds the code. An input gets only the messages of its code, and takes it off. */
+ * An output adds the code. An input receives only the messages with its code, and removes the code. */
 #include <mqb/ibmmq/exits.h>
 #include <mqb/plugin.h>
 
@@ -13,13 +13,13 @@ enum { code_size = 8 };
 
 typedef struct transaction {
     char code[code_size];
-    char *body; /* of the last put */
+    char *body; /* the body of the last put */
 } transaction;
 
 static const char *create(const char *data, void **self) {
-    if (strlen(data) != code_size) return "exit_data is a code of eight characters";
+    if (strlen(data) != code_size) return "exit_data must be a code of eight characters";
     transaction *made = calloc(1, sizeof *made);
-    if (!made) return "no memory";
+    if (!made) return "out of memory";
     memcpy(made->code, data, code_size);
     *self = made;
     return NULL;
@@ -39,7 +39,7 @@ static const char *before_put(void *self, MQMD *descriptor, MQPMO *options, mqb_
     transaction *of = self;
     if (body->size == 0) return "a transaction needs data";
     char *longer = realloc(of->body, code_size + body->size);
-    if (!longer) return "no memory";
+    if (!longer) return "out of memory";
     memcpy(longer, of->code, code_size);
     memcpy(longer + code_size, body->data, body->size);
     body->data = of->body = longer;
@@ -56,7 +56,7 @@ static void before_get(void *self, MQMD *descriptor, MQGMO *options) {
 
 static const char *after_get(void *self, MQMD *descriptor, const MQGMO *options, mqb_ibmmq_body *body) {
     (void)options;
-    if (body->size < code_size || memcmp(body->data, ((transaction *)self)->code, code_size) != 0) return "it does not begin with its code";
+    if (body->size < code_size || memcmp(body->data, ((transaction *)self)->code, code_size) != 0) return "the message does not begin with its code";
     body->data += code_size;
     body->size -= code_size;
     memset(descriptor->CorrelId, 0, sizeof descriptor->CorrelId);

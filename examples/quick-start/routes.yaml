@@ -1,7 +1,6 @@
-# A CSV file in, JSON lines out: one message for each row, one object for each message, whose id and total are numbers. A row that is
-# too long for the output is a dead letter.
+# Converts each CSV row to a JSON object whose id and total are numbers. One row exceeds max_message_bytes and becomes a dead letter.
 orders:
-  description: rows of a CSV file become JSON lines
+  description: Converts a CSV file to JSON Lines
   exit_on_empty: true
   input:
     file: { path: orders.csv, format: csv }

@@ -1,5 +1,5 @@
 tests:
-  - name: a jump is an alert, and the same value of another sensor is none
+  - name: a spike raises an alert, but the same value from another sensor does not
     input:
       - payload: {sensor: fridge, celsius: 4.0}
       - payload: {sensor: fridge, celsius: 4.2}

@@ -2,7 +2,7 @@ routes:
   readings:
     input:
       file: {path: readings.jsonl, format: raw, mode: group_subscribe, group_id: alerts}
-      middlewares:                # from the bottom up
+      middlewares:                # run from the last entry to the first
         - filter: usual.count >= 4 and abs(celsius - usual.mean) > 4 * usual.spread
         - aggregate:
             store: statistics

@@ -1,5 +1,5 @@
 tests:
-  - name: a customer is asked for once, and an unknown one takes the other way
+  - name: a known customer is looked up once, and an unknown one goes to the default output
     input:
       - payload: {id: 1, customer_id: ada}
       - {payload: {id: 2, customer_id: ada}, at_ms: 59000}

@@ -1,5 +1,5 @@
 tests:
-  - name: good rows are typed, cancelled ones left out, bad ones kept
+  - name: valid rows are typed, cancelled ones filtered and invalid ones dead-lettered
     input:
       - payload: {id: "1", customer: Ada, total: "19.90", status: paid}
       - payload: {id: "2", customer: Bo, total: "5", status: cancelled}

@@ -2,7 +2,7 @@ routes:
   orders:
     input:
       file: {path: orders.csv, format: csv}
-      middlewares:                # from the bottom up
+      middlewares:                # run from the last entry to the first
         - transform:
             mapping: {id: id, customer.name: customer, total: total}
             schema:
@@ -14,4 +14,4 @@ routes:
       file: {path: orders.jsonl, format: raw}
     dead_letters:
       endpoint: {file: {path: rejected.jsonl, format: json}}
-      stop_after: 100             # so many in a row: the file has another form, and somebody has to look
+      stop_after: 100             # this many consecutive failures suggest that the file format has changed

@@ -8,7 +8,7 @@ tests:
         output.fanout[0]: *order
         output.fanout[1]: *order
         output.fanout[2]: *order
-  - name: an index that does not answer is given up
+  - name: an order goes to the dlq when the index does not respond
     input: *order
     mocks:
       output.fanout[1]: [delay_ms: 60000]

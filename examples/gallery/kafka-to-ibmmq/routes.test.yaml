@@ -9,10 +9,10 @@ tests:
         output.request.to: *transfer
         output.request.forward_to: [payload: BOOKED]
       settled: [delivered]
-  - name: a transfer without an answer is a dead letter
+  - name: a transfer without a reply is a dead letter
     input: *transfer
     mocks:
-      output.request.to: [{fail: retryable, error: no answer, delay_ms: 30000}]
+      output.request.to: [{fail: retryable, error: no reply, delay_ms: 30000}]
     expect:
       sent: {output.request.forward_to: []}
-      dead_letters: [{payload: TRANSFER 100.00, error: no answer, at_ms: 30000}]
+      dead_letters: [{payload: TRANSFER 100.00, error: no reply, at_ms: 30000}]

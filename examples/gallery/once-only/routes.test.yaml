@@ -1,5 +1,5 @@
 tests:
-  - name: an event is known for a week
+  - name: an event is remembered for a week
     until_ms: 700000000
     input:
       - payload: &event {source: shop, id: 1}
@@ -8,7 +8,7 @@ tests:
       - {payload: *event, at_ms: 604800000}
     expect:
       settled: [delivered, delivered, duplicate, delivered]
-  - name: a second try is no duplicate
+  - name: a retry is not a duplicate
     input: [payload: *event]
     mocks:
       output: [{fail: retryable, times: 2}]

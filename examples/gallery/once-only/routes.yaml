@@ -4,7 +4,7 @@ routes:
       file: {path: events.jsonl, format: raw}
       middlewares:
         - deduplication:
-            store: seen           # a folder
+            store: seen           # a directory
             key: "${payload:source}/${payload:id}"
             ttl_seconds: 604800   # a week
     output:

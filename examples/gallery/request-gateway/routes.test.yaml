@@ -1,5 +1,5 @@
 tests:
-  - name: the second call gets the answer of the first one
+  - name: a repeated request gets the stored response
     input:
       - payload: {payment_id: p1, amount: 20}
       - {payload: {payment_id: p1, amount: 20}, at_ms: 30000}
@@ -8,7 +8,7 @@ tests:
     expect:
       sent: {output: [payload_has: {payment_id: p1}]}
       replies: [*receipt, *receipt]
-  - name: a call that has failed may be made again
+  - name: a failed request can be repeated
     input:
       - payload: {payment_id: p1}
       - {payload: {payment_id: p1}, at_ms: 30000}

@@ -7,4 +7,4 @@ routes:
     output:
       amqp: {url: "${AMQP_URL:-amqp://localhost:5672}", queue: charges, request_reply: true, request_timeout_ms: 5000}
     required_delivery: at_most_once   # core NATS stores nothing; callers retry
-    max_deliveries: 1             # whether to ask again is for the caller to say
+    max_deliveries: 1                 # the caller decides whether to retry
