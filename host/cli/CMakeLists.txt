@@ -19,6 +19,7 @@ add_library(mqb_host STATIC
     commands/check_report.cpp
     commands/completion.cpp
     commands/copy.cpp
+    commands/copy_files.cpp
     commands/copy_meter.cpp
     commands/copy_plan.cpp
     commands/copy_progress.cpp

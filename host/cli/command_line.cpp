@@ -37,47 +37,53 @@ struct words {
 };
 
 void add_run(CLI::App& app, run_options& into) {
-    CLI::App& command = add_command(app, "run", "Run the routes of route files", "mqbridge run orders.yaml --drain --summary ledger.json");
-    command.add_option("files", into.files, "Route files, YAML or JSON")->required()->type_name("FILE");
+    CLI::App& command =
+        add_command(app, "run", "Run the routes in one or more route files", "mqbridge run orders.yaml --drain --summary summary.json");
+    command.add_option("files", into.files, "Route files in YAML or JSON")->required()->type_name("FILE");
     add_plugin_options(command, into.plugins);
-    command.add_flag("--drain", into.drain, "End each route at the end of its input");
-    command.add_option("--summary", into.summary, "Write the ledger of each route as JSON; -: to standard output")->type_name("FILE");
-    command.add_flag("--strict", into.strict, "Exit code 3 where something was dead-lettered");
-    command.add_option("--state-dir", into.state_dir, "Where dead letters and the like are kept; the default is in the manual")
+    command.add_flag("--drain", into.drain, "Stop each route when its input has no more messages");
+    command.add_option("--summary", into.summary, "Write each route's final message counts as JSON to this file, or - for standard output")
+        ->type_name("FILE");
+    command.add_flag("--strict", into.strict, "Exit with code 3 if any message was dead-lettered");
+    command
+        .add_option("--state-dir", into.state_dir,
+                    "The directory for dead letters and endpoint state (default: state_dir in the route file, MQB_STATE_DIR, or a per-user "
+                    "directory)")
         ->type_name("DIR");
     add_log_options(command, into.log_level, into.log_format);
 }
 
 void add_check(CLI::App& app, check_options& into) {
     CLI::App& command =
-        add_command(app, "check", "Tell everything that is wrong in route files, and run nothing", "mqbridge check routes/ --connect");
-    command.add_option("files", into.files, "Route files, YAML or JSON, and folders of them")->required()->type_name("FILE");
+        add_command(app, "check", "Validate route files and show each route's delivery guarantee", "mqbridge check routes/ --connect");
+    command.add_option("files", into.files, "Route files in YAML or JSON, or directories of them")->required()->type_name("FILE");
     add_plugin_options(command, into.plugins);
-    command.add_flag("--json", into.json, "For scripts: findings, routes with their guarantees, connects");
-    command.add_flag("--connect", into.connect, "Connect to both ends of every enabled route, too; nothing is read or sent");
+    command.add_flag("--json", into.json, "Print the diagnostics, guarantees and connection results as JSON");
+    command.add_flag("--connect", into.connect, "Also connect to the endpoints of each enabled route, without reading or sending messages");
 }
 
 void add_plugins(CLI::App& app, plugins_options& into) {
-    CLI::App& command = add_command(app, "plugins", "List the plugins that are found and what they offer", "mqbridge plugins --verify");
+    CLI::App& command = add_command(app, "plugins", "List the installed plugins and their components", "mqbridge plugins --verify");
     add_plugin_options(command, into.plugins);
-    command.add_flag("--json", into.json, "For scripts");
-    command.add_flag("--verify", into.verify, "Open each; exit code 1 if one cannot be used");
+    command.add_flag("--json", into.json, "Print the list as JSON");
+    command.add_flag("--verify", into.verify, "Load each plugin, and exit with code 1 if one is unusable");
 }
 
 void add_describe(CLI::App& app, describe_options& into) {
-    CLI::App& command = add_command(app, "describe", "Show the fields of an endpoint or middleware", "mqbridge describe file");
-    command.add_option("name", into.name, "As in a route file")->required()->type_name("NAME");
+    CLI::App& command =
+        add_command(app, "describe", "Show the options of an endpoint, middleware, handler or store", "mqbridge describe file");
+    command.add_option("name", into.name, "The component's name, as written in a route file")->required()->type_name("NAME");
     add_plugin_options(command, into.plugins);
-    command.add_flag("--json", into.json, "The schema and the promises, for scripts");
+    command.add_flag("--json", into.json, "Print the JSON Schema and the capabilities as JSON");
 }
 
 void add_new(CLI::App& app, new_plugin_options& into) {
-    CLI::App& command = add_command(app, "new", "Begin something new", "mqbridge new plugin pulsar");
+    CLI::App& command = add_command(app, "new", "Create a route file or a plugin project", "mqbridge new plugin pulsar");
     command.require_subcommand(1);
     CLI::App& plugin =
-        add_command(command, "plugin", "Write the files of a plugin that builds and runs", "mqbridge new plugin pulsar ~/src/mqb-pulsar");
-    plugin.add_option("name", into.name, "As in a route file")->required()->type_name("NAME");
-    plugin.add_option("directory", into.directory, "A folder that is empty or not there yet; a folder NAME if unset")->type_name("DIR");
+        add_command(command, "plugin", "Create a plugin project that is ready to build", "mqbridge new plugin pulsar ~/src/mqb-pulsar");
+    plugin.add_option("name", into.name, "The name that route files will use for the endpoint")->required()->type_name("NAME");
+    plugin.add_option("directory", into.directory, "A new or empty directory for the project (default: NAME)")->type_name("DIR");
 }
 
 // The last one first, as the parser takes them. "-?…" and "-|…" are URIs of a standard stream, and no options.
@@ -96,25 +102,40 @@ int run_conformance(int count, char** arguments) {
     return conformance::command(count, arguments);
 #else
     (void)count, (void)arguments;
-    std::cerr << "conformance: the kit is not in this build\n";
+    std::cerr << "conformance: this build does not include the conformance suite\n";
     return exit_failed;
 #endif
 }
 
-// Accepts `mqbridge --plugin FILE COMMAND …` by moving such options behind the command's own arguments.
-void move_leading_plugin_options(int count, char** arguments) {
+// Accepts `mqbridge --plugin FILE COMMAND …` by moving the options that several commands share behind the command's own arguments.
+void move_leading_options(int count, char** arguments) {
+    constexpr std::string_view shared[] = {"--plugin", "--plugin-dir", "--state-dir", "--log-level", "--log-format"};
     int command = 1;
-    while (command + 2 < count &&
-           (arguments[command] == std::string_view{"--plugin"} || arguments[command] == std::string_view{"--plugin-dir"}))
-        command += 2;
-    if (command > 1)
+    while (command < count) {
+        const std::string_view word = arguments[command], name = word.substr(0, word.find('='));
+        if (std::ranges::count(shared, name) == 0) break;
+        command += name == word ? 2 : 1;
+    }
+    if (command < count)
         std::rotate(arguments + 1, arguments + command, std::find(arguments + command, arguments + count, std::string_view{"--"}));
+}
+
+// Accepts `help [COMMAND]`, `version` and `validate`, which other tools have, for `[COMMAND] --help`, `--version` and `check`.
+void replace_command_aliases(int count, char** arguments) {
+    static char help[] = "--help", version[] = "--version", check[] = "check";
+    if (count > 1 && arguments[1] == std::string_view{"help"}) {
+        arguments[1] = help;
+        std::rotate(arguments + 1, arguments + 2, arguments + count);
+    }
+    if (count > 1 && arguments[1] == std::string_view{"version"}) arguments[1] = version;
+    if (count > 1 && arguments[1] == std::string_view{"validate"}) arguments[1] = check;
 }
 
 }  // namespace
 
 int run_command_line(int count, char** arguments) {
-    move_leading_plugin_options(count, arguments);
+    move_leading_options(count, arguments);
+    replace_command_aliases(count, arguments);
     const std::string_view first = count > 1 ? arguments[1] : "";
     if (first == loading::describe_argument) {
         if (count != 3) return exit_bad_input;
@@ -124,8 +145,8 @@ int run_command_line(int count, char** arguments) {
 
     CLI::App app{"Moves messages between messaging systems, databases, files and processes.", "mqbridge"};
     app.footer(
-        "Example:\n  mqbridge run routes.yaml\nExit codes: 0 done; 1 failed or left something unsettled; 2 bad configuration or command "
-        "line; 3 something was dead-lettered, with --strict.");
+        "Example:\n  mqbridge run routes.yaml\nExit codes: 0 success; 1 failure or unsettled messages; 2 invalid configuration or command "
+        "line; 3 messages were dead-lettered (only with --strict).");
     app.set_version_flag("--version", fmt::format("mqbridge {} (plugin ABI {})", MQB_VERSION, MQB_ABI_DRAFT));
     app.require_subcommand(1);
     words to;
@@ -135,7 +156,7 @@ int run_command_line(int count, char** arguments) {
     add_describe(app, to.describe);
     add_state_commands(app, to.state);
     add_new(app, to.plugin);
-    add_command(app, "conformance", "Run the conformance kit on a plugin", "mqbridge conformance ./libmqb_pulsar.so");
+    add_command(app, "conformance", "Run the conformance suite against a plugin", "mqbridge conformance ./libmqb_pulsar.so");
     command_actions actions{{app.get_subcommand("run"), [&] { return run(to.run); }},
                             {app.get_subcommand("check"), [&] { return check(to.check); }},
                             {app.get_subcommand("plugins"), [&] { return list_plugins(to.plugins); }},

@@ -9,13 +9,16 @@ CLI::App& add_command(CLI::App& to, const std::string& name, const std::string& 
 }
 
 void add_plugin_options(CLI::App& command, plugin_options& into) {
-    command.add_option("--plugin-dir", into.dirs, "Look for plugins here first; several: again, or with colons between")
+    command.add_option("--plugin-dir", into.dirs, "Search this directory for plugins first (repeatable, or separated by colons)")
         ->type_name("DIR")
         ->delimiter(':')
         ->check(CLI::ExistingDirectory)
         ->take_all()
         ->allow_extra_args(false);  // what stands behind its value is a route file
-    command.add_option("--plugin", into.files, "Use this plugin library")->type_name("FILE")->take_all()->allow_extra_args(false);
+    command.add_option("--plugin", into.files, "Load this plugin library (repeatable)")
+        ->type_name("FILE")
+        ->take_all()
+        ->allow_extra_args(false);
 }
 
 void add_limit_option(CLI::App& command, std::uint64_t& into, const std::string& text, const std::string& type) {
@@ -23,12 +26,10 @@ void add_limit_option(CLI::App& command, std::uint64_t& into, const std::string&
 }
 
 void add_log_options(CLI::App& command, std::string& level, std::string& format) {
-    command.add_option("--log-level", level, "The least that is logged")
+    command.add_option("--log-level", level, "The minimum level to log")
         ->type_name("LEVEL")
         ->check(CLI::IsMember({"debug", "info", "warning", "error"}));
-    command.add_option("--log-format", format, "Lines for people, or one JSON object a line")
-        ->type_name("FORMAT")
-        ->check(CLI::IsMember({"human", "json"}));
+    command.add_option("--log-format", format, "The format of log lines")->type_name("FORMAT")->check(CLI::IsMember({"human", "json"}));
 }
 
 }  // namespace mqb::host

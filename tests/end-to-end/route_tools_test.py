@@ -38,7 +38,7 @@ class Test(bridge.Case):
         lines = ["r.test.yaml:7:39: sent.output[0].payload.a[1]", '  - "2"', "  + 2", "r.test.yaml:7:31: sent.output[0].payload.b", "  - (nothing)", "  + 3",
                  "r.test.yaml:7:57: sent.output[0].metadata.k", "  - w", "  + v", "r.test.yaml:7:64: sent.output[0].at_ms", "  - 1", "  + 0",
                  "r.test.yaml:7:12: sent.output[1]", "  - (nothing)", "  + \\x01", "r.test.yaml:8:15: replies[0]", '  - {"payload":"r"}', "  + (nothing)",
-                 "r.test.yaml:7:5: dead_letters[0]", "  - (nothing)", '  + (why) {"no":1}', "r.test.yaml:5:66: mocks.output: this answer was never given"]
+                 "r.test.yaml:7:5: dead_letters[0]", "  - (nothing)", '  + (why) {"no":1}', "r.test.yaml:5:66: mocks.output: this mock response was never used"]
         self.maxDiff = None
         self.assertEqual((done.returncode, done.stdout.splitlines()),
                          (1, ["pass  r: good", "FAIL  r: bad <1>", *("      " + line for line in lines), "1 passed, 1 failed"]))
@@ -48,11 +48,11 @@ class Test(bridge.Case):
         self.assertEqual([self.bridge("test", name, "--only", only).returncode for name, only in (("r.test.yaml", "good"), (".", "good"), (".", "x"))], [0, 0, 2])
 
     def test_unknown_fields_and_what_can_never_happen_are_errors(self):
-        for more, text in (({"expekt": 1}, 'expekt: unknown key (did you mean "expect"?)'), ({"route": "s"}, "route: there is no such route"),
-                           ({"expect": {}}, "expect: is empty"), ({"expect": {"sent": {"outptu": []}}}, 'no such mocked output (did you mean "output"?)'),
-                           ({"expect": {"settled": []}}, "needs one word for each message of the input: 1"),
+        for more, text in (({"expekt": 1}, 'expekt: unknown key (did you mean "expect"?)'), ({"route": "s"}, "route: unknown route"),
+                           ({"expect": {}}, "expect: is empty"), ({"expect": {"sent": {"outptu": []}}}, 'unknown mocked output (did you mean "output"?)'),
+                           ({"expect": {"settled": []}}, "needs one entry per input message; expected 1"),
                            ({"expect": {"replies": [{"at_ms": 9}]}, "until_ms": 8}, "replies[0].at_ms: is never reached"),
-                           ({"mocks": {"output": [{}, {}]}}, "output[1]: is never reached"), ({"mocks": {"output": [{"when": "a >"}]}}, "when: the expression ends"),
+                           ({"mocks": {"output": [{}, {}]}}, "output[1]: is never reached"), ({"mocks": {"output": [{"when": "a >"}]}}, "when: expected a value, but the expression ends"),
                            ({"input": [{"metadata": {"": "x"}}]}, "input[0].metadata: ")):
             with self.subTest(text):
                 done = self.tried(json.dumps({"tests": [{"name": "t", "input": [{}], "expect": {"settled": ["delivered"]}} | more]}))
@@ -87,7 +87,7 @@ class Outlines(bridge.Case):
         route = json.loads(self.said("explain", "--json"))["routes"]["r"]
         self.assertEqual([one["type"] for one in route["way"]], ["dir_spool", "filter", "deduplication", "dlq", "retry", "switch"])
         self.assertEqual((route["delivery"], route["max_bytes"], route["max_being_sent"]), ("at least once", (64 + 8) << 20, 80))
-        self.assertRegex(self.said("explain"), r"(?s)2\. filter a > 1 .* - failed: file failed .*72 MiB together.*nothing is lost.*deduplication\.store: is empty")
+        self.assertRegex(self.said("explain"), r"(?s)2\. filter a > 1 .* - failed: file failed .*72 MiB in total.*no messages are lost.*deduplication\.store: its contents are lost")
 
     def test_the_three_forms_of_graph_have_the_same_boxes_and_arrows(self):
         self.said("graph", "--output", "r.svg")

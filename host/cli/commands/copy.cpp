@@ -6,6 +6,7 @@
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/terminal.hpp"
 
+#include <fmt/core.h>
 #include <boost/asio/steady_timer.hpp>
 
 #include <unistd.h>
@@ -82,19 +83,21 @@ config::known_types with_meter(const config::known_types& from, const std::strin
     return out;
 }
 
-int run_copy(std::vector<config::planned_route> plan, const config::known_types& known, const copy_options& options, const scrubber& clean,
-             const host_state* kept) {
-    const core::route_definition& route = plan.front().definition;
+int run_copy(planned_copy& plan, const copy_options& options, const scrubber& clean, const host_state* kept) {
+    const core::route_definition& route = plan.routes.front().definition;
     const bool is_data_on_output = is_to_standard_output(route.output);
     copy_meter meter;
     meter.limit = options.limit;
-    const config::known_types types = with_meter(known, route.input.type, meter);
+    const config::known_types types = with_meter(plan.types, route.input.type, meter);
     line_logger lines{STDERR_FILENO, log_level_of(options.log_level, "warning"), log_format_of(options.log_format, "")};
     lines.set_scrubber(clean);
     progress_line progress{STDERR_FILENO, !options.quiet && !is_data_on_output && is_terminal(STDERR_FILENO), lines};
     const auto watch = [&](supervisor& all) { return std::make_shared<copy_watch>(all, meter, progress, options.wait); };
-    return run_plan(std::move(plan), {types, progress, kept, watch}, [&](const std::vector<route_report>& routes) {
+    return run_plan(std::move(plan.routes), {types, progress, kept, watch}, [&](const std::vector<route_report>& routes) {
         progress.clear();
+        if (const std::uint64_t skipped = routes.front().snapshot.totals.dead_lettered; plan.skips_failures && skipped != 0)
+            lines.write(core::log_level::warning, "copy", "",
+                        fmt::format("records not copied: {}; use --state-dir DIR to keep such records as dead letters", skipped));
         const int code = tell_end(routes, {options.summary, options.strict}, clean, lines);
         (is_data_on_output || options.summary == "-" ? std::cerr : std::cout) << result_text(routes.front().snapshot) << std::flush;
         return code;
@@ -109,7 +112,7 @@ int refuse(const std::string& text, int code = exit_bad_input) {
 }  // namespace
 
 int copy(const copy_options& options) {
-    loaded_routes loaded = plan_copy(options);
+    planned_copy loaded = plan_copy(options);
     if (!tell_findings(loaded) || loaded.routes.empty()) return exit_bad_input;
     config::planned_route& route = loaded.routes.front();
     const scrubber clean{loaded.secrets};
@@ -117,11 +120,10 @@ int copy(const copy_options& options) {
     if (options.summary == "-" && is_to_standard_output(route.definition.output))
         return refuse("--summary - and the target both write to standard output");
     if (const auto why = why_no_summary(options.summary)) return refuse(*why);
-    route.definition.drain = options.drain;
-    if (options.state_dir.empty()) return run_copy(std::move(loaded.routes), loaded.types, options, clean, nullptr);
+    if (options.state_dir.empty()) return run_copy(loaded, options, clean, nullptr);
     const auto kept = open_host_state(options.state_dir, clean);
     if (!kept) return refuse(clean.clean(kept.error().text));
-    return run_copy(std::move(loaded.routes), loaded.types, options, clean, &*kept);
+    return run_copy(loaded, options, clean, &*kept);
 }
 
 }  // namespace mqb::host

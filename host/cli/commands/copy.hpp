@@ -17,6 +17,7 @@ struct copy_options {
     std::optional<std::string> filter;
     std::uint64_t limit = 0;  // messages; 0: no limit
     bool drain = false;
+    bool append = false;                       // a plain target path may already have content
     std::optional<double> wait;                // seconds; nothing came for so long: the end
     std::optional<std::uint32_t> concurrency;  // none: as in a route file
     std::optional<std::uint32_t> batch_size;

@@ -1,6 +1,8 @@
 #include "host/cli/commands/copy_plan.hpp"
 
+#include "host/cli/commands/copy_files.hpp"
 #include "host/cli/uri/uri_reader.hpp"
+#include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/variables.hpp"
@@ -38,7 +40,7 @@ core::result<std::shared_ptr<const config::schema>> schema_of(const std::string&
                                     is_middleware ? &types.broken_middlewares : &types.broken_endpoints})
             if (const auto why = reasons->find(type); why != reasons->end())
                 return core::failure{core::status::bad_config, why->second + built_in_hint(type, is_middleware, types)};
-        return core::failure{core::status::bad_config, "no plugin offers \"" + type + '"'};
+        return core::failure{core::status::bad_config, "no plugin provides \"" + type + '"'};
     }
     auto out = config::read_schema(text);
     if (!out) return core::failure{core::status::bad_config, '"' + type + "\": " + out.error().text};
@@ -88,10 +90,41 @@ node_ptr with_filter(const node& source, const std::string& expression, config::
     return out;
 }
 
+// Null after an error was reported.
+node_ptr read_endpoint(uri_reader& reader, const copy_argument& own, const copy_argument& opposite, core::side side,
+                       config::findings& found) {
+    const bool is_target = side == core::publisher_side;
+    const node_ptr endpoint = reader.read(own.uri, is_target ? "TARGET" : "SOURCE", side);
+    if (!endpoint) return nullptr;
+    if (std::string why = unsupported_type(own, *endpoint); !why.empty()) return found.error(endpoint->at, "", std::move(why)), nullptr;
+    return with_inferred_options(endpoint, own, opposite, is_target);
+}
+
+// Whether a message that the copy skips can still be found in the source afterwards, or would be lost by a stop as well.
+bool is_read_only_file(const node& source) {
+    const std::string mode = file_option(source, "mode"), deletes = file_option(source, "delete");
+    return source.find("file") && (mode.empty() || mode == "consume") && (deletes.empty() || deletes == "false");
+}
+
+// Makes CSV rows that would lose cells fail. Without a state directory the first failure would end the copy, so those of a file are
+// counted and skipped instead. Returns whether they are.
+bool make_strict(node& route, bool has_state, config::findings& found) {
+    bool has_changed = false;
+    for (config::entry& e : route.entries) {
+        node_ptr strict = with_strict_csv(e.value);
+        has_changed |= strict != e.value;
+        e.value = std::move(strict);
+    }
+    if (!has_changed || has_state || !is_read_only_file(*route.find("input")->value)) return false;
+    node_ptr discard = config::read_document("--strict.json", R"({"endpoint": {"null": {}}, "stop_after": 0})", found);
+    route.entries.push_back({"dead_letters", discard->at, std::move(discard)});
+    return true;
+}
+
 }  // namespace
 
-loaded_routes plan_copy(const copy_options& options) {
-    loaded_routes out;
+planned_copy plan_copy(const copy_options& options) {
+    planned_copy out;
     config::environment variables = config::process_environment();
     config::read_dotenv_file(".env", variables, out.found);
     add_built_in(out.types);
@@ -100,8 +133,9 @@ loaded_routes plan_copy(const copy_options& options) {
                       out.found};
     auto root = std::make_shared<node>();
     root->what = shape::map;
-    node_ptr source = reader.read(options.source, "SOURCE", core::consumer_side);
-    const node_ptr target = reader.read(options.target, "TARGET", core::publisher_side);
+    const copy_argument from = read_copy_argument(options.source), to = read_copy_argument(options.target);
+    node_ptr source = read_endpoint(reader, from, to, core::consumer_side, out.found);
+    const node_ptr target = read_endpoint(reader, to, from, core::publisher_side, out.found);
     out.warnings = catalogue.warnings();
     if (!source || !target) return out;
     if (options.filter) source = with_filter(*source, *options.filter, out.found);
@@ -110,16 +144,26 @@ loaded_routes plan_copy(const copy_options& options) {
     add_number("--batch-size", "batch_size", options.batch_size, *root, out.found);
 
     config::route_set set;
-    const node_ptr expanded = config::expand_variables(root, "", variables, out.found, out.secrets);
+    const auto expanded = std::make_shared<node>(*config::expand_variables(root, "", variables, out.found, out.secrets));
+    if (options.strict) out.skips_failures = make_strict(*expanded, !options.state_dir.empty(), out.found);
+    const node& input = *expanded->find("input")->value;
+    const bool follows = options.wait || file_option(input, "mode") == "subscribe";
     out.found.in_file(name);
     set.files.push_back(config::read_route_tree(name, *expanded, "", set.names, out.found, out.secrets));
-    for (config::route_shape& route : set.files.front().routes) route.definition.name = name;
+    for (config::route_shape& route : set.files.front().routes) {
+        route.definition.name = name;
+        route.definition.drain = options.drain || (from.path && !follows);
+    }
     while (true) {
         const config::type_names unknown = set.unknown_names(out.types);
         if (unknown.empty()) break;
         look_up(unknown, catalogue, out.types);
     }
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
+    if (out.found.has_errors()) return out;
+    if (std::string why = source_problem(from); !why.empty() && !follows) out.found.error(source->at, "", std::move(why));
+    if (std::string why = target_problem(to, file_option(input, "path"), options.append); !why.empty())
+        out.found.error(target->at, "", std::move(why));
     return out;
 }
 

@@ -6,8 +6,12 @@
 
 namespace mqb::host {
 
+struct planned_copy : loaded_routes {
+    bool skips_failures = false;  // dead letters are counted and logged, but not stored
+};
+
 // One route named "copy", or none where an error was told.
-[[nodiscard]] loaded_routes plan_copy(const copy_options& options);
+[[nodiscard]] planned_copy plan_copy(const copy_options& options);
 // The route writes to standard output.
 [[nodiscard]] bool is_to_standard_output(const core::endpoint_definition& target);
 

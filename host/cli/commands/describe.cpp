@@ -58,7 +58,7 @@ void print_fields(const config::schema& of, const std::string& prefix) {
         if (s.sides == core::publisher_side) std::cout << " (output only)";
         if (s.is_secret) std::cout << " (secret)";
         if (s.is_deprecated) std::cout << " (deprecated)";
-        for (const std::string& alias : s.aliases) std::cout << " (also " << alias << ')';
+        for (const std::string& alias : s.aliases) std::cout << " (alias: " << alias << ')';
         std::cout << '\n';
         print_fields(s, prefix + p.name + '.');
         if (s.items) print_fields(*s.items, prefix + p.name + "[].");
@@ -85,21 +85,21 @@ constexpr side_name side_names[] = {{core::consumer_side, "consumer"}, {core::pu
 void print(const std::string& name, const subject& of, const config::schema& schema) {
     std::cout << name << ": " << of.kind << ", " << (of.file.empty() ? "built in" : of.file) << '\n';
     if (!schema.description.empty()) std::cout << schema.description << '\n';
-    const char* const place = of.sides == 0                     ? "\"handler\" of a route"
+    const char* const place = of.sides == 0                     ? "a route's handler"
                               : of.sides == 3                   ? "input and output"
                               : of.sides == core::consumer_side ? "input"
                                                                 : "output";
-    std::cout << "stands at: " << place << '\n';
+    std::cout << "usable as: " << place << '\n';
     for (const auto& [side, side_text] : side_names) {
         const auto promised = default_promises(of, schema, side);
         if (!promised) continue;
-        std::cout << "as " << side_text << " it promises by default:";
+        std::cout << "default capabilities as a " << side_text << ':';
         for (const std::string& flag : names_of(*promised)) std::cout << ' ' << flag;
         std::cout << '\n';
     }
     if (schema.properties.empty()) return;
-    std::cout << "\n  " << std::left << std::setw(26) << "field" << ' ' << std::setw(16) << "type" << ' ' << std::setw(14) << "default"
-              << " meaning\n";
+    std::cout << "\n  " << std::left << std::setw(26) << "option" << ' ' << std::setw(16) << "type" << ' ' << std::setw(14) << "default"
+              << " description\n";
     print_fields(schema, "");
 }
 

@@ -56,7 +56,7 @@ std::optional<core::counted_block> metadata_of(const std::vector<std::string>& e
         const core::text_edit edit[] = {{std::string_view{e}.substr(0, end), std::string_view{e}.substr(end + 1)}};
         block = core::edited(block.get(), edit);
         if (block.get().is_null()) {
-            std::cerr << "mqbridge eval: a message does not hold so much metadata\n";
+            std::cerr << "mqbridge eval: the --metadata entries exceed the metadata size limit of a message\n";
             return std::nullopt;
         }
     }

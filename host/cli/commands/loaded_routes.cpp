@@ -18,7 +18,9 @@ void refuse_no_routes(const config::route_set& set, config::findings& to) {
     const auto has_none = [](const config::route_file& file) { return file.routes.empty(); };
     if (to.has_errors() || set.files.empty() || !std::ranges::all_of(set.files, has_none)) return;
     to.in_file(set.files.front().name);
-    to.error({}, "", std::string{"no routes in it"} + (set.files.size() == 1 ? "" : ", nor in the other files") + ": nothing would run");
+    to.error({}, "",
+             std::string{"no routes are defined in this file"} + (set.files.size() == 1 ? "" : " or in the other files") +
+                 ", so nothing would run");
 }
 
 }  // namespace
@@ -45,7 +47,7 @@ loaded_routes load_routes(const std::vector<std::string>& names, plugin_options 
     for (std::string& text : name_clashes(catalogue)) out.warnings.push_back(std::move(text));
     for (const auto& [name, value] : variables)
         if (std::ranges::count(peer_variables, name) != 0)
-            out.warnings.push_back("the variable " + name + " tunes mq-bridge and has no effect here");
+            out.warnings.push_back("the variable " + name + " is a setting of mq-bridge and has no effect here");
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
     return out;
 }

@@ -4,6 +4,9 @@
 #include "host/config/schema.hpp"
 #include "host/loading/factories.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <filesystem>
 #include <iostream>
 
@@ -13,46 +16,105 @@ namespace {
 
 std::string starter_value(const config::property& field, const std::string& type, const std::string& name) {
     if (field.what.suggested) return config::json_string(*field.what.suggested);
+    if (field.what.types == config::is_bool) return "true";
     if (field.what.standard) return *field.what.standard;
     if (!field.what.takes(config::is_string)) return "1";
     if (!field.what.choices.empty()) return config::json_string(field.what.choices.front());
-    return config::json_string(field.what.uri == "driver" ? type + "://localhost" : field.name == "url" ? "localhost" : name);
+    // A ZeroMQ socket has no destination name, so its URL needs a port and has to differ between the input and the output.
+    if (type == "zeromq" && field.name == "url") return name.ends_with("_in") ? R"("tcp://localhost:5555")" : R"("tcp://localhost:5556")";
+    if (field.what.uri == "driver") return config::json_string(type + "://localhost");
+    return config::json_string(field.name == "url" ? "localhost" : name);
 }
 
-// What it needs has a value to begin with; all that it may have besides is a comment.
-std::string starter_fields(const core::endpoint_factory& factory, config::schema of, const std::string& type, const std::string& name,
-                           core::side which) {
-    std::erase_if(of.properties, [&](const config::property& one) { return (one.what.sides & which) == 0 || one.what.is_deprecated; });
-    for (config::property& one : of.properties)
-        one.is_required |= one.what.uri == "authority" || one.what.uri == "path" || one.what.suggested.has_value();
-    // What a schema cannot say the plugin does: it names a field that it misses.
-    for (bool has_grown = true; has_grown;) {
+// Chooses the options that a generated endpoint sets, by marking them as required.
+class starter_endpoint {
+public:
+    starter_endpoint(const core::endpoint_factory& factory, config::schema of, std::string type, std::string name, core::side which)
+        : factory_(factory), of_(std::move(of)), type_(std::move(type)), name_(std::move(name)), which_(which) {
+        for (config::property& one : of_.properties)
+            one.is_required = is_shown(one) &&
+                              (one.is_required || one.what.uri == "authority" || one.what.uri == "path" || one.what.suggested.has_value());
+        // A destination defaults to the route's name, which would make a route between two topics read its own output.
+        const auto destination = std::ranges::find_if(of_.properties, [](const auto& one) { return one.what.address.starts_with("name"); });
+        if (destination != of_.properties.end() && is_shown(*destination)) destination->is_required = true;
+        add_missing();
+        for (config::property& one : of_.properties) {
+            if (one.is_required || !is_shown(one) || (one.name != "group_id" && one.name != "ack") || is_reliable()) continue;
+            one.is_required = true;
+            one.is_required = is_reliable();
+        }
+    }
+
+    // The options that are set, and then all others as comments.
+    [[nodiscard]] std::string yaml() const {
+        std::string set, others;
+        for (const config::property& one : of_.properties) {
+            if (!is_shown(one)) continue;
+            if (one.is_required) {
+                set += line(one.name + ": " + starter_value(one, type_, name_), one.what);
+            } else if (which_ == core::publisher_side && one.what.find("escape_formulas")) {
+                set += line(one.name + ':', one.what);
+                for (const config::property& inner : one.what.properties)
+                    set += inner.name == "escape_formulas" ? line("  escape_formulas: true", inner.what) : comments(inner, "  # ");
+            } else {
+                others += comments(one, "# ");
+            }
+        }
+        const bool is_lossy = capabilities() && !is_reliable();
+        return "      " + type_ + (is_lossy ? ":  # at most once with these options: a crash can lose messages\n" : ":\n") + set + others;
+    }
+
+private:
+    [[nodiscard]] bool is_shown(const config::property& one) const { return (one.what.sides & which_) != 0 && !one.what.is_deprecated; }
+
+    [[nodiscard]] core::result<core::promises> capabilities() const {
         std::string json;
-        for (const config::property& one : of.properties)
-            if (one.is_required) json += (json.empty() ? "" : ",") + config::json_string(one.name) + ':' + starter_value(one, type, name);
-        const auto said = factory.promise('{' + json + '}', which);
-        const auto missed = std::ranges::find_if(of.properties, [&](const config::property& one) {
-            return !said && !one.is_required && said.error().text.find(one.name) != std::string::npos;
-        });
-        has_grown = missed != of.properties.end();
-        if (has_grown) missed->is_required = true;
+        for (const config::property& one : of_.properties)
+            if (one.is_required) json += (json.empty() ? "" : ",") + config::json_string(one.name) + ':' + starter_value(one, type_, name_);
+        return factory_.promise('{' + json + '}', which_);
     }
-    std::string needed, others;
-    for (const config::property& one : of.properties) {
-        std::string line =
-            one.is_required ? one.name + ": " + starter_value(one, type, name) : "# " + one.name + ": " + one.what.standard.value_or("");
-        line.resize(std::max<std::size_t>(line.size(), 34), ' ');
-        (one.is_required ? needed : others) +=
-            "        " + line + " # " + one.what.description.substr(0, one.what.description.find('\n')) + '\n';
-    }
-    return "      " + type + ":\n" + needed + others;
-}
 
-constexpr const char* starter_rest = R"(      middlewares:                         # a message passes them from the bottom up
+    [[nodiscard]] bool is_reliable() const {
+        const auto has = capabilities();
+        return has && (which_ == core::consumer_side ? has->has(core::promises::acknowledges) : !has->has(core::promises::unconfirmed));
+    }
+
+    // A schema cannot express conditional requirements, but the plugin's error names the option that is missing.
+    void add_missing() {
+        for (auto has = capabilities(); !has; has = capabilities()) {
+            const auto missing = std::ranges::find_if(of_.properties, [&](const config::property& one) {
+                return is_shown(one) && !one.is_required && has.error().text.find(one.name) != std::string::npos;
+            });
+            if (missing == of_.properties.end()) return;
+            missing->is_required = true;
+        }
+    }
+
+    [[nodiscard]] static std::string line(const std::string& option, const config::schema& what) {
+        std::string text = what.description.substr(0, what.description.find('\n'));
+        if (!what.choices.empty()) text += fmt::format("{}One of: {}.", text.empty() ? "" : " ", fmt::join(what.choices, ", "));
+        return text.empty() ? "        " + option + '\n' : fmt::format("        {:34} # {}\n", option, text);
+    }
+
+    [[nodiscard]] std::string comments(const config::property& one, const std::string& prefix) const {
+        if (!is_shown(one)) return {};
+        const bool is_block = !one.what.properties.empty();
+        std::string out = line(prefix + one.name + ':' + (one.what.standard && !is_block ? ' ' + *one.what.standard : ""), one.what);
+        for (const config::property& inner : one.what.properties) out += comments(inner, prefix + "  ");
+        return out;
+    }
+
+    const core::endpoint_factory& factory_;
+    config::schema of_;
+    std::string type_, name_;
+    core::side which_;
+};
+
+constexpr const char* starter_rest = R"(      middlewares:                         # applied from the last to the first
         - retry: {max_attempts: 5}
 
 tests:
-  - name: a message arrives although the output fails once
+  - name: a message is delivered after the output fails once
     input:
       - payload: {id: 1}
     mocks:
@@ -70,7 +132,7 @@ tests:
 int new_route(const new_route_options& options) {
     const auto is_plain = [](unsigned char c) { return std::isalnum(c) || c == '_' || c == '-'; };
     if (!std::isalpha(static_cast<unsigned char>(options.name[0])) || !std::ranges::all_of(options.name, is_plain)) {
-        std::cerr << "new route: a name is a letter and then letters, digits, _ and -\n";
+        std::cerr << "new route: the name must start with a letter and contain only letters, digits, _ and -\n";
         return exit_bad_input;
     }
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
@@ -84,19 +146,20 @@ int new_route(const new_route_options& options) {
             std::cerr << (is_input ? "--from: " : "--to: ")
                       << (!factory  ? factory.error().text
                           : !schema ? schema.error().text
-                                    : type + " has no such side")
+                                    : type + (is_input ? " cannot be used as an input" : " cannot be used as an output"))
                       << '\n';
             return exit_bad_input;
         }
         text += (is_input ? "    input:\n" : "    output:\n") +
-                starter_fields(**factory, **schema, type, options.name + (is_input ? "_in" : "_out"), which);
+                starter_endpoint{**factory, **schema, type, options.name + (is_input ? "_in" : "_out"), which}.yaml();
     }
     const std::string file = options.file.empty() ? options.name + ".yaml" : options.file;
-    if (std::error_code unknown; std::filesystem::exists(file, unknown)) return std::cerr << file << ": is there already\n", exit_failed;
+    if (std::error_code unknown; std::filesystem::exists(file, unknown))
+        return std::cerr << file << ": already exists and was not changed\n", exit_failed;
     if (!write_text(file, text + starter_rest)) return exit_failed;
     if (file != "-")
-        std::cout << "made " << file << "; put your addresses into it, then:\n  mqbridge check " << file << " && mqbridge test " << file
-                  << '\n';
+        std::cout << "created " << file << "; set your addresses in it, then run:\n  mqbridge check " << file << " && mqbridge test "
+                  << file << '\n';
     return exit_done;
 }
 

@@ -2,10 +2,14 @@
 #include "host/cli/commands/check_report.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/route_tools.hpp"
+#include "host/cli/file_extension.hpp"
 #include "host/cli/outline/drawing.hpp"
 #include "host/cli/outline/explanation.hpp"
 #include "host/config/near_match.hpp"
 
+#include <fmt/core.h>
+
+#include <algorithm>
 #include <fstream>
 #include <iostream>
 
@@ -24,7 +28,8 @@ int write_outlines(const outline_options& options, const auto& text_of) {
         if (one.has && (names.emplace_back(one.definition.name) == options.route || options.route.empty()))
             all.push_back(outline_of(one, loaded.types, clean));
     if (!all.empty()) return write_text(options.output, text_of(all, loaded.types)) ? exit_done : exit_failed;
-    std::cerr << "there is no route" << (options.route.empty() ? "" : " \"" + options.route + '"') << " whose plugins are all here"
+    std::cerr << (options.route.empty() ? "no route can be shown, because the plugins that they need are unusable"
+                                        : "the route \"" + options.route + "\" does not exist or needs an unusable plugin")
               << config::did_you_mean(options.route, names) << '\n';
     return exit_bad_input;
 }
@@ -42,7 +47,17 @@ bool write_text(const std::string& file, std::string_view text) {
 int explain(const outline_options& options) { return write_outlines(options, options.json ? explanation_json : explanation_text); }
 
 int graph(const outline_options& options) {
-    const std::string format = options.format.empty() ? options.output.substr(options.output.rfind('.') + 1) : options.format;
+    const std::string extension = lower_case_extension(options.output);
+    const std::string format = options.format.empty() && !extension.empty() ? extension.substr(1) : options.format;
+    constexpr std::string_view unsupported[] = {"bmp", "eps", "gif", "htm",  "html", "jpeg", "jpg",
+                                                "pdf", "png", "ps",  "svgz", "tif",  "tiff", "webp"};
+    if (std::ranges::count(unsupported, format) != 0) {
+        std::cerr << fmt::format(
+            "graph: cannot write {} files; the formats are svg (.svg), mermaid (.mmd) and dot (.dot). Graphviz converts "
+            "dot to other formats: mqbridge graph FILE | dot -Tpng -o graph.png\n",
+            extension);
+        return exit_bad_input;
+    }
     return write_outlines(options, [&](const std::vector<route_outline>& routes, const config::known_types&) {
         const std::vector<drawing> all(routes.begin(), routes.end());
         return format == "svg" ? as_svg(all) : format == "mermaid" || format == "mmd" ? as_mermaid(all) : as_dot(all);

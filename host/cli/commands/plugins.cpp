@@ -68,7 +68,7 @@ int list_plugins(const plugins_options& options) {
         std::cout << json(all);
     } else {
         for (const loading::catalogue_entry& e : all) print(e);
-        if (all.empty()) std::cout << "no plugin was found\n";
+        if (all.empty()) std::cout << "no plugins were found; use --plugin-dir or MQB_PLUGIN_PATH to add a directory to the search\n";
     }
     return options.verify && !is_good ? exit_failed : exit_done;
 }

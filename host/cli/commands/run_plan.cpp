@@ -121,8 +121,8 @@ int tell_end(const std::vector<route_report>& routes, const end_options& options
         if (!r.is_clean()) code = exit_failed;
         if (r.snapshot.totals.is_exact()) continue;
         log.write(core::log_level::error, r.name, "",
-                  "the ledger is not exact: received " + std::to_string(r.snapshot.totals.received) + ", accounted for " +
-                      std::to_string(r.snapshot.totals.accounted()));
+                  "internal error: the message counts do not add up: received " + std::to_string(r.snapshot.totals.received) +
+                      ", accounted for " + std::to_string(r.snapshot.totals.accounted()));
     }
     const bool has_dead = std::ranges::any_of(routes, [](const route_report& r) { return r.snapshot.totals.dead_lettered != 0; });
     if (code == exit_done && options.strict && has_dead) code = exit_dead_lettered;

@@ -51,7 +51,7 @@ public:
             for (test_case& one : read_tests(list, loaded_.routes, loaded_.types, found_)) tests_.push_back(std::move(one));
         found_.in_file(name_);
         if (tests_.empty() && !found_.has_errors())
-            found_.error({}, "", "has no tests: they are a list \"tests\" in a route file NAME.yaml, or in NAME.test.yaml");
+            found_.error({}, "", "has no tests; add a \"tests\" list to the route file NAME.yaml, or to NAME.test.yaml next to it");
     }
 
     void run(const std::string& only, const std::shared_ptr<core::store_factory>& memory, test_run& into) const {
@@ -94,7 +94,7 @@ private:
             else if (has_only_tests && one.key == "env_vars" && one.value->what == config::shape::map)
                 for (const config::entry& variable : one.value->entries) variables_[variable.key] = variable.value->text;
             else if (has_only_tests)
-                found_.error(one.at, one.key, "a test file has the list \"tests\", and may have the map \"env_vars\"");
+                found_.error(one.at, one.key, "a test file may contain only the list \"tests\" and the map \"env_vars\"");
         }
     }
 
@@ -117,7 +117,7 @@ int run_tests(const test_options& options) {
     if (all.passed + all.failed != 0)
         std::cout << all.passed << " passed, " << all.failed << " failed" << std::endl;
     else if (!std::exchange(all.has_bad_input, true))
-        std::cerr << "--only: no test has that in its name\n";
+        std::cerr << "--only: no test name contains this text\n";
     const bool is_written =
         options.junit.empty() ||
         write_text(options.junit, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n" + all.junit + "</testsuites>\n");

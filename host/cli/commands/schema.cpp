@@ -17,7 +17,8 @@ config::known_types all_types(const plugin_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options);
     config::type_names names;
     for (const loading::catalogue_entry& e : catalogue.list(false)) {
-        if (e.state == loading::file_state::unusable) std::cerr << "warning: " << e.file.string() << " is left out: " << e.why << '\n';
+        if (e.state == loading::file_state::unusable)
+            std::cerr << "warning: " << e.file.string() << " is omitted from the schema: " << e.why << '\n';
         if (e.state != loading::file_state::ok) continue;
         for (const loading::offer& o : e.offers) {
             if (o.kind == loading::offer_kind::endpoint) names.endpoints.insert(o.name);
@@ -27,7 +28,7 @@ config::known_types all_types(const plugin_options& options) {
     look_up(names, catalogue, out);
     for (const std::string& text : catalogue.warnings()) std::cerr << "warning: " << text << '\n';
     for (const auto* broken : {&out.broken_endpoints, &out.broken_middlewares})
-        for (const auto& [name, why] : *broken) std::cerr << "warning: \"" << name << "\" is left out: " << why << '\n';
+        for (const auto& [name, why] : *broken) std::cerr << "warning: \"" << name << "\" is omitted from the schema: " << why << '\n';
     return out;
 }
 

@@ -8,9 +8,10 @@ namespace mqb::host {
 namespace {
 
 constexpr const char* exit_codes =
-    ".TP\n0\nDone.\n.TP\n1\nFailed, or something was left unsettled.\n.TP\n2\nBad configuration or command line.\n.TP\n3\nWith "
-    "\\-\\-strict: "
-    "something was dead\\-lettered.\n";
+    ".TP\n0\nSuccess.\n"
+    ".TP\n1\nThe command failed, or messages were left unsettled.\n"
+    ".TP\n2\nThe configuration or the command line is invalid.\n"
+    ".TP\n3\nMessages were dead\\-lettered (only with \\-\\-strict).\n";
 
 std::string escaped(const std::string& text) {
     std::string out;

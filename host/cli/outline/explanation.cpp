@@ -34,20 +34,20 @@ void add_costs(const station_line& line, std::uint64_t copies, route_facts& to) 
 }
 
 std::string after_a_crash(const promises& source, const promises& output, const config::guarantee& has, std::uint64_t being_sent) {
-    if (has.how == config::delivery::at_most_once) return "what is in flight can be lost: " + has.weakness;
+    if (has.how == config::delivery::at_most_once) return "messages in flight can be lost: " + has.weakness;
     if (source.has(promises::emptied_at_stop))
-        return "what waits in the input is lost with the process, unless its sender waits for the acknowledgement";
-    std::string out = "nothing is lost; ";
+        return "messages queued in the input are lost with the process, unless their sender waits for an acknowledgement";
+    std::string out = "no messages are lost, provided that the output has stored those that it confirmed; ";
     if (!source.has(promises::keeps_position))
-        out += "the input keeps no position, so all that it has given may come again";
+        out += "the input does not save its position, so every message may be redelivered";
     else if (source.max_unsettled_messages != 0)
-        out += "what the source has not recorded comes again: at most " + std::to_string(source.max_unsettled_messages) + " messages";
+        out += "at most " + std::to_string(source.max_unsettled_messages) + " unacknowledged messages are redelivered";
     else
-        out += "what the source has not recorded comes again: up to " + std::to_string(being_sent) +
-               " messages that were being sent, and those whose acknowledgement was " +
-               (source.unit == core::settle_unit::message ? "on its way" : "on its way or waited for an earlier one");
-    return has.how == config::delivery::effectively_once ? out + "; the output recognises them"
-           : output.has(promises::idempotent)            ? out + "; the output recognises those that have the same key again"
+        out += "unacknowledged messages are redelivered: up to " + std::to_string(being_sent) +
+               " that were being sent, plus those whose acknowledgement was " +
+               (source.unit == core::settle_unit::message ? "in transit" : "in transit or waiting for an earlier one");
+    return has.how == config::delivery::effectively_once ? out + "; the output discards the duplicates"
+           : output.has(promises::idempotent)            ? out + "; the output discards duplicates that have the same key"
                                                          : out;
 }
 
@@ -56,18 +56,18 @@ route_facts facts_of(const route_outline& outline, const config::known_types& ty
     const promises source = core::promise_of_chain(d.input, core::consumer_side, types.endpoints, types.middlewares).value().leaf;
     const promises output = core::promises_of(d, types.endpoints, types.middlewares).value().output;
     route_facts out;
-    out.failure = "what may pass is tried again " +
-                  (d.max_deliveries == 0 ? "without end" : "up to delivery " + std::to_string(d.max_deliveries)) +
-                  "; a permanent one that no dlq takes ";
+    out.failure = "transient errors are retried " +
+                  (d.max_deliveries == 0 ? "indefinitely" : "for up to " + std::to_string(d.max_deliveries) + " delivery attempts") +
+                  "; a permanent error that no dlq middleware handles ";
     out.failure += d.on_error == core::error_policy::stop     ? "stops the route"
-                   : d.on_error == core::error_policy::reject ? "is rejected at the source"
-                                                              : "becomes a dead letter";
+                   : d.on_error == core::error_policy::reject ? "rejects the message at the source"
+                                                              : "dead-letters the message";
     if (d.on_error == core::error_policy::dead_letter && d.dead_letters.stop_after != 0)
-        out.failure += ", and " + std::to_string(d.dead_letters.stop_after) + " in a row pause the route";
+        out.failure += ", and " + std::to_string(d.dead_letters.stop_after) + " consecutive dead letters pause the route";
     const core::send_shape sends = d.sends_to(output);
     out.being_sent = std::uint64_t{sends.slots} * sends.window * (sends.one_by_one ? 1 : d.batch_size);
     out.most_bytes = d.max_in_flight_bytes;
-    out.memory.push_back(size_text(out.most_bytes) + " for messages in flight, as the source gave them");
+    out.memory.push_back(size_text(out.most_bytes) + " for messages in flight, measured as received");
     out.crash.push_back(after_a_crash(source, output, *outline.route->has, out.being_sent));
     add_costs(outline.main, d.has_workers() ? d.concurrency : 1, out);
     return out;
@@ -96,12 +96,17 @@ void add_section(std::string name, const std::vector<std::string>& lines, std::s
     }
 }
 
+// Scripts depend on the released value.
+std::string json_label(const station_line& branch) {
+    return branch.how == station_line::flow::both && branch.label == "request" ? "asks" : branch.label;
+}
+
 boost::json::array way_json(const station_line& line) {
     boost::json::array out;
     for (const station& one : line.stations) {
         boost::json::array branches;
         for (const station_line& branch : one.branches)
-            branches.push_back(boost::json::object{{"label", branch.label}, {"way", way_json(branch)}});
+            branches.push_back(boost::json::object{{"label", json_label(branch)}, {"way", way_json(branch)}});
         out.insert(line.how == station_line::flow::toward ? out.begin() : out.end(),
                    boost::json::object{{"type", one.type}, {"path", one.path}, {"detail", one.detail}, {"branches", std::move(branches)}});
     }
@@ -117,10 +122,10 @@ std::string explanation_text(const std::vector<route_outline>& routes, const con
         out += (out.empty() ? "" : "\n") + one.route->definition.name + (one.route->is_enabled ? "\n" : " (disabled)\n");
         std::vector<std::string> way;
         add_way(one.main, "", way);
-        facts.memory.push_back((facts.memory.size() > 1 ? size_text(facts.most_bytes) + " together; " : "") +
-                               "beside that, payloads that middlewares make and the buffers of plugins");
+        facts.memory.push_back((facts.memory.size() > 1 ? size_text(facts.most_bytes) + " in total; " : "") +
+                               "plugin buffers and payloads created by middlewares are not included");
         add_section("delivery", {one.route->has->text()}, out);
-        add_section("way", way, out, SIZE_MAX);
+        add_section("pipeline", way, out, SIZE_MAX);
         add_section("failure", {facts.failure}, out);
         add_section("memory", facts.memory, out);
         add_section("crash", facts.crash, out);

@@ -77,12 +77,13 @@ private:
         if (n.store) {
             station one{station::kind::store, e.type, e.path, detail_of(e.config)};
             const auto cache = value_at(e.config, "/cache_bytes"), bytes = cache.is_null() ? value_at(e.config, "/max_bytes") : cache;
-            one.costs = {bytes.is_int64() ? static_cast<std::uint64_t>(bytes.get_int64()) : 0, e.type == "memory" ? "is empty" : ""};
+            one.costs = {bytes.is_int64() ? static_cast<std::uint64_t>(bytes.get_int64()) : 0,
+                         e.type == "memory" ? "its contents are lost" : ""};
             return {"store", flow::both, {std::move(one)}};
         }
         const std::size_t slash = std::min(n.where.rfind('/'), n.where.size());
         std::string label = how == flow::failure ? "failed"
-                            : how == flow::both  ? "asks"
+                            : how == flow::both  ? "request"
                                                  : n.where.substr(std::min(slash + 1, n.where.size()));
         if (const auto condition = value_at(config, n.where.substr(0, slash) + "/if"); condition.is_string())
             label = condition.get_string().c_str();

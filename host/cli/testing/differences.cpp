@@ -73,7 +73,7 @@ private:
         } else if (expected.what == config::shape::scalar) {
             if (seen.is_null() || seen.text() != expected.text) differ(expected.at, path, expected.text, payload_text(seen));
         } else if (seen.size == 0 || !document_.read(seen.text()).empty()) {
-            differ(expected.at, path, config::free_json(expected), "(no JSON) " + payload_text(seen));
+            differ(expected.at, path, config::free_json(expected), "(not JSON) " + payload_text(seen));
         } else {
             value(expected, path, 0, is_whole);
         }
@@ -126,12 +126,12 @@ std::vector<std::string> differences(const test_case& test, const observations& 
         const std::string word = seen.settled.contains(i) ? seen.settled.at(i) : "unsettled", path = "settled[" + std::to_string(i) + ']';
         if (!settled.items.empty() && settled.items[i]->text != word) all.differ(settled.items[i]->at, path, settled.items[i]->text, word);
         if (settled.items.empty() && word == "unsettled" && wanted == "running")
-            all.differ(test.input[i].message->at, path, "(settled in some way)", word);
+            all.differ(test.input[i].message->at, path, "(any settled state)", word);
     }
     for (const auto& [path, answers] : test.mocks)
         for (const mock_answer& one : answers)
             if (!seen.used.contains(&one))
-                all.lines.push_back(places.place_text(one.at) + ": mocks." + path + ": this answer was never given");
+                all.lines.push_back(places.place_text(one.at) + ": mocks." + path + ": this mock response was never used");
     if (all.lines.empty()) return {};
     for (const seen_message& one : seen.dead_letters)
         if (!settled.items.empty()) all.lines.push_back("dead letter: " + one.error);

@@ -154,7 +154,7 @@ public:
     }
     core::result<void> check(std::string_view) const override { return {}; }
     awaitable<core::result<std::unique_ptr<core::store>>> make(core::instance_context, std::string) override {
-        co_return core::failure{status::bad_config, "a test keeps its stores in memory, which needs the plugin memory"};
+        co_return core::failure{status::bad_config, "tests keep stores in memory, which requires the memory plugin"};
     }
 };
 

@@ -47,8 +47,8 @@ private:
     void require_one_of(const std::vector<std::string>& known, const std::string& name, const std::string& kind, config::position at,
                         const std::string& path) {
         if (std::ranges::count(known, name) != 0) return;
-        std::string text = name.empty() ? "missing" : "there is no such " + kind + config::did_you_mean(name, known);
-        for (const std::string& one : known) text += (&one == known.data() ? "; known are " : ", ") + one;
+        std::string text = name.empty() ? "missing" : "unknown " + kind + config::did_you_mean(name, known);
+        for (const std::string& one : known) text += (&one == known.data() ? "; expected one of: " : ", ") + one;
         to_.error(at, path, std::move(text));
     }
 
@@ -68,7 +68,7 @@ private:
                 test_input{one->find("from") ? field_of(*one, "from").text : inputs_.front(), number_at(*one, "at_ms", last), one});
             require_one_of(inputs_, made.from, "input", one->at, joined(path, "from"));
             if (made.at_ms < std::exchange(last, made.at_ms))
-                to_.error(one->at, joined(path, "at_ms"), "is before that of the message above");
+                to_.error(one->at, joined(path, "at_ms"), "is earlier than at_ms of the previous message");
             check_message(*one, path);
         }
     }
@@ -89,8 +89,8 @@ private:
             made.error = one->find("error") ? field_of(*one, "error").text : "the mock fails";
             if (const config::entry* reply = one->find("reply")) check_message(*(made.reply = reply->value), joined(path, "reply"));
             if (fail.text.empty() ? one->find("error") : one->find("reply"))
-                to_.error(one->at, path, "has either \"fail\", with its \"error\", or \"reply\"");
-            if (!is_reached) to_.error(one->at, path, "is never reached: an answer above it has neither \"when\" nor \"times\"");
+                to_.error(one->at, path, "\"error\" requires \"fail\", and \"reply\" cannot be combined with \"fail\"");
+            if (!is_reached) to_.error(one->at, path, "is never reached: an earlier response has neither \"when\" nor \"times\"");
             is_reached &= !when.text.empty() || made.times != UINT64_MAX;
             if (when.text.empty()) continue;
             if (auto filter = core::expressions::compile(when.text, core::expressions::purpose::filter))
@@ -105,7 +105,7 @@ private:
         const auto check_all = [&](const node& list, const std::string& where) {
             for (std::size_t i = 0; i < list.items.size(); ++i) check_message(*list.items[i], item_path(where, i));
         };
-        if (expect.entries.empty()) to_.error(expect.at, path, "is empty: say what is sent, or how the messages are settled");
+        if (expect.entries.empty()) to_.error(expect.at, path, "is empty; add an expectation such as \"sent\" or \"settled\"");
         for (const config::entry& one : field_of(expect, "sent").entries) {
             require_one_of(outputs_, one.key, "mocked output", one.at, joined(path, "sent." + one.key));
             check_all(*one.value, joined(path, "sent." + one.key));
@@ -113,14 +113,15 @@ private:
         for (const char* list : {"replies", "dead_letters"}) check_all(field_of(expect, list), joined(path, list));
         if (const config::entry* settled = expect.find("settled"); settled && settled->value->items.size() != out_.input.size())
             to_.error(settled->at, joined(path, "settled"),
-                      "needs one word for each message of the input: " + std::to_string(out_.input.size()));
+                      "needs one entry per input message; expected " + std::to_string(out_.input.size()));
         const core::route_definition& route = out_.route->definition;
         if (const node& dead = field_of(expect, "dead_letters"); !dead.items.empty()) {
             if (route.on_error != core::error_policy::dead_letter)
-                to_.error(dead.at, joined(path, "dead_letters"), "with its on_error the route has none");
+                to_.error(dead.at, joined(path, "dead_letters"),
+                          "the route creates no dead letters, because its on_error is not dead_letter");
             else if (route.dead_letters.endpoint)
                 to_.error(dead.at, joined(path, "dead_letters"),
-                          "those of this route are \"sent\" to " + route.dead_letters.endpoint->path);
+                          "this route sends dead letters to an endpoint; list them under sent." + route.dead_letters.endpoint->path);
         }
     }
 

@@ -82,7 +82,7 @@ public:
                 stage_.clock.skip(2 * half);
         }
         if (route_->snapshot().state == core::route_state::failed) out.end = route_->snapshot();
-        if (!has_ended_) out.end.state = core::route_state::failed, out.end.cause = "has not come to an end within a minute";
+        if (!has_ended_) out.end.state = core::route_state::failed, out.end.cause = "the test did not finish within one minute";
         return out;
     }
     [[nodiscard]] bool has_ended() const noexcept { return has_ended_; }
@@ -100,6 +100,7 @@ private:
 
     core::log_level lowest() const noexcept override { return core::log_level::warning; }
     void write(core::log_level level, std::string_view, std::string_view endpoint, std::string_view text) noexcept override {
+        if (text.find("mqbridge dlq list") != std::string_view::npos) return;  // a test reports its dead letters itself and stores none
         std::lock_guard lock{mutex_};
         std::string line = std::string{endpoint}.append(endpoint.empty() ? "" : ": ").append(text);
         if (level >= lowest() && log_.size() < most_log_lines && std::ranges::count(log_, line) == 0) log_.push_back(std::move(line));

@@ -18,12 +18,13 @@ config::node_ptr uri_reader::branch(const std::string& raw, const std::string& f
 }
 
 config::node_ptr uri_reader::fanout(const uri_endpoint& from, std::size_t depth) {
-    if (!from.authority.empty() || !from.path.empty()) return complain("\"fanout\" takes no path: fanout:?to=URI&to=URI"), nullptr;
+    if (!from.authority.empty() || !from.path.empty())
+        return complain("\"fanout\" does not accept a path; use fanout:?to=URI&to=URI"), nullptr;
     auto out = std::make_shared<config::node>();
     out->what = config::shape::list;
     out->at = at_;
     for (const auto& [name, raw] : from.parameters) {
-        if (name != "to" && name != "mirror") return complain("\"fanout\" has no parameter \"" + name + "\", only to and mirror"), nullptr;
+        if (name != "to" && name != "mirror") return complain("\"fanout\" has no parameter \"" + name + "\"; use to or mirror"), nullptr;
         config::node_ptr one = branch(raw, name, depth);
         if (!one) return nullptr;
         if (name == "mirror") one = map_of({{"request", at_, map_of({{"to", at_, one}, {"forward_to", at_, text("null")}})}});

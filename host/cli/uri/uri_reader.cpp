@@ -3,6 +3,8 @@
 #include "host/config/document.hpp"
 #include "host/config/near_match.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 namespace mqb::host {
@@ -20,6 +22,28 @@ constexpr std::size_t deepest = 8;  // URIs in parameters of URIs
 const config::property* field_of(const schema& in, std::string_view role) {
     const auto found = std::find_if(in.properties.begin(), in.properties.end(), [&](const auto& p) { return p.what.uri == role; });
     return found == in.properties.end() ? nullptr : &*found;
+}
+
+// The map that a dotted parameter such as `csv.separator` is inside; null if the name is not of that form.
+const config::property* block_of(const schema& in, const std::string& name) {
+    const std::size_t dot = name.find('.');
+    if (dot == std::string::npos || dot + 1 == name.size() || in.find(name)) return nullptr;
+    const config::property* block = in.find(std::string_view{name}.substr(0, dot));
+    return block && !block->what.is_endpoint && block->what.takes(config::is_object) ? block : nullptr;
+}
+
+// The option that names the topic, queue or collection; null if there is none.
+const config::property* destination_of(const schema& in) {
+    const auto found = std::ranges::find_if(in.properties, [](const auto& p) { return p.what.address.starts_with("name"); });
+    return found == in.properties.end() ? nullptr : &*found;
+}
+
+// Whether the parameters select a destination, directly or through an option such as `exchange`.
+bool has_destination(const uri_parameters& parameters, const schema& in) {
+    return std::ranges::any_of(parameters, [&](const auto& p) {
+        const config::property* field = in.find(p.first);
+        return field && (field->what.address.starts_with("name") || (field->what.address == "scope" && !field->is_required));
+    });
 }
 
 bool is_socket(const std::string& scheme) { return scheme == "ipc" || scheme == "unix"; }
@@ -54,7 +78,7 @@ node_ptr uri_reader::text(std::string value) const {
 node_ptr uri_reader::standard_stream() const { return text(side_ == core::consumer_side ? "/dev/stdin" : "/dev/stdout"); }
 
 node_ptr uri_reader::endpoint(std::string_view from, std::size_t depth) {
-    if (depth > deepest) return complain("URIs in each other more than " + std::to_string(deepest) + " deep"), nullptr;
+    if (depth > deepest) return complain("URIs are nested more than " + std::to_string(deepest) + " levels deep"), nullptr;
     const auto parts = split_uri(from);
     if (!parts) return complain(parts.error().text), nullptr;
     const std::string type = type_of(parts->endpoint.scheme);
@@ -99,7 +123,8 @@ node_ptr uri_reader::configuration(const uri_endpoint& from, const std::string& 
     out->at = at_;
     uri_parameters own, passed_on;
     const bool has_driver = field_of(against, "driver") != nullptr;
-    for (const auto& p : from.parameters) (has_driver && !against.find(p.first) ? passed_on : own).push_back(p);
+    for (const auto& p : from.parameters)
+        (has_driver && !against.find(p.first) && !block_of(against, p.first) ? passed_on : own).push_back(p);
     if (!put_roles(from, against, type, std::move(passed_on), *out)) return nullptr;
     if (!add_parameters(own, against, type, depth, *out)) return nullptr;
     for (const config::property& field : against.properties) {
@@ -118,29 +143,38 @@ bool uri_reader::put_roles(const uri_endpoint& from, const schema& against, cons
     const config::property* authority = field_of(against, "authority");
     const config::property* path = field_of(against, "path");
     const config::property* driver = field_of(against, "driver");
+    const config::property* destination = destination_of(against);
+    if (!path && authority && !driver) path = destination;  // kafka://host/orders
     if (from.scheme == "-") {
-        if (!path) return complain("\"-\" needs an endpoint of files"), false;
+        if (!path) return complain("\"-\" requires the file endpoint"), false;
         return put(into, path->name, standard_stream(), false);
     }
     const bool has_host = authority || driver;
     if (!has_host && from.has_user())
-        return complain('"' + type + "\" takes no user and password before an @; in a path write the @ as %40"), false;
+        return complain('"' + type + "\" does not accept a user name and password; write an @ in a path as %40"), false;
     std::string rest = has_host ? from.path : from.authority + from.path;
     if (driver && !from.authority.empty()) {
         std::string url = from.scheme + "://" + from.authority + (path ? "" : from.path);
         for (std::size_t i = 0; i < passed_on.size(); ++i) url += (i == 0 ? '?' : '&') + passed_on[i].first + '=' + passed_on[i].second;
+        if (!path && destination && rest.size() > 1 && rest.find('@') == std::string::npos && !has_destination(from.parameters, against))
+            to_.warning(
+                at_, "",
+                fmt::format("the path \"{0}\" is part of the connection URL and does not select the {1}; to select it, add ?{1}=NAME", rest,
+                            destination->name));
         if (!path) rest.clear();
         // The driver resolves the escapes in its URL itself.
         if (!put(into, driver->name, text(std::move(url)), false)) return false;
     } else if (!passed_on.empty()) {
-        return complain("the parameter \"" + passed_on.front().first + "\" is for a connection URL, and there is none"), false;
+        return complain(
+                   fmt::format("\"{}\" has no parameter \"{}\", and the URI has no //HOST to pass it to", type, passed_on.front().first)),
+               false;
     }
     if (authority && !from.authority.empty() && !put(into, authority->name, text(from.authority), false)) return false;
     if (has_host && rest.starts_with('/')) rest.erase(0, 1);
     if (rest.empty()) return true;
     if (!path) {
         const bool may_be_secret = rest.find('@') != std::string::npos;  // user:password@host without its "//"
-        return complain('"' + type + "\" takes no path, and " + (may_be_secret ? "one" : '"' + rest + '"') + " stands there"), false;
+        return complain('"' + type + "\" does not accept a path" + (may_be_secret ? "" : "; remove \"" + rest + '"')), false;
     }
     auto decoded = value_text(rest);
     if (!decoded) return complain(decoded.error().text), false;
@@ -150,6 +184,10 @@ bool uri_reader::put_roles(const uri_endpoint& from, const schema& against, cons
 
 bool uri_reader::add_parameters(const uri_parameters& from, const schema& against, const std::string& type, std::size_t depth, node& into) {
     for (const auto& [name, raw] : from) {
+        if (const config::property* block = block_of(against, name)) {
+            if (!add_dotted(*block, {name.substr(name.find('.') + 1), raw}, type, depth, into)) return false;
+            continue;
+        }
         const config::property* field = against.find(name);
         if (!field && !against.takes_others)
             return complain("\"" + type + "\" has no parameter \"" + name + '"' + config::did_you_mean(name, against.names())), false;
@@ -161,6 +199,16 @@ bool uri_reader::add_parameters(const uri_parameters& from, const schema& agains
         if (!made || !put(into, field ? field->name : name, std::move(made), is_list)) return false;
     }
     return true;
+}
+
+bool uri_reader::add_dotted(const config::property& block, const uri_parameters::value_type& parameter, const std::string& type,
+                            std::size_t depth, node& into) {
+    const config::entry* existing = into.find(block.name);
+    if (existing && existing->value->what != shape::map) return complain('"' + block.name + "\" is set twice"), false;
+    node inside = existing ? *existing->value : *map_of({});
+    if (!add_parameters({parameter}, block.what, type + '.' + block.name, depth, inside)) return false;
+    std::erase_if(into.entries, [&](const config::entry& e) { return e.key == block.name; });
+    return put(into, block.name, std::make_shared<node>(std::move(inside)), false);
 }
 
 node_ptr uri_reader::value(const std::string& raw, const schema& against, const std::string& field, std::size_t depth) {
@@ -180,14 +228,15 @@ node_ptr uri_reader::value(const std::string& raw, const schema& against, const 
     config::findings inside;
     node_ptr made = config::read_document("value.json", *decoded, inside);
     if (made && !inside.has_errors()) return made;
-    complain("parameter \"" + field + "\": is no JSON: " + (inside.sorted().empty() ? "" : inside.sorted().front().text));
+    complain("parameter \"" + field + "\" is not valid JSON: " + (inside.sorted().empty() ? "" : inside.sorted().front().text));
     return nullptr;
 }
 
 bool uri_reader::put(node& into, const std::string& field, node_ptr value, bool is_list) {
     const auto there = std::find_if(into.entries.begin(), into.entries.end(), [&](const config::entry& e) { return e.key == field; });
+    if (there != into.entries.end() && (!is_list || there->value->what != shape::list))
+        return complain("\"" + field + "\" is set twice"), false;
     if (!is_list) {
-        if (there != into.entries.end()) return complain("\"" + field + "\" is said twice"), false;
         into.entries.push_back({field, at_, std::move(value)});
         return true;
     }

@@ -28,6 +28,10 @@ const std::map<std::string, std::string> schemas{
      R"({"type":"object","properties":{"to":{"type":"array","items":{"x-mqb-endpoint":"publisher"}}},"additionalProperties":false})"},
     {"both",
      R"({"type":"object","properties":{"first":{"x-mqb-endpoint":"publisher"},"then":{"x-mqb-endpoint":true}},"additionalProperties":false})"},
+    {"broker",
+     R"({"type":"object","properties":{"url":{"type":"string","x-mqb-uri":"authority"},"topic":{"type":"string","x-mqb-address":"names"}}})"},
+    {"secure",
+     R"({"type":"object","properties":{"url":{"type":"string","x-mqb-uri":"driver"},"tls":{"type":"object","properties":{"ca":{"type":"string"},"names":{"type":"array","items":{"type":"string"}}}}}})"},
     {"null", R"({"type":["object","null"],"properties":{}, "additionalProperties":false})"},
     {"m:keep",
      R"({"type":"object","properties":{"names":{"type":"array","items":{"type":"string"}},"where":{"x-mqb-endpoint":"publisher"}},"additionalProperties":false})"}};
@@ -63,11 +67,11 @@ std::string read(const std::string& text, core::side side = core::consumer_side)
 }  // namespace
 
 TEST_CASE("a user and a password where no host is taken are refused and not told") {
-    const std::string refusal = "SOURCE: \"file\" takes no user and password before an @; in a path write the @ as %40";
+    const std::string refusal = "SOURCE: \"file\" does not accept a user name and password; write an @ in a path as %40";
     CHECK(read("file://user:pw@h/x") == refusal);
     CHECK(read("file://:pw@h") == refusal);
     CHECK(read("null://user:pw@h").find("pw") == std::string::npos);
-    CHECK(read("null:user:pw@h") == "SOURCE: \"null\" takes no path, and one stands there");
+    CHECK(read("null:user:pw@h") == "SOURCE: \"null\" does not accept a path");
     CHECK(read("host://user:pw@h/t") == "{host: {url: user:pw@h, topic: t}}");
     CHECK(read("file://a@b/c") == "{file: {path: a@b/c}}");
     CHECK(read("file://a:b/c@d") == "{file: {path: a:b/c@d}}");
@@ -122,20 +126,35 @@ TEST_CASE("parameters are texts, JSON, lists or endpoints") {
     CHECK(read("file:a|keep") == "{file: {path: a}, middlewares: [{keep: null}]}");
 }
 
+TEST_CASE("U26: a path after an authority selects the destination") {
+    CHECK(read("broker://a:1,b:2/orders") == "{broker: {url: a:1,b:2, topic: orders}}");
+    CHECK(read("broker://a:1/?topic=orders") == "{broker: {url: a:1, topic: orders}}");
+    CHECK(read("broker://a:1/x?topic=orders") == "SOURCE: \"topic\" is set twice");
+}
+
+TEST_CASE("U28: a dotted parameter sets an option inside a map") {
+    CHECK(read("secure://h?tls.ca=c&x.y=1&tls.names=a&tls.names=b") == "{secure: {url: secure://h?x.y=1, tls: {ca: c, names: [a, b]}}}");
+    CHECK(read(R"(file:a?lines={"b":"c"}&lines.d.e=f)") == "{file: {path: a, lines: {b: c, d.e: f}}}");
+    CHECK(read(R"(file:a?lines={"b":"c"}&lines.b=d)") == "SOURCE: \"b\" is set twice");
+    CHECK(read("file:a?lines=x&lines.b=d") == "SOURCE: \"lines\" is set twice");
+    CHECK(read("secure://h?tls.name=a") == "SOURCE: \"secure.tls\" has no parameter \"name\" (did you mean \"names\"?)");
+    CHECK(read("file:a?path.b=c").starts_with("SOURCE: \"file\" has no parameter \"path.b\""));
+}
+
 TEST_CASE("what does not fit is named") {
     CHECK(read("fail:a") == "SOURCE: no \"fail\"");
     CHECK(read("file:a?pth=b") == "SOURCE: \"file\" has no parameter \"pth\" (did you mean \"path\"?)");
-    CHECK(read("file:a?path=b") == "SOURCE: \"path\" is said twice");
-    CHECK(read("null:x") == "SOURCE: \"null\" takes no path, and \"x\" stands there");
-    CHECK(read("base:?ssl=on") == "SOURCE: the parameter \"ssl\" is for a connection URL, and there is none");
+    CHECK(read("file:a?path=b") == "SOURCE: \"path\" is set twice");
+    CHECK(read("null:x") == "SOURCE: \"null\" does not accept a path; remove \"x\"");
+    CHECK(read("base:?ssl=on") == "SOURCE: \"base\" has no parameter \"ssl\", and the URI has no //HOST to pass it to");
     CHECK(read("file:a|kep") == "SOURCE: no \"kep\"");
     CHECK(read("file:a|keep?where=b") == "SOURCE: \"b\" has no scheme: a URI begins with SCHEME:, such as file:b, or is -");
-    CHECK(read("file:a?lines={").starts_with("SOURCE: parameter \"lines\": is no JSON: "));
+    CHECK(read("file:a?lines={").starts_with("SOURCE: parameter \"lines\" is not valid JSON: "));
     std::string deep = "null:";
     for (int i = 0; i < 12; ++i) {
         std::string escaped;
         for (const char c : deep) escaped += c == '%' ? "%25" : c == '?' ? "%3F" : c == '=' ? "%3D" : c == '&' ? "%26" : std::string(1, c);
         deep = "all:?to=" + escaped;
     }
-    CHECK(read(deep) == "SOURCE: URIs in each other more than 8 deep");
+    CHECK(read(deep) == "SOURCE: URIs are nested more than 8 levels deep");
 }
