@@ -30,6 +30,7 @@ struct failure_note {
     std::uint64_t first_at = 0;  // ns since 1970: of the first and the last failure
     std::uint64_t last_at = 0;
     bool may_have_arrived = false;  // some attempt ended uncertain
+    bool is_unreadable = false;     // the source could not parse the record, so the payload is not a message
 };
 
 // One message to bury. Borrowed for the call.

@@ -14,6 +14,10 @@ public:
     virtual ~logger() = default;
     [[nodiscard]] virtual log_level lowest() const noexcept = 0;
     virtual void write(log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept = 0;
+    // For events whose order matters, such as state changes: a repetition is written at once instead of being counted.
+    virtual void write_uncollapsed(log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept {
+        write(level, route, endpoint, text);
+    }
     // What an endpoint wrote, fit for people and for other systems. Lines of the log are anyway.
     [[nodiscard]] virtual std::string without_secrets(std::string_view text) const { return std::string{text}; }
 };

@@ -36,8 +36,8 @@ owned_message& owned_message::set_no_payload() noexcept {
 }
 
 owned_message& owned_message::set(std::string_view key, std::string_view text) {
-    if (key.empty()) throw std::invalid_argument("a key of metadata is not empty");
-    if (key.size() > longest_key) throw std::length_error("a key of metadata is longer than 65535 bytes");
+    if (key.empty()) throw std::invalid_argument("a metadata key must not be empty");
+    if (key.size() > longest_key) throw std::length_error("a metadata key is longer than 65535 bytes");
     edit(key, text.data() ? text : std::string_view{""});
     return *this;
 }
@@ -50,7 +50,7 @@ owned_message& owned_message::remove(std::string_view key) {
 void owned_message::edit(std::string_view key, std::string_view text) {
     const text_edit one{key, text};
     const counted_block block = edited(value_.metadata, std::span{&one, 1});
-    if (block.get().is_null()) throw std::length_error("the metadata of a message hold at most 4096 entries and 16 MiB");
+    if (block.get().is_null()) throw std::length_error("the metadata of a message is limited to 4096 entries and 16 MiB");
     release(value_.metadata);
     value_.metadata = shared(block);
     metadata_copy_.reset();

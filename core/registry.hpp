@@ -39,6 +39,10 @@ struct instance_context {
     bool requires_at_least_once = false;             // of the route
     std::uint32_t shutdown_timeout_ms = 10'000;      // of the route
     std::uint32_t send_window = 1;                   // of the route
+    // The route and path that a plugin sees. They differ from `route` and `path` in a replay: default topics and queues derive from
+    // the name of the original route, while client ids, which also derive from the path, must not collide with that route's.
+    std::string plugin_route = {};  // empty: `route`
+    std::string plugin_path = {};   // empty: `path`
 };
 
 // Makes the consumers and publishers of one endpoint name. Configurations are JSON texts that are valid against the schema.

@@ -88,6 +88,8 @@ struct route_definition {
     std::chrono::milliseconds shutdown_timeout{10000};
     bool requires_at_least_once = false;   // an endpoint fails if the broker that it meets cannot provide it
     bool counts_source_deliveries = true;  // deliveries that the source reports count towards max_deliveries
+    std::string replayed_route = {};       // set in a replay: the route whose dead letters it sends
+    bool borrows_output = false;           // that route is paused and still has the output open
 
     // Whether batches are sent by workers side by side, each through middlewares of its own.
     [[nodiscard]] bool has_workers() const noexcept {

@@ -57,7 +57,7 @@ status endpoint_dead_letters::ended(status answer) {
     std::string text{send_.texts.best(whole_call)};
     for (std::uint32_t i = 0; i < outcomes_.size() && text.empty(); ++i)
         if (outcomes_[i].sent() != send_result::done) text = send_.texts.best(i);
-    now_->texts.set(whole_call, "dead_letters.endpoint: " + (text.empty() ? "did not take them" : text));
+    now_->texts.set(whole_call, "dead_letters.endpoint: " + (text.empty() ? "the messages were not accepted" : text));
     return answer == status::cancelled ? answer : status::retry;
 }
 

@@ -114,7 +114,7 @@ settle_result ledger::accept(ledger_batch& b, const settle_entry& entry) {
         default: break;
     }
     if (!(promised_.dispositions & bit(entry.what)) && entry.what != disposition::ack) {
-        on_misbehaviour("a message was given back or answered, which its source does not offer");
+        on_misbehaviour("a message was settled with a disposition that its source does not support");
         return settle_result::ok;
     }
     if (entry.what == disposition::reply && by_prefix) {

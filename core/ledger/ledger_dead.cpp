@@ -35,6 +35,7 @@ status ledger::present_sound(ledger_batch& b, receive_call& upper) {
         const std::string_view reason = reason_of_broken_record(b.messages[i]);
         note.error = policy_.listener ? policy_.listener->without_secrets(reason) : std::string{reason};
         note.attempts = 1;
+        note.is_unreadable = true;
         note.first_at = note.last_at = now;
         die(b, i, death::refused);
     }
@@ -115,7 +116,9 @@ void ledger::add_letter(bury_op& op, const entry_place& place, death why) {
 
 void ledger::buried(bury_op& op, status answer) {
     op.is_running = false;
-    burying_ -= op.places.size();
+    const std::size_t count = op.places.size();
+    const failure_note last = *op.all.back().note;  // copied: its batch may be released below
+    burying_ -= count;
     for (const auto& [b, index] : op.places) {
         --b->calls;
         book_burial(*b, index, answer);
@@ -132,11 +135,14 @@ void ledger::buried(bury_op& op, status answer) {
     check_endings();
     wake_parked_receive();
     if (!policy_.listener || answer == status::cancelled) return;
+    if (answer == status::ok) policy_.listener->on_dead_lettered(count, last);
     if (answer != status::ok)
         policy_.listener->on_dead_letters_stop("the dead letters cannot be written: " +
                                                (text.empty() ? std::string{to_text(answer)} : text));
     else if (policy_.stop_after && longest_dead_row_ >= policy_.stop_after)
-        policy_.listener->on_dead_letters_stop(std::to_string(longest_dead_row_) + " messages in a row were dead-lettered");
+        policy_.listener->on_dead_letters_stop(std::to_string(longest_dead_row_) +
+                                               " messages in a row were dead-lettered (see dead_letters.stop_after)" +
+                                               (last.error.empty() ? "" : "; last reason: " + last.error));
 }
 
 // A message whose lane has died meanwhile comes again from the source. One that could not be written goes back there, if it takes it.

@@ -169,7 +169,7 @@ TEST_CASE("so many dead letters in a row stop the route; one delivered message s
     b.settle(batch, {3, 4}, disposition::reject, "bad");
     CHECK(b.listener.said.empty());
     b.settle(batch, {5}, disposition::reject, "bad");
-    CHECK(b.listener.said == texts{"stop: 3 messages in a row were dead-lettered"});
+    CHECK(b.listener.said == texts{"stop: 3 messages in a row were dead-lettered (see dead_letters.stop_after); last reason: bad"});
     CHECK(b.store.calls.size() == 3);
     b.book->resume();
     batch = b.receive({1, 1, 1});

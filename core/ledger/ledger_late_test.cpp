@@ -201,7 +201,7 @@ TEST_CASE("a settle that is refused is told of once in a row of refusals") {
         b.leaf->answer(n, "r");
         b.until_retry();
     }
-    CHECK(hearer.said == std::vector<std::string>{"a settle was refused and is given again: no right to commit"});
+    CHECK(hearer.said == std::vector<std::string>{"an acknowledgement failed and will be retried: no right to commit"});
 }
 
 TEST_CASE("nothing is read while it is not known whether so many dead letters pause the route") {
@@ -215,7 +215,8 @@ TEST_CASE("nothing is read while it is not known whether so many dead letters pa
     b.store.answer(0, status::ok);
     b.box.deliver_all();
     CHECK(b.leaf->asked.size() == 1);
-    CHECK(b.listener.said == std::vector<std::string>{"stop: 2 messages in a row were dead-lettered"});
+    CHECK(b.listener.said ==
+          std::vector<std::string>{"stop: 2 messages in a row were dead-lettered (see dead_letters.stop_after); last reason: bad"});
     b.book->resume();
     b.box.deliver_all();
     CHECK(b.leaf->asked.size() == 2);
@@ -238,7 +239,8 @@ TEST_CASE("in a row are dead letters between which nothing was delivered, howeve
     b.settle(batch, {5}, disposition::reject, "bad");
     b.store.answer(2, status::ok);
     b.box.deliver_all();
-    CHECK(b.listener.said == std::vector<std::string>{"stop: 2 messages in a row were dead-lettered"});
+    CHECK(b.listener.said ==
+          std::vector<std::string>{"stop: 2 messages in a row were dead-lettered (see dead_letters.stop_after); last reason: bad"});
 }
 
 TEST_CASE("a message from memory that is settled with what its source does not offer goes back when it is freed") {

@@ -146,7 +146,7 @@ void ledger::finish(settle_op& op, status answer) {
     --b.calls;
     if (answer == status::bad_config) {
         const auto text = op.texts.best(whole_call);
-        on_bad_config(text.empty() ? std::string_view{"a settle found the configuration wrong"} : text);
+        on_bad_config(text.empty() ? std::string_view{"the input reported a configuration error while settling messages"} : text);
     }
     if (answer == status::unsupported)  // the leaf acknowledges nothing: there is nothing to record
         for (auto& o : op.answers) o.set(settle_result::ok);
@@ -203,7 +203,7 @@ bool ledger::finish_entries(settle_op& op) {
     bool again = false;
     if (promised_.unit == settle_unit::batch &&
         !std::ranges::all_of(op.answers, [&](const outcome& o) { return o.result == op.answers[0].result; })) {
-        on_misbehaviour("a source that settles whole batches has settled a part of one");
+        on_misbehaviour("a source that settles whole batches settled only part of a batch");
         for (outcome& o : op.answers) o.set(settle_result::gone);
     }
     for (std::uint32_t k = 0; k < count; ++k) {
@@ -260,7 +260,7 @@ bool ledger::finish_slices(settle_op& op) {
 // Once for each row of refusals: a source that never takes a settle would else be silent until its bound of unsettled messages.
 void ledger::tell_of_refusal(const settle_op& op) {
     const std::string_view why = op.texts.best(whole_call);
-    if (!why.empty()) on_warning("a settle was refused and is given again: " + std::string{why});
+    if (!why.empty()) on_warning("an acknowledgement failed and will be retried: " + std::string{why});
 }
 
 void ledger::retry_later() {

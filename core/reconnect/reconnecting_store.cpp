@@ -47,7 +47,7 @@ status reconnecting_store::applied(apply_op& op, status answer) {
         return answer;
     }
     std::string_view cause = op.texts.best(op.texts.first_index());
-    if (cause.empty()) cause = "the store has not done what it was asked";
+    if (cause.empty()) cause = "the store request failed";
     const bool is_final = answer == status::bad_config || answer == status::rejected || answer == status::unsupported;
     if (is_final) on_bad_config(cause), stop();
     lost(cause);

@@ -63,6 +63,8 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.requires_at_least_once = d.requires_at_least_once;
     out.shutdown_timeout_ms = static_cast<std::uint32_t>(std::min<std::int64_t>(d.shutdown_timeout.count(), UINT32_MAX));
     out.send_window = d.send_window;
+    out.plugin_route = d.replayed_route;
+    if (!d.replayed_route.empty()) out.plugin_path = "replay." + path;
     if (const auto input = promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares)) out.input_flags = input->top.flags;
     return out;
 }
@@ -110,7 +112,8 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
         const auto middleware = factory_of(*next, parts.middlewares);
         if (!middleware) co_return no_such("middleware", next->type, next->path);
         if (which == consumer_side && below != &base && middleware->stands_next_to_source())
-            co_return failure{status::bad_config, next->path + ": \"" + next->type + "\" has to stand next to the source"};
+            co_return failure{status::bad_config, next->path + ": \"" + next->type +
+                                                      "\" must be next to the source: make it the last entry of the middlewares list"};
         if (middleware->injects_faults(next->config) && !parts.definition.allows_faults)
             co_return failure{status::bad_config, next->path + ": \"" + next->type + "\" injects faults, which the route does not allow"};
         auto wrapping = middleware->wrap(context_for(parts, next->path, next->type, next->nested, inner), next->config, *below);
@@ -174,7 +177,7 @@ result<promised_chain> promise_of_chain(const endpoint_definition& e, side which
     auto too_much = [](std::uint64_t holds, std::uint32_t limit) { return limit != 0 && holds >= limit; };
     if (which == consumer_side &&
         (too_much(holds_messages, leaf->max_unsettled_messages) || too_much(holds_batches, leaf->max_unsettled_batches)))
-        return failure{status::bad_config, e.path + ": its middlewares hold more unsettled messages than \"" + e.type + "\" gives out"};
+        return failure{status::bad_config, e.path + ": its middlewares hold more unsettled messages than \"" + e.type + "\" allows"};
     return promised_chain{*leaf, now};
 }
 

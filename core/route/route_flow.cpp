@@ -384,7 +384,7 @@ void running_route::decide(flight& f, std::uint32_t k, flight::remainder& left) 
         if (o.sent() == send_result::again) left.not_before_ns = std::max(left.not_before_ns, o.number);
         return;
     }
-    if (was_tried) tell_comes_again(text, 1, "presented again");
+    if (was_tried) tell_comes_again(text, 1, "retried");
     input_->book->note(f.messages[e.index], note_of(f, k));
     e.what = disposition::nack;
     e.delay_ns = o.sent() == send_result::again ? o.number : 0;
@@ -408,7 +408,7 @@ failure_note running_route::note_of(const flight& f, std::uint32_t k) const {
 void running_route::tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what) {
     if (failing_ || is_late_) return;
     const std::uint64_t now = clock_.now_steady();
-    set_trouble(definition_.output.path + ": " + (text.empty() ? "messages come back" : std::string{text}));
+    set_trouble(definition_.output.path + ": " + (text.empty() ? "sends are failing and being retried" : std::string{text}));
     if (told_at_ns_ != 0 && now - told_at_ns_ < quiet_ns) return;
     told_at_ns_ = now;
     log_.write(log_level::warning, definition_.name, definition_.output.path,
@@ -539,7 +539,7 @@ void running_route::flushed(flushing& f, status answer) {
     f.holds = true;
     if (answer != status::bad_config) return;
     const auto text = f.texts.best(whole_call);
-    fail(std::string{f.path} + ": " + (text.empty() ? "cannot finish what it holds" : std::string{text}));
+    fail(std::string{f.path} + ": " + (text.empty() ? "cannot flush its buffered messages" : std::string{text}));
 }
 
 // The last empty sends: again and again until the first deadline, unless the answer is that it can never be.
@@ -560,8 +560,8 @@ boost::asio::awaitable<void> running_route::finish(std::vector<flushing*> all) {
     }
     for (const flushing* f : all) {
         if (!f->holds || f->pending) continue;
-        const auto text = f->answer == status::pending ? "the time was over" : f->texts.best(whole_call);
-        const std::string why = "could not finish what it holds: " + std::string{text.empty() ? to_text(f->answer) : text};
+        const auto text = f->answer == status::pending ? "the shutdown timeout expired" : f->texts.best(whole_call);
+        const std::string why = "could not flush its buffered messages: " + std::string{text.empty() ? to_text(f->answer) : text};
         if (f->answer != status::pending && can_answer(*f))
             fail(std::string{f->path} + ": " + why);
         else

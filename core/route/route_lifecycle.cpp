@@ -32,8 +32,8 @@ std::uint64_t coarse_now() noexcept {
 }  // namespace
 
 running_route::running_route(route_definition definition, const route_environment& in)
-    : definition_(std::move(definition)), in_(in), log_(in.log), own_clock_(in.clock_for(box_)), since_(std::chrono::system_clock::now()),
-      started_(std::chrono::steady_clock::now()) {
+    : definition_(std::move(definition)), in_(in), log_(definition_.borrows_output ? borrower_log_ : in.log),
+      own_clock_(in.clock_for(box_)), since_(std::chrono::system_clock::now()), started_(std::chrono::steady_clock::now()) {
     receive_.self = this;
     receive_.done = [](call& c, status answer) noexcept {
         auto& r = static_cast<receiving&>(c);
@@ -141,6 +141,7 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
     if (connected && definition_.connect_only) connected = co_await ask_permissions(consumer_side);
     is_connected_ = connected;
+    borrower_log_.is_connecting = false;
     if (startup_.pending) clock_.cancel(startup_);
     if (connected) lost_cause_.clear();
     update_state();
@@ -161,7 +162,7 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
         if (!connecting->ended) co_await until_mail();
     }
     if (!connecting->ended) {
-        fail(path + ": connect did not come back");
+        fail(path + ": connect did not return within the shutdown timeout");
         (void)connecting.release();  // the plugin may still complete it
         co_return false;
     }
@@ -229,7 +230,7 @@ void running_route::look_at_requests() {
         is_quiet_ = false;
     }
     input_->book->resume();
-    log_.write(log_level::info, definition_.name, {}, "resumed");
+    log_.write_uncollapsed(log_level::info, definition_.name, {}, "resumed");
     update_state();
 }
 
@@ -517,7 +518,8 @@ boost::asio::awaitable<bool> running_route::make_workers() {
 // Waits for the outcome of everything that is in flight. False: something did not come back in time.
 boost::asio::awaitable<bool> running_route::come_to_rest() {
     if (empties_ && !input_ended_ && is_late_ && !failing_)
-        fail(definition_.input.path + ": was not empty within the shutdown timeout; what is left in it is lost when this process ends");
+        fail(definition_.input.path +
+             ": was not drained within the shutdown timeout; its remaining messages are lost when this process exits");
     set_deadline();
     stopping_ = true;
     input_->book->stop_presenting();
@@ -549,7 +551,7 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     while (!is_too_late_ && !is_at_rest()) co_await until_mail();
     update_bytes();
     if (!is_at_rest()) {
-        fail("a plugin call did not come back within the shutdown timeout");
+        fail("a plugin call did not return within the shutdown timeout");
         co_return false;
     }
     co_return true;
@@ -567,7 +569,7 @@ boost::asio::awaitable<void> running_route::tell_of_end() {
     if (came == status::pending || came == status::ok || came == status::unsupported) co_return;
     const auto text = last_word_.texts.best(whole_call);
     log_.write(log_level::warning, definition_.name, definition_.output.path,
-               "did not take the end of its input: " + std::string{text.empty() ? to_text(came) : text});
+               "failed to handle the end of the input: " + std::string{text.empty() ? to_text(came) : text});
 }
 
 // Of a route that only connects: what its first message would find out. The startup timeout bounds the wait.
@@ -667,14 +669,15 @@ void running_route::leave_behind() {
 void running_route::finish() {
     has_finished_ = true;
     const ledger_totals totals = counters_.totals();
-    if (input_ && input_->book->count_held() != totals.in_flight) fail("the ledger holds another number of messages than it has counted");
+    if (input_ && input_->book->count_held() != totals.in_flight)
+        fail("internal error: the number of messages in the ledger differs from its in-flight counter");
     if (!totals.is_exact())
         fail("the ledger does not add up: received " + std::to_string(totals.received) + ", accounted " +
              std::to_string(totals.accounted()));
     route_state end = stop_requested_ ? route_state::stopped : route_state::completed;
     if (failing_) end = route_state::failed;
     set_state(end, {});
-    if (failing_) log_.write(log_level::error, definition_.name, {}, "failed: " + snapshot().cause);
+    if (failing_) log_.write_uncollapsed(log_level::error, definition_.name, {}, "failed: " + snapshot().cause);
     if (on_ended_) on_ended_();
 }
 
@@ -792,7 +795,7 @@ void running_route::on_state(bool connected, std::string_view cause) {
 void running_route::pause_for(std::string cause) {
     paused_ = true;
     pause_cause_ = std::move(cause);
-    log_.write(log_level::warning, definition_.name, {}, pause_cause_ == "paused" ? pause_cause_ : "paused: " + pause_cause_);
+    log_.write_uncollapsed(log_level::warning, definition_.name, {}, pause_cause_ == "paused" ? pause_cause_ : "paused: " + pause_cause_);
     if (receive_.pending) input_->top().cancel(receive_);
     if (poll_.pending) clock_.cancel(poll_);
     update_state();
@@ -810,6 +813,23 @@ void running_route::on_dead_letters_stop(std::string_view why) {
     if (definition_.drain) return fail(std::string{why});
     if (pause_requested_.exchange(true) && paused_) return;
     pause_for(std::string{why});
+}
+
+// Rate-limited, because reasons often differ by record and the logger only collapses identical lines.
+void running_route::on_dead_lettered(std::size_t count, const failure_note& last) {
+    constexpr std::uint64_t interval_ns = 10'000'000'000;
+    unreported_dead_letters_ += count;
+    const std::uint64_t now = clock_.now_steady();
+    if (now < next_dead_letter_warning_ns_) return;
+    next_dead_letter_warning_ns_ = later(now, interval_ns);
+    const std::uint64_t total = std::exchange(unreported_dead_letters_, 0);
+    std::string text = total == 1 ? "1 message was dead-lettered" : std::to_string(total) + " messages were dead-lettered";
+    if (const auto& endpoint = definition_.dead_letters.endpoint)
+        text += endpoint->type == "null" ? " and discarded" : " (sent to dead_letters.endpoint)";
+    else
+        text += " (see `mqbridge dlq list`)";
+    if (!last.error.empty()) text += (total == 1 ? ": " : "; last reason: ") + last.error;
+    log_.write(log_level::warning, definition_.name, last.endpoint, text);
 }
 
 // From the leaf outward: each middleware gives on, settles or gives back what it holds of these lanes.

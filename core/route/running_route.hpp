@@ -94,6 +94,20 @@ private:
         bool pending = false;
     };
 
+    // The log of a route that borrows its output. While it connects, the output's warnings either repeat those of the lending route
+    // or report that route as a second writer, so they are logged at debug level.
+    struct borrower_log final : logger {
+        explicit borrower_log(logger& target) : to(target) {}
+        [[nodiscard]] log_level lowest() const noexcept override { return to.lowest(); }
+        void write(log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override {
+            const bool is_expected = level == log_level::warning && endpoint.starts_with("output") && is_connecting;
+            to.write(is_expected ? log_level::debug : level, route, endpoint, text);
+        }
+        [[nodiscard]] std::string without_secrets(std::string_view text) const override { return to.without_secrets(text); }
+        logger& to;
+        std::atomic<bool> is_connecting{true};
+    };
+
     // Lifecycle (route_lifecycle.cpp)
     static boost::asio::awaitable<void> run(std::shared_ptr<running_route> self);
     boost::asio::awaitable<bool> make_chains();
@@ -202,11 +216,13 @@ private:
     void on_misbehaviour(std::string_view text) override { fail(std::string{text}); }
     void on_undeliverable(std::string_view why) override { fail(std::string{why}); }
     void on_dead_letters_stop(std::string_view why) override;
+    void on_dead_lettered(std::size_t count, const failure_note& last) override;
     [[nodiscard]] std::string without_secrets(std::string_view text) const override { return log_.without_secrets(text); }
 
     const route_definition definition_;
     route_definition without_middlewares_;  // of the output: what the workers share
     const route_environment in_;
+    borrower_log borrower_log_{in_.log};
     logger& log_;
     mailbox box_;
     std::uint64_t turn_began_ns_ = 0;
@@ -276,6 +292,8 @@ private:
     std::string pause_cause_;
     std::string lost_cause_;  // of a connection
     bool is_in_trouble_ = false;
+    std::uint64_t next_dead_letter_warning_ns_ = 0;
+    std::uint64_t unreported_dead_letters_ = 0;  // since the last warning
 
     mutable std::mutex mutex_;  // guards what follows
     route_state state_ = route_state::starting;

@@ -1,50 +1,99 @@
 #include "host/cli/command_line_state.hpp"
 
 #include "host/cli/command_words.hpp"
+#include "host/cli/commands/dlq_text.hpp"
+#include "host/cli/commands/status.hpp"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <filesystem>
+#include <iostream>
 
 namespace mqb::host {
 
 namespace {
 
-void add_place(CLI::App& command, place_options& into) {
-    command.add_option("--state-dir", into.state_dir, "The state directory of the host")->type_name("DIR");
-    command.add_option("files", into.files, "Route files; their state_dir counts where --state-dir is not given")->type_name("FILE");
+constexpr const char* files_help = "Route files; their state_dir applies unless --state-dir is given";
+
+void add_place(CLI::App& command, place_options& into, const char* help = files_help) {
+    command.add_option("--state-dir", into.state_dir, "State directory of the host")->type_name("DIR");
+    command.add_option("files", into.files, help)->type_name("FILE");
 }
 
 void add_selection(CLI::App& command, letter_selection& into) {
-    command.add_option("--id", into.ids, "The letter with this number; several: again")->type_name("ID")->allow_extra_args(false);
-    command.add_option("--route", into.route, "Of this route")->type_name("ROUTE");
-    command.add_option("--endpoint", into.endpoint, "Failed here, as in the route file: output, output.middlewares[0]")->type_name("PATH");
-    command.add_option("--class", into.why, "refused, exhausted or max_deliveries")
+    command.add_option("--id", into.ids, "Select the dead letter with this id (repeatable)")->type_name("ID")->allow_extra_args(false);
+    command.add_option("--route", into.route, "Select dead letters of this route")->type_name("ROUTE");
+    command.add_option("--endpoint", into.endpoint, "Select by where the message failed: input or output")->type_name("PATH");
+    command.add_option("--class", into.why, "Select by failure class: refused, exhausted or max_deliveries")
         ->type_name("CLASS")
         ->check(CLI::IsMember({"refused", "exhausted", "max_deliveries"}));
-    command.add_option("--since", into.since, "The last failure was not before: 2h ago, or 2026-01-31T12:00:00Z")->type_name("TIME");
-    command.add_option("--until", into.until, "The last failure was before")->type_name("TIME");
-    command.add_option("--error", into.error, "With this text in the error")->type_name("TEXT");
-    add_limit_option(command, into.limit, "The oldest so many", "N");
+    command
+        .add_option("--since", into.since,
+                    "Select dead letters that last failed at or after this time: an age such as 2h, or 2026-01-31T12:00:00Z")
+        ->type_name("TIME");
+    command.add_option("--until", into.until, "Select dead letters that last failed before this time")->type_name("TIME");
+    command.add_option("--error", into.error, "Select dead letters whose error contains this text (case-insensitive)")->type_name("TEXT");
+    add_limit_option(command, into.limit, "Select only the oldest N matches", "N");
 }
 
-constexpr const char* for_scripts = "For scripts";
+constexpr const char* for_scripts = "Print JSON";
 
 void add_dlq(CLI::App& app, state_words& into) {
-    CLI::App& dlq = add_command(app, "dlq", "List, show, replay or remove dead letters", "mqbridge dlq list --route orders --since 2h");
+    CLI::App& dlq = add_command(app, "dlq", "List, show, replay or delete dead letters", "mqbridge dlq list --route orders --since 2h");
     dlq.require_subcommand(1);
-    CLI::App& list = add_command(dlq, "list", "List dead letters, the oldest first", "mqbridge dlq list --class refused --json");
+    CLI::App& list = add_command(dlq, "list", "List dead letters, oldest first", "mqbridge dlq list --class refused --json");
     add_selection(list, into.list.which);
     list.add_flag("--json", into.list.json, for_scripts);
-    CLI::App& show = add_command(dlq, "show", "Show all of one dead letter", "mqbridge dlq show 17");
-    show.add_option("id", into.show.id, "As in the list")->required()->type_name("ID");
-    show.add_flag("--json", into.show.json, "For scripts, with the whole payload");
-    CLI::App& replay = add_command(dlq, "replay", "Send dead letters through the output of their routes once more",
+    CLI::App& show = add_command(dlq, "show", "Show one dead letter with its metadata and payload", "mqbridge dlq show 17");
+    show.add_option("id", into.show.id, "Id of the dead letter, as printed by dlq list")->required()->type_name("ID");
+    show.add_flag("--json", into.show.json, "Print JSON, including the whole payload");
+    add_place(show, into.letters);
+    CLI::App& replay = add_command(dlq, "replay", "Send dead letters through their routes again",
                                    "mqbridge dlq replay --route orders --error \"no such column\" orders.yaml");
     add_selection(replay, into.replay.which);
+    CLI::Option* unchanged =
+        replay.add_flag("--unchanged", into.replay.unchanged, "Send the stored bytes to the output, bypassing the input middlewares");
+    replay.add_flag("--force", into.replay.force, "Also replay the dead letters that would be skipped, such as unparsable records")
+        ->excludes(unchanged);
     add_plugin_options(replay, into.replay.plugins);
     replay.add_flag("--json", into.replay.json, for_scripts);
-    CLI::App& purge = add_command(dlq, "purge", "Remove dead letters for good", "mqbridge dlq purge --route orders --until 30d");
+    CLI::App& purge = add_command(dlq, "purge", "Delete dead letters permanently", "mqbridge dlq purge --route orders --until 30d");
     add_selection(purge, into.purge.which);
-    purge.add_flag("--all", into.purge.all, "All of them: needed where no filter is given");
+    purge.add_flag("--all", into.purge.all, "Delete all dead letters; required if no filter is given");
     purge.add_flag("--json", into.purge.json, for_scripts);
-    for (CLI::App* command : {&list, &show, &replay, &purge}) add_place(*command, into.letters);
+    for (CLI::App* command : {&list, &replay, &purge})
+        add_place(*command, into.letters, "Dead-letter ids, or route files whose state_dir applies unless --state-dir is given");
+}
+
+// Removes and returns the arguments that name no file and do not look like a path.
+std::vector<std::string> take_plain_words(std::vector<std::string>& arguments) {
+    std::vector<std::string> words;
+    std::erase_if(arguments, [&](const std::string& argument) {
+        const std::filesystem::path path{argument};
+        const std::string suffix = path.extension().string();
+        std::error_code ignored;
+        const bool is_path = argument.empty() || argument == "-" || path.has_parent_path() || suffix == ".yaml" || suffix == ".yml" ||
+                             suffix == ".json" || suffix == ".toml" || std::filesystem::exists(path, ignored);
+        if (!is_path) words.push_back(argument);
+        return !is_path;
+    });
+    return words;
+}
+
+// Moves the dead-letter ids among the arguments to the selection. Returns false, after printing the error, for any other plain word.
+bool take_ids(std::vector<std::string>& arguments, letter_selection& into) {
+    for (const std::string& word : take_plain_words(arguments)) {
+        std::int64_t id = 0;
+        const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), id);
+        if (error != std::errc{} || end != word.data() + word.size()) {
+            std::cerr << fmt::format(
+                "mqbridge dlq: \"{0}\" is neither a route file nor a dead-letter id; to select a route, use --route {0}\n", harmless(word));
+            return false;
+        }
+        into.ids.push_back(id);
+    }
+    return true;
 }
 
 template <class Options>
@@ -58,26 +107,35 @@ int with_place(const place_options& from, Options options, int (*run)(const Opti
 }  // namespace
 
 void add_state_commands(CLI::App& app, state_words& into) {
-    CLI::App& status = add_command(app, "status", "Show what the routes of a running host do", "mqbridge status --json");
+    CLI::App& status =
+        add_command(app, "status", "Show the state and counters of the routes of a running host", "mqbridge status orders --json");
     status.add_flag("--json", into.status.json, for_scripts);
-    add_place(status, into.status.place);
-    CLI::App& pause = add_command(app, "pause", "Let a route of a running host read no more", "mqbridge pause orders");
-    pause.add_option("route", into.pause.route, "Its name")->required()->type_name("ROUTE");
+    status.add_option("--route", into.status_routes, "Show only this route (repeatable)")->type_name("ROUTE")->allow_extra_args(false);
+    add_place(status, into.status.place, "Route names, or route files whose state_dir applies unless --state-dir is given");
+    CLI::App& pause = add_command(app, "pause", "Pause a route of a running host", "mqbridge pause orders");
+    pause.add_option("route", into.pause.route, "Name of the route")->required()->type_name("ROUTE");
     add_place(pause, into.pause.place);
-    CLI::App& resume = add_command(app, "resume", "Let a paused route go on", "mqbridge resume orders");
-    resume.add_option("route", into.resume.route, "Its name")->required()->type_name("ROUTE");
+    CLI::App& resume = add_command(app, "resume", "Resume a paused route", "mqbridge resume orders");
+    resume.add_option("route", into.resume.route, "Name of the route")->required()->type_name("ROUTE");
     add_place(resume, into.resume.place);
     add_dlq(app, into);
 }
 
 std::optional<int> run_state_command(const CLI::App& app, state_words& given) {
-    if (app.got_subcommand("status")) return status(given.status);
+    if (app.got_subcommand("status")) {
+        for (std::string& name : take_plain_words(given.status.place.files)) given.status_routes.push_back(std::move(name));
+        return status_of_routes(given.status, given.status_routes);
+    }
     if (app.got_subcommand("pause")) return pause(given.pause);
     if (app.got_subcommand("resume")) return resume(given.resume);
     if (!app.got_subcommand("dlq")) return std::nullopt;
     const CLI::App& dlq = *app.get_subcommand("dlq");
-    if (dlq.got_subcommand("list")) return with_place(given.letters, given.list, &dlq_list);
     if (dlq.got_subcommand("show")) return with_place(given.letters, given.show, &dlq_show);
+    letter_selection* which = &given.replay.which;
+    if (dlq.got_subcommand("list")) which = &given.list.which;
+    if (dlq.got_subcommand("purge")) which = &given.purge.which;
+    if (!take_ids(given.letters.files, *which)) return exit_bad_input;
+    if (dlq.got_subcommand("list")) return with_place(given.letters, given.list, &dlq_list);
     if (dlq.got_subcommand("purge")) return with_place(given.letters, given.purge, &dlq_purge);
     given.replay.place = given.letters;
     return dlq_replay(given.replay);

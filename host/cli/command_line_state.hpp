@@ -5,6 +5,8 @@
 #include "host/cli/commands/dlq.hpp"
 
 #include <optional>
+#include <string>
+#include <vector>
 
 namespace CLI {
 class App;
@@ -15,6 +17,7 @@ namespace mqb::host {
 // What their options are read into; outlives the parsing.
 struct state_words {
     status_options status;
+    std::vector<std::string> status_routes;
     pause_options pause;
     pause_options resume;
     place_options letters;  // of every word behind dlq

@@ -12,7 +12,7 @@ namespace {
 
 // Damage shows at the first touch of a page; what follows keeps the file for whoever wants to save something of it.
 constexpr const char* corrupt =
-    "is damaged or no database: move it away and a new one is made; `sqlite3 FILE .recover` shows what can be saved";
+    "is damaged or is not a database: move it away and a new one will be created; `sqlite3 FILE .recover` shows what can be recovered";
 constexpr const char* read_only_disk = "cannot be written: the file system is read-only";
 
 // SQLite says "no such file" of the journal that it could not make there.
@@ -26,12 +26,12 @@ std::string words(const std::filesystem::path& file, int code, int system_error,
     switch (code & 0xff) {
         case SQLITE_CORRUPT:
         case SQLITE_NOTADB: return corrupt;
-        case SQLITE_FULL: return "the file system is full: make room there, or purge dead letters";
+        case SQLITE_FULL: return "the file system is full: free some space or purge dead letters";
         case SQLITE_READONLY: return is_on_read_only_disk(file) ? read_only_disk : "cannot be written: it is read-only";
         case SQLITE_PERM:
         case SQLITE_CANTOPEN: return is_on_read_only_disk(file) ? read_only_disk : "cannot be opened: " + system;
         case SQLITE_BUSY:
-        case SQLITE_LOCKED: return "another process writes to it and does not end";
+        case SQLITE_LOCKED: return "timed out waiting for another process to release its lock";
         case SQLITE_IOERR: return "cannot be read or written: " + system;
         default: return library_text;
     }
@@ -43,7 +43,7 @@ core::result<std::unique_ptr<database>> database::open(const std::filesystem::pa
     std::unique_ptr<database> out{new database{file}};
     const int opened =
         ::sqlite3_open_v2(file.c_str(), &out->handle_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, nullptr);
-    if (!out->handle_) return core::failure{core::status::retry, file.string() + ": no memory"};
+    if (!out->handle_) return core::failure{core::status::retry, file.string() + ": out of memory"};
     if (opened != SQLITE_OK) {
         out->note(opened);
         return out->fault();

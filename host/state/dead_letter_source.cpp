@@ -64,8 +64,9 @@ struct dead_letter_source::answer_mail : core::mail {
     status answer = status::ok;
 };
 
-dead_letter_source::dead_letter_source(std::filesystem::path file, letter_filter filter, core::mailbox& box, text_filter clean)
-    : file_(std::move(file)), filter_(std::move(filter)), box_(box), clean_(std::move(clean)) {}
+dead_letter_source::dead_letter_source(std::filesystem::path file, letter_filter filter, core::mailbox& box, text_filter clean,
+                                       letter_screen admits)
+    : file_(std::move(file)), filter_(std::move(filter)), box_(box), clean_(std::move(clean)), admits_(std::move(admits)) {}
 
 dead_letter_source::~dead_letter_source() = default;
 
@@ -138,6 +139,11 @@ core::result<bool> dead_letter_source::fill(batch& to, const core::receive_call&
         for (const letter& head : *heads) {
             if (head.id > *last_) return at_ = *last_, true;
             if (!to.messages.empty() && c.max_bytes != 0 && bytes + head.size > c.max_bytes) return true;
+            if (admits_ && !admits_(head)) {
+                at_ = head.id;
+                ++given_;
+                continue;
+            }
             auto content = archive_->content(head.id);
             if (!content && !to.messages.empty()) return true;
             if (!content) return content.error();

@@ -10,10 +10,15 @@
 #include "host/state/task_thread.hpp"
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 
 namespace mqb::state {
+
+// Decides whether a selected record is replayed. One that is not stays in the store untouched and counts towards the filter's limit.
+// Called once for each record, on the source's own thread. Empty: all are replayed.
+using letter_screen = std::function<bool(const letter&)>;
 
 // Gives each letter that the filter names once, in the order of their ids, and ends; letters that are stored meanwhile wait for the
 // next replay. A message has the id, lane, payload and metadata that it had; its delivery_count is that of the attempts, this one
@@ -22,7 +27,8 @@ namespace mqb::state {
 class dead_letter_source final : public core::consumer {
 public:
     // `clean` takes secrets out of an error before it is stored; on the thread. None: nothing is taken out.
-    dead_letter_source(std::filesystem::path file, letter_filter filter, core::mailbox& box, text_filter clean = {});
+    dead_letter_source(std::filesystem::path file, letter_filter filter, core::mailbox& box, text_filter clean = {},
+                       letter_screen admits = {});
     ~dead_letter_source() override;
 
     [[nodiscard]] static core::promises promised() noexcept;
@@ -53,6 +59,7 @@ private:
     letter_filter filter_;
     core::mailbox& box_;
     text_filter clean_;
+    letter_screen admits_;
     std::optional<letter_archive> archive_;  // used on the thread only, as are the next two
     std::optional<std::int64_t> last_;       // where the replay ends
     std::int64_t at_ = 0;                    // the last letter given
@@ -64,8 +71,8 @@ private:
 // all optional; since and until in ns since 1970.
 class dead_letter_source_factory final : public core::endpoint_factory {
 public:
-    explicit dead_letter_source_factory(std::filesystem::path file, text_filter clean = {})
-        : file_(std::move(file)), clean_(std::move(clean)) {}
+    explicit dead_letter_source_factory(std::filesystem::path file, text_filter clean = {}, letter_screen admits = {})
+        : file_(std::move(file)), clean_(std::move(clean)), admits_(std::move(admits)) {}
     [[nodiscard]] std::uint32_t sides() const noexcept override { return core::consumer_side; }
     [[nodiscard]] std::string_view schema() const noexcept override;
     [[nodiscard]] core::result<core::promises> promise(std::string_view config, core::side which) const override;
@@ -77,6 +84,7 @@ public:
 private:
     std::filesystem::path file_;
     text_filter clean_;
+    letter_screen admits_;
 };
 
 // The filter as such a configuration, and back.

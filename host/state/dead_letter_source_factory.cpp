@@ -49,12 +49,12 @@ core::result<letter_filter> filter_of(std::string_view config) {
         const auto number = count_of(v);
         if (key == "ids" && v.is_array()) {
             for (const json::value& id : v.get_array()) {
-                if (!id.is_int64()) return bad("ids: holds what is no id");
+                if (!id.is_int64()) return bad("ids: must contain only integers");
                 out.ids.push_back(id.get_int64());
             }
         } else if (key == "class" && v.is_string()) {
             out.why = class_of(text_of(v));
-            if (!out.why) return bad("class: refused, exhausted or max_deliveries");
+            if (!out.why) return bad("class: must be refused, exhausted or max_deliveries");
         } else if (key == "route" && v.is_string()) {
             out.route = text_of(v);
         } else if (key == "endpoint" && v.is_string()) {
@@ -68,7 +68,7 @@ core::result<letter_filter> filter_of(std::string_view config) {
         } else if (key == "limit" && number) {
             out.limit = *number;
         } else {
-            return bad(key + ": unknown, or of another type");
+            return bad(key + ": unknown key or wrong type");
         }
     }
     return out;
@@ -77,16 +77,16 @@ core::result<letter_filter> filter_of(std::string_view config) {
 std::string_view dead_letter_source_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "reads the dead letters of the host's store that meet all that is set, each once",
+  "description": "Reads each stored dead letter that matches all given filters once.",
   "properties": {
-    "ids": {"type": "array", "items": {"type": "integer"}, "description": "these letters"},
-    "route": {"type": "string", "description": "of this route"},
-    "endpoint": {"type": "string", "description": "that failed at this endpoint"},
-    "class": {"type": "string", "enum": ["refused", "exhausted", "max_deliveries"], "description": "that died of this"},
-    "since": {"type": "integer", "minimum": 0, "description": "whose last failure was not before; ns since 1970"},
-    "until": {"type": "integer", "minimum": 0, "description": "whose last failure was before; ns since 1970"},
-    "error": {"type": "string", "description": "with this text in their error"},
-    "limit": {"type": "integer", "minimum": 0, "default": 0, "description": "the first so many; 0: all"}
+    "ids": {"type": "array", "items": {"type": "integer"}, "description": "Selects the dead letters with these ids."},
+    "route": {"type": "string", "description": "Selects dead letters of this route."},
+    "endpoint": {"type": "string", "description": "Selects dead letters that failed at this endpoint."},
+    "class": {"type": "string", "enum": ["refused", "exhausted", "max_deliveries"], "description": "Selects dead letters of this failure class."},
+    "since": {"type": "integer", "minimum": 0, "description": "Selects dead letters that last failed at or after this time, in nanoseconds since 1970."},
+    "until": {"type": "integer", "minimum": 0, "description": "Selects dead letters that last failed before this time, in nanoseconds since 1970."},
+    "error": {"type": "string", "description": "Selects dead letters whose error contains this text."},
+    "limit": {"type": "integer", "minimum": 0, "default": 0, "description": "Selects only the oldest N matches. 0 selects all."}
   },
   "additionalProperties": false
 })";
@@ -102,7 +102,8 @@ boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> dead_lette
     core::instance_context context, std::string config) {
     auto filter = filter_of(config);
     if (!filter) co_return filter.error();
-    co_return std::unique_ptr<core::consumer>{std::make_unique<dead_letter_source>(file_, std::move(*filter), context.box, clean_)};
+    co_return std::unique_ptr<core::consumer>{
+        std::make_unique<dead_letter_source>(file_, std::move(*filter), context.box, clean_, admits_)};
 }
 
 boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> dead_letter_source_factory::make_publisher(core::instance_context,

@@ -200,7 +200,7 @@ TEST_CASE("a store that was never written is an empty source; a damaged one does
     dead_letter_source damaged{filled.file, {}, side.box};
     answered<mqb::core::control_call> again;
     CHECK(again.wait(damaged.connect(again), side) == status::retry);
-    CHECK(again.texts.best(mqb::core::whole_call).starts_with(filled.file.string() + ": is damaged or no database"));
+    CHECK(again.texts.best(mqb::core::whole_call).starts_with(filled.file.string() + ": is damaged or is not a database"));
 }
 
 TEST_CASE("what was read before a damaged letter is given, and the damage is told then") {
@@ -262,10 +262,10 @@ TEST_CASE("a filter becomes a configuration and back, and a wrong one is refused
     CHECK(to_config(*filter_of(to_config(f))) == to_config(f));
     CHECK(to_config({}) == "{}");
     CHECK(filter_of("[]").error().text == "is not a JSON object");
-    CHECK(filter_of(R"({"routes": "x"})").error().text == "routes: unknown, or of another type");
-    CHECK(filter_of(R"({"limit": -1})").error().text == "limit: unknown, or of another type");
-    CHECK(filter_of(R"({"class": "dead"})").error().text == "class: refused, exhausted or max_deliveries");
-    CHECK(filter_of(R"({"ids": ["1"]})").error().text == "ids: holds what is no id");
+    CHECK(filter_of(R"({"routes": "x"})").error().text == "routes: unknown key or wrong type");
+    CHECK(filter_of(R"({"limit": -1})").error().text == "limit: unknown key or wrong type");
+    CHECK(filter_of(R"({"class": "dead"})").error().text == "class: must be refused, exhausted or max_deliveries");
+    CHECK(filter_of(R"({"ids": ["1"]})").error().text == "ids: must contain only integers");
 }
 
 TEST_CASE("the factory makes consumers only, with the promises of the source") {
@@ -294,5 +294,5 @@ TEST_CASE("the factory makes consumers only, with the promises of the source") {
     REQUIRE(good.has_value());
     answered<mqb::core::control_call> connect;
     CHECK(connect.wait((*good)->connect(connect), store.side) == status::ok);
-    CHECK(make("{\"x\":1}").error().text == "x: unknown, or of another type");
+    CHECK(make("{\"x\":1}").error().text == "x: unknown key or wrong type");
 }

@@ -5,6 +5,7 @@
 #include "host/state/utf8.hpp"
 
 #include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 namespace mqb::state {
@@ -28,7 +29,16 @@ std::optional<core::death> class_of(std::string_view name) noexcept {
     return std::nullopt;
 }
 
-std::string source_json(const core::message& m) {
+std::optional<bool> is_unreadable(const letter& record) {
+    boost::system::error_code invalid;
+    const boost::json::value source = boost::json::parse({record.source.data(), record.source.size()}, invalid);
+    const boost::json::value* flag = source.is_object() ? source.get_object().if_contains("unreadable") : nullptr;
+    return flag && flag->is_bool() ? std::optional{flag->get_bool()} : std::nullopt;
+}
+
+std::string source_json(const core::message& m) { return source_json(m, {}); }
+
+std::string source_json(const core::message& m, const core::failure_note& note) {
     constexpr std::string_view digits = "0123456789abcdef";
     constexpr std::string_view prefix = "mqb.src.";
     std::string id;
@@ -37,6 +47,7 @@ std::string source_json(const core::message& m) {
     out["message_id"] = id;
     out["lane"] = m.lane;
     out["delivery_count"] = m.delivery_count;
+    if (note.endpoint == "input") out["unreadable"] = note.is_unreadable;
     metadata_walk walk{m.metadata.text()};
     while (const auto entry = walk.next())
         if (entry->key.starts_with(prefix) && is_utf8(entry->key)) out[{entry->key.data(), entry->key.size()}] = value_text(*entry);

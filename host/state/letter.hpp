@@ -55,5 +55,10 @@ struct letter_filter {
 
 // The source position of a message, as in letter::source.
 [[nodiscard]] std::string source_json(const core::message& m);
+// The same, plus the key "unreadable" for a failure at the input.
+[[nodiscard]] std::string source_json(const core::message& m, const core::failure_note& note);
+// Whether the source could not parse the record. Empty if that was not recorded: the failure was at the output, or release 0.1.0
+// stored the record.
+[[nodiscard]] std::optional<bool> is_unreadable(const letter& record);
 
 }  // namespace mqb::state

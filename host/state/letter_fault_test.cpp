@@ -36,7 +36,7 @@ void make_filled(const fs::path& file, std::uint64_t count) {
 }
 
 constexpr const char* damaged =
-    ": is damaged or no database: move it away and a new one is made; `sqlite3 FILE .recover` shows what can be saved";
+    ": is damaged or is not a database: move it away and a new one will be created; `sqlite3 FILE .recover` shows what can be recovered";
 
 }  // namespace
 
@@ -54,12 +54,13 @@ TEST_CASE("a route at its bound stores nothing more, says what to do, and goes o
     CHECK(text == "");
     CHECK(side.log.lines.empty());
     CHECK(bury(*bounded, side, test_letters{1, 1}.letters) == status::ok);
-    CHECK(side.log.lines == std::vector<std::string>{"orders: its dead letters have taken four fifths of dead_letters.max_bytes"});
+    CHECK(side.log.lines ==
+          std::vector<std::string>{
+              "orders: dead letters use more than 80% of dead_letters.max_bytes; replay or purge some before the route pauses"});
     CHECK(bury(*bounded, side, test_letters{1, 2}.letters, &text) == status::retry);
-    CHECK(
-        text ==
-        "the dead letters of route \"orders\" have reached dead_letters.max_bytes (2466 bytes of 2740 bytes are taken, 548 bytes more are "
-        "needed): replay or purge some, or raise the bound");
+    CHECK(text ==
+          "the dead letters of route \"orders\" have reached dead_letters.max_bytes (2466 bytes of 2740 bytes are used, 548 bytes more are "
+          "needed): replay or purge some, or raise the limit");
     CHECK(stored(file).size() == 9);
     CHECK(bury(*bounded, side, test_letters{9, 1}.letters) == status::ok);
     CHECK(bury(*bounded, side, test_letters{1, 1}.letters) == status::retry);
@@ -137,7 +138,7 @@ TEST_CASE("a database that is deleted while it is in use takes no letter with it
     fs::rename(in.path(), in.path().string() + ".gone");
     std::string text;
     CHECK(bury(*letters, side, test_letters{8, 2}.letters, &text) == status::retry);
-    CHECK(text == file.string() + ": cannot be made: No such file or directory");
+    CHECK(text == file.string() + ": cannot be created: No such file or directory");
     fs::rename(in.path().string() + ".gone", in.path());
     CHECK(bury(*letters, side, test_letters{8, 2}.letters) == status::ok);
     CHECK(stored(file).size() == 4);
@@ -148,13 +149,14 @@ TEST_CASE("another version and another program's database are refused") {
     const fs::path file = in.path() / "letters.db";
     make_filled(file, 1);
     REQUIRE((*database::open(file, {}))->run("PRAGMA user_version = 3"));
-    CHECK(fault_of(file) == file.string() + ": was written by a later mqbridge: it has version 3, and this program knows version 1");
+    CHECK(fault_of(file) ==
+          file.string() + ": was written by a newer version of mqbridge: it has version 3, and this program supports version 1");
     REQUIRE((*database::open(file, {}))->run("PRAGMA user_version = 0"));
-    CHECK(fault_of(file) == file.string() + ": has version 0, and this program knows version 1");
+    CHECK(fault_of(file) == file.string() + ": has version 0, and this program supports version 1");
     const fs::path other = in.path() / "other.db";
     std::ofstream{other};
     REQUIRE((*database::open(other, {}))->run("CREATE TABLE theirs (x)"));
-    CHECK(fault_of(other) == other.string() + ": is a database of another program: move it away and a new one is made");
+    CHECK(fault_of(other) == other.string() + ": is a database of another program: move it away and a new one will be created");
 }
 
 TEST_CASE("a process that writes and does not end makes the others answer retry") {
@@ -170,7 +172,7 @@ TEST_CASE("a process that writes and does not end makes the others answer retry"
     REQUIRE((*busy)->run("BEGIN IMMEDIATE"));
     std::string text;
     CHECK(bury(*letters, side, test_letters{1, 2}.letters, &text) == status::retry);
-    CHECK(text == file.string() + ": another process writes to it and does not end");
+    CHECK(text == file.string() + ": timed out waiting for another process to release its lock");
     REQUIRE((*busy)->run("ROLLBACK"));
     CHECK(bury(*letters, side, test_letters{1, 2}.letters) == status::ok);
     CHECK(stored(file).size() == 2);
@@ -194,9 +196,9 @@ TEST_CASE("room that has to stay free is not used for letters") {
     });
     if (said.empty()) return;
     const std::string begin =
-        "retry, ok: " + (in.path() / "letters.db").string() + ": the file system has no room for 2097417 bytes of dead letters (";
+        "retry, ok: " + (in.path() / "letters.db").string() + ": the file system has no space for 2097417 bytes of dead letters (";
     CHECK(said.substr(0, begin.size()) == begin);
-    CHECK(said.ends_with(" bytes beyond what stays free): make room there, or purge dead letters"));
+    CHECK(said.ends_with(" bytes are free above the reserve): free some space or purge dead letters"));
 }
 
 TEST_CASE("a full file system stores nothing of a batch, and all of it once there is room") {
@@ -225,7 +227,7 @@ TEST_CASE("a full file system stores nothing of a batch, and all of it once ther
         return out + "; " + (all ? std::to_string(all->size()) : all.error().text);
     });
     if (said.empty()) return;
-    CHECK(said == "ok; " + file.string() + ": the file system is full: make room there, or purge dead letters; retry; ok; 43");
+    CHECK(said == "ok; " + file.string() + ": the file system is full: free some space or purge dead letters; retry; ok; 43");
 }
 
 TEST_CASE("a purge on a disk without room takes its steps as small as they have to be, and gives the room back") {
@@ -296,10 +298,10 @@ TEST_CASE("what was removed from the file is room for the next letters, also on 
         std::size_t again = 0;
         while (bury(*letters, side, one.letters, &text) == status::ok) ++again;
         return std::to_string(count > 20) + ' ' + std::to_string(again) + ' ' + std::to_string(stored(file).size() == count - 3 + again) +
-               text.substr(text.find(": the file system has no room"), 29);
+               text.substr(text.find(": the file system has no space"), 30);
     });
     if (said.empty()) return;
-    CHECK((said == "1 2 1: the file system has no room" || said == "1 3 1: the file system has no room"));
+    CHECK((said == "1 2 1: the file system has no space" || said == "1 3 1: the file system has no space"));
 }
 
 TEST_CASE("a read-only file system and a read-only file are named") {
@@ -316,7 +318,7 @@ TEST_CASE("a read-only file system and a read-only file are named") {
     });
     if (!said.empty())
         CHECK(said == file.string() + ": cannot be written: the file system is read-only\n" + (in.path() / "new.db").string() +
-                          ": cannot be made: Read-only file system");
+                          ": cannot be created: Read-only file system");
     make_filled(file, 1);
     fs::permissions(file, fs::perms::owner_read | fs::perms::group_read | fs::perms::others_read);
     fs::permissions(in.path(), fs::perms::all);

@@ -66,12 +66,12 @@ result<void> check_version(database& in) {
     if (!version || !owner || !things) return in.fault();
     const auto other = [&](const std::string& text) { return failure{core::status::bad_config, in.file().string() + ": " + text}; };
     if (*owner != program && (*owner != 0 || *things != 0))
-        return other("is a database of another program: move it away and a new one is made");
+        return other("is a database of another program: move it away and a new one will be created");
     if (*version > letters_version)
-        return other("was written by a later mqbridge: it has version " + std::to_string(*version) + ", and this program knows version " +
-                     std::to_string(letters_version));
+        return other("was written by a newer version of mqbridge: it has version " + std::to_string(*version) +
+                     ", and this program supports version " + std::to_string(letters_version));
     if (*owner == program && *version != letters_version)
-        return other("has version " + std::to_string(*version) + ", and this program knows version " + std::to_string(letters_version));
+        return other("has version " + std::to_string(*version) + ", and this program supports version " + std::to_string(letters_version));
     return {};
 }
 
@@ -116,7 +116,7 @@ result<std::unique_ptr<database>> open_letters(const std::filesystem::path& file
 result<std::unique_ptr<database>> make_letters(const std::filesystem::path& file, std::chrono::milliseconds patience) {
     const int fd = ::open(file.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0 && errno != EEXIST) {
-        failure why = file_fault(file, "cannot be made");
+        failure why = file_fault(file, "cannot be created");
         why.what = core::status::retry;
         return why;
     }
@@ -126,7 +126,7 @@ result<std::unique_ptr<database>> make_letters(const std::filesystem::path& file
         const bool is_kept = folder >= 0 && ::fsync(folder) == 0;  // the name of the file survives a loss of power
         const int error = errno;
         if (folder >= 0) ::close(folder);
-        if (!is_kept) return file_fault(file, "cannot be made", error);
+        if (!is_kept) return file_fault(file, "cannot be created", error);
     }
     return open_letters(file, patience);
 }

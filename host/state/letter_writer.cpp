@@ -96,7 +96,8 @@ core::result<void> letter_writer::write(std::span<burial* const> all) {
         in_.reset();  // rolls back; a new connection sees what has been repaired meanwhile
         return why;
     }
-    if (in_->is_gone()) return core::failure{core::status::retry, file_.string() + ": was taken away while letters were written to it"};
+    if (in_->is_gone())
+        return core::failure{core::status::retry, file_.string() + ": was moved or deleted while dead letters were being written"};
     return {};
 }
 
@@ -127,21 +128,20 @@ std::string letter_writer::fault_in_room(burial& one, std::uint64_t taken, room&
     for (const core::dead_letter& letter : one.call->letters) {
         const std::uint64_t bytes = taken_by(letter);
         if (bytes > largest_letter)
-            return "a message of " + size_text(bytes) + " is larger than a dead letter can be (" + size_text(largest_letter) +
-                   "): give the route a dead_letters.endpoint";
+            return "a message of " + size_text(bytes) + " exceeds the maximum size of a dead letter (" + size_text(largest_letter) +
+                   "): set dead_letters.endpoint for this route";
         needed += bytes;
     }
     if (one.max_bytes != 0 && needed > one.max_bytes - std::min(taken, one.max_bytes))
         return "the dead letters of route \"" + *one.route + "\" have reached dead_letters.max_bytes (" + size_text(taken) + " of " +
-               size_text(one.max_bytes) + " are taken, " + size_text(needed) +
-               " more are needed): replay or purge some, or raise the bound";
+               size_text(one.max_bytes) + " are used, " + size_text(needed) + " more are needed): replay or purge some, or raise the limit";
     // Once in the journal, which is given back, and once in the database, where free pages are taken first.
     const std::uint64_t in_pages = std::min(needed, left.in_file);
     const std::uint64_t on_disk = needed + (needed - in_pages);
     const std::uint64_t usable = in_pages == needed ? left.on_disk : left.beyond_kept;
     if (on_disk > usable)
-        return file_.string() + ": the file system has no room for " + size_text(needed) + " of dead letters (" + size_text(usable) +
-               (in_pages == needed ? " are free" : " beyond what stays free") + "): make room there, or purge dead letters";
+        return file_.string() + ": the file system has no space for " + size_text(needed) + " of dead letters (" + size_text(usable) +
+               (in_pages == needed ? " are free" : " are free above the reserve") + "): free some space or purge dead letters";
     left.in_file -= in_pages;
     left.on_disk -= std::min(left.on_disk, on_disk);
     left.beyond_kept -= std::min(left.beyond_kept, on_disk);
@@ -169,7 +169,7 @@ bool letter_writer::store(const core::dead_letter& one, const std::string& route
     const core::message& m = *one.what;
     const std::string endpoint = storable_text(note.endpoint, longest_name);
     const std::string error = storable_text(limits_.clean ? limits_.clean(note.error) : note.error, longest_error);
-    const std::string source = source_json(m);
+    const std::string source = source_json(m, note);
     insert.bind_text(1, route).bind_text(2, endpoint).bind_text(3, class_name(one.why)).bind_text(4, error);
     insert.bind(5, note.attempts).bind(6, as_signed(note.first_at)).bind(7, as_signed(note.last_at)).bind(8, note.may_have_arrived);
     insert.bind_text(9, source).bind(10, as_signed(m.payload.size)).bind(11, as_signed(taken_by(one)));

@@ -34,7 +34,7 @@ failure system_fault(const fs::path& path, std::string_view what) {
 }
 
 failure damaged(const fs::path& path, std::string_view why) {
-    return {core::status::bad_config, path.string() + ": " + std::string{why} + ": mend it, or remove it to begin anew"};
+    return {core::status::bad_config, path.string() + ": " + std::string{why} + ": repair it, or delete it to start from the beginning"};
 }
 
 result<json::object> read(const fs::path& path) {
@@ -45,7 +45,7 @@ result<json::object> read(const fs::path& path) {
     }
     struct stat about {};
     if (::fstat(file.get(), &about) != 0) return system_fault(path, "cannot be read");
-    if (!S_ISREG(about.st_mode)) return damaged(path, "is no file");
+    if (!S_ISREG(about.st_mode)) return damaged(path, "is not a regular file");
     std::string text;
     std::array<char, 4096> piece;
     while (true) {
@@ -54,11 +54,11 @@ result<json::object> read(const fs::path& path) {
         if (count < 0) return system_fault(path, "cannot be read");
         if (count == 0) break;
         text.append(piece.data(), static_cast<std::size_t>(count));
-        if (text.size() > largest) return damaged(path, "is larger than 1 MiB, and no file of marks");
+        if (text.size() > largest) return damaged(path, "is larger than 1 MiB, so it is not a checkpoint file");
     }
     boost::system::error_code failed;
     json::value value = json::parse(text, failed);
-    if (failed || !value.is_object()) return damaged(path, "does not hold one JSON object");
+    if (failed || !value.is_object()) return damaged(path, "does not contain a single JSON object");
     return std::move(value.get_object());
 }
 
@@ -66,7 +66,7 @@ result<json::object> read(const fs::path& path) {
 result<void> write(const fs::path& path, const std::string& text) {
     const fs::path fresh = path.string() + ".new";
     const host::unique_fd file{::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)};
-    if (file.get() < 0) return system_fault(fresh, "cannot be made");
+    if (file.get() < 0) return system_fault(fresh, "cannot be created");
     for (std::size_t done = 0; done < text.size();) {
         const ssize_t count = ::write(file.get(), text.data() + done, text.size() - done);
         if (count < 0 && errno == EINTR) continue;
@@ -76,7 +76,7 @@ result<void> write(const fs::path& path, const std::string& text) {
     if (::fsync(file.get()) != 0) return system_fault(fresh, "cannot be written");
     if (::rename(fresh.c_str(), path.c_str()) != 0) return system_fault(path, "cannot be replaced");
     const host::unique_fd folder{::open(path.has_parent_path() ? path.parent_path().c_str() : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (folder.get() < 0 || ::fsync(folder.get()) != 0) return system_fault(path, "its folder cannot be synchronised");
+    if (folder.get() < 0 || ::fsync(folder.get()) != 0) return system_fault(path, "its directory cannot be synced");
     return {};
 }
 
@@ -84,7 +84,7 @@ result<void> write(const fs::path& path, const std::string& text) {
 
 std::string phase_mark_files::fault_of(const std::string& store) const {
     if (store.starts_with(scheme) && store.size() > scheme.size() && store.back() != '/') return {};
-    return '"' + store + "\" names no file: it has to be file:///PATH";
+    return '"' + store + "\" does not name a file: use file:///PATH";
 }
 
 result<std::optional<std::string>> phase_mark_files::load(const std::string& store, const std::string& key) {
@@ -94,7 +94,7 @@ result<std::optional<std::string>> phase_mark_files::load(const std::string& sto
     if (!all) return all.error();
     const json::value* const found = all->if_contains(key);
     if (!found) return std::optional<std::string>{};
-    if (!found->is_string()) return damaged(path, "what stands under \"" + key + "\" is no text");
+    if (!found->is_string()) return damaged(path, "the value of \"" + key + "\" is not a string");
     return std::optional{std::string{found->get_string().data(), found->get_string().size()}};
 }
 

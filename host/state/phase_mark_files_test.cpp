@@ -43,7 +43,7 @@ TEST_CASE("a file of marks that is none is never replaced, and is told with what
         const auto found = marks.load(store, "sequence:a");
         REQUIRE_FALSE(found.has_value());
         CHECK(found.error().what == core::status::bad_config);
-        CHECK(found.error().text.find("mend it, or remove it to begin anew") != std::string::npos);
+        CHECK(found.error().text.find("repair it, or delete it to start from the beginning") != std::string::npos);
         if (text[0] == '{' && text[2] == 's') continue;
         CHECK_FALSE(marks.save(store, "sequence:b", "1 x,y").has_value());
         CHECK(text_of(file) == text);
@@ -57,7 +57,7 @@ TEST_CASE("a file of marks that is none is never replaced, and is told with what
 TEST_CASE("a store is a file by its URL") {
     const state::phase_mark_files marks;
     CHECK(marks.fault_of("file:///a/b.json").empty());
-    CHECK(marks.fault_of("sqlite:///a.db") == "\"sqlite:///a.db\" names no file: it has to be file:///PATH");
+    CHECK(marks.fault_of("sqlite:///a.db") == "\"sqlite:///a.db\" does not name a file: use file:///PATH");
     CHECK_FALSE(marks.fault_of("file://").empty());
     CHECK_FALSE(marks.fault_of("file:///a/").empty());
 }

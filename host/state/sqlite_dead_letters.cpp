@@ -44,7 +44,8 @@ private:
         c.below = nullptr;
         if (one->answer != core::status::ok && !one->text.empty()) c.texts.set(core::whole_call, one->text);
         if (one->is_near && one->answer == core::status::ok)
-            log_.write(core::log_level::warning, route_, "", "its dead letters have taken four fifths of dead_letters.max_bytes");
+            log_.write(core::log_level::warning, route_, "",
+                       "dead letters use more than 80% of dead_letters.max_bytes; replay or purge some before the route pauses");
         c.done(c, one->answer);
     }
 

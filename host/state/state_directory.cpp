@@ -21,7 +21,7 @@ using core::result;
 using core::status;
 
 constexpr std::string_view format_word = "mqbridge-state ";
-constexpr std::string_view advice = "; name another one with --state-dir, MQB_STATE_DIR or the key state_dir";
+constexpr std::string_view advice = "; choose another directory with --state-dir, MQB_STATE_DIR or the key state_dir";
 
 failure fault(const fs::path& path, const std::string& text) {
     return {status::bad_config, "state directory " + path.string() + ": " + text};
@@ -43,7 +43,7 @@ result<void> make_private(const fs::path& path) {
     if (path.has_parent_path() && path.parent_path() != path)
         if (auto made = make_private(path.parent_path()); !made) return made;
     if (::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST) return {};
-    return file_fault(path, "cannot be made");
+    return file_fault(path, "cannot be created");
 }
 
 std::string read_small(int fd) {
@@ -85,7 +85,7 @@ result<fs::path> default_state_directory(bool is_root, const char* xdg_state_hom
     if (is_path(xdg_state_home)) return fs::path{xdg_state_home} / "mqbridge";
     if (is_path(home)) return fs::path{home} / ".local/state/mqbridge";
     return failure{status::bad_config,
-                   "no place for the state directory: neither XDG_STATE_HOME nor HOME is an absolute path" + std::string{advice}};
+                   "cannot determine the state directory: neither XDG_STATE_HOME nor HOME is an absolute path" + std::string{advice}};
 }
 
 result<fs::path> default_state_directory() {
@@ -132,7 +132,7 @@ result<void> state_directory::check_owner(guest besides) const {
     if (found.st_uid != ::geteuid() && !is_guest)
         return fault(path_, "belongs to user " + user_name(found.st_uid) + ", and this process runs as " + user_name(::geteuid()) +
                                 std::string{advice});
-    if ((found.st_mode & (S_IWGRP | S_IWOTH)) != 0) return fault(path_, "others may write to it: chmod 700 " + path_.string());
+    if ((found.st_mode & (S_IWGRP | S_IWOTH)) != 0) return fault(path_, "is writable by other users: run chmod 700 " + path_.string());
     if (::access(path_.c_str(), R_OK | W_OK | X_OK) != 0) return system_fault(path_, "cannot be written");
     return {};
 }
@@ -146,8 +146,8 @@ result<void> state_directory::lock() {
         if (errno != EWOULDBLOCK) return system_fault(path_, "cannot be locked");
         std::string process = read_small(opened.get());
         process.erase(std::min(process.find('\n'), process.size()));
-        return fault(path_, "another mqbridge runs on it (process " + (process.empty() ? "unknown" : process) +
-                                "): stop that one, or give this one a directory of its own with --state-dir");
+        return fault(path_, "is in use by another mqbridge (process " + (process.empty() ? "unknown" : process) +
+                                "): stop that process, or choose another directory with --state-dir");
     }
     if (!write_whole(opened.get(), std::to_string(::getpid()) + '\n')) return system_fault(path_, "cannot be written");
     lock_ = std::move(opened);
@@ -163,10 +163,11 @@ result<unsigned> state_directory::read_format() const {
     const std::string text = read_small(file.get());
     unsigned number = 0;
     if (text.starts_with(format_word)) std::from_chars(text.data() + format_word.size(), text.data() + text.size(), number);
-    if (number == 0) return fault(path_, "its file \"format\" does not say \"" + std::string{format_word} + "N\"" + std::string{advice});
+    if (number == 0)
+        return fault(path_, "its file \"format\" does not contain \"" + std::string{format_word} + "N\"" + std::string{advice});
     if (number > state_format)
-        return fault(path_, "was written by a later mqbridge: it has format " + std::to_string(number) +
-                                ", and this program knows formats up to " + std::to_string(state_format) + std::string{advice});
+        return fault(path_, "was written by a newer version of mqbridge: it has format " + std::to_string(number) +
+                                ", and this program supports formats up to " + std::to_string(state_format) + std::string{advice});
     return number;
 }
 

@@ -28,7 +28,7 @@ unsigned mode_of(const fs::path& path) {
     return found.st_mode & 07777;
 }
 
-constexpr const char* advice = "; name another one with --state-dir, MQB_STATE_DIR or the key state_dir";
+constexpr const char* advice = "; choose another directory with --state-dir, MQB_STATE_DIR or the key state_dir";
 
 }  // namespace
 
@@ -38,7 +38,7 @@ TEST_CASE("the default is /var/lib for root, else below XDG_STATE_HOME, else bel
     CHECK(*default_state_directory(false, nullptr, "/h") == "/h/.local/state/mqbridge");
     CHECK(*default_state_directory(false, "not/absolute", "/h") == "/h/.local/state/mqbridge");
     CHECK(default_state_directory(false, "", nullptr).error().text ==
-          std::string{"no place for the state directory: neither XDG_STATE_HOME nor HOME is an absolute path"} + advice);
+          std::string{"cannot determine the state directory: neither XDG_STATE_HOME nor HOME is an absolute path"} + advice);
 }
 
 TEST_CASE("a state directory is made for the user alone, with those above it, and says its format") {
@@ -65,8 +65,8 @@ TEST_CASE("a second host on a directory is told the process of the first, until 
     }};
     REQUIRE(first.line() == "locked");
     CHECK(fault_of(state_directory::open(in.path())) == "state directory " + in.path().string() +
-                                                            ": another mqbridge runs on it (process " + std::to_string(first.id()) +
-                                                            "): stop that one, or give this one a directory of its own with --state-dir");
+                                                            ": is in use by another mqbridge (process " + std::to_string(first.id()) +
+                                                            "): stop that process, or choose another directory with --state-dir");
     REQUIRE(state_directory::visit(in.path()).has_value());
     CHECK(state_directory::visit(in.path())->holder() == first.id());
     first.kill();
@@ -93,7 +93,7 @@ TEST_CASE("a directory that others may write to, or that belongs to another user
     for (const mode_t mode : {0770u, 0702u}) {
         REQUIRE(::chmod(in.path().c_str(), mode) == 0);
         CHECK(fault_of(state_directory::open(in.path())) ==
-              "state directory " + in.path().string() + ": others may write to it: chmod 700 " + in.path().string());
+              "state directory " + in.path().string() + ": is writable by other users: run chmod 700 " + in.path().string());
         CHECK_FALSE(state_directory::visit(in.path()).has_value());
     }
     REQUIRE(::chmod(in.path().c_str(), 0700) == 0);
@@ -122,13 +122,14 @@ TEST_CASE("a later format is refused with both numbers, and an unreadable one to
     scratch_folder in;
     std::ofstream{in.path() / "format"} << "mqbridge-state 7\n";
     const std::string later = "state directory " + in.path().string() +
-                              ": was written by a later mqbridge: it has format 7, and this program knows formats up to 1" + advice;
+                              ": was written by a newer version of mqbridge: it has format 7, and this program supports formats up to 1" +
+                              advice;
     CHECK(fault_of(state_directory::open(in.path())) == later);
     CHECK(fault_of(state_directory::visit(in.path())) == later);
     CHECK(text_of(in.path() / "format") == "mqbridge-state 7\n");
     std::ofstream{in.path() / "format"} << "something else\n";
     CHECK(fault_of(state_directory::open(in.path())) ==
-          "state directory " + in.path().string() + ": its file \"format\" does not say \"mqbridge-state N\"" + advice);
+          "state directory " + in.path().string() + ": its file \"format\" does not contain \"mqbridge-state N\"" + advice);
 }
 
 TEST_CASE("each endpoint has a private folder, whatever its name, and the same one again") {
@@ -156,7 +157,7 @@ TEST_CASE("a directory that cannot be written is refused in one sentence") {
                         fs::permissions(in.path(), fs::perms::owner_read | fs::perms::owner_exec);
                         return fault_of(state_directory::open(in.path() / "new")) + '\n' + fault_of(state_directory::open(in.path()));
                     }) == "state directory " + (in.path() / "new").string() + ": " + (in.path() / "new").string() +
-                              ": cannot be made: Permission denied" + advice + "\nstate directory " + in.path().string() +
+                              ": cannot be created: Permission denied" + advice + "\nstate directory " + in.path().string() +
                               ": cannot be written: Permission denied" + advice);
     fs::permissions(in.path(), fs::perms::owner_all);  // so that it can be removed
 }
@@ -174,5 +175,5 @@ TEST_CASE("a read-only and a full file system are named") {
     const std::string begin = "state directory " + in.path().string();
     CHECK(said == begin + ": cannot be written: No space left on device" + advice + '\n' + begin +
                       ": cannot be written: Read-only file system" + advice + '\n' + begin + "/new: " + in.path().string() +
-                      "/new: cannot be made: Read-only file system" + advice);
+                      "/new: cannot be created: Read-only file system" + advice);
 }

@@ -43,7 +43,7 @@ class Broken(Letters):
         again = self.run_to_end().ledgers()["orders"]
         self.assertEqual((again["received"], len(self.dlq("list"))), (0, 2))
 
-        self.assertEqual(self.bridge("dlq", "replay", "routes.yaml").returncode, 0)
+        self.assertEqual(self.bridge("dlq", "replay", "--unchanged", "routes.yaml").returncode, 0)
         self.assertEqual(self.output().split(b"\n", 2)[2], LONG[:40] + b"\n" + OPEN + b"\n")
 
     def test_stop_keeps_the_place(self):

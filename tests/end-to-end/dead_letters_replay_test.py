@@ -1,4 +1,4 @@
-"""dlq replay: through the output of the route once more, beside a host that runs and without one."""
+"""dlq replay: through the route again, beside a host that runs and without one."""
 import json
 import signal
 import subprocess
@@ -58,7 +58,7 @@ class WithoutHost(Letters):
         self.assertEqual(len(self.dlq("list")), 2)
 
     def test_no_host_and_no_file(self):
-        self.assertRegex(self.dlq("replay", code=2), "no mqbridge runs on the state directory .*: give the route file")
+        self.assertRegex(self.dlq("replay", code=2), "no mqbridge is running with the state directory .*: to replay without a host, pass the route file")
 
 
 class BesideAHost(Letters):
@@ -79,7 +79,7 @@ class BesideAHost(Letters):
             for process in asking:
                 said = process.communicate(timeout=bridge.PATIENCE)
                 self.assertEqual((process.returncode, said[0]), (1, ""))
-                self.assertIn(f": process {running.process.pid} does not answer: it is stopped, or too busy\n", said[1])
+                self.assertIn(f": process {running.process.pid} is not responding: it is suspended or overloaded\n", said[1])
             self.assertEqual(len(self.dlq("list")), 1)
         finally:
             running.process.send_signal(signal.SIGCONT)
@@ -94,7 +94,7 @@ class BesideAHost(Letters):
         self.until(lambda: self.count() == 2)
         door = self.folder / "state/admin.sock"
         door.rename(self.folder / "aside")  # a replay of the command's own would have two at work on the output
-        self.assertRegex(self.dlq("replay", "routes.yaml", code=1), f"process {running.process.pid} runs on .* and cannot be asked")
+        self.assertRegex(self.dlq("replay", "routes.yaml", code=1), f"process {running.process.pid} is using .* but cannot be reached")
         (self.folder / "aside").rename(door)
         self.answers([{"answer": "refused", "text": "not yet"}])
         self.assertEqual(self.dlq("replay", code=1), [{"route": "orders", "letters": 2, "replayed": 1, "left": 1, "cause": None}])
@@ -122,7 +122,7 @@ class BesideAHost(Letters):
         running = self.start("run", "other.yaml")
         self.until(lambda: self.bridge("status").returncode == 0)
         replayed, = self.dlq("replay", code=1)
-        self.assertEqual((replayed["left"], replayed["cause"]), (1, 'no route "orders" runs here'))
+        self.assertEqual((replayed["left"], replayed["cause"]), (1, 'the host has no route "orders"'))
         running.process.terminate()
         self.assertEqual(running.end(), 0, running.text)
 
@@ -159,7 +159,7 @@ class BesideAHost(Letters):
         self.addCleanup(asking.close)
         self.until(lambda: "orders (replay)" in json.loads(self.bridge("status", "--json").stdout)["routes"])
         refused, = self.dlq("replay", code=1)
-        self.assertEqual(refused["cause"], 'a replay of route "orders" is running')
+        self.assertEqual(refused["cause"], 'a replay of route "orders" is already running')
         asking.process.kill()
         self.assertTrue(running.wait_for(r"orders \(replay\): stopped"))
         self.assertEqual(len(self.dlq("list")), 1)

@@ -1,4 +1,4 @@
-"""docs/operating.md is acted out as it is written; the table of docs/delivery.md is what the endpoints declare."""
+"""docs/operating.md and docs/dead-letters.md are run as written; the table of docs/delivery.md is what the endpoints declare."""
 import os
 import pathlib
 import re
@@ -26,9 +26,16 @@ class Operating(bridge.Case):
         return out | {"PATH": f"{self.folder / 'bin'}:{out['PATH']}", "host": str(self.host.process.pid) if self.host else ""}
 
     def test_the_page(self):
-        text = (DOCS / "operating.md").read_text()
+        self.assertGreater(self.run_page("operating.md"), 15)
+
+    def test_the_dead_letters_page(self):
+        self.assertGreater(self.run_page("dead-letters.md"), 8)
+
+    def run_page(self, page):
+        """Returns the number of commands."""
+        text = (DOCS / page).read_text()
         blocks = self.BLOCK.findall(text)
-        self.assertEqual(len(blocks), text.count("```") // 2)
+        self.assertEqual(len(blocks), text.count("```") // 2 - text.count("```cpp"))
         commands = 0
         for how, kind, body in blocks:
             if kind == "yaml":
@@ -42,7 +49,7 @@ class Operating(bridge.Case):
                 commands += self.act(body)
                 if how == "stop":
                     self.assertEqual(self.host.end(), 0, self.host.text)
-        self.assertGreater(commands, 15)
+        return commands
 
     def act(self, body):
         for line in body.splitlines():

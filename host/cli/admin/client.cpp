@@ -75,7 +75,7 @@ int process_behind(int socket) noexcept {
 failure silence(int socket) {
     const int process = process_behind(socket);
     const std::string who = process > 0 ? "process " + std::to_string(process) : std::string{"the host"};
-    return {status::retry, who + " does not answer: it is stopped, or too busy"};
+    return {status::retry, who + " is not responding: it is suspended or overloaded"};
 }
 
 }  // namespace
@@ -90,7 +90,7 @@ core::result<std::optional<std::string>> ask(const std::filesystem::path& socket
     if (socket.get() < 0 || ::connect(socket.get(), where->get(), where->size()) != 0) {
         if (errno == ENOENT || errno == ECONNREFUSED) return std::optional<std::string>{};
         if (errno == EAGAIN) return silence(socket.get());
-        return state::file_fault(socket_file, "cannot be asked");
+        return state::file_fault(socket_file, "cannot be reached");
     }
     std::string line{request};
     line += '\n';
@@ -102,7 +102,7 @@ core::result<std::optional<std::string>> ask(const std::filesystem::path& socket
         else if (errno == EPIPE || errno == ECONNRESET)
             break;  // its answer may be there all the same
         else if (errno != EINTR && errno != EAGAIN)
-            return state::file_fault(socket_file, "cannot be asked");
+            return state::file_fault(socket_file, "cannot be reached");
     }
     std::string out;
     std::array<char, 16384> part;
@@ -110,11 +110,12 @@ core::result<std::optional<std::string>> ask(const std::filesystem::path& socket
         if (!until.wait(socket.get(), POLLIN)) return silence(socket.get());
         const ssize_t size = ::recv(socket.get(), part.data(), part.size(), 0);
         if (size < 0 && errno == EINTR) continue;
-        if (size <= 0) return failure{status::retry, "the host sent no answer: it has ended, or it has too many clients"};
+        if (size <= 0)
+            return failure{status::retry, "the host closed the connection without a response: it has exited or has too many clients"};
         out.append(part.data(), static_cast<std::size_t>(size));
         if (out.back() == '\n') return out.pop_back(), std::optional{std::move(out)};
     }
-    return failure{status::retry, "the answer of the host is too long"};
+    return failure{status::retry, "the response from the host is too long"};
 }
 
 }  // namespace mqb::host::admin

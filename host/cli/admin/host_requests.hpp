@@ -1,6 +1,7 @@
 // host_requests: what the commands status, pause, resume and dlq replay ask of a running host, and what it answers.
 //
-// A request is a JSON object: {"do": "status"}, {"do": "pause" | "resume", "route": NAME} or {"do": "replay", "route": NAME, "filter": {…}} with a filter as
+// A request is a JSON object: {"do": "status"}, {"do": "pause" | "resume", "route": NAME} or {"do": "replay", "route": NAME, "filter": {…},
+// "mode": "checked" | "forced" | "unchanged"} with a filter as
 // the source of dead letters takes it. The answer to status is that of status_json; to the others {}, or for a replay, when it has
 // ended, what the summary says of its route. {"error": TEXT}: refused.
 #pragma once
@@ -19,7 +20,7 @@ public:
 
 private:
     [[nodiscard]] std::string status() const;
-    std::function<void()> replay(const std::string& route, const std::string& filter, const answer& give);
+    std::function<void()> replay(const std::string& route, const std::string& filter, const std::string& mode, const answer& give);
 
     supervisor& all_;
     const scrubber& clean_;
@@ -29,6 +30,6 @@ private:
 
 [[nodiscard]] std::string status_request();
 [[nodiscard]] std::string route_request(std::string_view what, std::string_view route);
-[[nodiscard]] std::string replay_request(std::string_view route, const state::letter_filter& which);
+[[nodiscard]] std::string replay_request(std::string_view route, const replay_options& options);
 
 }  // namespace mqb::host::admin

@@ -121,12 +121,12 @@ core::result<std::unique_ptr<server>> server::open(boost::asio::io_context& on, 
     const auto where = address::of(socket_file);
     if (!where) return where.error();
     const int made = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (made < 0) return state::file_fault(socket_file, "cannot be made");
+    if (made < 0) return state::file_fault(socket_file, "cannot be created");
     ::unlink(socket_file.c_str());
     // The mode first: nobody else gets in between bind and chmod.
     if (::fchmod(made, 0600) != 0 || ::bind(made, where->get(), where->size()) != 0 || ::chmod(socket_file.c_str(), 0600) != 0 ||
         ::listen(made, 16) != 0) {
-        const core::failure why = state::file_fault(socket_file, "cannot be made");
+        const core::failure why = state::file_fault(socket_file, "cannot be created");
         ::close(made);
         return why;
     }

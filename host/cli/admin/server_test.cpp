@@ -107,7 +107,7 @@ TEST_CASE("a late answer holds nobody up, and a client that goes is told of") {
 
 TEST_CASE("a host that does not answer in time is named, also when it takes no more connections") {
     const std::chrono::milliseconds soon{50};
-    const std::string named = "process " + std::to_string(::getpid()) + " does not answer: it is stopped, or too busy";
+    const std::string named = "process " + std::to_string(::getpid()) + " is not responding: it is suspended or overloaded";
     {
         running_server at;
         CHECK(ask(at.file(), "wait", soon).error().text == named);
@@ -123,7 +123,7 @@ TEST_CASE("a host that does not answer in time is named, also when it takes no m
     REQUIRE(::bind(stopped, reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0);
     REQUIRE(::listen(stopped, 0) == 0);
     CHECK(ask(file, "x", soon).error().text == named);
-    CHECK(ask(file, "x", soon).error().text == "the host does not answer: it is stopped, or too busy");
+    CHECK(ask(file, "x", soon).error().text == "the host is not responding: it is suspended or overloaded");
     ::close(stopped);
 }
 
@@ -135,7 +135,8 @@ TEST_CASE("what comes too slowly, too long or once too often is cut off") {
     running_server at{limits};
     CHECK(rest(connected(at.file())) == "");  // says nothing
     CHECK(at.asked("echo " + std::string(95, 'x')) == std::string(95, 'x'));
-    CHECK(at.asked("echo " + std::string(96, 'x')) == "the host sent no answer: it has ended, or it has too many clients");
+    CHECK(at.asked("echo " + std::string(96, 'x')) ==
+          "the host closed the connection without a response: it has exited or has too many clients");
     std::vector<int> waiting{connected(at.file()), connected(at.file())};
     for (const int one : waiting) REQUIRE(::send(one, "hold\n", 5, 0) == 5);
     CHECK(rest(connected(at.file())) == "");
@@ -157,6 +158,6 @@ TEST_CASE("nobody is there before, and a socket that is left over is replaced") 
     REQUIRE(first.has_value());
     const auto second = server::open(context, file, host);
     CHECK(second.has_value());
-    CHECK(server::open(context, in.path() / "none/admin.sock", host).error().text.find("cannot be made: No such file") !=
+    CHECK(server::open(context, in.path() / "none/admin.sock", host).error().text.find("cannot be created: No such file") !=
           std::string::npos);
 }

@@ -72,7 +72,7 @@ int dlq_purge(const dlq_purge_options& options) {
     const auto filter = read_selection(options.which, wall_ns());
     if (!filter) return failed(filter.error(), clean, exit_bad_input);
     if (filter->is_open() && !options.all)
-        return failed({core::status::bad_config, "purge: say which letters with a filter, or --all"}, clean, exit_bad_input);
+        return failed({core::status::bad_config, "purge: select dead letters with a filter, or use --all"}, clean, exit_bad_input);
     auto archive = open_archive(options.place);
     if (!archive) return failed(archive.error(), clean);
     std::uint64_t gone = 0;

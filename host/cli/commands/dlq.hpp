@@ -57,8 +57,10 @@ struct dlq_replay_options {
     plugin_options plugins;
     letter_selection which;
     bool json = false;
+    bool force = false;      // also replay the records that would be skipped
+    bool unchanged = false;  // bypass the input middlewares
 };
-// Sends letters through the output of their routes once more: the host that runs on the directory does it, and where none runs, this
+// Sends letters through their routes again: the host that runs on the directory does it, and where none runs, this
 // process. 1: letters are left, or it could not be done; 2: no host runs and no usable route file was given.
 [[nodiscard]] int dlq_replay(const dlq_replay_options& options);
 

@@ -9,6 +9,7 @@
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 
+#include <fmt/format.h>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 
@@ -29,7 +30,10 @@ struct share {
     std::string route;
     std::uint64_t letters = 0;
     std::uint64_t replayed = 0;
-    std::string cause;  // why some are left; empty: `dlq list` tells it for each
+    std::string cause;                           // why some are left; empty: `dlq list` tells it for each
+    std::uint64_t dropped = 0;                   // of those replayed: filtered, duplicate or discarded
+    std::uint64_t skipped = 0;                   // of those left: not attempted
+    std::shared_ptr<replay_screen> screen = {};  // of a replay in this process
 };
 
 core::failure failed_with(std::string text) { return {core::status::retry, std::move(text)}; }
@@ -52,10 +56,10 @@ core::result<std::vector<share>> shares_of(const dlq_place& place, const state::
 }
 
 // The oldest of them all are the oldest of each route, too.
-state::letter_filter filter_of(const share& of, state::letter_filter which) {
-    which.route = of.route;
-    which.limit = of.letters;
-    return which;
+replay_options options_for(const share& of, replay_options all) {
+    all.which.route = of.route;
+    all.which.limit = of.letters;
+    return all;
 }
 
 std::uint64_t acknowledged(const core::ledger_totals& t) {
@@ -65,71 +69,80 @@ std::uint64_t acknowledged(const core::ledger_totals& t) {
 void take_answer(const std::string& answer, share& into) {
     boost::system::error_code broken;
     const json::value value = json::parse(answer, broken);
-    if (broken || !value.is_object()) return void(into.cause = "the host answered what is no JSON object");
+    if (broken || !value.is_object()) return void(into.cause = "the response from the host is not a JSON object");
     for (const auto& member : value.get_object()) {
         const std::string_view key{member.key().data(), member.key().size()};
         if ((key == "error" || key == "cause") && member.value().is_string()) {
             into.cause.assign(member.value().get_string().data(), member.value().get_string().size());
-        } else if (key == "delivered" || key == "replied" || key == "filtered" || key == "duplicate" || key == "discarded" ||
-                   key == "dead_lettered") {
-            if (member.value().is_int64()) into.replayed += static_cast<std::uint64_t>(member.value().get_int64());
+        } else if (member.value().is_int64()) {
+            const auto count = static_cast<std::uint64_t>(member.value().get_int64());
+            const bool is_dropped = key == "filtered" || key == "duplicate" || key == "discarded";
+            if (is_dropped || key == "delivered" || key == "replied" || key == "dead_lettered") into.replayed += count;
+            if (is_dropped) into.dropped += count;
+            if (key == "skipped") into.skipped = count;
         }
     }
 }
 
 // False: no host runs there.
-core::result<bool> ask_host_to_replay(const std::filesystem::path& socket, const state::letter_filter& which, std::vector<share>& all) {
+core::result<bool> ask_host_to_replay(const std::filesystem::path& socket, const replay_options& how, std::vector<share>& all) {
     for (share& one : all) {
         // Whoever answers this is at work; the replay itself may take as long as it takes.
         const auto lives = admin::ask(socket, admin::status_request());
         if (!lives) return lives.error();
-        const auto said = admin::ask(socket, admin::replay_request(one.route, filter_of(one, which)), std::nullopt);
+        const auto said = admin::ask(socket, admin::replay_request(one.route, options_for(one, how)), std::nullopt);
         if (!said) return said.error();
         if (!*said && &one == &all.front()) return false;
-        if (!*said) return failed_with("the host has ended");
+        if (!*said) return failed_with("the host has exited");
         take_answer(**said, one);
     }
     return true;
 }
 
-std::vector<config::planned_route> plan_of(const std::vector<config::planned_route>& known, const state::letter_filter& which,
+std::vector<config::planned_route> plan_of(loaded_routes& loaded, const replay_options& how, const host_state& kept,
                                            std::vector<share>& all) {
+    const std::vector<config::planned_route>& known = loaded.routes;
     std::vector<std::string> names;
     for (const config::planned_route& r : known) names.push_back(r.definition.name);
     std::vector<config::planned_route> out;
     for (share& one : all) {
         const auto at = std::ranges::find(known, one.route, [](const auto& r) -> const std::string& { return r.definition.name; });
-        if (at == known.end())
+        if (at == known.end()) {
             one.cause = "no such route in the file" + config::did_you_mean(one.route, names);
-        else if (!at->broken.empty())
+        } else if (!at->broken.empty()) {
             one.cause = at->broken;
-        else
-            out.push_back({replay_of(at->definition, filter_of(one, which)), true, {}, {}});
+        } else {
+            planned_replay planned = plan_replay(at->definition, options_for(one, how), false, kept, loaded.types.endpoints);
+            one.screen = std::move(planned.screen);
+            out.push_back({std::move(planned.definition), true, {}, {}});
+        }
     }
     return out;
 }
 
-int replay_here(const dlq_replay_options& options, const std::filesystem::path& path, const state::letter_filter& which,
-                std::vector<share>& all) {
+int replay_here(const dlq_replay_options& options, const std::filesystem::path& path, const replay_options& how, std::vector<share>& all) {
     loaded_routes loaded = load_routes(options.place.files, options.plugins);
     if (!tell_findings(loaded)) return exit_bad_input;
     const scrubber clean{loaded.secrets};
     const auto kept = open_host_state(path, clean);
     if (!kept) return std::cerr << "mqbridge dlq: " << clean.clean(kept.error().text) << '\n', exit_bad_input;
-    add_letter_source(loaded.types.endpoints, kept->directory.letters_file(), kept->clean);
     line_logger log{STDERR_FILENO, core::log_level::warning};
     log.set_scrubber(clean);
     const auto take = [&](const std::vector<route_report>& routes) {
-        for (const route_report& r : routes) {
+        for (route_report r : routes) {
             const auto of = std::ranges::find(all, r.name, [](const share& s) { return replay_name(s.route); });
             if (of == all.end()) continue;
-            of->replayed = acknowledged(r.snapshot.totals);
+            add_skipped(of->screen.get(), r);
+            const core::ledger_totals& totals = r.snapshot.totals;
+            of->replayed = acknowledged(totals);
+            of->dropped = totals.filtered + totals.duplicate + totals.discarded;
+            of->skipped = r.skipped;
             of->cause = r.snapshot.cause;
         }
         log.flush();
         return int{exit_done};
     };
-    return run_plan(plan_of(loaded.routes, which, all), {loaded.types, log, &*kept}, take);
+    return run_plan(plan_of(loaded, how, *kept, all), {loaded.types, log, &*kept}, take);
 }
 
 int tell(const std::vector<share>& all, const state::text_filter& clean, bool as_json) {
@@ -142,12 +155,17 @@ int tell(const std::vector<share>& all, const state::text_filter& clean, bool as
         if (as_json) {
             out += (out.empty() ? "" : ",") + std::string{"{\"route\":"} + config::json_string(one.route) +
                    ",\"letters\":" + std::to_string(one.letters) + ",\"replayed\":" + std::to_string(one.replayed) +
-                   ",\"left\":" + std::to_string(left) + ",\"cause\":" + (cause.empty() ? "null" : config::json_string(cause)) + '}';
+                   ",\"left\":" + std::to_string(left) + ",\"cause\":" + (cause.empty() ? "null" : config::json_string(cause));
+            if (one.dropped != 0) out += fmt::format(",\"dropped\":{}", one.dropped);
+            if (one.skipped != 0) out += fmt::format(",\"skipped\":{}", one.skipped);
+            out += '}';
             continue;
         }
         out += on_one_line(one.route) + ": " + std::to_string(one.replayed) + " of " + std::to_string(one.letters) + " replayed";
+        if (one.dropped != 0) out += fmt::format(" ({} filtered, duplicate or discarded)", one.dropped);
         if (left != 0)
             out += ", " + std::to_string(left) + " left" + (cause.empty() ? ": see mqbridge dlq list" : ": " + on_one_line(cause));
+        if (one.skipped != 0 && left > one.skipped) out += "; for the others see mqbridge dlq list";
         out += '\n';
     }
     if (as_json)
@@ -178,14 +196,17 @@ int dlq_replay(const dlq_replay_options& options) {
     if (all->empty()) return tell(*all, clean, options.json);
     const auto directory = state::state_directory::visit(*path);
     if (!directory) return failed(directory.error());
-    const auto asked = ask_host_to_replay(directory->socket_file(), *which, *all);
+    replay_options how{*which};
+    if (options.force) how.mode = replay_mode::forced;
+    if (options.unchanged) how.mode = replay_mode::unchanged;
+    const auto asked = ask_host_to_replay(directory->socket_file(), how, *all);
     if (!asked) return failed(asked.error());
     if (!*asked) {
         const std::string why = why_nobody_answers(*directory);
         if (directory->holder()) return failed(failed_with(why));
         if (options.place.files.empty())
-            return failed(failed_with(why + ": give the route file that has the routes of the letters"), exit_bad_input);
-        if (const int code = replay_here(options, *path, *which, *all); code != exit_done) return code;
+            return failed(failed_with(why + ": to replay without a host, pass the route file as an argument"), exit_bad_input);
+        if (const int code = replay_here(options, *path, how, *all); code != exit_done) return code;
     }
     return tell(*all, clean, options.json);
 }

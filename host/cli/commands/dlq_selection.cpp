@@ -105,11 +105,11 @@ core::result<state::letter_filter> read_selection(const letter_selection& which,
     out.error = which.error;
     out.limit = which.limit;
     if (!which.why.empty() && !(out.why = state::class_of(which.why)))
-        return failure{status::bad_config, "--class " + which.why + ": is refused, exhausted or max_deliveries"};
+        return failure{status::bad_config, "--class " + which.why + ": must be refused, exhausted or max_deliveries"};
     const auto moment = [&](const char* option, const std::string& text, std::optional<std::uint64_t>& to) {
         return text.empty() || (to = read_moment(text, now_ns))
                    ? std::string{}
-                   : std::string{option} + ' ' + text + ": is a time as 2h, 7d or 2026-01-31T12:00:00Z";
+                   : std::string{option} + ' ' + text + ": must be an age or a time, such as 2h, 7d or 2026-01-31T12:00:00Z";
     };
     std::string wrong = moment("--since", which.since, out.since);
     if (wrong.empty()) wrong = moment("--until", which.until, out.until);

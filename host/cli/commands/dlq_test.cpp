@@ -171,7 +171,7 @@ TEST_CASE("dlq show gives all of a letter, and says when there is none") {
           "  attempts  1, the first at 1970-01-01T00:00:00.000001001Z, the last at 1970-01-01T00:00:00.000002001Z (" +
               days +
               " ago)\n"
-              "  arrived   perhaps: an attempt ended without an answer\n"
+              "  arrived   possibly: an attempt ended without a response\n"
               "  source    {\"message_id\":\"00000000000000000000000000000001\",\"lane\":1,\"delivery_count\":0}\n"
               "  metadata  key (text): value\n            n (int64): 7\n  payload   9 B:\npayload 1\n");
     CHECK(said{[&] { return dlq_show({in.place, 2, false}); }}.out.ends_with("  payload   null\n"));
@@ -193,7 +193,8 @@ TEST_CASE("binary payloads are shown in base64, and long ones cut") {
     CHECK(shown("") == "  payload   0 B\n");
     CHECK(shown("\x01\xff") == "  payload   2 B, in base64:\nAf8=\n");
     CHECK(shown("a\tb\n\x07") == "  payload   5 B:\na\tb\n\\x07\n");
-    CHECK(shown(std::string(4097, 'a')) == "  payload   4.0 KiB:\n" + std::string(4096, 'a') + "\n[cut; --json gives all of it]\n");
+    CHECK(shown(std::string(4097, 'a')) ==
+          "  payload   4.0 KiB:\n" + std::string(4096, 'a') + "\n[truncated; --json prints the whole payload]\n");
 }
 
 TEST_CASE("dlq purge needs a filter or --all, and says how many it took") {
@@ -203,7 +204,7 @@ TEST_CASE("dlq purge needs a filter or --all, and says how many it took") {
     options.which.limit = 3;
     const said nothing{[&] { return dlq_purge(options); }};
     CHECK(nothing.code == 2);
-    CHECK(nothing.error == "mqbridge dlq: purge: say which letters with a filter, or --all\n");
+    CHECK(nothing.error == "mqbridge dlq: purge: select dead letters with a filter, or use --all\n");
     options.all = true;
     CHECK(said{[&] { return dlq_purge(options); }}.out == "3 dead letters purged\n");
     options = {in.place, {}, false, true};
@@ -236,9 +237,9 @@ TEST_CASE("a state directory without letters has none; one that is not there is 
 TEST_CASE("a damaged store is named by each command") {
     state_with_letters in{1};
     std::ofstream{in.host->letters_file()} << std::string(5000, 'x');
-    const std::string text =
-        "mqbridge dlq: " + in.host->letters_file().string() +
-        ": is damaged or no database: move it away and a new one is made; `sqlite3 FILE .recover` shows what can be saved\n";
+    const std::string text = "mqbridge dlq: " + in.host->letters_file().string() +
+                             ": is damaged or is not a database: move it away and a new one will be created; `sqlite3 FILE .recover` shows "
+                             "what can be recovered\n";
     const said results[] = {said{[&] {
                                 return dlq_list({in.place, {}, false});
                             }},
@@ -260,11 +261,11 @@ TEST_CASE("a filter that cannot be read is a fault of the command line") {
     options.which.why = "dead";
     const said wrong{[&] { return dlq_list(options); }};
     CHECK(wrong.code == 2);
-    CHECK(wrong.error == "mqbridge dlq: --class dead: is refused, exhausted or max_deliveries\n");
+    CHECK(wrong.error == "mqbridge dlq: --class dead: must be refused, exhausted or max_deliveries\n");
     options.which.why = "exhausted";
     options.which.until = "yesterday";
     CHECK(said{[&] { return dlq_list(options); }}.error ==
-          "mqbridge dlq: --until yesterday: is a time as 2h, 7d or 2026-01-31T12:00:00Z\n");
+          "mqbridge dlq: --until yesterday: must be an age or a time, such as 2h, 7d or 2026-01-31T12:00:00Z\n");
 }
 
 TEST_CASE("moments are read as ages and as dates") {

@@ -134,7 +134,7 @@ void print_letter(std::ostream& to, const state::letter& l, const state::letter_
     to << "dead letter " << l.id << "\n  route     " << harmless(l.route) << "\n  endpoint  " << harmless(clean(l.endpoint))
        << "\n  class     " << state::class_name(l.why) << "\n  error     " << harmless(clean(l.error)) << "\n  attempts  " << l.attempts
        << ", the first at " << state::rfc3339(l.first_at) << ", the last at " << state::rfc3339(l.last_at) << " (" << age(l.last_at, now_ns)
-       << " ago)" << (l.may_have_arrived ? "\n  arrived   perhaps: an attempt ended without an answer" : "") << "\n  source    "
+       << " ago)" << (l.may_have_arrived ? "\n  arrived   possibly: an attempt ended without a response" : "") << "\n  source    "
        << harmless(clean(l.source));
     state::metadata_walk walk{content.metadata};
     const char* title = "\n  metadata  ";
@@ -152,7 +152,7 @@ void print_letter(std::ostream& to, const state::letter& l, const state::letter_
     to << "\n  payload   " << size_in_words(payload.size()) << (is_text ? "" : ", in base64");
     if (!payload.empty())
         to << ":\n" << (is_text ? harmless(cut(payload, most_payload_shown), true) : state::base64(payload.substr(0, most_payload_shown)));
-    if (is_cut) to << "\n[cut; --json gives all of it]";
+    if (is_cut) to << "\n[truncated; --json prints the whole payload]";
     to << '\n';
 }
 

@@ -29,10 +29,10 @@ bool read_state_place(const std::vector<std::string>& files, state_place& into) 
 
 std::string why_nobody_answers(const state::state_directory& directory) {
     const auto process = directory.holder();
-    if (!process) return "no mqbridge runs on the state directory " + directory.path().string();
+    if (!process) return "no mqbridge is running with the state directory " + directory.path().string();
     const std::string number = std::to_string(*process);
-    return "process " + number + " runs on the state directory " + directory.path().string() + " and cannot be asked: its socket " +
-           directory.socket_file().string() + " is not there, or no longer its own; a host makes it when it starts (kill -TERM " + number +
+    return "process " + number + " is using the state directory " + directory.path().string() + " but cannot be reached: its socket " +
+           directory.socket_file().string() + " was deleted or replaced; restart the host to recreate it (kill -TERM " + number +
            " stops it)";
 }
 
@@ -54,7 +54,7 @@ int ask_host(const place_options& options, const char* command, const std::strin
     answer = std::move(**said);
     boost::system::error_code broken;
     const boost::json::value value = boost::json::parse(answer, broken);
-    if (broken || !value.is_object()) return failed("the host answered what is no JSON object");
+    if (broken || !value.is_object()) return failed("the response from the host is not a JSON object");
     const boost::json::value* refusal = value.get_object().if_contains("error");
     if (!refusal || !refusal->is_string()) return exit_done;
     return failed(std::string{refusal->get_string().data(), refusal->get_string().size()});

@@ -1,9 +1,13 @@
+#include "host/cli/commands/status.hpp"
+
 #include "host/cli/admin/host_requests.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/dlq_text.hpp"
 #include "host/cli/commands/state_place.hpp"
+#include "host/config/near_match.hpp"
 
+#include <fmt/format.h>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -81,21 +85,46 @@ void print(const json::object& status) {
         if (const json::value* warnings = of.if_contains("warnings"); warnings && warnings->is_array())
             for (const json::value& text : warnings->get_array())
                 if (text.is_string()) causes += name + ": warning: " + harmless(text.get_string().c_str()) + '\n';
-        if (text_at(of, "next_try") != "-") causes += name + ": tries again at " + text_at(of, "next_try") + '\n';
+        if (text_at(of, "next_try") != "-") causes += name + ": next connection attempt at " + text_at(of, "next_try") + '\n';
     }
     std::cout << aligned(rows, 2) << causes;
 }
 
+// Keeps the named routes and their replays. Returns false, after printing the error, if a name is unknown.
+bool select_routes(json::object& routes, const std::vector<std::string>& names) {
+    json::object selected;
+    for (const std::string& name : names) {
+        if (!routes.contains(name)) {
+            std::vector<std::string> known;
+            for (const auto& route : routes) known.emplace_back(route.key_c_str());
+            std::cerr << fmt::format("mqbridge status: the host has no route \"{}\"{}\n", harmless(name),
+                                     config::did_you_mean(name, known));
+            return false;
+        }
+        for (const std::string& key : {name, replay_name(name)})
+            if (const json::value* found = routes.if_contains(key)) selected[key] = *found;
+    }
+    routes = std::move(selected);
+    return true;
+}
+
 }  // namespace
 
-int status(const status_options& options) {
+int status(const status_options& options) { return status_of_routes(options, {}); }
+
+int status_of_routes(const status_options& options, const std::vector<std::string>& names) {
     std::string answer;
     const int code = ask_host(options.place, "status", admin::status_request(), answer);
     if (code != exit_done) return code;
+    json::value all = json::parse(answer);
+    if (json::object* routes = all.get_object()["routes"].if_object(); routes && !names.empty()) {
+        if (!select_routes(*routes, names)) return exit_failed;
+        answer = json::serialize(all);
+    }
     if (options.json)
         std::cout << answer << '\n';
     else
-        print(json::parse(answer).get_object());
+        print(all.get_object());
     return std::cout.flush() ? exit_done : exit_failed;
 }
 

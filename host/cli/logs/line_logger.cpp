@@ -3,6 +3,8 @@
 #include "host/cli/logs/patient_write.hpp"
 #include "host/config/scalar.hpp"
 
+#include <fmt/format.h>
+
 #include <ctime>
 
 namespace mqb::host {
@@ -71,6 +73,29 @@ void line_logger::write_at(clock::time_point now, core::log_level level, std::st
     }
 }
 
+void line_logger::write_uncollapsed(core::log_level level, std::string_view route, std::string_view endpoint,
+                                    std::string_view text) noexcept {
+    if (level < lowest_) return;
+    try {
+        event e{level, std::string{route}, std::string{endpoint}, one_line(clean_.clean(text))};
+        const std::lock_guard lock{mutex_};
+        const clock::time_point now = clock::now();
+        tell_old(now);
+        put(now, e, 1);
+        recent_.insert_or_assign(std::move(e), repetition{now, 0});  // for recent_warnings
+    } catch (...) {
+        // As in write.
+    }
+}
+
+void line_logger::write_summary(std::string_view route, std::string_view summary) {
+    const std::lock_guard lock{mutex_};
+    const clock::time_point now = clock::now();
+    put_line(now, fmt::format(R"({{"time":"{}","level":"info","route":{},"text":"summary","summary":{}}})"
+                              "\n",
+                              time_text(now), config::json_string(route), summary));
+}
+
 // Writes the counts of events whose window is over and forgets those that did not repeat.
 void line_logger::tell_old(clock::time_point now) {
     if (now - looked_ < std::chrono::seconds{1} && recent_.size() < most_events) return;
@@ -112,15 +137,18 @@ void line_logger::flush() noexcept {
     }
 }
 
+void line_logger::put(clock::time_point now, const event& e, std::uint64_t times) { put_line(now, line_of(now, e, times)); }
+
 // After a line that was lost the next ones do not wait.
-void line_logger::put(clock::time_point now, const event& e, std::uint64_t times) {
+void line_logger::put_line(clock::time_point now, const std::string& line) {
     std::string text;
     if (lost_ != 0) {
         // What was lost may have been cut in its middle.
-        const event gap{core::log_level::warning, {}, {}, "log lines were lost because nobody read them: " + std::to_string(lost_)};
+        const event gap{
+            core::log_level::warning, {}, {}, "log lines dropped because standard error was not being read: " + std::to_string(lost_)};
         text = '\n' + line_of(now, gap, 1);
     }
-    text += line_of(now, e, times);
+    text += line;
     const bool is_written = write_within(descriptor_, text, lost_ == 0 ? patience : std::chrono::milliseconds{0});
     lost_ = is_written ? 0 : lost_ + 1;
 }
@@ -138,7 +166,7 @@ std::string line_logger::line_of(clock::time_point now, const event& e, std::uin
     } else {
         line = time_text(now) + ' ' + std::string{level_text(e.level)} + ' ';
         if (!e.route.empty()) line += e.route + (e.endpoint.empty() ? "" : '.' + e.endpoint) + ": ";
-        line += e.text + (times > 1 ? " (" + std::to_string(times) + " times more)" : "") + '\n';
+        line += e.text + (times > 1 ? " (" + std::to_string(times) + " more times)" : "") + '\n';
     }
     return line;
 }

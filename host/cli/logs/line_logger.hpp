@@ -30,6 +30,11 @@ public:
     void set_scrubber(scrubber clean) { clean_ = std::move(clean); }
     [[nodiscard]] core::log_level lowest() const noexcept override { return lowest_; }
     void write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override;
+    void write_uncollapsed(core::log_level level, std::string_view route, std::string_view endpoint,
+                           std::string_view text) noexcept override;
+    // A JSON line with the route's final counters, at any log level. `summary` is a JSON object.
+    void write_summary(std::string_view route, std::string_view summary);
+    [[nodiscard]] log_format format() const noexcept { return format_; }
     [[nodiscard]] std::string without_secrets(std::string_view text) const override { return clean_.clean(text); }
     // The same at a time that a test chooses.
     void write_at(clock::time_point now, core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text);
@@ -50,6 +55,7 @@ private:
         clock::time_point last = since;
     };
     void put(clock::time_point now, const event& e, std::uint64_t times);
+    void put_line(clock::time_point now, const std::string& line);
     [[nodiscard]] std::string line_of(clock::time_point now, const event& e, std::uint64_t times) const;
     void tell_old(clock::time_point now);
 

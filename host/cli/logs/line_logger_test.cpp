@@ -1,5 +1,7 @@
 #include "host/cli/logs/line_logger.hpp"
 
+#include "host/cli/logs/json_stderr.hpp"
+
 #include <doctest/doctest.h>
 
 #include <unistd.h>
@@ -74,7 +76,7 @@ TEST_CASE("an event that repeats is counted and told later") {
     log.write_at(noon + 59s, log_level::info, "r", "", "again");
     CHECK(to.text() == "");
     log.write_at(noon + 61s, log_level::info, "r", "", "other");
-    CHECK(to.text() == "2023-11-14T22:14:21.123Z info r: again (5 times more)\n2023-11-14T22:14:21.123Z info r: other\n");
+    CHECK(to.text() == "2023-11-14T22:14:21.123Z info r: again (5 more times)\n2023-11-14T22:14:21.123Z info r: other\n");
     log.write_at(noon + 130s, log_level::info, "r", "", "again");
     CHECK(to.text() == "2023-11-14T22:15:30.123Z info r: again\n");
 }
@@ -95,7 +97,7 @@ TEST_CASE("what was counted is told at the end") {
     for (int i = 0; i < 3; ++i) log.write_at(noon, log_level::info, "", "", "again");
     (void)to.text();
     log.flush();
-    CHECK(to.text().ends_with(" info again (2 times more)\n"));
+    CHECK(to.text().ends_with(" info again (2 more times)\n"));
     log.flush();
     CHECK(to.text().empty());
 }
@@ -131,9 +133,39 @@ TEST_CASE("lines that nobody reads hold nobody up; the next reader is told how m
     CHECK(arrived < lines);
     log.write_at(noon + 100s, log_level::info, "flow", "", "here again");
     const std::string then = pipe.text();
-    CHECK(then.find("warning log lines were lost because nobody read them: " + std::to_string(lines - arrived) + "\n") !=
+    CHECK(then.find("warning log lines dropped because standard error was not being read: " + std::to_string(lines - arrived) + "\n") !=
           std::string::npos);
     CHECK(then.find("flow: here again\n") != std::string::npos);
     log.write_at(noon + 101s, log_level::info, "flow", "", "and again");
     CHECK(pipe.text().find("lost") == std::string::npos);
+}
+
+TEST_CASE("U33 messages on std::cerr become one JSON line each, and only with the JSON format") {
+    reader to;
+    std::streambuf* const before = std::cerr.rdbuf();
+    {
+        const json_stderr plain{log_format::human, to.descriptor()};
+        CHECK(std::cerr.rdbuf() == before);
+    }
+    {
+        const json_stderr json{log_format::json, to.descriptor()};
+        std::cerr << "r.yaml:1:2: warning: "
+                  << "odd" << '\n'
+                  << "r.yaml:3:4: \"bad\"\n  ^" << '\n'
+                  << "unfinished";
+    }
+    CHECK(std::cerr.rdbuf() == before);
+    const std::string text = to.text();
+    CHECK(std::ranges::count(text, '\n') == 3);
+    CHECK(text.find(R"("level":"warning","text":"r.yaml:1:2: warning: odd"})") != std::string::npos);
+    CHECK(text.find(R"("level":"error","text":"r.yaml:3:4: \"bad\"   ^"})") != std::string::npos);
+    CHECK(text.ends_with("\"level\":\"error\",\"text\":\"unfinished\"}\n"));
+}
+
+TEST_CASE("U33 the summary is a JSON line at any log level") {
+    reader to;
+    line_logger log{to.descriptor(), log_level::error, log_format::json};
+    log.write_summary("r", R"({"received":1})");
+    CHECK(to.text().ends_with(R"(Z","level":"info","route":"r","text":"summary","summary":{"received":1}})"
+                              "\n"));
 }

@@ -1,23 +1,45 @@
-// replay: dead letters of a route on their way through its output once more, as a route of their own.
+// replay: sends the dead letters of a route through that route again, as a route of their own.
 #pragma once
 
 #include "core/registry.hpp"
 #include "core/route.hpp"
+#include "host/cli/routes/host_state.hpp"
+#include "host/cli/routes/report.hpp"
 #include "host/state/letter.hpp"
-#include "host/state/letter_json.hpp"
 
-#include <filesystem>
+#include <cstdint>
+#include <memory>
 #include <string>
 
 namespace mqb::host {
 
+// The store holds a message as the source delivered it, wherever it failed, so its input middlewares have yet to be applied to it.
+enum class replay_mode : std::uint8_t {
+    checked,    // applies the input middlewares, and skips the records for which that would give a wrong result
+    forced,     // applies them to every record
+    unchanged,  // sends the stored bytes to the output
+};
+
+struct replay_options {
+    state::letter_filter which;
+    replay_mode mode = replay_mode::checked;
+};
+
+class replay_screen;
+
+struct planned_replay {
+    // Ends by itself after each record has been read once. A record that fails again stays in the store with one more attempt.
+    core::route_definition definition;
+    std::shared_ptr<replay_screen> screen;  // null: nothing is skipped
+};
+
 [[nodiscard]] std::string replay_name(const std::string& route);  // "orders (replay)"
 
-// Ends by itself when each letter was presented. One that fails again stays what it is, with one attempt more. Its input is of the
-// type that add_letter_source adds.
-[[nodiscard]] core::route_definition replay_of(const core::route_definition& route, state::letter_filter which);
-// `clean` takes secrets out of the errors of those that fail again.
-void add_letter_source(core::CustomEndpointFactory& to, const std::filesystem::path& letters_file, state::text_filter clean);
+// Adds the replay's input type to `endpoints`. `is_route_running`: the original route runs in this process.
+[[nodiscard]] planned_replay plan_replay(const core::route_definition& route, replay_options options, bool is_route_running,
+                                         const host_state& kept, core::CustomEndpointFactory& endpoints);
+// Adds the number of skipped records to the report, and the reasons to its cause. `screen` may be null.
+void add_skipped(const replay_screen* screen, route_report& report);
 
 // Something of this endpoint, or of one inside it, must not be written by two at a time: its schema says so.
 [[nodiscard]] bool writes_alone(const core::endpoint_definition& output, const core::CustomEndpointFactory& endpoints);

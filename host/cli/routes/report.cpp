@@ -1,8 +1,10 @@
 #include "host/cli/routes/report.hpp"
 
+#include "host/cli/logs/patient_write.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/letter_json.hpp"
 
+#include <unistd.h>
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -105,8 +107,14 @@ std::string summary_of(const route_report& route, const scrubber& clean) {
     using config::json_string;
     const core::route_snapshot& s = route.snapshot;
     std::string out = "{\"state\":" + json_string(core::to_text(s.state)) + counters_json(s) + ",\"seconds\":" + seconds_text(s.seconds);
+    if (route.skipped != 0) out += ",\"skipped\":" + std::to_string(route.skipped);
     if (!s.cause.empty()) out += ",\"cause\":" + json_string(clean.clean(s.cause));
     return out + '}';
+}
+
+void print_final_report(std::span<const route_report> routes, const scrubber& clean, line_logger& log) {
+    if (log.format() != log_format::json) return void(write_within(STDERR_FILENO, table(routes, clean), std::chrono::seconds{1}));
+    for (const route_report& route : routes) log.write_summary(route.name, summary_of(route, clean));
 }
 
 std::string summary_json(std::span<const route_report> routes, const scrubber& clean) {

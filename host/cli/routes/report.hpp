@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/route.hpp"
+#include "host/cli/logs/line_logger.hpp"
 #include "host/runtime/scrubber.hpp"
 
 #include <chrono>
@@ -15,6 +16,7 @@ struct route_report {
     std::string name;
     core::route_snapshot snapshot;
     std::vector<std::string> warnings = {};  // of the last minute; only in the status
+    std::uint64_t skipped = 0;               // dead letters that a replay left in the store untouched
 
     // Nothing is lost, left unsettled or miscounted.
     [[nodiscard]] bool is_clean() const noexcept;
@@ -27,6 +29,8 @@ struct host_facts {
 };
 
 [[nodiscard]] std::string table(std::span<const route_report> routes, const scrubber& clean);
+// The final report on standard error: the table, or one log line for each route if the log is JSON.
+void print_final_report(std::span<const route_report> routes, const scrubber& clean, line_logger& log);
 [[nodiscard]] std::string summary_json(std::span<const route_report> routes, const scrubber& clean);
 // One line: {"host": {"pid","version","since"}, "routes": {NAME: {"state","since","cause","next_try","lag","in_flight_bytes" and the
 // counters, and "warnings" if there are any}}}; times are RFC 3339 in UTC; null: there is none.

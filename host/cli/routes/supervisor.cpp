@@ -26,10 +26,6 @@ constexpr auto together = std::chrono::milliseconds{100};
 supervisor::supervisor(std::vector<config::planned_route> plan, const config::known_types& types, core::logger& log,
                        std::function<void()> leave, const host_state* kept)
     : types_(types), log_(log), leave_(std::move(leave)), kept_(kept), pool_(std::max(4u, 2 * std::thread::hardware_concurrency())) {
-    if (kept_) {
-        replay_endpoints_ = types_.endpoints;
-        add_letter_source(replay_endpoints_, kept_->directory.letters_file(), kept_->clean);
-    }
     for (config::planned_route& p : plan) {
         if (!p.is_enabled) continue;
         routes_.push_back(std::make_unique<watched>());
@@ -86,8 +82,8 @@ void supervisor::on_ended(watched& w) {
     const core::route_snapshot s = w.route->snapshot();
     // A route that failed has said so itself.
     if (s.state != core::route_state::failed)
-        log_.write(core::log_level::info, w.plan.definition.name, "",
-                   std::string{core::to_text(s.state)} + (s.cause.empty() ? "" : ": " + s.cause));
+        log_.write_uncollapsed(core::log_level::info, w.plan.definition.name, "",
+                               std::string{core::to_text(s.state)} + (s.cause.empty() ? "" : ": " + s.cause));
     if (s.abandoned) gave_up_ = true;
     if (w.replays) end_replay(w);
     look_at_limits();
@@ -103,10 +99,10 @@ void supervisor::on_signal(int number) {
     const std::string name = number == SIGINT ? "SIGINT" : "SIGTERM";
     if (!asked_to_stop_) {
         asked_to_stop_ = clock::now();
-        log_.write(core::log_level::info, "", "", name + ": stopping" + (is_stopping_ ? " already; one more leaves at once" : ""));
+        log_.write(core::log_level::info, "", "", name + ": stopping" + (is_stopping_ ? " already; another signal exits immediately" : ""));
         if (!is_stopping_) stop_all();
     } else if (clock::now() - *asked_to_stop_ >= together) {
-        log_.write(core::log_level::warning, "", "", "second signal: leaving at once");
+        log_.write(core::log_level::warning, "", "", "second signal: exiting immediately");
         leave_();
     }
     wait_for_signal();
@@ -173,7 +169,7 @@ void supervisor::give_up(clock::time_point now) {
         w->has_ended = true;
         gave_up_ = true;
         log_.write(core::log_level::error, w->plan.definition.name, "",
-                   "given up: " + (w->blocked.empty() ? "did not stop in time" : w->blocked));
+                   "abandoned: " + (w->blocked.empty() ? "did not stop in time" : w->blocked));
         if (w->replays) tell_end_of_replay(*w);
     }
     look_at_limits();
@@ -198,6 +194,7 @@ route_report supervisor::report_of(const watched& w) {
         out.snapshot.state = w.plan.broken.empty() ? core::route_state::stopped : core::route_state::failed;
         out.snapshot.cause = w.plan.broken;
     }
+    add_skipped(w.screen.get(), out);
     return out;
 }
 

@@ -3,6 +3,7 @@
 
 #include "core/route.hpp"
 #include "host/cli/routes/host_state.hpp"
+#include "host/cli/routes/replay.hpp"
 #include "host/cli/routes/report.hpp"
 #include "host/config/plan.hpp"
 #include "host/runtime/thread_pool.hpp"
@@ -49,9 +50,9 @@ public:
     void ask_lags(std::function<void()> then);
     [[nodiscard]] core::result<void> pause(const std::string& route);
     [[nodiscard]] core::result<void> resume(const std::string& route);
-    // Presents the dead letters of a route to its output once more. A route whose output must be written by one alone is paused for
+    // Sends the dead letters of a route through it again. A route whose output must be written by one alone is paused for
     // that time. `on_ended` is called once, later.
-    [[nodiscard]] core::result<void> replay(const std::string& route, state::letter_filter which,
+    [[nodiscard]] core::result<void> replay(const std::string& route, replay_options options,
                                             std::function<void(const route_report&)> on_ended);
     void stop_replay(const std::string& route);
 
@@ -59,7 +60,8 @@ private:
     using clock = std::chrono::steady_clock;
     struct watched {
         config::planned_route plan;
-        std::unique_ptr<core::route> route;  // null: never started
+        core::CustomEndpointFactory endpoints;  // of a replay: the host's, plus its source of dead letters
+        std::unique_ptr<core::route> route;     // null: never started
         bool has_ended = false;
         std::string blocked;                                 // "blocked in PLUGIN.FUNCTION"
         clock::time_point limit = clock::time_point::max();  // after which it is given up
@@ -69,6 +71,7 @@ private:
         bool is_alone = false;       // that one is paused meanwhile
         bool resumes = false;        // and goes on afterwards
         clock::time_point asked;
+        std::shared_ptr<replay_screen> screen;
         std::function<void(const route_report&)> on_ended;
     };
 
@@ -100,7 +103,6 @@ private:
     core::logger& log_;
     std::function<void()> leave_;
     const host_state* kept_;
-    core::CustomEndpointFactory replay_endpoints_;  // and the source of dead letters
     boost::asio::io_context control_;
     boost::asio::signal_set signals_{control_};
     boost::asio::steady_timer timer_{control_};

@@ -70,7 +70,7 @@ result<supervisor::watched*> supervisor::find(const std::string& route) const {
         if (w->plan.definition.name == route) return w.get();
         names.push_back(w->plan.definition.name);
     }
-    return refusal("no " + in_quotes(route) + " runs here" + config::did_you_mean(route, names));
+    return refusal("the host has no " + in_quotes(route) + config::did_you_mean(route, names));
 }
 
 result<supervisor::watched*> supervisor::find_living(const std::string& route) const {
@@ -107,8 +107,8 @@ result<void> supervisor::resume(const std::string& route) {
     return {};
 }
 
-result<void> supervisor::replay(const std::string& route, state::letter_filter which, std::function<void(const route_report&)> on_ended) {
-    if (!kept_) return refusal("this host keeps no dead letters");
+result<void> supervisor::replay(const std::string& route, replay_options options, std::function<void(const route_report&)> on_ended) {
+    if (!kept_) return refusal("this host has no dead-letter store");
     if (is_stopping_) return refusal("the host is stopping");
     const auto found = find(route);
     if (!found) return found.error();
@@ -116,13 +116,18 @@ result<void> supervisor::replay(const std::string& route, state::letter_filter w
     if (!of.plan.broken.empty()) return refusal(in_quotes(route) + " cannot run: " + of.plan.broken);
     const std::string name = replay_name(route);
     if (std::ranges::any_of(routes_, [&](const auto& w) { return w->plan.definition.name == name && !w->has_ended; }))
-        return refusal("a replay of " + in_quotes(route) + " is running");
+        return refusal("a replay of " + in_quotes(route) + " is already running");
     watched& made = *routes_.emplace_back(std::make_unique<watched>());
-    made.plan.definition = replay_of(of.plan.definition, std::move(which));
+    made.endpoints = types_.endpoints;
+    planned_replay planned = plan_replay(of.plan.definition, std::move(options), !of.has_ended, *kept_, made.endpoints);
+    made.plan.definition = std::move(planned.definition);
+    made.screen = std::move(planned.screen);
     made.replays = &of;
     made.asked = clock::now();
     made.on_ended = std::move(on_ended);
-    made.is_alone = writes_alone(made.plan.definition.output, types_.endpoints);
+    made.is_alone =
+        writes_alone(made.plan.definition.output, types_.endpoints) || writes_alone(made.plan.definition.input, types_.endpoints);
+    made.plan.definition.borrows_output = made.is_alone && !of.has_ended;
     if (made.is_alone && of.route && !of.has_ended && of.route->snapshot().state != core::route_state::paused) {
         made.resumes = true;
         of.route->pause();
@@ -133,11 +138,11 @@ result<void> supervisor::replay(const std::string& route, state::letter_filter w
 
 void supervisor::start_replay_when_quiet(watched& w) {
     const watched& of = *w.replays;
-    if (!w.is_alone || of.has_ended || report_of(of).snapshot.is_quiet) return launch(w, replay_endpoints_);
+    if (!w.is_alone || of.has_ended || report_of(of).snapshot.is_quiet) return launch(w, w.endpoints);
     if (clock::now() - w.asked > most_quiet) {
         w.plan.broken = in_quotes(of.plan.definition.name) +
-                        " still has messages on the way to the output, which it has to itself; wait for "
-                        "them, or stop the host and replay without one";
+                        " still has messages in flight to an output that allows only one writer; try again later, "
+                        "or stop the host and replay with the route file";
         w.has_ended = true;
         log_.write(core::log_level::error, w.plan.definition.name, "", "failed: " + w.plan.broken);
         tell_end_of_replay(w);

@@ -150,9 +150,9 @@ TEST_CASE("requests name the route that they mean, and one that is not there get
     boost::asio::post(all.control(), look);
     all.run();
     CHECK(was_paused);
-    CHECK(pause_nobody == R"(no route "order" runs here (did you mean "orders"?))");
+    CHECK(pause_nobody == R"(the host has no route "order" (did you mean "orders"?))");
     CHECK(pause_ended == R"(route "done" has ended: completed)");
-    CHECK(replay_without_state == "this host keeps no dead letters");
+    CHECK(replay_without_state == "this host has no dead-letter store");
     CHECK(all.reports().size() == 2);
 }
 
