@@ -120,7 +120,7 @@ core::result<publisher> bridge::open_publisher(const endpoint& to, const open_op
 }
 
 core::result<consumer> bridge::open_consumer(const endpoint& from, const open_options& options) {
-    if (options.most_uncommitted == 0) return core::failure{core::status::bad_config, "most_uncommitted: has to be at least 1"};
+    if (options.most_uncommitted == 0) return core::failure{core::status::bad_config, "most_uncommitted: must be at least 1"};
     auto checked = engine_->check(around(from, options).input(from).output(endpoint{"null"}));
     if (!checked) return checked.error();
     const auto made = std::make_shared<embedding::open_consumer>(std::move(checked->routes.front().definition), checked->types, engine_,

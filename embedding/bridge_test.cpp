@@ -118,10 +118,10 @@ TEST_CASE("a name that is built in, added before, or a plugin's is refused to th
     const auto factory = std::make_shared<own::shelf_factory>(std::make_shared<own::shelf>());
     const auto plugin = b.add_endpoint("memory", factory);
     REQUIRE_FALSE(plugin.has_value());
-    CHECK(plugin.error().text == "the endpoint \"memory\" is offered by the plugin " MQB_MEMORY " already: take another name");
-    CHECK(b.add_endpoint("null", factory).error().text == "the endpoint \"null\" is here already: take another name");
+    CHECK(plugin.error().text == "the endpoint \"memory\" is already provided by the plugin " MQB_MEMORY ": use another name");
+    CHECK(b.add_endpoint("null", factory).error().text == "the endpoint \"null\" is already registered: use another name");
     CHECK(b.add_endpoint("shelf", factory).has_value());
-    CHECK(b.add_endpoint("shelf", factory).error().text == "the endpoint \"shelf\" is here already: take another name");
+    CHECK(b.add_endpoint("shelf", factory).error().text == "the endpoint \"shelf\" is already registered: use another name");
     CHECK(b.add_endpoint("", factory).has_error());
     CHECK(b.add_endpoint("other", nullptr).error().text == "the endpoint \"other\": has no factory");
     CHECK(b.add_handler("twice", std::make_shared<own::twice_factory>()).has_value());
@@ -135,7 +135,7 @@ TEST_CASE("a name runs once, is asked about, paused, resumed and stopped by name
     const route endless = route{"orders"}.input(endpoint{"static", R"("x")"}).output(endpoint{"shelf"}).set("batch_size", 1);
     deployment first = deployed(b, endless);
     REQUIRE(shelf->wait_for(3));
-    CHECK(why_not(b, endless) == "\"orders\" runs here already: take another name, or stop it first");
+    CHECK(why_not(b, endless) == "\"orders\" is already running: use another name, or stop it first");
     CHECK(b.names() == std::vector<std::string>{"orders"});
     CHECK(b.pause("orders"));
     REQUIRE(comes([&] { return b.snapshot("orders")->is_quiet; }));
@@ -201,7 +201,7 @@ TEST_CASE("what never comes back from an endpoint is given up after the shutdown
         const core::route_snapshot end = first.join();
         CHECK(end.state == core::route_state::failed);
         CHECK(end.abandoned);
-        CHECK(why_not(b, stuck("first")) == "\"first\" was given up, and something of it is still inside a plugin");
+        CHECK(why_not(b, stuck("first")) == "\"first\" was abandoned, and one of its calls into a plugin has not returned");
         deployment second = deployed(b, stuck("second"));
         REQUIRE(comes([&] { return second.snapshot().totals.in_flight == 1; }));
         return second;
@@ -251,7 +251,7 @@ TEST_CASE("the routes of a text start together or not at all, and its errors hav
     CHECK(b.names().empty());
     const auto setting = b.deploy_text("state_dir: /x\nroutes: {a: {input: {static: a}, output: {shelf: {}}}}\n", "x.yaml");
     REQUIRE_FALSE(setting.has_value());
-    CHECK(setting.error().text == "x.yaml: state_dir: belongs to the bridge here: set it in its options");
+    CHECK(setting.error().text == "x.yaml: state_dir: is not allowed in an embedded route file: set it in bridge_options");
 }
 
 TEST_CASE("dead letters need a state directory; without one a message that can never be delivered stops its route") {

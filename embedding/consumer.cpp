@@ -38,7 +38,7 @@ core::result<void> nothing(const core::failure& why) {
 
 core::result<void> wait(const std::shared_ptr<held_batch>& held, const core::result<std::shared_ptr<settle_request>>& begun) {
     if (!begun) return nothing(begun.error());
-    if (!(*begun)->wait_for(held->timeout())) return core::failure{core::status::retry, "the source has not answered in time"};
+    if (!(*begun)->wait_for(held->timeout())) return core::failure{core::status::retry, "the source did not confirm the commit in time"};
     return end(**begun);
 }
 

@@ -57,11 +57,11 @@ TEST_CASE("a list that is shorter leaves the rest, a message is committed once, 
     CHECK(batch.commit({}).has_value());
     const auto twice = batch.commit_one(1, verdict::ack());
     REQUIRE_FALSE(twice.has_value());
-    CHECK(twice.error().text == "message 1 was committed before");
-    CHECK(batch.commit_one(9, verdict::ack()).error().text == "10 messages are to be committed, and the batch has 4");
-    CHECK(batch.commit(std::vector<verdict>(3)).error().text == "5 messages are to be committed, and the batch has 4");
+    CHECK(twice.error().text == "message 1 was already committed");
+    CHECK(batch.commit_one(9, verdict::ack()).error().text == "cannot commit 10 messages: the batch has 4");
+    CHECK(batch.commit(std::vector<verdict>(3)).error().text == "cannot commit 5 messages: the batch has 4");
     CHECK(batch.commit_one(3, verdict::ack()).has_value());
-    CHECK(batch.commit_all().error().text == "message 3 was committed before");
+    CHECK(batch.commit_all().error().text == "message 3 was already committed");
     CHECK(batch.commit_one(2, verdict::ack()).has_value());
     CHECK(got(from.receive(milliseconds{20})).empty());
 }
@@ -124,7 +124,7 @@ TEST_CASE("no more is given out than the application may hold uncommitted") {
     received_batch rest = got(from.receive_batch(10, long_enough));
     CHECK(texts_of(rest).front() == "d");
     options.most_uncommitted = 0;
-    CHECK(b.open_consumer(channel("consumer_bound"), options).error().text == "most_uncommitted: has to be at least 1");
+    CHECK(b.open_consumer(channel("consumer_bound"), options).error().text == "most_uncommitted: must be at least 1");
 }
 
 TEST_CASE("the end of a file is told when all of it is committed, and a group goes on where it was") {
@@ -172,8 +172,8 @@ TEST_CASE("closing ends a receive that waits, and gives back what was not commit
     CHECK(got(from.receive(milliseconds{5})).empty());
     from.close();
     waiting.join();
-    CHECK(why == "it is closed");
-    CHECK(from.receive(long_enough).error().text == "it is closed");
+    CHECK(why == "the endpoint is closed");
+    CHECK(from.receive(long_enough).error().text == "the endpoint is closed");
 
     send(b, "consumer_closed", {"a", "b"});
     consumer second = got(b.open_consumer(channel("consumer_closed")));
@@ -182,7 +182,7 @@ TEST_CASE("closing ends a receive that waits, and gives back what was not commit
     second.close();
     const auto late = held.commit_all();
     REQUIRE_FALSE(late.has_value());
-    CHECK(late.error().text == "it is closed, and has given back what was not committed");
+    CHECK(late.error().text == "the consumer is closed and has requeued its uncommitted messages");
     consumer third = got(b.open_consumer(channel("consumer_closed")));
     received_batch again = got(third.receive_batch(10, long_enough));
     CHECK(texts_of(again) == texts{"a", "b"});

@@ -20,13 +20,11 @@ std::string typed_options::entry() const { return in_quotes(type_) + ": " + valu
 
 void typed_options::add_faults(const std::string& path, std::vector<std::string>& to) const {
     const std::string place = path + '.' + type_;
-    if (type_.empty()) to.push_back(path + ": names no type");
+    if (type_.empty()) to.push_back(path + ": the type is empty");
     if (const std::string why = fault_in_json(options_); !why.empty()) return to.push_back(place + ": the options are not JSON: " + why);
-    if (!options_.empty() && !items_.empty() && !is_list(options_))
-        to.push_back(place + ": the options are no list that something is added to");
-    if (!options_.empty() && !entries_.empty() && !is_map(options_))
-        to.push_back(place + ": the options are no map that something is set in");
-    if (!items_.empty() && !entries_.empty()) to.push_back(place + ": the options are a list and a map at once");
+    if (!options_.empty() && !items_.empty() && !is_list(options_)) to.push_back(place + ": add() needs options that are a JSON array");
+    if (!options_.empty() && !entries_.empty() && !is_map(options_)) to.push_back(place + ": set() needs options that are a JSON object");
+    if (!items_.empty() && !entries_.empty()) to.push_back(place + ": add() and set() cannot be used on the same options");
 }
 
 void typed_options::set_value(const std::string& key, std::string value) { entries_.emplace_back(key, std::move(value)); }

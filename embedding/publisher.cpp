@@ -32,7 +32,7 @@ std::vector<sent> publisher::send_batch(std::vector<message> messages, std::chro
     if (!what->wait_for(timeout)) {
         what_->cancel(*what);
         // One that does not come back from its output even then.
-        if (!what->wait_for(occupant::grace)) what->fail("the output does not come back from it");
+        if (!what->wait_for(occupant::grace)) what->fail("the output did not complete the send, even after it was cancelled");
     }
     return std::move(what->result);
 }

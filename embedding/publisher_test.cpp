@@ -145,7 +145,7 @@ TEST_CASE("what never comes back from its output may have arrived, and closing g
     publisher to = got(b.open_publisher(endpoint{"shelf"}, options));
     const sent s = to.send(message{"stuck"});
     CHECK(s.result == core::send_result::uncertain);
-    CHECK(s.text == "the output does not come back from it");
+    CHECK(s.text == "the output did not complete the send, even after it was cancelled");
     CHECK(to.send(message{"behind it"}).result == core::send_result::unsent);
     to.close();
     CHECK(to.send(message{"after"}).result == core::send_result::unsent);
@@ -161,10 +161,10 @@ TEST_CASE("a publisher that is closed, or whose bridge is gone, sends nothing mo
         to.close();
         const sent s = to.send(message{"after"});
         CHECK(s.result == core::send_result::unsent);
-        CHECK(s.text == "it is closed");
+        CHECK(s.text == "the endpoint is closed");
         left.emplace(got(b.open_publisher(channel("publisher_left"))));
     }
-    CHECK(left->send(message{"after"}).text == "it is closed");
+    CHECK(left->send(message{"after"}).text == "the endpoint is closed");
     CHECK_FALSE(left->is_connected());
 }
 
@@ -179,7 +179,7 @@ TEST_CASE("an endpoint that is opened is checked like that of a route, and has a
           std::string::npos);
     CHECK(b.open_consumer(endpoint{"null"}).error().text.find("cannot stand at an input") != std::string::npos);
     const publisher first = got(b.open_publisher(channel("publisher_name"), options));
-    CHECK(b.open_publisher(channel("publisher_name"), options).error().text.starts_with("\"orders\" runs here already"));
+    CHECK(b.open_publisher(channel("publisher_name"), options).error().text.starts_with("\"orders\" is already running"));
     const publisher second = got(b.open_publisher(channel("publisher_name")));
     const publisher third = got(b.open_publisher(channel("publisher_name")));
 }

@@ -46,7 +46,7 @@ TEST_CASE("what is no JSON is told with its place, all of it at once") {
     REQUIRE(all.size() == 6);
     CHECK(all[0].starts_with("orders.input.file: the options are not JSON: "));
     CHECK(all[1].starts_with("orders.input.middlewares[0].id: the options are not JSON: "));
-    CHECK(all[2] == "orders.output: names no type");
+    CHECK(all[2] == "orders.output: the type is empty");
     CHECK(all[3].starts_with("orders.handler.config: is not JSON: "));
     CHECK(all[4] == "orders.require: is not JSON: it is empty");
     CHECK(all[5].starts_with("orders.x: is not JSON: "));
@@ -58,7 +58,7 @@ TEST_CASE("options that are no map or list take no endpoint") {
     endpoint{"a", "{}"}.add(endpoint{"b"}).add_faults("o", all);
     endpoint{"a"}.add(endpoint{"b"}).set("k", endpoint{"b"}).add_faults("o", all);
     REQUIRE(all.size() == 3);
-    CHECK(all[0] == "o.a: the options are no map that something is set in");
-    CHECK(all[1] == "o.a: the options are no list that something is added to");
-    CHECK(all[2] == "o.a: the options are a list and a map at once");
+    CHECK(all[0] == "o.a: set() needs options that are a JSON object");
+    CHECK(all[1] == "o.a: add() needs options that are a JSON array");
+    CHECK(all[2] == "o.a: add() and set() cannot be used on the same options");
 }

@@ -47,8 +47,8 @@ TEST_CASE("where there is no memory the evaluation fails, and the next one is as
             refuse_allocations_of(SIZE_MAX);
             if (is_refused && least == 1u << 10) {
                 REQUIRE_FALSE(result.has_value());
-                CHECK((result.error().text == "there is no memory to evaluate the expression" ||
-                       result.error().text == "the payload is not structured JSON: there is no memory to read it"));
+                CHECK((result.error().text == "out of memory while evaluating the expression" ||
+                       result.error().text == "the payload is not structured JSON: out of memory"));
             }
             CHECK(fresh.json(**p, bytes_of(large), {}).has_value());
             CHECK(e.json(**p, bytes_of(large), {}).has_value());

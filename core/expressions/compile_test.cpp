@@ -114,27 +114,27 @@ TEST_CASE("a mistake says where it is, and what was probably meant") {
         {"1 + matchess(a, 'x')", 4, 8, "there is no function \"matchess\" (did you mean \"matches\"?)"},
         {"len(a, b)", 0, 9, "\"len\" takes 1 argument, not 2"},
         {"round()", 0, 7, "\"round\" takes 1 to 2 arguments, not 0"},
-        {"a ==", 4, 1, "the expression ends where a value is missing"},
-        {"a b", 2, 1, "\"b\" stands where an operator or the end is expected"},
-        {"(a", 2, 1, "the expression ends where \")\" after what stands in brackets is missing"},
-        {"1 + a = 2", 6, 1, "\"=\" stands where an operator or the end is expected (did you mean \"==\"?)"},
-        {"'abc", 0, 4, "the text does not end"},
-        {"`a${b", 2, 3, "the part \"${\" of the template does not end"},
-        {"# > 1", 0, 1, "\"#\" is the element of a list, inside map, filter and the like"},
-        {"count(a)", 7, 1, "\")\" stands where \",\" and an expression about \"#\" in \"count\" is expected"},
-        {"matches(a, '(')", 11, 3, "the pattern cannot be read: missing ): ("},
-        {"matches(a, b)", 11, 1, "the pattern of \"matches\" is a text that stands in the expression"},
-        {"meta == 1", 0, 4, "\"meta\" is followed by a key: meta.key or meta[\"a.key\"]"},
-        {"meta.a.b", 0, 8, "a metadata key with a point is written meta[\"a.b\"]"},
-        {"a[-1]", 2, 2, "an index is a whole number from 0 on"},
-        {"{a: 1, a: 2}", 7, 1, "the key \"a\" stands here twice"},
+        {"a ==", 4, 1, "expected a value, but the expression ends"},
+        {"a b", 2, 1, "expected an operator or the end, but found \"b\""},
+        {"(a", 2, 1, "expected \")\" after the expression in parentheses, but the expression ends"},
+        {"1 + a = 2", 6, 1, "expected an operator or the end, but found \"=\" (did you mean \"==\"?)"},
+        {"'abc", 0, 4, "the string is not terminated"},
+        {"`a${b", 2, 3, "\"${\" in the template is not terminated"},
+        {"# > 1", 0, 1, "\"#\" is only valid inside map, filter and similar functions, where it is the current element"},
+        {"count(a)", 7, 1, "expected \",\" and an expression using \"#\" in \"count\", but found \")\""},
+        {"matches(a, '(')", 11, 3, "invalid regular expression: missing ): ("},
+        {"matches(a, b)", 11, 1, "the pattern of \"matches\" must be a string literal"},
+        {"meta == 1", 0, 4, "\"meta\" must be followed by a key: meta.key or meta[\"a.key\"]"},
+        {"meta.a.b", 0, 8, "a metadata key that contains a dot must be written as meta[\"a.b\"]"},
+        {"a[-1]", 2, 2, "an index must be a non-negative integer"},
+        {"{a: 1, a: 2}", 7, 1, "the key \"a\" appears twice"},
         {"2 ** 3", 2, 2, "there is no operator \"**\" (did you mean \"^\"?)"},
-        {"a & b", 2, 1, "the character \"&\" means nothing here (did you mean \"and\"?)"},
+        {"a & b", 2, 1, "unexpected character \"&\" (did you mean \"and\"?)"},
         {"1x", 0, 2, "\"1x\" is neither a number nor a name"},
-        {"$foo", 0, 4, "\"$foo\" means nothing (did you mean \"$root\", the whole payload?)"},
-        {"", 0, 1, "the expression ends where a value is missing"},
-        {"a = 1", 2, 1, "what is set is followed by \";\" and an expression (did you mean \"==\"?)"},
-        {"true = 1; 2", 0, 4, "\"true\" cannot be set"},
+        {"$foo", 0, 4, "\"$foo\" is not defined (did you mean \"$root\", the whole payload?)"},
+        {"", 0, 1, "expected a value, but the expression ends"},
+        {"a = 1", 2, 1, "an assignment must be followed by \";\" and an expression (did you mean \"==\"?)"},
+        {"true = 1; 2", 0, 4, "\"true\" cannot be assigned to"},
         {"123456789012345678901234567890123456789", 0, 39, "the number has more than 38 digits, or is out of range"},
         {"\xff", 0, 1, "the expression is not UTF-8"},
     };
@@ -149,7 +149,7 @@ TEST_CASE("a mistake says where it is, and what was probably meant") {
 
 TEST_CASE("the caret stands under the place") {
     CHECK(with_caret("a = 1", mistake_of("a = 1", purpose::filter)) ==
-          "\"=\" sets a value, which a filter does not do (did you mean \"==\"?)\n  a = 1\n    ^\n");
+          "\"=\" is an assignment, which a filter does not allow (did you mean \"==\"?)\n  a = 1\n    ^\n");
     CHECK(with_caret("é + lenn(a)", mistake_of("é + lenn(a)")) ==
           "there is no function \"lenn\" (did you mean \"len\"?)\n  é + lenn(a)\n      ^^^^\n");
     CHECK(with_caret("a +\n\tlenn(b) +\n c", mistake_of("a +\n\tlenn(b) +\n c")) ==
@@ -182,7 +182,7 @@ TEST_CASE("size and depth of an expression are bounded") {
     CHECK(mistake_of(repeated("-", 10'000) + "a").text == "the nesting of brackets is deeper than 100");
     CHECK(mistake_of(repeated("a ? ", 10'000) + "a").text == "the nesting of brackets is deeper than 100");
     CHECK(mistake_of(repeated("a^", 10'000) + "a").text == "the nesting of brackets is deeper than 100");
-    CHECK(mistake_of(repeated("`${", 10'000)).text == "templates stand too deep in one another");
+    CHECK(mistake_of(repeated("`${", 10'000)).text == "templates are nested too deeply");
     CHECK(mistake_of("a" + repeated(" + a", 10'000)).text == "the nesting of operations is deeper than 200");
     CHECK(mistake_of("upper(a)" + repeated(".x", 10'000)).text == "the nesting of operations is deeper than 200");
     const std::string longest = "a" + repeated(".x", 127);

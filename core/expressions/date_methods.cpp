@@ -10,8 +10,9 @@ namespace {
 
 value::moment moment_of_call(const call& c, std::size_t i) {
     if (c[i].what != kind::date)
-        c.by.fail(c.at, "the type " + std::string{type_name(c[i].what)} + " is no date; d(x) makes one of a text or of milliseconds");
-    if (!c[i].flag) c.by.fail(c.at, "the date is none: what d(x) was given cannot be read");
+        c.by.fail(c.at,
+                  "the type " + std::string{type_name(c[i].what)} + " is not a date; d(x) converts a string or milliseconds to a date");
+    if (!c[i].flag) c.by.fail(c.at, "the date is invalid: the argument of d(x) could not be parsed");
     return c[i].date;
 }
 value::moment self(const call& c) { return moment_of_call(c, 0); }
@@ -24,7 +25,7 @@ wall_clock wall(const call& c) {
 value number(std::int64_t n) { return value::of(decimal::of(n)); }
 
 value at(const call& c, std::optional<milliseconds_utc> time, zone z) {
-    if (!time) c.by.fail(c.at, "the date would be outside of the years 0 to 9999");
+    if (!time) c.by.fail(c.at, "the date would be outside the years 0 to 9999");
     return value::of(value::moment{*time, z});
 }
 
@@ -38,7 +39,7 @@ value move(const call& c) {
         if (time) time = moved(*time, m.zone, Sign * count, u);
         return true;
     });
-    if (!is_good) c.by.fail(c.at, "\"add\" and \"sub\" take a number and a unit, or a text such as \"1d 2h\"");
+    if (!is_good) c.by.fail(c.at, "\"add\" and \"sub\" take a number and a unit, or a string such as \"1d 2h\"");
     return at(c, time, m.zone);
 }
 
@@ -48,7 +49,8 @@ value set(const call& c) {
     const unit u = unit_argument(c, 1);
     const std::int64_t n = whole_argument(c, 2);
     const auto between = [&](std::int64_t least, std::int64_t most) {
-        if (n < least || n > most) c.by.fail(c.at, "the number is not one from " + std::to_string(least) + " to " + std::to_string(most));
+        if (n < least || n > most)
+            c.by.fail(c.at, "the number must be in the range " + std::to_string(least) + " to " + std::to_string(most));
         return static_cast<int>(n);
     };
     switch (u) {
@@ -76,7 +78,7 @@ value format(const call& c) {
     const std::string_view pattern = text_argument(c, 1);
     c.by.spend(c.at, pattern.size());
     const auto text = formatted(m.time, m.zone, pattern);
-    if (!text) c.by.fail(c.at, "the pattern has a letter behind % that means nothing");
+    if (!text) c.by.fail(c.at, "the format has an unknown % specifier");
     return value::of(c.by.memory().copy(*text));
 }
 

@@ -68,13 +68,13 @@ TEST_CASE("dates are moved by the calendar of their zone") {
         {R"(d("2026-05-20T10:45Z", "Asia/Kolkata").startOf("hour"))", R"("2026-05-20T16:00:00+05:30")"},
     };
     for (const auto& row : rows) CHECK_MESSAGE(result(row.first) == row.second, row.first);
-    CHECK(result(R"(d("9999-12-31").add(1, "day"))") == "error: the date would be outside of the years 0 to 9999");
+    CHECK(result(R"(d("9999-12-31").add(1, "day"))") == "error: the date would be outside the years 0 to 9999");
     CHECK(result(R"(d("2026-01-31").add(9999999999999999, "year"))").starts_with("error: the date would be outside"));
-    CHECK(result(R"(d("2026-01-31").add(1, "parsec"))").starts_with("error: \"parsec\" is no unit of time"));
+    CHECK(result(R"(d("2026-01-31").add(1, "parsec"))").starts_with("error: \"parsec\" is not a unit of time"));
     CHECK(result(R"(d("2026-01-31").tz("Mars/Base"))") == "error: the time zone \"Mars/Base\" is not known on this system");
-    CHECK(result(R"(d("x").add(1, "day"))") == "error: the date is none: what d(x) was given cannot be read");
-    CHECK(result(R"({a: d("x")})") == "error: a date in the result is none: what d(x) was given cannot be read");
-    CHECK(result(R"("x".add(1, "day"))") == "error: the type string is no date; d(x) makes one of a text or of milliseconds");
+    CHECK(result(R"(d("x").add(1, "day"))") == "error: the date is invalid: the argument of d(x) could not be parsed");
+    CHECK(result(R"({a: d("x")})") == "error: a date in the result is invalid: the argument of d(x) could not be parsed");
+    CHECK(result(R"("x".add(1, "day"))") == "error: the type string is not a date; d(x) converts a string or milliseconds to a date");
     CHECK(result(R"(d().addd(1, "day"))") == "compile: there is no method \"addd\" (did you mean \"add\"?)");
 }
 
@@ -105,8 +105,8 @@ TEST_CASE("dates are compared, and their parts are read") {
         {R"(d("2026-07-01", "Europe/Berlin").format("%Z %z"))", R"("CEST +0200")"},
     };
     for (const auto& row : rows) CHECK_MESSAGE(result(row.first) == row.second, row.first);
-    CHECK(result(R"(d().format("%Q"))") == "error: the pattern has a letter behind % that means nothing");
-    CHECK(result(R"(d().format("%"))") == "error: the pattern has a letter behind % that means nothing");
+    CHECK(result(R"(d().format("%Q"))") == "error: the format has an unknown % specifier");
+    CHECK(result(R"(d().format("%"))") == "error: the format has an unknown % specifier");
 }
 
 TEST_CASE("what would leave the calendar is an error, however far it goes") {
@@ -117,10 +117,10 @@ TEST_CASE("what would leave the calendar is an error, however far it goes") {
                 const std::string expression = std::string{"d(\"2026-01-31\")."} + by + '(' + count + ", \"" + u + "\")";
                 const std::string got = result(expression);
                 const bool may_be = std::string_view{u} == "day" && std::string_view{count} == "571428";
-                CHECK_MESSAGE((got == "error: the date would be outside of the years 0 to 9999") != may_be, expression << ": " << got);
+                CHECK_MESSAGE((got == "error: the date would be outside the years 0 to 9999") != may_be, expression << ": " << got);
             }
     CHECK(result(R"(d("2026-01-31").add(416058, "week"))") == R"("9999-12-25T00:00:00Z")");
-    CHECK(result(R"(d("2026-01-31").add(416059, "week"))") == "error: the date would be outside of the years 0 to 9999");
+    CHECK(result(R"(d("2026-01-31").add(416059, "week"))") == "error: the date would be outside the years 0 to 9999");
 }
 
 TEST_CASE("functions of dates work with seconds") {
@@ -145,7 +145,7 @@ TEST_CASE("functions of dates work with seconds") {
     };
     for (const auto& row : rows) CHECK_MESSAGE(result(row.first) == row.second, row.first);
     CHECK(result(R"(year("x"))").starts_with("error: \"year(\"x\")\" takes a date such as"));
-    CHECK(result(R"(duration("1 month"))").starts_with("error: a duration is a text such as"));
+    CHECK(result(R"(duration("1 month"))").starts_with("error: a duration must be a string such as"));
 }
 
 TEST_CASE("moments and clocks on the wall are turned into each other without loss") {

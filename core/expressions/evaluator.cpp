@@ -46,7 +46,7 @@ value lifted(const json_document& in, const value& v, arena& memory) {
 
 value state_of(std::string_view json, workspace& work) {
     if (json.empty()) return {};
-    if (!work.document.read(json).empty()) throw mistake{0, 1, "the stored state is no JSON"};
+    if (!work.document.read(json).empty()) throw mistake{0, 1, "the stored state is not valid JSON"};
     return lifted(work.document, work.document.at(0), work.memory);
 }
 
@@ -71,7 +71,7 @@ outcome<T> evaluated(const program& p, workspace& work, const buffer& payload, c
                        "the expression needs more than " + std::to_string(workspace::most_memory >> 20) + " MiB of memory"};
     } catch (const std::bad_alloc&) {
         const node& whole = c.nodes[c.start];
-        return mistake{whole.offset, whole.length, "there is no memory to evaluate the expression"};
+        return mistake{whole.offset, whole.length, "out of memory while evaluating the expression"};
     } catch (const std::exception& why) {
         const node& whole = c.nodes[c.start];
         return mistake{whole.offset, whole.length, std::string{"the expression cannot be evaluated: "} + why.what()};
@@ -90,8 +90,8 @@ outcome<bool> evaluator::holds(const program& p, const buffer& payload, const bu
         if (v.what == kind::boolean) return {boost::system::in_place_value, v.flag};
         const node& whole = p.internal().nodes[p.internal().start];
         if (v.is_null() && is_computed(whole.what)) return {boost::system::in_place_value, false};
-        m.fail(whole, "the result is neither true nor false, but " +
-                          (v.is_null() ? std::string{"null: the field is missing"} : "of the type " + std::string{type_name(v.what)}));
+        m.fail(whole, "the result must be a boolean, but is " +
+                          (v.is_null() ? std::string{"null: the field is missing"} : "of type " + std::string{type_name(v.what)}));
     });
     work_->document.shrink();
     return result;

@@ -57,9 +57,9 @@ TEST_CASE("metadata of every type is a value of its own") {
         {"meta.old", R"("1969-12-31T23:59:59Z")"},
         {"meta.j", R"("{\"a\":1}")"},
         {"meta.none", "null"},
-        {"meta.bad", "error: the metadata \"bad\" is nothing that an expression can read"},
-        {"meta.own", "error: the metadata \"own\" is nothing that an expression can read"},
-        {"meta.cut", "error: the metadata \"cut\" is nothing that an expression can read"},
+        {"meta.bad", "error: the metadata \"bad\" has a value that expressions cannot read"},
+        {"meta.own", "error: the metadata \"own\" has a value that expressions cannot read"},
+        {"meta.cut", "error: the metadata \"cut\" has a value that expressions cannot read"},
     };
     for (const auto& row : rows) CHECK_MESSAGE(over(row.first, block) == row.second, row.first);
     CHECK(over("meta.k", entry(text, "k", "v") + "broken") == R"("v")");

@@ -12,7 +12,7 @@ milliseconds_utc now() noexcept {
 
 std::string_view text_argument(const call& c, std::size_t i) {
     if (!c[i].is_text())
-        c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes a text, not the type " + std::string{type_name(c[i].what)});
+        c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes a string, not a value of type " + std::string{type_name(c[i].what)});
     return c.by.text_of(c[i]);
 }
 
@@ -20,14 +20,14 @@ unit unit_argument(const call& c, std::size_t i) {
     const std::string_view name = text_argument(c, i);
     const auto u = unit_named(name);
     if (!u)
-        c.by.fail(c.at,
-                  "\"" + std::string{name.substr(0, 40)} + "\" is no unit of time: year, quarter, month, week, day, hour, minute, second");
+        c.by.fail(c.at, "\"" + std::string{name.substr(0, 40)} +
+                            "\" is not a unit of time; use year, quarter, month, week, day, hour, minute, second");
     return *u;
 }
 
 std::int64_t whole_argument(const call& c, std::size_t i) {
     const auto n = c[i].is_number() ? whole(c.by.number_of(c.at, c[i])) : std::nullopt;
-    if (!n) c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes a whole number");
+    if (!n) c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes an integer");
     return *n;
 }
 
@@ -109,7 +109,7 @@ value duration(const call& c) {
         total += moved_by.value_or(0);
         return moved_by.has_value();
     });
-    if (!is_good) c.by.fail(c.at, "a duration is a text such as \"1h 30m\" or \"2 days\", of weeks and what is shorter");
+    if (!is_good) c.by.fail(c.at, "a duration must be a string such as \"1h 30m\" or \"2 days\", in units no longer than weeks");
     return seconds(total);
 }
 

@@ -12,7 +12,7 @@ namespace mqb::core::expressions {
 namespace {
 
 [[noreturn]] void wrong_type(const call& c, const value& v, const char* wanted) {
-    c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes " + wanted + ", not the type " + std::string{type_name(v.what)});
+    c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes " + wanted + ", not a value of type " + std::string{type_name(v.what)});
 }
 
 value number(std::size_t n) { return value::of(decimal::of(static_cast<std::int64_t>(n))); }
@@ -25,22 +25,22 @@ value len(const call& c) {
             std::ranges::count_if(text, [](char letter) { return (static_cast<unsigned char>(letter) & 0xc0) != 0x80; })));
     }
     if (c[0].is_object()) return number(c.by.members_of(c[0]).size());
-    if (!c[0].is_list() && c[0].what != kind::range) wrong_type(c, c[0], "a text, a list or an object");
+    if (!c[0].is_list() && c[0].what != kind::range) wrong_type(c, c[0], "a string, an array or an object");
     return number(c.by.elements_of(c.at, c[0]).size());
 }
 
 value contains(const call& c) {
     if (c[0].is_null()) {
         if (c.by.is_filter()) return {};
-        c.by.fail(c.at, "what \"contains\" looks into is missing or null");
+        c.by.fail(c.at, "the first argument of \"contains\" is missing or null");
     }
     if (c[0].is_text()) {
-        if (!c[1].is_text()) wrong_type(c, c[1], "a text to look for in a text");
+        if (!c[1].is_text()) wrong_type(c, c[1], "a string to search for in a string");
         const std::string_view text = c.by.text_of(c[0]), part = c.by.text_of(c[1]);
         c.by.spend(c.at, (text.size() + part.size()) / 16);
         return value::of(place_of(part, text) != std::string_view::npos);
     }
-    if (!c[0].is_list() && c[0].what != kind::range) wrong_type(c, c[0], "a list or a text");
+    if (!c[0].is_list() && c[0].what != kind::range) wrong_type(c, c[0], "an array or a string");
     const auto all = c.by.elements_of(c.at, c[0]);
     c.by.spend(c.at, all.size());
     return value::of(std::ranges::any_of(all, [&](const value& e) { return c.by.are_equal(c.at, e, c[1]); }));

@@ -12,7 +12,7 @@ namespace {
 
 decimal number(const call& c, std::size_t i) {
     if (!c[i].is_number())
-        c.by.fail(c.at, "argument " + std::to_string(i + 1) + " of \"" + c.by.described(c.at) + "\" is a number, not of the type " +
+        c.by.fail(c.at, "argument " + std::to_string(i + 1) + " of \"" + c.by.described(c.at) + "\" must be a number, but is of type " +
                             std::string{type_name(c[i].what)});
     return c.by.number_of(c.at, c[i]);
 }
@@ -33,7 +33,7 @@ value round_to(const call& c) {
     std::int64_t digits = 0;
     if (c.size() > 1) {
         const auto given = whole(number(c, 1));
-        if (!given || *given < 0 || *given > decimal::most_digits) c.by.fail(c.at, "digits are a whole number from 0 to 38");
+        if (!given || *given < 0 || *given > decimal::most_digits) c.by.fail(c.at, "the number of digits must be an integer from 0 to 38");
         digits = *given;
     }
     return result(c, rounded(number(c, 0), static_cast<int>(digits), How));
@@ -42,7 +42,7 @@ value round_to(const call& c) {
 // 0 … n, both as likely as what lies between.
 value rand(const call& c) {
     const auto most = whole(number(c, 0));
-    if (!most || *most < 0) c.by.fail(c.at, "\"rand\" takes a whole number from 0 on");
+    if (!most || *most < 0) c.by.fail(c.at, "\"rand\" takes a non-negative integer");
     thread_local std::mt19937_64 dice{std::random_device{}()};
     return value::of(decimal::of(std::uniform_int_distribution<std::int64_t>{0, *most}(dice)));
 }
@@ -51,12 +51,12 @@ value rand(const call& c) {
 std::span<decimal> numbers(const call& c, bool may_be_empty) {
     const bool is_list = c.size() == 1 && !c[0].is_number();
     const std::span<const value> all = is_list ? c.by.elements_of(c.at, c[0]) : c.arguments;
-    if (all.empty() && !may_be_empty) c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" is asked of an empty list");
+    if (all.empty() && !may_be_empty) c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" is undefined for an empty array");
     const std::span<decimal> out = c.by.memory().array<decimal>(all.size());
     for (std::size_t i = 0; i < all.size(); ++i) {
         if (!all[i].is_number())
-            c.by.fail(c.at,
-                      "element " + std::to_string(i) + " of the list is no number, but of the type " + std::string{type_name(all[i].what)});
+            c.by.fail(c.at, "element " + std::to_string(i) + " of the array must be a number, but is of type " +
+                                std::string{type_name(all[i].what)});
         out[i] = c.by.number_of(c.at, all[i]);
     }
     c.by.spend(c.at, out.size());

@@ -22,7 +22,7 @@ namespace {
 
 std::string_view text(const call& c, std::size_t i) {
     if (!c[i].is_text())
-        c.by.fail(c.at, "argument " + std::to_string(i + 1) + " of \"" + c.by.described(c.at) + "\" is a text, not of the type " +
+        c.by.fail(c.at, "argument " + std::to_string(i + 1) + " of \"" + c.by.described(c.at) + "\" must be a string, but is of type " +
                             std::string{type_name(c[i].what)});
     const std::string_view t = c.by.text_of(c[i]);
     c.by.spend(c.at, t.size() / 8);
@@ -51,7 +51,7 @@ value ends_with(const call& c) { return value::of(text(c, 0).ends_with(text(c, 1
 
 value split(const call& c) {
     const std::string_view t = text(c, 0), by = text(c, 1);
-    if (by.empty()) c.by.fail(c.at, "an empty text separates nothing");
+    if (by.empty()) c.by.fail(c.at, "the separator must not be empty");
     std::size_t count = 1;
     for (std::size_t at = place_of(by, t); at != std::string_view::npos; at = place_of(by, t, at + by.size())) ++count;
     const std::span<value> out = c.by.memory().array<value>(count);
@@ -70,7 +70,7 @@ std::u32string letters(const call& c, std::string_view t) {
     std::u32string out;
     for (std::size_t at = 0; at < t.size();) out += next_character(t, at);
     if (out.size() > longest_compared)
-        c.by.fail(c.at, "\"fuzzyMatch\" compares texts of at most " + std::to_string(longest_compared) + " characters");
+        c.by.fail(c.at, "\"fuzzyMatch\" compares strings of at most " + std::to_string(longest_compared) + " characters");
     return out;
 }
 
@@ -115,7 +115,8 @@ value fuzzy_match(const call& c) {
     const auto all = c.by.elements_of(c.at, c[0]);
     const std::span<value> out = c.by.memory().array<value>(all.size());
     for (std::size_t i = 0; i < all.size(); ++i) {
-        if (!all[i].is_text()) c.by.fail(c.at, "\"fuzzyMatch\" compares texts, not the type " + std::string{type_name(all[i].what)});
+        if (!all[i].is_text())
+            c.by.fail(c.at, "\"fuzzyMatch\" compares strings, not values of type " + std::string{type_name(all[i].what)});
         out[i] = likeness(c, c.by.text_of(all[i]), other);
     }
     return value::of(std::span<const value>{out});

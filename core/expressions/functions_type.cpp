@@ -9,9 +9,9 @@ namespace mqb::core::expressions {
 namespace {
 
 [[noreturn]] void no_conversion(const call& c, std::string_view to) {
-    const std::string text = c[0].is_text() ? "the text \"" + std::string{c.by.text_of(c[0]).substr(0, 40)} + '"'
-                                            : "a value of the type " + std::string{type_name(c[0].what)};
-    c.by.fail(c.at, text + " is no " + std::string{to});
+    const std::string text = c[0].is_text() ? "the string \"" + std::string{c.by.text_of(c[0]).substr(0, 40)} + '"'
+                                            : "a value of type " + std::string{type_name(c[0].what)};
+    c.by.fail(c.at, text + " cannot be converted to a " + std::string{to});
 }
 
 value is_numeric(const call& c) {
@@ -39,9 +39,9 @@ value number(const call& c) {
 value boolean(const call& c) {
     if (c[0].what == kind::boolean) return c[0];
     if (c[0].is_number()) return value::of(!c.by.number_of(c.at, c[0]).is_zero());
-    if (!c[0].is_text()) no_conversion(c, "true or false");
+    if (!c[0].is_text()) no_conversion(c, "boolean");
     const std::string_view t = c.by.text_of(c[0]);
-    if (t != "true" && t != "false") no_conversion(c, "true or false");
+    if (t != "true" && t != "false") no_conversion(c, "boolean");
     return value::of(t == "true");
 }
 

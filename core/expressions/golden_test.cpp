@@ -139,7 +139,7 @@ TEST_CASE("a filter over a field that may be missing, or a text") {
         {"{}", "startsWith(name, 'a')", "drop"},
         {"{}", "matches(name, '^a')", "drop"},
         {"{}", "not contains(tags, 'x')", "keep"},
-        {"{}", "x", "error: the result is neither true nor false, but null: the field is missing"},
+        {"{}", "x", "error: the result must be a boolean, but is null: the field is missing"},
         {"{}", "x ?? false", "drop"},
         {"{}", "some(items, # > 1) or true", "keep"},
     };
@@ -147,13 +147,13 @@ TEST_CASE("a filter over a field that may be missing, or a text") {
 }
 
 TEST_CASE("what is an error of a filter") {
-    CHECK(filtered("amount > 100", R"({"amount":"abc"})") == "error: the text in \"amount\" is not a number");
+    CHECK(filtered("amount > 100", R"({"amount":"abc"})") == "error: the string in \"amount\" is not a number");
     CHECK(fails(filtered("a > b", R"({"a":1,"b":"1"})")));
     CHECK(fails(filtered("amount * 2 > 100", R"({"amount":"99"})")));
-    CHECK(filtered("x", R"({"x":1})") == "error: the result is neither true nor false, but of the type number");
-    CHECK(filtered("x == 1", "[1]") == "error: the payload is no structured JSON object, but of the type array");
-    CHECK(filtered("x == 1", "text") == "error: the payload is not structured JSON: it is no JSON");
-    CHECK(filtered("a = 1", R"({"a":1})") == "compile: \"=\" sets a value, which a filter does not do (did you mean \"==\"?)");
+    CHECK(filtered("x", R"({"x":1})") == "error: the result must be a boolean, but is of type number");
+    CHECK(filtered("x == 1", "[1]") == "error: the payload must be a JSON object, but is of type array");
+    CHECK(filtered("x == 1", "text") == "error: the payload is not structured JSON: syntax error");
+    CHECK(filtered("a = 1", R"({"a":1})") == "compile: \"=\" is an assignment, which a filter does not allow (did you mean \"==\"?)");
 }
 
 TEST_CASE("metadata alone never looks at the payload") {

@@ -15,7 +15,7 @@ namespace mqb::core::expressions {
 
 namespace {
 
-constexpr std::string_view broken = "it is no JSON", ends_early = "it ends too early";
+constexpr std::string_view broken = "syntax error", ends_early = "unexpected end of input";
 constexpr std::size_t usual_size = 1u << 20;
 constexpr std::size_t longest_text = 0xffff'fff0u;
 
@@ -35,9 +35,9 @@ std::string_view text_of(simdjson::error_code e) noexcept {
     switch (e) {
         case simdjson::EMPTY: return "it is empty";
         case simdjson::UTF8_ERROR: return "it is not UTF-8";
-        case simdjson::UNCLOSED_STRING: return "a text in it does not end";
-        case simdjson::UNESCAPED_CHARS: return "a text in it has a control character";
-        default: return "it cannot be read";
+        case simdjson::UNCLOSED_STRING: return "unterminated string";
+        case simdjson::UNESCAPED_CHARS: return "unescaped control character in a string";
+        default: return "it cannot be parsed";
     }
 }
 
@@ -58,7 +58,7 @@ std::string_view json_document::read(std::string_view text) {
         const auto made = simdjson::get_active_implementation()->create_dom_parser_implementation(capacity, deepest, parser_);
         if (made != simdjson::SUCCESS) {
             parser_.reset();
-            return "there is no memory to read it";
+            return "out of memory";
         }
         capacity_ = capacity;
     }
@@ -124,7 +124,7 @@ std::string_view json_document::check(std::size_t escape) noexcept {
         }
         const char c = text[*at];
         if (c == '{' || c == '[') {
-            if (depth == deepest) return "its nesting is deeper than 128";
+            if (depth == deepest) return "it is nested deeper than 128 levels";
             open[depth++] = place_of(at++);
             in_object = c == '{';
             if (at == end) return ends_early;
@@ -138,7 +138,7 @@ std::string_view json_document::check(std::size_t escape) noexcept {
             if (depth == 0) {
                 top_count_ = top_count;
                 if (top_count % 8 != 0) top_letters[top_count / 8] = letters;
-                return at == end ? std::string_view{} : "something follows it";
+                return at == end ? std::string_view{} : "unexpected data after the value";
             }
             if (at == end) return ends_early;
             const char sign = text[*at++];

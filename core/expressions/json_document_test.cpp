@@ -158,7 +158,7 @@ TEST_CASE("C095: deep nesting is an error with its name, on a small stack too") 
         for (const std::string& payload :
              {lists, objects, "{\"b\":" + objects + ",\"a\":1}", nested("[", "", "]", 1'100), nested("{\"a\":", "1", "}", 1'100)})
             for (const char* expression : {"a == 1", "$root == $root"}) {
-                CHECK(filtered(expression, payload) == "error: the payload is not structured JSON: its nesting is deeper than 128");
+                CHECK(filtered(expression, payload) == "error: the payload is not structured JSON: it is nested deeper than 128 levels");
                 CHECK(filtered(expression, "{\"a\":1}") == "keep");
             }
         for (const std::size_t fine : {63u, 127u}) {
@@ -262,7 +262,8 @@ TEST_CASE("an evaluation is bounded in steps and in memory") {
     CHECK(transformed("count(l, some(l, # < 0))", list) == "error: the expression takes more than 10000000 steps");
     CHECK(transformed("map([1..1000000], map([1..1000000], 1))", list) == "error: the expression needs more than 64 MiB of memory");
     CHECK(transformed("len([1..9000000])", list) == "error: the expression needs more than 64 MiB of memory");
-    CHECK(transformed("{a: [1..1000000000000000]}", list) == "error: a range is no JSON; map([1..3], #) makes a list of one");
+    CHECK(transformed("{a: [1..1000000000000000]}", list) ==
+          "error: a range cannot be written as JSON; map([1..3], #) converts one to an array");
     CHECK(transformed("count(l, # >= 0)", list) == "5000");
 }
 

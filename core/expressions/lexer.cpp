@@ -21,7 +21,7 @@ constexpr std::string_view one_letter = "()[]{},:;?.+-*/%^<>=!#";
 constexpr int deepest = 64;
 
 [[noreturn]] void unclosed(std::uint32_t from, std::uint32_t to, const char* what) {
-    throw mistake{from, to - from, std::string{what} + " does not end"};
+    throw mistake{from, to - from, std::string{what} + " is not terminated"};
 }
 
 std::uint32_t end_of_text(std::string_view source, std::uint32_t from, std::uint32_t to) {
@@ -33,13 +33,13 @@ std::uint32_t end_of_text(std::string_view source, std::uint32_t from, std::uint
             return i;
         }
     }
-    unclosed(from, to, "the text");
+    unclosed(from, to, "the string");
 }
 
 std::uint32_t end_of_hole(std::string_view source, std::uint32_t from, std::uint32_t to, int depth);
 
 std::uint32_t end_of_template(std::string_view source, std::uint32_t from, std::uint32_t to, int depth) {
-    if (depth > deepest) throw mistake{from, to - from, "templates stand too deep in one another"};
+    if (depth > deepest) throw mistake{from, to - from, "templates are nested too deeply"};
     for (std::uint32_t i = from + 1; i < to; ++i) {
         if (source[i] == '\\') {
             ++i;
@@ -66,7 +66,7 @@ std::uint32_t end_of_hole(std::string_view source, std::uint32_t from, std::uint
             default: break;
         }
     }
-    unclosed(from - 2, to, "the part \"${\" of the template");
+    unclosed(from - 2, to, "\"${\" in the template");
 }
 
 }  // namespace
@@ -129,7 +129,7 @@ token lexer::sign() {
     }
     const char c = source_[from];
     const char* hint = c == '&' ? " (did you mean \"and\"?)" : c == '|' ? " (did you mean \"or\"?)" : "";
-    throw mistake{from, 1, "the character \"" + std::string(1, c) + "\" means nothing here" + hint};
+    throw mistake{from, 1, "unexpected character \"" + std::string(1, c) + '"' + hint};
 }
 
 token lexer::next() {
@@ -157,7 +157,8 @@ std::string unquoted(std::string_view between, std::uint32_t offset, char quote)
             std::size_t read = 0;
             const auto code = read_code_point(between.substr(i - 1), read);
             if (!code)
-                throw mistake{offset + static_cast<std::uint32_t>(i) - 1, 2, "\\u is followed by four hexadecimal digits of a character"};
+                throw mistake{offset + static_cast<std::uint32_t>(i) - 1, 2,
+                              "\\u must be followed by four hexadecimal digits that encode a character"};
             append_utf8(out, *code);
             i += read - 2;
             continue;

@@ -35,9 +35,9 @@ bool machine::truth(const node& n, std::size_t i, std::string_view of) {
     if (v.is_null() && is_filter()) return false;
     const node& k = kid_node(n, i);
     std::string hint;
-    if (n.what == op::not_ && !v.is_null()) hint = "; \"not\" takes what stands next to it: write not (…)";
+    if (n.what == op::not_ && !v.is_null()) hint = "; \"not\" binds tighter than comparisons: write not (…)";
     fail(k, std::string{of} + " needs true or false, and \"" + described(k) + "\" is " +
-                (v.is_null() ? "missing or null" : "of the type " + std::string{type_name(v.what)}) + hint);
+                (v.is_null() ? "missing or null" : "of type " + std::string{type_name(v.what)}) + hint);
 }
 
 value machine::work_out(const node& n) {
@@ -140,7 +140,7 @@ value machine::range(const node& n) {
         ends[i] = kid(n, i);
         if (ends[i].is_null()) return no_value(n, i);
         if (!ends[i].is_number() && ends[i].what != kind::date)
-            fail(kid_node(n, i), "the end of a range is a number or a date, not " + std::string{type_name(ends[i].what)});
+            fail(kid_node(n, i), "a range bound must be a number or a date, not " + std::string{type_name(ends[i].what)});
     }
     value v;
     v.what = kind::range;

@@ -30,7 +30,7 @@ value machine::metadata(const node& n) {
     const std::string& key = code_.metadata[n.data];
     bool is_text = true;
     slot.what = metadata_value(of_->metadata, key, memory(), is_text);
-    if (!is_text) fail(n, "the metadata \"" + key + "\" is nothing that an expression can read");
+    if (!is_text) fail(n, "the metadata \"" + key + "\" has a value that expressions cannot read");
     slot.evaluation = work_.evaluation;
     return slot.what;
 }
@@ -38,7 +38,7 @@ value machine::metadata(const node& n) {
 value machine::follow(const node& n, const path& p) {
     const json_document& document = work_.document;
     if (std::holds_alternative<std::string>(p.steps.front()) && !document.is_object(0))
-        fail(n, "the payload is no structured JSON object, but of the type " + std::string{type_name(document.at(0).what)});
+        fail(n, "the payload must be a JSON object, but is of type " + std::string{type_name(document.at(0).what)});
     std::uint32_t place = 0;
     for (const step& s : p.steps) {
         if (const auto* key = std::get_if<std::string>(&s)) {
@@ -124,12 +124,14 @@ std::span<const value> machine::elements_of(const node& at, const value& list) {
         spend(at, lifted_->size());
         return *lifted_;
     }
-    if (list.what != kind::range) fail(at, '"' + described(at) + "\" is no list, but of the type " + std::string{type_name(list.what)});
+    if (list.what != kind::range)
+        fail(at, '"' + described(at) + "\" must be an array, but is of type " + std::string{type_name(list.what)});
     const auto ends = list.elements_view();
-    if (!ends[0].is_number() || !ends[1].is_number()) fail(at, "only a range of whole numbers is a list");
+    if (!ends[0].is_number() || !ends[1].is_number()) fail(at, "only a range of integers can be used as an array");
     const auto first = whole(number_of(at, ends[0])), last = whole(number_of(at, ends[1]));
     constexpr std::int64_t furthest = 1'000'000'000'000;
-    if (!first || !last || std::max(std::abs(*first), std::abs(*last)) > furthest) fail(at, "only a range of whole numbers is a list");
+    if (!first || !last || std::max(std::abs(*first), std::abs(*last)) > furthest)
+        fail(at, "only a range of integers can be used as an array");
     const std::int64_t from = list.flag ? *first : *first + 1, to = list.flag ? *last : *last - 1;
     if (to < from) return {};
     spend(at, static_cast<std::uint64_t>(to - from) + 1);
@@ -147,7 +149,7 @@ value machine::index(const node& n) {
     if (which.is_text()) return member_of(n, of, text_of(which));
     if (which.is_null()) return no_value(n, 1);
     const auto i = which.is_number() ? whole(number_of(kid_node(n, 1), which)) : std::nullopt;
-    if (!i || *i < 0) fail(kid_node(n, 1), "an index is a whole number from 0 on, or a text");
+    if (!i || *i < 0) fail(kid_node(n, 1), "an index must be a non-negative integer or a string");
     return element_of(n, of, static_cast<std::uint64_t>(*i));
 }
 
@@ -157,7 +159,7 @@ value machine::slice(const node& n) {
         const value v = kid(n, which);
         if (v.is_null()) return standard;
         const auto i = v.is_number() ? whole(number_of(kid_node(n, which), v)) : std::nullopt;
-        if (!i || *i < 0) fail(kid_node(n, which), "the end of a slice is a whole number from 0 on");
+        if (!i || *i < 0) fail(kid_node(n, which), "a slice bound must be a non-negative integer");
         return static_cast<std::size_t>(*i);
     };
     const std::size_t from = end(1, 0), to = end(2, INT64_MAX);
@@ -167,7 +169,7 @@ value machine::slice(const node& n) {
         if (from >= all.size() || to < from) return value::of(std::span<const value>{});
         return value::of(all.subspan(from, std::min(to, all.size() - 1) - from + 1));
     }
-    if (!of.is_text()) fail(kid_node(n, 0), "only a list or a text has slices, not " + std::string{type_name(of.what)});
+    if (!of.is_text()) fail(kid_node(n, 0), "only an array or a string can be sliced, not " + std::string{type_name(of.what)});
     const std::string_view text = text_of(of);
     std::size_t at = 0, count = 0, first = text.size();
     for (; at < text.size() && count <= to; ++count) {

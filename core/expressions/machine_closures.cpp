@@ -69,7 +69,7 @@ value machine::match(const node& n) {
     const value v = kid(n, 0);
     if (v.is_null()) return no_value(n, 0);
     const node& k = kid_node(n, 0);
-    if (!v.is_text()) fail(k, '"' + described(k) + "\" is no text, but of the type " + std::string{type_name(v.what)});
+    if (!v.is_text()) fail(k, '"' + described(k) + "\" must be a string, but is of type " + std::string{type_name(v.what)});
     const std::string_view text = text_of(v);
     const RE2& pattern = *code_.patterns[n.data];
     const re2::StringPiece in{text.data(), text.size()};

@@ -33,7 +33,7 @@ std::string_view sign_of(op what) noexcept {
 value machine::negate(const node& n) {
     const value v = kid(n, 0);
     if (v.is_null()) return no_value(n, 0);
-    if (!v.is_number()) fail(n, "a sign stands before a number, not before a value of the type " + std::string{type_name(v.what)});
+    if (!v.is_number()) fail(n, "a unary sign needs a number, not a value of type " + std::string{type_name(v.what)});
     const decimal d = number_of(n, v);
     return value::of(n.data == 1 ? d : negated(d));
 }
@@ -53,7 +53,7 @@ value machine::calculate(const node& n) {
     if (!a.is_number() || !b.is_number()) {
         const bool is_mixed = n.what == op::add && (a.is_text() || b.is_text());
         fail(n, "\"" + std::string{sign_of(n.what)} + "\" does not work with the types " + std::string{type_name(a.what)} + " and " +
-                    std::string{type_name(b.what)} + (is_mixed ? "; string(x) makes a text of x, number(x) a number" : ""));
+                    std::string{type_name(b.what)} + (is_mixed ? "; convert with string(x) or number(x)" : ""));
     }
     const decimal x = number_of(kid_node(n, 0), a), y = number_of(kid_node(n, 1), b);
     std::optional<decimal> r;
@@ -69,7 +69,7 @@ value machine::calculate(const node& n) {
         default: {
             constexpr std::int64_t most = 9999;
             const auto exponent = whole(y);
-            if (!exponent || *exponent > most || *exponent < -most) fail(n, "an exponent is a whole number from -9999 to 9999");
+            if (!exponent || *exponent > most || *exponent < -most) fail(n, "an exponent must be an integer from -9999 to 9999");
             if (x.is_zero() && *exponent < 0) fail(n, "division by zero");
             r = power(x, static_cast<int>(*exponent));
         }
@@ -118,10 +118,10 @@ bool machine::are_equal(const node& at, const value& a, const value& b) {
 int machine::order(const node& at, const value& a, const value& b) {
     if (a.is_number() && b.is_number()) return expressions::compare(number_of(at, a), number_of(at, b));
     if (a.what == kind::date && b.what == kind::date) {
-        if (!a.flag || !b.flag) fail(at, "a date that is none has no order");
+        if (!a.flag || !b.flag) fail(at, "an invalid date cannot be compared");
         return (a.date.time > b.date.time) - (a.date.time < b.date.time);
     }
-    fail(at, "only numbers, or dates, have an order, not the types " + std::string{type_name(a.what)} + " and " +
+    fail(at, "only two numbers or two dates can be ordered, not the types " + std::string{type_name(a.what)} + " and " +
                  std::string{type_name(b.what)});
 }
 
@@ -138,7 +138,7 @@ value machine::cast(const node& n, std::size_t i, const value& v, bool is_equali
     const node& k = kid_node(n, i);
     fail(k, r == reading::too_long
                 ? "the number in \"" + described(k) + "\" has more than " + std::to_string(decimal::most_digits) + " digits"
-                : "the text in \"" + described(k) + "\" is not a number");
+                : "the string in \"" + described(k) + "\" is not a number");
 }
 
 value machine::compare(const node& n) {
@@ -178,8 +178,8 @@ bool machine::is_in(const node& n) {
         return is_in_range(n, v, all);
     }
     if (!all.is_list())
-        fail(n, "\"in\" looks into a list or a range, not into the type " + std::string{type_name(all.what)} +
-                    (all.is_text() ? "; contains(text, part) looks into a text" : ""));
+        fail(n, "\"in\" needs an array or a range, not a value of type " + std::string{type_name(all.what)} +
+                    (all.is_text() ? "; use contains(string, part) to search a string" : ""));
     const auto elements = elements_of(n, all);
     spend(n, elements.size());
     return std::ranges::any_of(elements, [&](const value& e) { return are_equal(n, v, e); });

@@ -50,7 +50,7 @@ void machine::append_json(std::string& to, const value& v) {
             });
             break;
         case kind::list: append_all(to, '[', ']', v.elements_view(), [&](const value& e) { append_json(to, e); }); break;
-        case kind::range: cannot_be_written("a range is no JSON; map([1..3], #) makes a list of one");
+        case kind::range: cannot_be_written("a range cannot be written as JSON; map([1..3], #) converts one to an array");
         case kind::date: to.append(1, '"').append(date_form(v)).append(1, '"'); break;
     }
 }
@@ -64,7 +64,7 @@ void machine::check_depth_of(const value& raw) const {
 void machine::cannot_be_written(std::string why) const { fail(code_.nodes[code_.start], std::move(why)); }
 
 std::string machine::date_form(const value& date) const {
-    if (!date.flag) cannot_be_written("a date in the result is none: what d(x) was given cannot be read");
+    if (!date.flag) cannot_be_written("a date in the result is invalid: the argument of d(x) could not be parsed");
     return date_text(date.date.time, date.date.zone);
 }
 

@@ -72,9 +72,8 @@ void parser::expect(std::string_view sign, std::string_view after) {
 
 void parser::unexpected(std::string_view wanted) {
     const token& t = words_->now;
-    std::string text = t.what == word::end
-                           ? "the expression ends where " + std::string{wanted} + " is missing"
-                           : "\"" + std::string{t.text.substr(0, 40)} + "\" stands where " + std::string{wanted} + " is expected";
+    std::string text = t.what == word::end ? "expected " + std::string{wanted} + ", but the expression ends"
+                                           : "expected " + std::string{wanted} + ", but found \"" + std::string{t.text.substr(0, 40)} + '"';
     if (t.is("=")) text += " (did you mean \"==\"?)";
     throw mistake{t.offset, std::max(t.length, 1u), std::move(text)};
 }
@@ -90,15 +89,15 @@ std::uint32_t parser::statements() {
         const token name = take();
         const token sign = take();
         if (code_.meant_for == purpose::filter)
-            throw mistake{sign.offset, 1, "\"=\" sets a value, which a filter does not do (did you mean \"==\"?)"};
+            throw mistake{sign.offset, 1, "\"=\" is an assignment, which a filter does not allow (did you mean \"==\"?)"};
         if (name.is("meta") || name.is("true") || name.is("false") || name.is("null") || name.text.starts_with('$'))
-            throw mistake{name.offset, name.length, "\"" + std::string{name.text} + "\" cannot be set"};
+            throw mistake{name.offset, name.length, "\"" + std::string{name.text} + "\" cannot be assigned to"};
         const std::uint32_t what = expression(weakest);
         const auto known = std::ranges::find(code_.locals, name.text);
         const auto local = static_cast<std::uint32_t>(known - code_.locals.begin());
         if (known == code_.locals.end()) code_.locals.emplace_back(name.text);
         all.push_back(add(op::assign, name.offset, {what}, local));
-        if (!takes(";")) throw mistake{sign.offset, 1, "what is set is followed by \";\" and an expression (did you mean \"==\"?)"};
+        if (!takes(";")) throw mistake{sign.offset, 1, "an assignment must be followed by \";\" and an expression (did you mean \"==\"?)"};
     }
     all.push_back(expression(weakest));
     (void)takes(";");
@@ -124,7 +123,7 @@ std::uint32_t parser::conditional(std::uint32_t condition) {
     const token sign = take();
     enter(sign.offset);
     const std::uint32_t if_true = expression(weakest);
-    expect(":", "the first choice of \"?\"");
+    expect(":", "the first branch of \"?\"");
     const std::uint32_t if_false = expression(weakest);
     leave();
     return add(op::conditional, from, {condition, if_true, if_false});

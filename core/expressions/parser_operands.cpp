@@ -35,7 +35,9 @@ std::uint32_t parser::operand() {
             if (t.is("{")) return object(t);
             if (t.is("#")) {
                 (void)take();
-                if (closures_ == 0) throw mistake{t.offset, 1, "\"#\" is the element of a list, inside map, filter and the like"};
+                if (closures_ == 0)
+                    throw mistake{t.offset, 1,
+                                  "\"#\" is only valid inside map, filter and similar functions, where it is the current element"};
                 return add(op::element, t.offset, {});
             }
             break;
@@ -53,7 +55,7 @@ std::uint32_t parser::name(const token& t) {
     if (t.is("meta")) return metadata(t);
     if (t.is("$root")) return add(op::root, t.offset, {});
     if (t.text.starts_with('$'))
-        throw mistake{t.offset, t.length, in_quotes(t.text) + " means nothing (did you mean \"$root\", the whole payload?)"};
+        throw mistake{t.offset, t.length, in_quotes(t.text) + " is not defined (did you mean \"$root\", the whole payload?)"};
     if (const auto known = std::ranges::find(code_.locals, t.text); known != code_.locals.end())
         return add(op::local, t.offset, {}, static_cast<std::uint32_t>(known - code_.locals.begin()));
     return field(t.offset, {{std::string{t.text}}});
@@ -65,11 +67,12 @@ std::uint32_t parser::metadata(const token& t) {
         if (words_->now.what != word::name) unexpected("a metadata key");
         key = take().text;
         if (words_->now.is(".") && words_->next.what == word::name)
-            throw mistake{t.offset, words_->next.offset + words_->next.length - t.offset,
-                          "a metadata key with a point is written meta[\"" + key + '.' + std::string{words_->next.text} + "\"]"};
+            throw mistake{
+                t.offset, words_->next.offset + words_->next.length - t.offset,
+                "a metadata key that contains a dot must be written as meta[\"" + key + '.' + std::string{words_->next.text} + "\"]"};
     } else {
         if (!words_->now.is("[") || words_->next.what != word::text)
-            throw mistake{t.offset, t.length, "\"meta\" is followed by a key: meta.key or meta[\"a.key\"]"};
+            throw mistake{t.offset, t.length, "\"meta\" must be followed by a key: meta.key or meta[\"a.key\"]"};
         (void)take();
         const token text = take();
         key = unquoted(between_quotes(text), text.offset + 1);
@@ -123,7 +126,7 @@ std::uint32_t parser::bracket(std::uint32_t of, std::uint32_t from) {
         }
         if (v.what == kind::number) {
             const auto i = whole(v.number);
-            if (!i || *i < 0) throw mistake{n.offset, n.length, "an index is a whole number from 0 on"};
+            if (!i || *i < 0) throw mistake{n.offset, n.length, "an index must be a non-negative integer"};
             if (*i <= INT32_MAX)
                 if (const auto path = longer(of, from, static_cast<std::uint32_t>(*i))) return *path;
         }
@@ -181,7 +184,7 @@ std::uint32_t parser::closure_call(const token& t, closure c) {
     enter(t.offset);
     expect("(", in_quotes(t.text));
     const std::uint32_t list = expression(weakest);
-    if (!takes(",")) unexpected("\",\" and an expression about \"#\" in " + in_quotes(t.text));
+    if (!takes(",")) unexpected("\",\" and an expression using \"#\" in " + in_quotes(t.text));
     ++closures_;
     const std::uint32_t body = expression(weakest);
     --closures_;
@@ -206,12 +209,12 @@ std::uint32_t parser::pattern_call(const token& t) {
         throw mistake{t.offset, end_ - t.offset, in_quotes(t.text) + " takes 2 arguments, not " + std::to_string(given.size())};
     const node& n = code_.nodes[given[1]];
     if (n.what != op::constant || code_.constants[n.data].what != kind::text)
-        throw mistake{n.offset, n.length, "the pattern of " + in_quotes(t.text) + " is a text that stands in the expression"};
+        throw mistake{n.offset, n.length, "the pattern of " + in_quotes(t.text) + " must be a string literal"};
     RE2::Options options{RE2::Quiet};
     options.set_max_mem(4 << 20);
     const std::string_view text = code_.constants[n.data].view();
     auto pattern = std::make_unique<RE2>(re2::StringPiece{text.data(), text.size()}, options);
-    if (!pattern->ok()) throw mistake{n.offset, n.length, "the pattern cannot be read: " + pattern->error()};
+    if (!pattern->ok()) throw mistake{n.offset, n.length, "invalid regular expression: " + pattern->error()};
     if (pattern->NumberOfCapturingGroups() > 64) throw mistake{n.offset, n.length, "the pattern has more than 64 groups"};
     const bool is_extract = t.is("extract");
     code_.patterns.push_back(std::move(pattern));
@@ -225,7 +228,7 @@ std::uint32_t parser::round_bracket(const token& t) {
     enter(t.offset);
     const std::uint32_t inside = expression(weakest);
     if (words_->now.is("..")) return range(t, inside);
-    expect(")", "what stands in brackets");
+    expect(")", "the expression in parentheses");
     leave();
     return inside;
 }
@@ -239,7 +242,7 @@ std::uint32_t parser::square_bracket(const token& t) {
         if (items.size() == 1 && words_->now.is("..")) return range(t, items.front());
         if (!takes(",")) break;
     }
-    expect("]", "the elements of the list");
+    expect("]", "the elements of the array");
     leave();
     return add(op::list, t.offset, items);
 }
@@ -264,7 +267,7 @@ std::uint32_t parser::object(const token& t) {
         (void)take();
         std::string text = key.what == word::name ? std::string{key.text} : unquoted(between_quotes(key), key.offset + 1);
         if (std::ranges::find(keys, text) != keys.end())
-            throw mistake{key.offset, key.length, "the key " + in_quotes(text) + " stands here twice"};
+            throw mistake{key.offset, key.length, "the key " + in_quotes(text) + " appears twice"};
         keys.push_back(std::move(text));
         expect(":", "the key");
         kids.push_back(expression(weakest));

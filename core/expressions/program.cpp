@@ -96,7 +96,7 @@ outcome<program> compile(std::string_view source, purpose meant_for) {
     try {
         parser{*made}.run();
     } catch (const mistake& m) { return m; } catch (const arena::exhausted&) {
-        return mistake{0, 1, "the texts of the expression are too long"};
+        return mistake{0, 1, "the strings in the expression are too long"};
     }
     program out{made};
     made->reads_payload = !out.payload_paths().empty();

@@ -105,7 +105,7 @@ void function_publisher::cancel(call& c) {
         if (one.of != s || !one.what->give_up(strand_)) return false;
         for (std::uint32_t i = one.first; i < one.first + one.what->size(); ++i) {
             s->upper->outcomes[i].set(send_result::uncertain);
-            s->upper->texts.set(i, "was not done with it when it had to end");
+            s->upper->texts.set(i, "had not finished with the message when the call was cancelled");
         }
         --s->running;
         return true;

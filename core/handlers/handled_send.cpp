@@ -40,9 +40,9 @@ std::string hex_of(const std::array<std::uint8_t, 16>& id) {
 
 std::string_view plainly(send_result r) noexcept {
     switch (r) {
-        case send_result::refused: return "refused it";
-        case send_result::uncertain: return "may have dealt with it or not";
-        case send_result::give_back: return "gave it back";
+        case send_result::refused: return "rejected the message";
+        case send_result::uncertain: return "may or may not have processed the message";
+        case send_result::give_back: return "requeued the message";
         default: return "failed";
     }
 }

@@ -280,5 +280,5 @@ TEST_CASE("a handler's answers count with the outcome alone, and are bounded") {
     handler.by.answer("udd");
     CHECK(c.got == lines{"1y"});
     CHECK(c.results() == "udr");
-    CHECK(c.texts.of(2) == "its answers hold more than 300 bytes");
+    CHECK(c.texts.of(2) == "the output for this batch exceeds 300 bytes (max_in_flight_bytes)");
 }

@@ -98,7 +98,7 @@ void read_json(const json_place& from, T& to) {
             to = d.value;
             is_known = true;
         });
-        if (!is_known) from.fail("is \"" + name + "\", which is none of " + known);
+        if (!is_known) from.fail("is \"" + name + "\", which is not one of " + known);
     } else {
         from.must_be_object();
         boost::mp11::mp_for_each<binding::members_of<T>>([&](auto d) {
@@ -170,7 +170,7 @@ template <bindable T>
 [[nodiscard]] T from_json(std::string_view text) {
     expressions::json_document document;
     if (const std::string_view wrong = document.read(text); !wrong.empty())
-        throw json_mistake{"the payload is no JSON: " + std::string{wrong}};
+        throw json_mistake{"the payload is not valid JSON: " + std::string{wrong}};
     T out{};
     read_json(json_place{document}, out);
     return out;

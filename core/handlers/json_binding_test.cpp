@@ -84,33 +84,33 @@ TEST_CASE("an optional may be missing or null; what a struct does not have is pa
 
 TEST_CASE("what is missing or of another type is told with its place") {
     CHECK(mistake_of<order>("{}") == "\"/id\" is missing");
-    CHECK(mistake_of<order>("[]") == "the payload is a list, not an object");
-    CHECK(mistake_of<nothing>("[]") == "the payload is a list, not an object");
+    CHECK(mistake_of<order>("[]") == "the payload is an array, not an object");
+    CHECK(mistake_of<nothing>("[]") == "the payload is an array, not an object");
     CHECK(mistake_of<order>(order_with(R"(, "paid": 1)")) == "\"/paid\" is a number, not a boolean");
     CHECK(mistake_of<order>(order_with(R"(, "paid": null)")) == "\"/paid\" is null, not a boolean");
-    CHECK(mistake_of<order>(order_with(R"(, "amount": "1")")) == "\"/amount\" is a text, not a number");
-    CHECK(mistake_of<order>(order_with(R"(, "id": true)")) == "\"/id\" is a boolean, not a whole number");
-    CHECK(mistake_of<order>(order_with(R"(, "note": 5)")) == "\"/note\" is a number, not a text");
-    CHECK(mistake_of<order>(order_with(R"(, "items": {})")) == "\"/items\" is an object, not a list");
-    CHECK(mistake_of<order>(order_with(R"(, "stock": [])")) == "\"/stock\" is a list, not an object");
-    CHECK(mistake_of<order>(order_with(R"(, "paint": "blue")")) == "\"/paint\" is \"blue\", which is none of red, green");
+    CHECK(mistake_of<order>(order_with(R"(, "amount": "1")")) == "\"/amount\" is a string, not a number");
+    CHECK(mistake_of<order>(order_with(R"(, "id": true)")) == "\"/id\" is a boolean, not an integer");
+    CHECK(mistake_of<order>(order_with(R"(, "note": 5)")) == "\"/note\" is a number, not a string");
+    CHECK(mistake_of<order>(order_with(R"(, "items": {})")) == "\"/items\" is an object, not an array");
+    CHECK(mistake_of<order>(order_with(R"(, "stock": [])")) == "\"/stock\" is an array, not an object");
+    CHECK(mistake_of<order>(order_with(R"(, "paint": "blue")")) == "\"/paint\" is \"blue\", which is not one of red, green");
     CHECK(mistake_of<order>(order_with(R"(, "items": [{"name": "a", "count": 1}, {"name": "b"}])")) == "\"/items/1/count\" is missing");
     CHECK(mistake_of<order>(order_with(R"(, "items": [{"name": "a", "count": 1}, 3])")) == "\"/items/1\" is a number, not an object");
-    CHECK(mistake_of<order>(order_with(R"(, "stock": {"a/b~": "x"})")) == "\"/stock/a~1b~0\" is a text, not a whole number");
+    CHECK(mistake_of<order>(order_with(R"(, "stock": {"a/b~": "x"})")) == "\"/stock/a~1b~0\" is a string, not an integer");
 }
 
 TEST_CASE("a number that does not fit its member is told, and none is rounded") {
-    CHECK(mistake_of<item>(R"({"name": "", "count": 256})") == "\"/count\" is 256, which does not fit: from 0 to 255");
-    CHECK(mistake_of<item>(R"({"name": "", "count": -1})") == "\"/count\" is -1, which does not fit: from 0 to 255");
-    CHECK(mistake_of<item>(R"({"name": "", "count": 1.5})") == "\"/count\" is 1.5, not a whole number");
-    CHECK(mistake_of<std::vector<std::int8_t>>("[-128, 127, 128]") == "\"/2\" is 128, which does not fit: from -128 to 127");
+    CHECK(mistake_of<item>(R"({"name": "", "count": 256})") == "\"/count\" is 256, which is outside the range 0 to 255");
+    CHECK(mistake_of<item>(R"({"name": "", "count": -1})") == "\"/count\" is -1, which is outside the range 0 to 255");
+    CHECK(mistake_of<item>(R"({"name": "", "count": 1.5})") == "\"/count\" is 1.5, not an integer");
+    CHECK(mistake_of<std::vector<std::int8_t>>("[-128, 127, 128]") == "\"/2\" is 128, which is outside the range -128 to 127");
     CHECK(mistake_of<std::int64_t>("9223372036854775808") ==
-          "the payload is 9223372036854775808, which does not fit: from -9223372036854775808 to 9223372036854775807");
+          "the payload is 9223372036854775808, which is outside the range -9223372036854775808 to 9223372036854775807");
     CHECK(from_json<std::int64_t>("-9223372036854775808") == INT64_MIN);
     CHECK(from_json<std::uint64_t>("18446744073709551615") == UINT64_MAX);
-    CHECK(mistake_of<std::uint64_t>("18446744073709551616").find("does not fit") != std::string::npos);
-    CHECK(mistake_of<double>("1e999") == "the payload is 1e999, which does not fit");
-    CHECK(mistake_of<float>("1e39") == "the payload is 1e39, which does not fit");
+    CHECK(mistake_of<std::uint64_t>("18446744073709551616").find("is outside the range") != std::string::npos);
+    CHECK(mistake_of<double>("1e999") == "the payload is 1e999, which is out of range");
+    CHECK(mistake_of<float>("1e39") == "the payload is 1e39, which is out of range");
     CHECK(from_json<double>("1e-999") == 0);
     CHECK(from_json<double>("0.1") == 0.1);
     CHECK(to_json(std::vector<double>{0.1, 1e300, -2}) == "[0.1,1e+300,-2]");
@@ -118,9 +118,9 @@ TEST_CASE("a number that does not fit its member is told, and none is rounded") 
 }
 
 TEST_CASE("what is no JSON is told as that") {
-    CHECK(mistake_of<order>("").starts_with("the payload is no JSON: "));
-    CHECK(mistake_of<order>("{\"id\": 1").starts_with("the payload is no JSON: "));
-    CHECK(mistake_of<order>("\xff").starts_with("the payload is no JSON: "));
+    CHECK(mistake_of<order>("").starts_with("the payload is not valid JSON: "));
+    CHECK(mistake_of<order>("{\"id\": 1").starts_with("the payload is not valid JSON: "));
+    CHECK(mistake_of<order>("\xff").starts_with("the payload is not valid JSON: "));
 }
 
 TEST_CASE("other containers and values without a name") {

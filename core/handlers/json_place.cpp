@@ -14,8 +14,8 @@ std::string named(const std::string& pointer) { return pointer.empty() ? std::st
 std::string_view plainly(const expressions::value& v) noexcept {
     if (v.is_null()) return "null";
     if (v.is_number()) return "a number";
-    if (v.is_text()) return "a text";
-    if (v.is_list()) return "a list";
+    if (v.is_text()) return "a string";
+    if (v.is_list()) return "an array";
     if (v.is_object()) return "an object";
     return "a boolean";
 }
@@ -55,7 +55,7 @@ Real json_place::real_as() const {
     if (error == std::errc::result_out_of_range) {
         const bool is_small = text.find("e-") != std::string_view::npos || text.find("E-") != std::string_view::npos;
         if (is_small || text.starts_with("0.") || text.starts_with("-0.")) return Real{0};
-        fail("is " + std::string{text} + ", which does not fit");
+        fail("is " + std::string{text} + ", which is out of range");
     }
     return out;
 }
@@ -64,30 +64,30 @@ double json_place::real() const { return real_as<double>(); }
 float json_place::short_real() const { return real_as<float>(); }
 
 std::int64_t json_place::integer(std::int64_t least, std::int64_t most) const {
-    const std::string_view text = number("a whole number");
+    const std::string_view text = number("an integer");
     std::int64_t out = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
-    if (end != text.data() + text.size()) fail("is " + std::string{text} + ", not a whole number");
+    if (end != text.data() + text.size()) fail("is " + std::string{text} + ", not an integer");
     if (error != std::errc{} || out < least || out > most)
-        fail("is " + std::string{text} + ", which does not fit: from " + std::to_string(least) + " to " + std::to_string(most));
+        fail("is " + std::string{text} + ", which is outside the range " + std::to_string(least) + " to " + std::to_string(most));
     return out;
 }
 
 std::uint64_t json_place::natural(std::uint64_t most) const {
-    const std::string_view text = number("a whole number");
+    const std::string_view text = number("an integer");
     const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
     std::uint64_t out = 0;
     const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), out);
-    if (end != digits.data() + digits.size()) fail("is " + std::string{text} + ", not a whole number");
+    if (end != digits.data() + digits.size()) fail("is " + std::string{text} + ", not an integer");
     const bool is_negative = digits.size() != text.size() && out != 0;
     if (error != std::errc{} || is_negative || out > most)
-        fail("is " + std::string{text} + ", which does not fit: from 0 to " + std::to_string(most));
+        fail("is " + std::string{text} + ", which is outside the range 0 to " + std::to_string(most));
     return out;
 }
 
 std::string json_place::text() const {
     const expressions::value v = of_.at(at_);
-    if (!v.is_text()) fail_as("a text");
+    if (!v.is_text()) fail_as("a string");
     if (v.what != expressions::kind::raw_text) return std::string{v.view()};
     std::string out(v.view().size(), '\0');
     out.resize(expressions::unescape(v.view(), out.data()));

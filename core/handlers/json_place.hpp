@@ -41,7 +41,7 @@ public:
     // Calls `visit` with each element.
     template <class Visit>
     void each_element(Visit visit) const {
-        if (!of_.is_list(at_)) fail_as("a list");
+        if (!of_.is_list(at_)) fail_as("an array");
         std::size_t number = 0;
         of_.each_element(at_, [&](std::uint32_t place) { visit(json_place{of_, place, pointer_ + '/' + std::to_string(number++)}); });
     }

@@ -27,7 +27,7 @@ std::size_t run_length(batch all) {
 
 handled refusal(const kind_functions& all, const message_view& m) {
     const auto kind = m.metadata(kind_key);
-    if (!kind) return handled::rejected("no \"kind\" in its metadata, and no handler for messages without one");
+    if (!kind) return handled::rejected("the message has no \"kind\" metadata, and no fallback handler is set");
     std::string text = "no handler for the kind \"" + std::string{*kind} + '"';
     std::vector<std::string> known;
     for (const auto& [name, one] : all.of) known.push_back(name);

@@ -84,7 +84,7 @@ TEST_CASE("no kind and an unknown one are refused, with the nearest that there i
         says(cause_of(orders(), "order_place", "{}"), "handler: no handler for the kind \"order_place\"; did you mean \"order_placed\"?"));
     CHECK(says(cause_of(orders(), "zebra", "{}"), "handler: no handler for the kind \"zebra\""));
     CHECK_FALSE(says(cause_of(orders(), "zebra", "{}"), "mean"));
-    CHECK(says(cause_of(orders(), "", "{}"), "handler: no \"kind\" in its metadata"));
+    CHECK(says(cause_of(orders(), "", "{}"), "handler: the message has no \"kind\" metadata"));
     typed_handlers all = orders();
     all.otherwise([](const message_view& m) { return owned_message{"other " + std::string{m.payload()}}; });
     code_route r{all.handler()};
@@ -97,9 +97,10 @@ TEST_CASE("no kind and an unknown one are refused, with the nearest that there i
 TEST_CASE("a payload that is not of the type is refused, with the place") {
     CHECK(says(cause_of(orders(), "order_placed", R"({"order_id": 1})"), "handler: Deserialization failed: \"/amount\" is missing"));
     CHECK(says(cause_of(orders(), "order_placed", R"({"order_id": -1, "amount": 1})"),
-               "Deserialization failed: \"/order_id\" is -1, which does not fit"));
-    CHECK(says(cause_of(orders(), "order_placed", R"({"order_id": "1", "amount": 1})"), "Deserialization failed: \"/order_id\" is a text"));
-    CHECK(says(cause_of(orders(), "order_placed", "{"), "Deserialization failed: the payload is no JSON"));
+               "Deserialization failed: \"/order_id\" is -1, which is outside the range"));
+    CHECK(
+        says(cause_of(orders(), "order_placed", R"({"order_id": "1", "amount": 1})"), "Deserialization failed: \"/order_id\" is a string"));
+    CHECK(says(cause_of(orders(), "order_placed", "{"), "Deserialization failed: the payload is not valid JSON"));
 }
 
 TEST_CASE("consecutive messages of one kind are one run, and the order of the batch is kept") {

@@ -61,7 +61,7 @@ void whole_answers::bring_up(one_send& s) {
     for (const std::uint32_t index : s.too_much) {
         if (s.outcomes[index].sent() != send_result::done) continue;
         s.outcomes[index].set(send_result::refused);
-        upper.texts.set(index, "its answers hold more than " + std::to_string(most_bytes_) + " bytes");
+        upper.texts.set(index, "the output for this batch exceeds " + std::to_string(most_bytes_) + " bytes (max_in_flight_bytes)");
     }
     for (const answer_to& a : s.answers)
         if (s.outcomes[a.index].sent() == send_result::done) upper.answer(upper, a.index, a.what.get());

@@ -16,11 +16,11 @@ aggregate_entry aggregate_entry_of(const config_part& part, std::vector<payload_
                         part.fold_at("output"),
                         {},
                         part.text("emit", {}) == "previous"};
-    if (!part.has("key")) part.complain("key", "missing: a template that says which state a message belongs to");
-    if (part.text("into", {}) == "$") part.complain("into", "has to name a field");
+    if (!part.has("key")) part.complain("key", "missing: a template that gives the aggregation key of a message");
+    if (part.text("into", {}) == "$") part.complain("into", "must name a field");
     auto fields = part.text_map("fields");
     if (fields.empty() != part.has("expression")) part.complain({}, "needs either \"expression\" or \"fields\"");
-    if (!fields.empty() && part.has("output")) part.complain("output", "goes with \"expression\", not with \"fields\"");
+    if (!fields.empty() && part.has("output")) part.complain("output", "can be used with \"expression\" only, not with \"fields\"");
     std::ranges::sort(fields);
     for (const auto& [name, call] : fields)
         if (const auto added = out.fields.add(name, call); !added) part.complain("fields" + pointer_step(name), added.error().text);
@@ -41,9 +41,9 @@ aggregate_rules aggregate_rules_of(std::string_view config, std::vector<failure>
     out.is_only_writer = all.text("consistency", {}) == "single_writer";
     out.most_keys = all.count("max_keys");
     out.most_bytes = all.count("max_bytes");
-    if (!out.has_store && out.is_read_only) all.complain("read_only", "needs \"store\" beside it: the states that it reads");
+    if (!out.has_store && out.is_read_only) all.complain("read_only", "requires a \"store\" to read the states from");
     if (!out.has_store && !out.is_only_writer)
-        all.complain({}, "without a \"store\" the states live in this process only: name one, or say \"consistency: single_writer\"");
+        all.complain({}, "without a \"store\" the state is kept in this process only: set one, or set \"consistency: single_writer\"");
     return out;
 }
 
@@ -51,25 +51,25 @@ aggregate_rules aggregate_rules_of(std::string_view config, std::vector<failure>
 
 std::string_view aggregate_factory::schema() const noexcept {
     static const std::string entry = R"json(
-    "key": {"type": "string", "x-mqb-template": true, "description": "which state a message belongs to"},
-    "into": {"type": "string", "description": "the field that gets the result, with dots between names"},
-    "fields": {"type": "object", "additionalProperties": {"type": "string"}, "description": "names and functions, such as `total: sum(amount)`"},
-    "expression": {"type": "string", "description": "instead of `fields`: the new state, made of the message and `state`, which is null at first"},
-    "output": {"type": "string", "description": "with `expression`: the result, made of the message and `state`; without it, the state"},
-    "emit": {"type": "string", "enum": ["updated", "previous"], "default": "updated", "description": "whether the result is of the state after the message or before it"})json";
+    "key": {"type": "string", "x-mqb-template": true, "description": "A template that gives the aggregation key of a message. Each key has its own state."},
+    "into": {"type": "string", "description": "The payload field that receives the result, as a dotted path."},
+    "fields": {"type": "object", "additionalProperties": {"type": "string"}, "description": "Maps result names to aggregate functions, such as `total: sum(amount)`."},
+    "expression": {"type": "string", "description": "An expression that computes the new state from the message and `state`, which is initially null. An alternative to `fields`."},
+    "output": {"type": "string", "description": "An expression that computes the result from the message and `state`. Requires `expression`. If unset, the result is the state."},
+    "emit": {"type": "string", "enum": ["updated", "previous"], "default": "updated", "description": "Sets whether the result reflects the state after the message (`updated`) or before it (`previous`)."})json";
     static const std::string all = R"({
   "type": "object",
-  "description": "keeps a state for each key, lets each message change it, and writes it into the payload",
+  "description": "Keeps a running state per key, updates it with each message and writes the result into the payload.",
   "properties": {)" + entry + R"(,
-    "entries": {"type": "array", "description": "more states that the same message changes", "items": {"type": "object", "additionalProperties": false, "properties": {)" +
+    "entries": {"type": "array", "description": "Additional aggregations that each message updates, each with its own `key` and `into`.", "items": {"type": "object", "additionalProperties": false, "properties": {)" +
                                    entry + R"(}}},
-    "store": {"x-mqb-store": "aggregate", "description": "where states are kept: the path of a folder, or a URL as docs/stores.md describes"},
-    "consistency": {"type": "string", "enum": ["shared", "single_writer"], "default": "shared", "description": "`single_writer`: nobody else changes these states; it needs no store"},
-    "max_keys": {"type": "integer", "minimum": 0, "maximum": 1e15, "default": 1000000, "description": "states in memory, 0: any number; without a store one that has to make room is forgotten"},
-    "max_bytes": {"x-mqb-size": true, "type": "integer", "minimum": 1, "maximum": 1e15, "default": 536870912, "description": "the same in bytes"},
-    "time": {"type": "string", "description": "for `fields`: the field with the time of the event, as seconds or ms since 1970 or in RFC 3339; without it, the clock"},
-    "on_error": {"type": "string", "enum": ["fail", "drop", "skip"], "default": "fail", "description": "a message that an entry cannot take is a permanent failure, is discarded, or goes on without that entry"},
-    "read_only": {"type": "boolean", "default": false, "description": "messages get their results, and the store stays as it is"}
+    "store": {"x-mqb-store": "aggregate", "description": "The store for the states: a directory path or a store URL (see docs/stores.md)."},
+    "consistency": {"type": "string", "enum": ["shared", "single_writer"], "default": "shared", "description": "`shared` lets several writers update the states through a store. `single_writer` assumes that there is no other writer and needs no store."},
+    "max_keys": {"type": "integer", "minimum": 0, "maximum": 1e15, "default": 1000000, "description": "The maximum number of states in memory, or 0 for no limit. Without a store, evicted states are lost."},
+    "max_bytes": {"x-mqb-size": true, "type": "integer", "minimum": 1, "maximum": 1e15, "default": 536870912, "description": "The maximum size of the states in memory, in bytes. Without a store, evicted states are lost."},
+    "time": {"type": "string", "description": "The payload field with the event time for `fields`, as Unix seconds, Unix milliseconds or RFC 3339. If unset, the current time is used."},
+    "on_error": {"type": "string", "enum": ["fail", "drop", "skip"], "default": "fail", "description": "Sets what happens when a message cannot be aggregated. `fail` makes it a permanent failure, `drop` discards it, and `skip` passes it on without the result of the failing entry."},
+    "read_only": {"type": "boolean", "default": false, "description": "Adds the results to messages without updating the store."}
   },
   "additionalProperties": false
 })";
@@ -86,7 +86,7 @@ middleware_factory::footprint aggregate_factory::footprint_of(std::string_view c
     std::vector<failure> none;
     const aggregate_rules all = aggregate_rules_of(config, none);
     if (all.is_read_only) return {};
-    return {all.most_bytes, all.has_store ? "what comes again is counted again" : "all its states begin anew"};
+    return {all.most_bytes, all.has_store ? "redelivered messages are aggregated again" : "all aggregation state is lost"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<batch_stage>>> aggregate_factory::make(const instance_context& context,

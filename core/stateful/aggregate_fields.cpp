@@ -72,7 +72,7 @@ result<void> aggregate_fields::add(const std::string& name, std::string_view cal
     const std::size_t open = std::min(call.find('('), call.size());
     const form* const known = std::ranges::find(forms, without_blanks(call.substr(0, open)), &form::name);
     if (known == std::end(forms)) {
-        std::string text = "no such function; known are";
+        std::string text = "unknown function; available functions:";
         for (const form& one : forms) text.append(&one == forms ? " " : ", ").append(one.name).append(one.arguments);
         return failure{status::bad_config, std::move(text)};
     }
@@ -90,8 +90,9 @@ result<void> aggregate_fields::add(const std::string& name, std::string_view cal
     is_good &=
         has_path == made.path.has_value() && (has_weight ? made.half_life_ms > 0 || (made.keeps >= 0 && made.keeps < 1) : rest.empty());
     if (!is_good)
-        return failure{status::bad_config, "is written " + std::string{known->name}.append(known->arguments) +
-                                               (has_weight ? "; a half-life has ms, s, m, h or d, an alpha is above 0 and at most 1" : "")};
+        return failure{status::bad_config,
+                       "expected " + std::string{known->name}.append(known->arguments) +
+                           (has_weight ? "; a half-life needs a unit (ms, s, m, h or d), and alpha must be above 0 and at most 1" : "")};
     std::ranges::remove_copy(call, std::back_inserter(made.text), ' ');
     expressions::append_json(made.name, name);
     expressions::append_json(made.call, made.text);
@@ -107,7 +108,7 @@ bool aggregate_fields::fades() const noexcept {
 std::string aggregate_fields::read_inputs(const expressions::json_document& payload, std::span<double> to) const {
     for (std::size_t i = 0; i < all_.size(); ++i) {
         const auto number = all_[i].path ? number_in(all_[i].path->in(payload)) : 1;
-        if (!number) return "the field \"" + all_[i].path->text() + "\" is missing, or no number";
+        if (!number) return "the field \"" + all_[i].path->text() + "\" is missing or is not a number";
         to[i] = *number;
     }
     return {};

@@ -50,7 +50,7 @@ errand aggregate_stage::work(std::span<stage_item* const> items, const attachmen
     if (const std::size_t gone = states_.trim(); gone != 0 && !with.store) {
         with.count("aggregate.forgotten", gone);
         if (!std::exchange(has_warned_, true))
-            log_.warn("the states that were used least recently are forgotten: raise max_keys or max_bytes, or name a store");
+            log_.warn("the least recently used states are being evicted and lost: raise max_keys or max_bytes, or set a store");
     }
     co_return answer;
 }
@@ -60,7 +60,7 @@ void aggregate_stage::read(const message& m, std::span<share> to, double now_ms)
     for (std::size_t e = 0; e < to.size(); ++e) {
         to[e].state = nullptr;
         to[e].is_late = false;
-        if (std::string why = is_json ? read(m, rules_.entries[e], to[e], now_ms) : "the payload is no JSON"; !why.empty())
+        if (std::string why = is_json ? read(m, rules_.entries[e], to[e], now_ms) : "the payload is not valid JSON"; !why.empty())
             to[e].result = std::move(why);
     }
 }
@@ -74,15 +74,16 @@ std::string aggregate_stage::read(const message& m, const aggregate_entry& entry
         to.inputs.resize(entry.fields.size());
         if (std::string why = entry.fields.read_inputs(document_, to.inputs); !why.empty()) return why;
         const auto time = rules_.time ? event_time_ms(rules_.time->in(document_)) : entry.fields.fades() ? now_ms : std::nan("");
-        if (!time) return "the field \"" + rules_.time->text() + "\" is missing, or no time";
+        if (!time) return "the field \"" + rules_.time->text() + "\" is missing or is not a timestamp";
         to.time_ms = *time;
     }
     key_.assign(entry.into.text()) += ':';
     if (const auto made = renderer_.append(key_, *entry.key, m); !made.is_whole())
-        return "it has no key: " + templates::why_not(*entry.key, made);
+        return "the message has no key: " + templates::why_not(*entry.key, made);
     shorten_key(key_);
     keyed_state& found = states_[key_];
-    if (found.value.of && found.value.of != &entry) return "its key is one of \"" + found.value.of->into.text() + "\" too";
+    if (found.value.of && found.value.of != &entry)
+        return "the key collides with a key of the entry \"" + found.value.of->into.text() + '"';
     found.value.of = &entry;
     if (!std::exchange(found.value.is_open, true)) open_.push_back(&found);
     to.state = &found;
@@ -125,7 +126,7 @@ void aggregate_stage::fold(const message& m, std::span<share> shares) {
 bool aggregate_stage::fold_fields(const message& m, const aggregate_entry& entry, share& one, key_state& next) {
     key_state& now = one.state->value;
     if (now.numbers.empty() && !entry.fields.read_state(now.json, document_, now.numbers))
-        return now.numbers.clear(), one.result = "the stored state of its key is none of \"fields\"", false;
+        return now.numbers.clear(), one.result = "the stored state for this key is not in the format that \"fields\" uses", false;
     next.numbers = now.numbers;
     one.is_late = one.time_ms < next.numbers[0];
     // A clock that was set back makes no message late.
@@ -133,7 +134,7 @@ bool aggregate_stage::fold_fields(const message& m, const aggregate_entry& entry
         one.is_late = false, next.numbers[0] = one.time_ms;
     entry.fields.advance(next.numbers, one.time_ms);
     if (entry.emits_previous) now.exists ? entry.fields.write_result(next.numbers, one.result) : void(one.result = "null");
-    if (!entry.fields.update(next.numbers, one.inputs, one.time_ms)) return one.result = "a result would be too large for a number", false;
+    if (!entry.fields.update(next.numbers, one.inputs, one.time_ms)) return one.result = "a result would overflow the numeric range", false;
     if (!entry.emits_previous) entry.fields.write_result(next.numbers, one.result);
     return true;
 }
@@ -142,7 +143,7 @@ bool aggregate_stage::fold_expression(const message& m, const aggregate_entry& e
     const std::string& before = one.state->value.json;
     auto made = evaluator_.json(*entry.expression, m.payload, m.metadata, before);
     if (made) {
-        if (made->size() > largest_stored_value) return one.result = "the state of its key would be larger than 1 MiB", false;
+        if (made->size() > largest_stored_value) return one.result = "the state for this key would be larger than 1 MiB", false;
         next.json = *made;
         const std::string_view shown = entry.emits_previous ? before : next.json;
         made = entry.output && !shown.empty() ? evaluator_.json(*entry.output, m.payload, m.metadata, shown)

@@ -61,7 +61,7 @@ errand batch_stage::apply(std::vector<stage_item>& all, const attachments& with,
     const status answer = co_await work(open, with, by);
     for (stage_item* one : open) {
         if (one->what == verdict::discarded && !std::exchange(has_told_, true))
-            log_.warn(one->why + "; the message is discarded, and others will only be counted");
+            log_.warn(one->why + "; the message is discarded, and further cases are only counted");
         if (!one->why.empty()) one->why.insert(0, name() + ": ");
     }
     co_return answer;

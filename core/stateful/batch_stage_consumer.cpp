@@ -60,7 +60,7 @@ private:
             const status answer = co_await stage_->apply(items, with_, deadline_);
             if (answer != status::ok || deadline_.is_requested) co_return status::cancelled;
             const auto failed = std::ranges::find(items, verdict::again, &stage_item::what);
-            if (failed != items.end()) log_.warn("a message will be tried again:" + failed->why.substr(failed->why.find(' ')));
+            if (failed != items.end()) log_.warn("a message will be retried:" + failed->why.substr(failed->why.find(' ')));
             if (failed == items.end() || !keeps_order_) co_return status::ok;
             co_await pause_.after(pauses_.next(), &reading_);
             if (reading_.is_requested) co_return status::cancelled;

@@ -7,12 +7,12 @@ namespace mqb::core {
 std::string_view deduplication_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "lets one message of each key through; a key counts only when the output has taken its message",
+  "description": "Passes one message per key and drops duplicates. A key is recorded only after the output has accepted its message.",
   "properties": {
-    "store": {"x-mqb-store": "dedup", "x-mqb-aliases": ["sled_path"], "description": "where keys are kept: the path of a folder, or a URL as docs/stores.md describes"},
-    "ttl_seconds": {"type": "integer", "minimum": 1, "maximum": 4000000000, "description": "for how long after its delivery a key is known"},
-    "key": {"type": "string", "x-mqb-template": true, "description": "what makes two messages the same; without it, and where a value of it is missing, the id of the message"},
-    "replay_response": {"type": "boolean", "default": false, "description": "a request that comes again gets the reply of the first one"}
+    "store": {"x-mqb-store": "dedup", "x-mqb-aliases": ["sled_path"], "description": "The store for the keys: a directory path or a store URL (see docs/stores.md)."},
+    "ttl_seconds": {"type": "integer", "minimum": 1, "maximum": 4000000000, "description": "How long a key is remembered after its message was delivered, in seconds."},
+    "key": {"type": "string", "x-mqb-template": true, "description": "A template that gives the deduplication key. If it is unset, or a value that it uses is missing, the message id is the key."},
+    "replay_response": {"type": "boolean", "default": false, "description": "Replies to a duplicate request with the stored reply to the first one."}
   },
   "required": ["store", "ttl_seconds"],
   "additionalProperties": false
@@ -32,7 +32,9 @@ result<promises> deduplication_factory::promise(std::string_view config, side wh
 }
 
 middleware_factory::footprint deduplication_factory::footprint_of(std::string_view) const {
-    return {0, "where its store and the keys outlive the process, it holds back all that comes again but what was being sent"};
+    return {0,
+            "if the store is persistent and the keys are stable across restarts, redelivered messages are dropped, except those that were "
+            "being sent"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> deduplication_factory::wrap(instance_context context, std::string config,

@@ -84,8 +84,8 @@ std::string deduplication_consumer::key_of(const message& m) {
         const templates::rendering made = renderer_.append(key, *rules_.key, m);
         if (made.is_whole() && !key.empty()) return shorten_key(key), std::move(key);
         if (!std::exchange(has_warned_, true))
-            log_.warn("a message is known by its id, as it has no key: " +
-                      (made.is_whole() ? "it is empty" : templates::why_not(*rules_.key, made)) + "; others will not be told");
+            log_.warn("a message is deduplicated by its id because it has no key: " +
+                      (made.is_whole() ? "the key is empty" : templates::why_not(*rules_.key, made)) + "; further cases are not logged");
     }
     key.assign(1, '\xff').append(reinterpret_cast<const char*>(m.id.data()), m.id.size());  // no text begins so
     return key;
@@ -199,7 +199,7 @@ void deduplication_consumer::settled(given_batch& given, std::span<const settle_
         if (e.reply->payload.size + e.reply->metadata.size <= largest_stored_value)
             one.value = stored_reply(*e.reply);
         else
-            log_.warn("a reply of more than 1 MiB is not kept: if its request comes again, it gets none");
+            log_.warn("a reply larger than 1 MiB is not stored, so a duplicate of its request will get no reply");
     }
     settle_later(conclude(std::move(delivered), std::move(failed), std::move(below)));
 }

@@ -133,7 +133,9 @@ void join_consumer::end_groups(bool all) {
     if (ended == 0) return;
     with_.count("weak_join.incomplete", ended);
     if (is_full && !all && !std::exchange(has_warned_, true))
-        log_.warn("groups time out while nothing more can be read: raise max_in_flight_bytes, or what the source gives out unsettled");
+        log_.warn(
+            "groups are timing out while no more messages can be read: raise max_in_flight_bytes or the source's limit on unacknowledged "
+            "messages");
     pass_on(std::move(below));
 }
 
@@ -198,7 +200,7 @@ void join_consumer::settled(given_batch& of, std::span<const settle_entry> entri
         for (const member& m : one.members)
             if (m.source.in) below.add(m.source.in, m.source.index, e);
         if (e.what != disposition::reply_more)
-            forget(one, e.what == disposition::reject ? "it has failed for good, and no dlq took it" : "");
+            forget(one, e.what == disposition::reject ? "it failed permanently and no dlq accepted it" : "");
     }
     pass_on(std::move(below));
     due_.ring();
@@ -214,13 +216,13 @@ void join_consumer::forget(const group& one, std::string_view lost_because) {
 
 void join_consumer::freed(given_batch& of) {
     for (std::size_t i = 0; i < of.messages.size(); ++i)
-        if (!of.is_settled[i]) forget(static_cast<joined_batch&>(of).groups[i], "the route ends");
+        if (!of.is_settled[i]) forget(static_cast<joined_batch&>(of).groups[i], "the route is stopping");
 }
 
 void join_consumer::give_back() {
     by_key_.clear();
-    for (const group& one : std::exchange(open_, {})) forget(one, "the route ends");
-    for (const auto& one : std::exchange(ready_, {})) forget(one.second, "the route ends");
+    for (const group& one : std::exchange(open_, {})) forget(one, "the route is stopping");
+    for (const auto& one : std::exchange(ready_, {})) forget(one.second, "the route is stopping");
 }
 
 // Whoever gets the lanes next gets these members, with those that they wait for.

@@ -16,20 +16,22 @@ lookup_rules lookup_rules_of(std::string_view config, std::vector<failure>& mist
     std::vector<payload_path> taken;
     for (const config_part& part : all.with_entries({"from", "into", "payload", "cache_ttl_ms"})) {
         lookup_entry& made = out.entries.emplace_back();
-        if (!part.nests("from")) part.complain("from", "missing: the endpoint that is asked");
+        if (!part.nests("from")) part.complain("from", "missing: the endpoint to query");
         made.where = part.pointer() + "/from";
         made.into = part.target(taken);
         if (part.has("payload")) made.payload = part.template_of("payload", part.text("payload", {}));
         bool is_repeatable = made.payload && !made.payload->generates();
         for (const auto& [key, source] : part.text_map("metadata")) {
-            if (key.empty() || key.size() > UINT16_MAX) part.complain("metadata", "a key has 1 to 65535 bytes");
+            if (key.empty() || key.size() > UINT16_MAX) part.complain("metadata", "a key must be 1 to 65535 bytes long");
             if (const auto one = part.template_of("metadata", source))
                 is_repeatable &= !made.metadata.emplace_back(key, *one).second.generates();
         }
         made.at_once = std::max<std::uint64_t>(all.count("concurrency"), 1);
         made.cache_ns = part.count("cache_ttl_ms") * 1'000'000;
         if (made.cache_ns != 0 && !is_repeatable)
-            part.complain("cache_ttl_ms", "needs \"payload\" beside it, and no ${gen:…}: only the same question has the same answer");
+            part.complain(
+                "cache_ttl_ms",
+                "requires \"payload\" and cannot be used with ${gen:…}, because only identical requests can share a cached response");
     }
     return out;
 }
@@ -38,19 +40,19 @@ lookup_rules lookup_rules_of(std::string_view config, std::vector<failure>& mist
 
 std::string_view lookup_factory::schema() const noexcept {
     static const std::string entry = R"(
-    "from": {"x-mqb-endpoint": "publisher", "description": "who is asked: an endpoint that responds"},
-    "into": {"type": "string", "description": "the field that gets the answer, with dots between names; `$`: the answer is the new payload"},
-    "payload": {"type": "string", "x-mqb-template": true, "description": "of the question; without it the question has the payload and the metadata of the message"},
-    "metadata": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "of the question"},
-    "cache_ttl_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "for so long the same question is not asked again, where something was found"})";
+    "from": {"x-mqb-endpoint": "publisher", "description": "The endpoint to query. It must return responses."},
+    "into": {"type": "string", "description": "The payload field that receives the response, as a dotted path. `$` replaces the whole payload."},
+    "payload": {"type": "string", "x-mqb-template": true, "description": "A template for the request payload. If unset, the request has the payload and metadata of the message."},
+    "metadata": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "Metadata to set on the request. Each value is a template."},
+    "cache_ttl_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "How long a response is cached for identical requests, in milliseconds. Lookups that find nothing are not cached."})";
     static const std::string all = R"({
   "type": "object",
-  "description": "asks endpoints about each message, and puts their answers into its payload",
+  "description": "Enriches each message by querying endpoints and writing their responses into the payload.",
   "properties": {)" + entry + R"(,
-    "entries": {"type": "array", "description": "more questions, asked side by side", "items": {"type": "object", "additionalProperties": false, "properties": {)" +
+    "entries": {"type": "array", "description": "Additional lookups, which run concurrently, each with its own `from` and `into`.", "items": {"type": "object", "additionalProperties": false, "properties": {)" +
                                    entry + R"(}}},
-    "concurrency": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 16, "description": "questions that one endpoint has at a time; 1000 where it only reads"},
-    "cache_max_bytes": {"x-mqb-size": true, "type": "integer", "maximum": 1e15, "default": 16777216, "description": "of all answers that are kept"}
+    "concurrency": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 16, "description": "The maximum number of concurrent requests per endpoint. An endpoint that only reads gets up to 1000 instead."},
+    "cache_max_bytes": {"x-mqb-size": true, "type": "integer", "maximum": 1e15, "default": 16777216, "description": "The maximum total size of the cached responses, in bytes."}
   },
   "additionalProperties": false
 })";
@@ -66,7 +68,8 @@ std::vector<failure> lookup_factory::mistakes(std::string_view config) const {
 middleware_factory::footprint lookup_factory::footprint_of(std::string_view config) const {
     std::vector<failure> none;
     const lookup_rules all = lookup_rules_of(config, none);
-    return {std::ranges::any_of(all.entries, &lookup_entry::cache_ns) ? all.cache_bytes : 0, "what comes again is asked about again"};
+    return {std::ranges::any_of(all.entries, &lookup_entry::cache_ns) ? all.cache_bytes : 0,
+            "lookups are repeated for redelivered messages"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<batch_stage>>> lookup_factory::make(const instance_context& context,

@@ -75,7 +75,7 @@ lookup_stage::question lookup_stage::question_about(const message& m, const look
     const counted_block metadata = edited(entry.payload ? buffer{} : m.metadata, edits);
     question out{
         owned_message{message{m.id, m.lane, 0, 0, entry.payload ? buffer_of(rendered(*entry.payload)) : m.payload, metadata.get()}}};
-    if (!fits || (metadata.get().is_null() && !entry.metadata.empty())) out.what = verdict::refused, out.why = "the question is too large";
+    if (!fits || (metadata.get().is_null() && !entry.metadata.empty())) out.what = verdict::refused, out.why = "the request is too large";
     if (entry.cache_ns == 0 || out.what == verdict::refused) return out;
     out.key = entry.where;
     for (const std::string& text : texts) out.key += std::to_string(text.size()) + ':' + text;
@@ -137,7 +137,7 @@ void lookup_stage::take_outcomes(const asking& of, bool is_cancelled, const look
         } else if (!is_cancelled && !(is_behind_failure && became == send_result::unsent)) {
             is_behind_failure |= became != send_result::unsent;
             one.what = became == send_result::done || became == send_result::refused ? verdict::refused : verdict::again;
-            one.why = entry.from->placed(of.texts.best(k).empty() ? "gave no answer" : of.texts.best(k));
+            one.why = entry.from->placed(of.texts.best(k).empty() ? "returned no response" : of.texts.best(k));
         }
     }
     cache_.trim();

@@ -31,7 +31,7 @@ public:
     };
     // `document` has read `text`. None: something on the way is neither an object nor null.
     [[nodiscard]] std::optional<gap> gap_in(const expressions::json_document& document, std::string_view text) const;
-    [[nodiscard]] std::string why_no_gap() const { return "the payload is no JSON object all the way to \"" + text_ + '"'; }
+    [[nodiscard]] std::string why_no_gap() const { return "the payload or a parent of \"" + text_ + "\" is not a JSON object"; }
     // The text with `json` in it; all else stays byte for byte.
     void fill(const gap& where, std::string_view text, std::string_view json, std::string& out) const;
 

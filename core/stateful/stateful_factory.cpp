@@ -38,9 +38,9 @@ std::optional<templates::text_template> config_part::template_of(std::string_vie
 
 std::optional<templates::text_template> config_part::key_template() const {
     auto made = has("key") ? template_of("key", text("key", {})) : std::nullopt;
-    if (made && !made->reads_message()) complain("key", "reads nothing of the message: it wants a token such as ${payload:order.id}");
+    if (made && !made->reads_message()) complain("key", "does not depend on the message: use a token such as ${payload:order.id}");
     if (made && made->reads_message() && made->generates())
-        complain("key", "has a ${gen:…}: a message that comes again would have another key");
+        complain("key", "must not contain ${gen:…}, because a redelivered message would get a different key");
     return made;
 }
 
@@ -54,16 +54,16 @@ std::optional<expressions::program> config_part::fold_at(std::string_view key) c
 
 std::optional<payload_path> config_part::path_at(std::string_view key) const {
     auto made = payload_path::read(text(key, {}));
-    if (!made && has(key)) complain(key, "is no path: names with dots between them are wanted, such as order.customer");
+    if (!made && has(key)) complain(key, "is not a valid path: use field names separated by dots, such as order.customer");
     return made;
 }
 
 payload_path config_part::target(std::vector<payload_path>& taken) const {
-    if (!has("into")) complain("into", "missing: the field of the payload that gets the result");
+    if (!has("into")) complain("into", "missing: the payload field that receives the result");
     const auto path = path_at("into");
     if (!path) return {};
     for (const payload_path& other : taken)
-        if (other.meets(*path)) complain("into", "would overwrite \"" + other.text() + "\" of another entry, or stand inside it");
+        if (other.meets(*path)) complain("into", "would overwrite \"" + other.text() + "\" of another entry, or be nested inside it");
     return taken.emplace_back(*path);
 }
 
@@ -74,7 +74,7 @@ result<promises> stateful_factory::promise(std::string_view config, side which, 
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> stateful_factory::wrap(instance_context, std::string, publisher&) {
-    co_return failure{status::bad_config, "cannot stand at an output"};
+    co_return failure{status::bad_config, "cannot be used on an output"};
 }
 
 }  // namespace mqb::core

@@ -23,15 +23,15 @@ join_rules join_rules_of(std::string_view config) {
 std::string_view weak_join_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "makes one message of those that have the same value in a metadata key and come within a time",
+  "description": "Combines messages that share a metadata value and arrive within a time window into one message.",
   "properties": {
-    "group_by": {"type": "string", "minLength": 1, "description": "the metadata key; messages without it are the group `default`"},
-    "expected_count": {"type": "integer", "minimum": 1, "maximum": 1000000, "description": "so many messages, or branches, make a group complete"},
-    "timeout_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "how long the first message of a group waits for the others"},
-    "branch_by": {"type": "string", "minLength": 1, "description": "a metadata key: the result is an object with one payload for each of its values, instead of a list"},
-    "required": {"type": "array", "items": {"type": "string"}, "description": "the branches that make a group complete, instead of their number"},
-    "on_timeout": {"type": "string", "enum": ["fire", "discard"], "default": "fire", "description": "what becomes of a group that is not complete in time"},
-    "ack": {"type": "string", "enum": ["on_join", "on_receive"], "default": "on_join", "description": "when members are acknowledged; `on_receive` makes the route at most once"}
+    "group_by": {"type": "string", "minLength": 1, "description": "The metadata key to group by. Messages without it form the group `default`."},
+    "expected_count": {"type": "integer", "minimum": 1, "maximum": 1000000, "description": "The number of messages, or of branches with `branch_by`, that completes a group."},
+    "timeout_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "How long a group stays open after its first message, in milliseconds."},
+    "branch_by": {"type": "string", "minLength": 1, "description": "The metadata key that names the branch of a message. If set, the result is an object with one payload per branch instead of a list."},
+    "required": {"type": "array", "items": {"type": "string"}, "description": "The branches that must be present to complete a group. Overrides `expected_count` and requires `branch_by`."},
+    "on_timeout": {"type": "string", "enum": ["fire", "discard"], "default": "fire", "description": "Sets what happens to a group that is incomplete at its timeout. `fire` emits it and `discard` drops it."},
+    "ack": {"type": "string", "enum": ["on_join", "on_receive"], "default": "on_join", "description": "Sets when the members of a group are acknowledged. `on_join` waits until the joined message is settled. `on_receive` acknowledges on arrival, which makes the route at-most-once."}
   },
   "required": ["group_by", "expected_count", "timeout_ms"],
   "additionalProperties": false
@@ -41,7 +41,7 @@ std::string_view weak_join_factory::schema() const noexcept {
 std::vector<failure> weak_join_factory::mistakes(std::string_view config) const {
     const join_rules all = join_rules_of(config);
     if (all.required.empty() || !all.branch_by.empty()) return {};
-    return {{status::bad_config, "needs branch_by beside it: the metadata key that names the branch", {}, "/required"}};
+    return {{status::bad_config, "requires branch_by, the metadata key that names the branch", {}, "/required"}};
 }
 
 result<promises> weak_join_factory::promise(std::string_view config, side which, promises inner) const {
@@ -58,7 +58,7 @@ result<promises> weak_join_factory::promise(std::string_view config, side which,
 
 middleware_factory::footprint weak_join_factory::footprint_of(std::string_view config) const {
     return {0, join_rules_of(config).acks_early ? "the members of open groups are lost"
-                                                : "the members of open groups come again, and may be grouped in another way"};
+                                                : "the members of open groups are redelivered and may be grouped differently"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> weak_join_factory::wrap(instance_context context, std::string config,

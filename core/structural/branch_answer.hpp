@@ -23,9 +23,9 @@ namespace mqb::core {
 // Where a branch does not say why.
 [[nodiscard]] constexpr std::string_view plainly(send_result r) noexcept {
     switch (r) {
-        case send_result::refused: return "refused it";
+        case send_result::refused: return "rejected the message";
         case send_result::again: return "failed";
-        case send_result::uncertain: return "may have it or not";
+        case send_result::uncertain: return "may or may not have received the message";
         default: return {};
     }
 }

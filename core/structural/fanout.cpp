@@ -24,7 +24,7 @@ std::size_t most_messages(const instance_context& context) {
 std::string_view fanout_factory::schema() const noexcept {
     return R"({
   "type": "array",
-  "description": "sends each message to all of these endpoints at once",
+  "description": "Sends each message to every endpoint in the list concurrently.",
   "items": {"x-mqb-endpoint": "publisher"}
 })";
 }
@@ -33,10 +33,10 @@ std::vector<failure> fanout_factory::mistakes(std::string_view config, side) con
     boost::system::error_code failed;
     const boost::json::value value = boost::json::parse({config.data(), config.size()}, failed);
     const std::size_t count = !failed && value.is_array() ? value.get_array().size() : 0;
-    if (count == 0) return {{status::bad_config, "names no endpoints: every message would count as delivered and be gone"}};
+    if (count == 0)
+        return {{status::bad_config, "needs at least one endpoint; with an empty list every message would be acknowledged and lost"}};
     if (count > most_branches)
-        return {
-            {status::bad_config, "more than " + std::to_string(most_branches) + " endpoints: put some of them into a fanout in this one"}};
+        return {{status::bad_config, "more than " + std::to_string(most_branches) + " endpoints: move some of them into a nested fanout"}};
     return {};
 }
 
@@ -53,7 +53,7 @@ result<promises> fanout_factory::promise_over(std::string_view config, side whic
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> fanout_factory::make_consumer(instance_context, std::string) {
-    co_return failure{status::unsupported, "\"fanout\" cannot stand at an input"};
+    co_return failure{status::unsupported, "\"fanout\" cannot be used on an input"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> fanout_factory::make_publisher(instance_context context, std::string config) {

@@ -163,7 +163,7 @@ TEST_CASE("the answer of the first branch in the list counts, whatever comes fir
     }
     CHECK(x.responses == strings{"0 second", "1 third"});
     CHECK(s.log_.lines ==
-          strings{"output: fanout: more than one endpoint answers a message; the answer of the first one in the list counts"});
+          strings{"output: fanout: more than one endpoint responded to a message; only the response of the first one in the list is used"});
     asking_send y{"c"};
     s.run(*s.top, y);
     s.at[0]->respond(0, "first");

@@ -74,7 +74,7 @@ void fanout_publisher::keep_response(one_send& s, std::uint32_t i, std::uint32_t
     auto& kept = own.responses[i];
     if (!kept && !own.had.empty()) kept = std::move(own.had[i].response);
     if (kept && kept->number != number && !std::exchange(has_told_, true))
-        log_.warn("more than one endpoint answers a message; the answer of the first one in the list counts");
+        log_.warn("more than one endpoint responded to a message; only the response of the first one in the list is used");
     if (kept && kept->number < number) return;
     kept = std::make_unique<branch_response>();
     kept->number = number;

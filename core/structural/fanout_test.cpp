@@ -206,7 +206,7 @@ TEST_CASE("the text names the branch, also where it gave none, and a text of the
     send_call& silent = *s.at[1]->by.pending.front();
     silent.outcomes[0].set(send_result::refused);
     silent.done(silent, status::ok);
-    CHECK(y.texts.of(0) == "output.y: refused it");
+    CHECK(y.texts.of(0) == "output.y: rejected the message");
 }
 
 TEST_CASE("not before the latest time that a branch asks for") {
@@ -323,11 +323,12 @@ TEST_CASE("where the order of what is sent again is kept a branch that has faile
 TEST_CASE("it names at least one endpoint and at most 64") {
     fanout_factory factory;
     CHECK(factory.mistakes("[null]", publisher_side).empty());
-    CHECK(factory.mistakes("[]", publisher_side).at(0).text == "names no endpoints: every message would count as delivered and be gone");
+    CHECK(factory.mistakes("[]", publisher_side).at(0).text ==
+          "needs at least one endpoint; with an empty list every message would be acknowledged and lost");
     std::string many = "[null";
     for (int i = 1; i < 64; ++i) many += ",null";
     CHECK(factory.mistakes(many + "]", publisher_side).empty());
     CHECK(factory.promise(many + ",null]", publisher_side).error().text ==
-          "more than 64 endpoints: put some of them into a fanout in this one");
+          "more than 64 endpoints: move some of them into a nested fanout");
     CHECK(factory.sides() == publisher_side);
 }

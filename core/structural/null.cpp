@@ -19,7 +19,7 @@ public:
 }  // namespace
 
 std::string_view null_factory::schema() const noexcept {
-    return R"({"type": ["null", "object"], "description": "discards every message", "additionalProperties": false})";
+    return R"({"type": ["null", "object"], "description": "Discards every message.", "additionalProperties": false})";
 }
 
 result<promises> null_factory::promise(std::string_view, side) const {
@@ -29,7 +29,7 @@ result<promises> null_factory::promise(std::string_view, side) const {
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> null_factory::make_consumer(instance_context, std::string) {
-    co_return failure{status::unsupported, "\"null\" cannot stand at an input"};
+    co_return failure{status::unsupported, "\"null\" cannot be used on an input"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> null_factory::make_publisher(instance_context, std::string) {

@@ -17,11 +17,11 @@ result<std::size_t> phase_cursor::phase_of(const std::string& mark, std::size_t 
     const auto read = std::from_chars(mark.data(), mark.data() + mark.size(), phase);
     const std::string name = "\"" + key() + "\" in " + store;
     if (read.ec != std::errc{} || read.ptr == mark.data() + mark.size() || *read.ptr != ' ')
-        return failure{status::bad_config, name + " is no mark of a sequence: \"" + mark + '"'};
+        return failure{status::bad_config, name + " is not a valid sequence checkpoint: \"" + mark + '"'};
     const std::string was{read.ptr + 1, mark.data() + mark.size()};
     if (was != types || phase >= count)
-        return failure{status::bad_config, name + " is of a sequence of " + was + ", and this one is of " + types +
-                                               ": give it a cursor_id of its own, or remove that mark to begin anew"};
+        return failure{status::bad_config, name + " was saved by a sequence of " + was + ", but this sequence reads " + types +
+                                               ": use a different cursor_id, or delete the checkpoint to start over"};
     return phase;
 }
 

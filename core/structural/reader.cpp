@@ -11,7 +11,7 @@ constexpr std::string_view wrapped{};  // the configuration is the endpoint
 }
 
 std::string_view reader_factory::schema() const noexcept {
-    return R"({"x-mqb-endpoint": "consumer", "description": "an input: each message that comes here is answered with the next one that is read from it"})";
+    return R"({"x-mqb-endpoint": "consumer", "description": "Responds to each request with the next message read from the given input endpoint."})";
 }
 
 result<promises> reader_factory::promise(std::string_view, side) const {
@@ -27,7 +27,7 @@ result<promises> reader_factory::promise_over(std::string_view config, side whic
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> reader_factory::make_consumer(instance_context, std::string) {
-    co_return failure{status::unsupported, "\"reader\" cannot stand at an input"};
+    co_return failure{status::unsupported, "\"reader\" cannot be used on an input"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> reader_factory::make_publisher(instance_context context, std::string) {

@@ -92,7 +92,8 @@ status reader_publisher::came(status answer) {
             return status::pending;
         case status::end: return fail_all(*first.upper, send_result::refused, "the input has ended");
         case status::retry:
-        case status::disconnected: return fail_all(*first.upper, send_result::again, text.empty() ? "cannot be read now" : text);
+        case status::disconnected:
+            return fail_all(*first.upper, send_result::again, text.empty() ? "the input is temporarily unavailable" : text);
         default: break;
     }
     if (!text.empty()) first.upper->texts.set(whole_call, placed(text));
@@ -147,7 +148,7 @@ void reader_publisher::give(send_call& to) {
     for (std::uint32_t i = 0; i < n; ++i) op.all.push_back(give_one(to, i, read_.messages.copy(i)));
     for (std::uint32_t i = n; i < to.messages.count; ++i) {
         to.outcomes[i].set(send_result::again);
-        to.texts.set(i, placed("there was nothing more to read"));
+        to.texts.set(i, placed("no message was available for this request"));
     }
     settle(op);
 }
@@ -160,7 +161,7 @@ settle_entry reader_publisher::give_one(send_call& to, std::uint32_t i, const me
         const std::string_view why = reason_of_broken_record(m);
         to.outcomes[i].set(send_result::refused);
         to.texts.set(i, placed(why));
-        log_.warn(placed("a broken record: " + std::string{why}));
+        log_.warn(placed("malformed record: " + std::string{why}));
         if (how_.can_reject) out.what = disposition::reject;
         out.reason = {why.data(), why.size()};
         return out;
@@ -193,7 +194,7 @@ void reader_publisher::settled(settling& op, status answer) {
         answer == status::unsupported || std::ranges::all_of(op.came, [](const outcome& o) { return o.settled() == settle_result::ok; });
     if (!is_recorded && !std::exchange(has_told_, true)) {
         const std::string_view text = op.texts.best(op.texts.first_index());
-        log_.warn(placed("what was read could not be acknowledged, and may come again") +
+        log_.warn(placed("messages that were read could not be acknowledged and may be redelivered") +
                   (text.empty() ? std::string{} : ": " + std::string{text}));
     }
     op.is_pending = false;

@@ -79,7 +79,7 @@ TEST_CASE("each message is answered with one that is read, in order, which is ac
     CHECK(x.results() == "dda");
     CHECK(x.outcomes_[0].delivered());
     CHECK(x.got == strings{"0:a 00000000", "1:b 00000000"});
-    CHECK(x.texts.of(2) == "output.reader: there was nothing more to read");
+    CHECK(x.texts.of(2) == "output.reader: no message was available for this request");
     CHECK(s.from->settled == strings{"a b"});
     CHECK(s.from->freed == strings{"ab"});
     s.from->script = {"c"};
@@ -232,7 +232,7 @@ TEST_CASE("a broken record refuses its message with the reason, and does not com
         CHECK(x.got == strings{"0:a 00000000", "2:c 00000000"});
         CHECK(x.texts.of(1) == "output.reader: cut off");
         CHECK(s.from->settled == strings{can_reject ? "a bj(cut off) c" : "a b(cut off) c"});
-        CHECK(s.log_.lines == strings{"output: reader: output.reader: a broken record: cut off"});
+        CHECK(s.log_.lines == strings{"output: reader: output.reader: malformed record: cut off"});
     }
 }
 
@@ -256,7 +256,8 @@ TEST_CASE("the answers do not wait for the settlement, which a close waits for; 
     for (settle_call* c : s.from->settles) c->done(*c, status::ok);
     CHECK(s.from->freed == strings{"a", "b"});
     CHECK(closing.answers == ok);
-    CHECK(s.log_.lines == strings{"output: reader: output.reader: what was read could not be acknowledged, and may come again: down"});
+    CHECK(s.log_.lines ==
+          strings{"output: reader: output.reader: messages that were read could not be acknowledged and may be redelivered: down"});
 }
 
 TEST_CASE("lanes that end are done at once, or when nothing is settled any more; nobody else hears of them") {

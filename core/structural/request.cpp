@@ -33,12 +33,13 @@ result<both_promises> promises_inside(const nested_promises& inside) {
     const auto forward_to = inside.promise(next, publisher_side);
     if (!forward_to) return forward_to.error();
     if (!to->has(promises::responds) && inside.type(next) != "null")
-        return failure{status::bad_config,
-                       '"' + inside.type(asked) +
-                           "\" answers nothing here, so that nothing would ever go to forward_to: name an endpoint that does, or say "
-                           "\"forward_to: null\"",
-                       {},
-                       std::string{asked}};
+        return failure{
+            status::bad_config,
+            '"' + inside.type(asked) +
+                "\" returns no responses as configured, so forward_to would receive nothing: use an endpoint that responds, or set "
+                "\"forward_to: null\"",
+            {},
+            std::string{asked}};
     return both_promises{*to, *forward_to};
 }
 
@@ -51,11 +52,11 @@ bool keep_order(const both_promises& p) noexcept { return p.to.has(promises::ord
 std::string_view request_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "asks one endpoint and gives its answers to another one",
+  "description": "Sends each message as a request to one endpoint and forwards the response to another.",
   "properties": {
-    "to": {"x-mqb-endpoint": "publisher", "description": "what is asked: an endpoint that answers"},
-    "forward_to": {"x-mqb-endpoint": "publisher", "description": "what gets the answers, each with the id of its question; null discards them"},
-    "on_error": {"type": "string", "enum": ["forward", "fail"], "default": "forward", "description": "a question that fails: forward, the message itself goes to forward_to, with the reason in the metadata mqb.request.error; fail, it goes the way of failures"}
+    "to": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives the requests. It must return responses unless `forward_to` is null."},
+    "forward_to": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives the responses, each with the id of its request. `null` discards them."},
+    "on_error": {"type": "string", "enum": ["forward", "fail"], "default": "forward", "description": "Sets what happens when a request fails. `forward` sends the original message to `forward_to` with the error in the metadata key `mqb.request.error`. `fail` applies the route's error policy."}
   },
   "required": ["to", "forward_to"],
   "additionalProperties": false
@@ -77,7 +78,7 @@ result<promises> request_factory::promise_over(std::string_view, side, const nes
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> request_factory::make_consumer(instance_context, std::string) {
-    co_return failure{status::unsupported, "\"request\" cannot stand at an input"};
+    co_return failure{status::unsupported, "\"request\" cannot be used on an input"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> request_factory::make_publisher(instance_context context, std::string config) {

@@ -135,7 +135,7 @@ void request_publisher::decide(one_send& s, std::uint32_t i) {
     }
     if (s.is_cancelled) {
         s.upper->outcomes[i].set(send_result::uncertain);
-        s.upper->texts.set(i, "cancelled when it was answered, before the answer went on");
+        s.upper->texts.set(i, "cancelled after the response arrived and before it was forwarded");
         return;
     }
     message m = s.upper->messages.copy(i);
@@ -178,7 +178,8 @@ void request_publisher::tell_of_unanswered(std::uint64_t before) {
     if (how_.discards_answers) return;
     if (sink_) sink_->on_count("unanswered", static_cast<std::int64_t>(unanswered_ - before));
     if (before == 0)
-        log_.warn(branches_[to].path + " took a message and did not answer: nothing goes on for it; others will only be counted");
+        log_.warn(branches_[to].path +
+                  " accepted a message without responding, so nothing is forwarded for it; further cases are only counted");
 }
 
 void request_publisher::forwarded(one_send& s) {
@@ -248,7 +249,7 @@ void request_publisher::take_out_cancelled() {
 }
 
 status request_publisher::close(call& c) {
-    if (unanswered_ > 1 && !how_.discards_answers) log_.warn(std::to_string(unanswered_) + " messages were taken without an answer");
+    if (unanswered_ > 1 && !how_.discards_answers) log_.warn(std::to_string(unanswered_) + " messages were accepted without a response");
     if (!turn_.is_posted) return others_.close(c);
     closing_ = &c;
     return status::pending;

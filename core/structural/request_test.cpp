@@ -88,10 +88,10 @@ TEST_CASE("a failure without a text has one all the same; a question whose metad
     c.outcomes[0].set(send_result::refused);
     c.outcomes[1].set(send_result::refused);
     c.done(c, status::ok);
-    CHECK(s.going_on() == strings{"a:a!output.x: refused it"});
+    CHECK(s.going_on() == strings{"a:a!output.x: rejected the message"});
     s.next().by.answer("d");
     CHECK(x.results() == "dr");
-    CHECK(x.texts.of(1) == "output.x: refused it");
+    CHECK(x.texts.of(1) == "output.x: rejected the message");
 }
 
 TEST_CASE("with on_error: fail a question that fails is the caller's matter, with its place; the others go on") {
@@ -130,8 +130,8 @@ TEST_CASE("what is taken without an answer is done and goes nowhere, which is to
     CHECK(more.results() == "dd");
     CHECK(heard.heard == strings{"unanswered 1", "unanswered 2"});
     CHECK(s.top->unanswered() == 3);
-    CHECK(s.log_.lines ==
-          strings{"output: request: output.x took a message and did not answer: nothing goes on for it; others will only be counted"});
+    CHECK(s.log_.lines == strings{"output: request: output.x accepted a message without responding, so nothing is forwarded for it; "
+                                  "further cases are only counted"});
     setting quiet{{.discards_answers = true}};
     quiet.script(0, {"d"});
     known_send one{"a"};
@@ -173,8 +173,8 @@ TEST_CASE("a request promises what both endpoints do, and answers where the next
     CHECK(silent.error().what == status::bad_config);
     CHECK(silent.error().where == "/to");
     CHECK(silent.error().text ==
-          "\"asked\" answers nothing here, so that nothing would ever go to forward_to: name an endpoint that does, "
-          "or say \"forward_to: null\"");
+          "\"asked\" returns no responses as configured, so forward_to would receive nothing: use an endpoint that responds, "
+          "or set \"forward_to: null\"");
     CHECK(of(0, p::ordered, "null")->flags == 0);
     CHECK(request_factory{}.sides() == publisher_side);
 }

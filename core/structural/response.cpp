@@ -25,7 +25,7 @@ public:
 }  // namespace
 
 std::string_view response_factory::schema() const noexcept {
-    return R"({"type": ["null", "object"], "description": "answers each message with the message itself", "additionalProperties": false})";
+    return R"({"type": ["null", "object"], "description": "Sends each message back to the requester as the response.", "additionalProperties": false})";
 }
 
 result<promises> response_factory::promise(std::string_view, side) const {
@@ -35,7 +35,7 @@ result<promises> response_factory::promise(std::string_view, side) const {
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> response_factory::make_consumer(instance_context, std::string) {
-    co_return failure{status::unsupported, "\"response\" cannot stand at an input"};
+    co_return failure{status::unsupported, "\"response\" cannot be used on an input"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> response_factory::make_publisher(instance_context, std::string) {

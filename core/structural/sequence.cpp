@@ -60,8 +60,8 @@ result<promises> promise_of_phases(const nested_promises& all) {
         }
         if (one->unit != out.unit && one->unit != settle_unit::message && out.unit != settle_unit::message)
             return failure{status::bad_config,
-                           "one of its endpoints is acknowledged by whole batches and another one by position: they "
-                           "cannot stand in one sequence"};
+                           "one endpoint acknowledges whole batches and another acknowledges by offset; they "
+                           "cannot be combined in one sequence"};
         out.unit = std::max(out.unit, one->unit);
         out.flags = (out.flags & one->flags & of_all) | ((out.flags | one->flags) & of_any) | last;
         out.dispositions &= one->dispositions;
@@ -78,11 +78,11 @@ result<promises> promise_of_phases(const nested_promises& all) {
 std::string_view sequence_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "reads one endpoint after the other: each to its end, the last one for as long as the route runs",
+  "description": "Reads several inputs in turn. Each is drained before the next starts, and the last is read for as long as the route runs.",
   "properties": {
-    "endpoints": {"type": "array", "items": {"x-mqb-endpoint": "consumer"}, "description": "in the order in which they are read"},
-    "cursor_id": {"type": "string", "minLength": 1, "description": "the name under which is kept how far the sequence is, so that the next start goes on there"},
-    "checkpoint_store": {"type": "string", "x-mqb-store": "cursors", "description": "where that is kept: a store, or file:///PATH, a file that several sequences may share"}
+    "endpoints": {"type": "array", "items": {"x-mqb-endpoint": "consumer"}, "description": "The input endpoints, in the order in which they are read."},
+    "cursor_id": {"type": "string", "minLength": 1, "description": "The name of the checkpoint that records the current endpoint, so that a restart resumes with it. Requires `checkpoint_store`."},
+    "checkpoint_store": {"type": "string", "x-mqb-store": "cursors", "description": "Where the checkpoint is saved: a store, or a file given as `file:///PATH`, which several sequences can share. Requires `cursor_id`."}
   },
   "required": ["endpoints"],
   "additionalProperties": false
@@ -92,13 +92,13 @@ std::string_view sequence_factory::schema() const noexcept {
 std::vector<failure> sequence_factory::mistakes(std::string_view config, side) const {
     const settings s = read(config);
     std::vector<failure> out;
-    if (s.endpoints == 0) out.push_back({status::bad_config, "names no endpoints", {}, "/endpoints"});
+    if (s.endpoints == 0) out.push_back({status::bad_config, "needs at least one endpoint", {}, "/endpoints"});
     if (!s.cursor_id.empty() && s.store.empty())
-        out.push_back({status::bad_config, "needs checkpoint_store beside it: the place where it is kept", {}, "/cursor_id"});
+        out.push_back({status::bad_config, "requires checkpoint_store, which sets where the checkpoint is saved", {}, "/cursor_id"});
     if (s.cursor_id.empty() && !s.store.empty())
-        out.push_back({status::bad_config, "needs cursor_id beside it: the name of what is kept there", {}, "/checkpoint_store"});
+        out.push_back({status::bad_config, "requires cursor_id, which names the checkpoint", {}, "/checkpoint_store"});
     if (s.store.empty() || !s.is_file) return out;
-    std::string fault = marks_ ? marks_->fault_of(s.store) : "nothing can be kept here";
+    std::string fault = marks_ ? marks_->fault_of(s.store) : "checkpoint files are not supported in this host";
     if (!fault.empty()) out.push_back({status::bad_config, std::move(fault), {}, "/checkpoint_store"});
     return out;
 }
@@ -116,13 +116,13 @@ result<promises> sequence_factory::promise_over(std::string_view config, side wh
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> sequence_factory::make_publisher(instance_context, std::string) {
-    co_return failure{status::unsupported, "\"sequence\" cannot stand at an output"};
+    co_return failure{status::unsupported, "\"sequence\" cannot be used on an output"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> sequence_factory::make_consumer(instance_context context, std::string config) {
     const auto wrong = mistakes(config, consumer_side);
     if (!wrong.empty()) co_return wrong.front();
-    if (!context.nested) co_return failure{status::bad_config, "names no endpoints"};
+    if (!context.nested) co_return failure{status::bad_config, "needs at least one endpoint"};
     const settings s = read(config);
     phase_cursor cursor{s.store.empty() || !s.is_file ? nullptr : marks_, s.store, s.cursor_id, {}};
     for (const std::string& where : context.nested->all()) cursor.types += (cursor.types.empty() ? "" : ",") + context.nested->type(where);

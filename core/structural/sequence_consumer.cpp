@@ -115,7 +115,7 @@ status sequence_consumer::heard(status answer, bool& goes_on) {
         return status::pending;
     }
     if (const auto saved = cursor_.save(at_ + 1); !saved) {
-        upper_->texts.set(whole_call, "the end of a phase cannot be kept: " + saved.error().text);
+        upper_->texts.set(whole_call, "cannot save the checkpoint before switching to the next endpoint: " + saved.error().text);
         return status::retry;
     }
     errand_ = {};

@@ -183,7 +183,7 @@ TEST_CASE("a mark that cannot be kept holds the sequence where it is") {
     setting s{{{}, {"2"}}};
     s.marks->fails = true;
     CHECK(s.receive() == status::retry);
-    CHECK(s.ask.texts.of(whole_call) == "the end of a phase cannot be kept: the disk is full");
+    CHECK(s.ask.texts.of(whole_call) == "cannot save the checkpoint before switching to the next endpoint: the disk is full");
     s.marks->fails = false;
     CHECK(s.receive() == status::ok);
     CHECK(s.text() == "2");
@@ -230,9 +230,9 @@ TEST_CASE("a mark is of one list of endpoints") {
         const auto found = mine.load(2);
         REQUIRE_FALSE(found.has_value());
         CHECK(found.error().what == status::bad_config);
-        CHECK(found.error().text.find("give it a cursor_id of its own, or remove that mark to begin anew") != std::string::npos);
+        CHECK(found.error().text.find("use a different cursor_id, or delete the checkpoint to start over") != std::string::npos);
     }
     marks->all["sequence:s"] = "x";
-    CHECK(mine.load(2).error().text == "\"sequence:s\" in file:///m is no mark of a sequence: \"x\"");
+    CHECK(mine.load(2).error().text == "\"sequence:s\" in file:///m is not a valid sequence checkpoint: \"x\"");
     CHECK(*phase_cursor{}.load(2) == 0);
 }

@@ -72,7 +72,8 @@ result<static_config> read(std::string_view config) {
     if (const auto* entries = all.if_contains("metadata"); entries && entries->is_object())
         for (const auto& entry : entries->get_object()) {
             if (entry.key().empty() || entry.key().size() > UINT16_MAX || !entry.value().is_string())
-                return failure{status::bad_config, "metadata: \"" + std::string{entry.key()} + "\" is no key with a text"};
+                return failure{status::bad_config,
+                               "metadata: \"" + std::string{entry.key()} + "\" must be a key of 1 to 65535 bytes with a string value"};
             metadata.emplace_back(entry.key(), text_in(entry.value()));
         }
     const auto* raw = all.if_contains("raw");
@@ -86,8 +87,7 @@ result<static_config> read(std::string_view config) {
     static_config out{std::move(*made), is_raw, std::move(metadata)};
     if (const auto* count = all.if_contains("count"); count && count->is_int64())
         out.count = static_cast<std::uint64_t>(count->get_int64());
-    if (!out.metadata.empty() && metadata_of(out).get().is_null())
-        return failure{status::bad_config, "metadata: more than a message can hold"};
+    if (!out.metadata.empty() && metadata_of(out).get().is_null()) return failure{status::bad_config, "metadata: too large for a message"};
     return out;
 }
 
@@ -222,12 +222,12 @@ std::string_view static_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
   "x-mqb-template": true,
-  "description": "an input that gives a text again and again, an output that answers with it; a text by itself is the body",
+  "description": "As an input, produces the same message repeatedly. As an output, responds with it. A plain string is shorthand for `body`.",
   "properties": {
-    "body": {"type": "string", "x-mqb-template": true, "description": "the payload, a template as docs/templates.md describes; on an input there is no message that it could look at"},
-    "raw": {"type": "boolean", "default": false, "description": "an output answers with the body as it is, not with a JSON string of it; says nothing on an input"},
-    "metadata": {"type": "object", "additionalProperties": {"type": "string"}, "default": {}, "description": "of each message or answer; with a content-type that contains json what a raw body takes from a message is escaped"},
-    "count": {"type": "integer", "minimum": 1, "description": "of an input: messages in all; unset: endless, and one batch in a drain"}
+    "body": {"type": "string", "x-mqb-template": true, "description": "The payload, as a template (see docs/templates.md). On an input there is no incoming message for the template to read."},
+    "raw": {"type": "boolean", "default": false, "description": "Makes an output respond with the body as is, instead of encoding it as a JSON string. Ignored on an input."},
+    "metadata": {"type": "object", "additionalProperties": {"type": "string"}, "default": {}, "description": "The metadata of each message or response. If `content-type` contains `json`, values inserted into a raw body are JSON-escaped."},
+    "count": {"type": "integer", "minimum": 1, "description": "The total number of messages that an input produces. If unset, it produces messages indefinitely, or one batch when draining."}
   },
   "required": ["body"],
   "additionalProperties": false

@@ -165,7 +165,7 @@ TEST_CASE("a raw body of JSON escapes what comes from the message") {
     CHECK(answer_of(R"("\"${payload:n}\"")", json) == R"("a\"b")");
     CHECK(answer_of(R"("${payload:n | raw}")", json) == R"(a"b)");
     CHECK(answer_of(R"("${message:payload | base64}")", json) == "eyJuIjoiYVwiYiIsImFtb3VudCI6MTUwfQ==");
-    CHECK(answer_of(R"("<${payload:zz}>")", json) == "<>");
+    CHECK(answer_of(R"("<${payload:zz}>")", json) == "<null>");
     CHECK(answer_of(R"("{\"seen\":\"${message:id}\",\"amount\":${payload:amount},\"name\":\"${payload:n}\"}")", json) ==
           R"({"seen":"00000000-0000-0000-0000-000000000001","amount":150,"name":"a\"b"})");
     CHECK(answer_of(R"("\"${payload:n}\"")", R"(,"metadata":{"content-type":"text/plain"})") == R"("a"b")");
@@ -248,7 +248,7 @@ TEST_CASE("the mistake of a template is one of the configuration, what is no tok
     text.side->send(c);
     CHECK(c.texts.front() == "${payload:x} ${other:x} $x");
     CHECK(why_not(R"({"raw":true})") == "has no body");
-    CHECK(why_not(R"({"body":"x","metadata":{"":"v"}})") == "metadata: \"\" is no key with a text");
+    CHECK(why_not(R"({"body":"x","metadata":{"":"v"}})") == "metadata: \"\" must be a key of 1 to 65535 bytes with a string value");
 }
 
 TEST_CASE("inputs that start in the same millisecond generate different ids") {

@@ -9,15 +9,15 @@ namespace mqb::core {
 std::string_view switch_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "sends each message to one of several endpoints, by what a metadata key says or by the first condition that holds",
+  "description": "Sends each message to one of several endpoints, selected by a metadata value or by the first condition that is true.",
   "properties": {
-    "metadata_key": {"type": "string", "default": "", "description": "whose value is looked up in cases"},
-    "cases": {"type": "object", "additionalProperties": {"x-mqb-endpoint": "publisher"}, "default": {}, "description": "values of the metadata key, and the endpoint for each"},
+    "metadata_key": {"type": "string", "default": "", "description": "The metadata key whose value is looked up in `cases`."},
+    "cases": {"type": "object", "additionalProperties": {"x-mqb-endpoint": "publisher"}, "default": {}, "description": "Maps each value of `metadata_key` to an endpoint."},
     "when": {"type": "array", "items": {"type": "object", "properties": {
-        "if": {"type": "string", "description": "true or false for each message, as docs/expressions.md describes"},
-        "to": {"x-mqb-endpoint": "publisher", "description": "where the message goes if it is the first that holds"}
-      }, "required": ["if", "to"], "additionalProperties": false}, "default": [], "description": "conditions that are tried in their order, each a map with if, an expression, and to, an endpoint"},
-    "default": {"x-mqb-endpoint": "publisher", "description": "where everything else goes; without it a message that nothing matches is refused"}
+        "if": {"type": "string", "description": "A boolean expression that is evaluated for each message (see docs/expressions.md)."},
+        "to": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives the message if this is the first condition that is true."}
+      }, "required": ["if", "to"], "additionalProperties": false}, "default": [], "description": "Conditions that are evaluated in order. Each has an expression in `if` and an endpoint in `to`."},
+    "default": {"x-mqb-endpoint": "publisher", "description": "The endpoint for messages that match no case or condition. If unset, such messages fail permanently."}
   },
   "additionalProperties": false
 })";
@@ -42,7 +42,7 @@ std::vector<failure> switch_factory::mistakes(std::string_view config, side) con
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> switch_factory::make_consumer(instance_context, std::string) {
-    co_return failure{status::unsupported, "\"switch\" cannot stand at an input"};
+    co_return failure{status::unsupported, "\"switch\" cannot be used on an input"};
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> switch_factory::make_publisher(instance_context context, std::string config) {

@@ -27,11 +27,11 @@ failure wrong(std::string text, std::string where = {}) { return {status::bad_co
 
 // Exactly one of two ways to choose.
 std::optional<failure> mistake_in(bool has_key, bool has_cases, bool has_conditions, bool has_default) {
-    const char* ways = "a switch looks up the metadata_key in its cases, or tries the conditions under when";
-    if (has_conditions && (has_key || has_cases)) return wrong(std::string{"not both: "} + ways, "/when");
+    const char* ways = "use either \"metadata_key\" with \"cases\", or \"when\"";
+    if (has_conditions && (has_key || has_cases)) return wrong(std::string{"conflicting routing rules: "} + ways, "/when");
     if (has_conditions) return std::nullopt;
-    if (!has_key && has_cases) return wrong("cases need the metadata_key that they are values of", "/cases");
-    if (!has_key) return wrong(std::string{"says nothing of how to choose: "} + ways);
+    if (!has_key && has_cases) return wrong("requires metadata_key, which names the metadata value to look up", "/cases");
+    if (!has_key) return wrong(std::string{"has no routing rule: "} + ways);
     if (!has_cases && !has_default) return wrong("needs cases or a default", "/metadata_key");
     return std::nullopt;
 }
@@ -85,7 +85,7 @@ std::optional<std::uint32_t> switch_choice::look_up(const message& m, std::strin
     if (v.what == expressions::kind::number) text = {digits, expressions::write_decimal(v.number, digits)};
     const auto found = v.is_null() ? cases_.end() : cases_.find(text);
     if (found != cases_.end()) return found->second;
-    if (!default_) why = "unmatched: the switch has no case for what the metadata \"" + key_ + "\" says, and no default";
+    if (!default_) why = "unmatched: the switch has no case for the value of the metadata key \"" + key_ + "\" and no default";
     return default_;
 }
 
@@ -98,7 +98,7 @@ std::optional<std::uint32_t> switch_choice::try_conditions(const message& m, std
         }
         if (*holds) return when_[i].branch;
     }
-    if (!default_) why = "unmatched: no condition of the switch holds, and it has no default";
+    if (!default_) why = "unmatched: no condition of the switch is true, and it has no default";
     return default_;
 }
 

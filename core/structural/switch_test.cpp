@@ -96,7 +96,7 @@ TEST_CASE("without a default what nothing matches is refused for good, with the 
     s.script(0, {"d"});
     s.run(*s.top, x);
     CHECK(x.results() == "rdr");
-    CHECK(x.texts.of(0) == "unmatched: the switch has no case for what the metadata \"kind\" says, and no default");
+    CHECK(x.texts.of(0) == "unmatched: the switch has no case for the value of the metadata key \"kind\" and no default");
     CHECK(s.log(0) == strings{"b"});
     kinds_send none{"ab", {"z", "z"}};
     s.run(*s.top, none);
@@ -123,7 +123,7 @@ TEST_CASE("conditions are tried in their order; one without an answer refuses th
     unmatched.messages_[0].payload = payload(R"({"n":1})");
     s.run(*s.top, unmatched);
     CHECK(unmatched.results() == "r");
-    CHECK(unmatched.texts.of(0) == "unmatched: no condition of the switch holds, and it has no default");
+    CHECK(unmatched.texts.of(0) == "unmatched: no condition of the switch is true, and it has no default");
 
     setting metadata_alone{R"j({"when":[{"if":"meta.kind == 'y'","to":null}]})j", {"/when/0/to"}};
     kinds_send y{"a", {"y"}};
@@ -227,17 +227,18 @@ TEST_CASE("where the order of what is sent again is kept a branch that has faile
 }
 
 TEST_CASE("there is one way to choose, and all mistakes of a configuration are told with their places") {
-    const std::string ways = "a switch looks up the metadata_key in its cases, or tries the conditions under when";
+    const std::string ways = "use either \"metadata_key\" with \"cases\", or \"when\"";
     CHECK(mistakes_in(R"({"metadata_key":"k","cases":{"a":null},"when":[{"if":"a == 1","to":null}]})") ==
-          strings{"/when: not both: " + ways});
-    CHECK(mistakes_in(R"({"cases":{"a":null},"when":[{"if":"a == 1","to":null}]})") == strings{"/when: not both: " + ways});
-    CHECK(mistakes_in(R"({"metadata_key":"","cases":{},"when":[]})") == strings{": says nothing of how to choose: " + ways});
-    CHECK(mistakes_in(R"({"default":null})") == strings{": says nothing of how to choose: " + ways});
-    CHECK(mistakes_in(R"({"cases":{"a":null}})") == strings{"/cases: cases need the metadata_key that they are values of"});
+          strings{"/when: conflicting routing rules: " + ways});
+    CHECK(mistakes_in(R"({"cases":{"a":null},"when":[{"if":"a == 1","to":null}]})") ==
+          strings{"/when: conflicting routing rules: " + ways});
+    CHECK(mistakes_in(R"({"metadata_key":"","cases":{},"when":[]})") == strings{": has no routing rule: " + ways});
+    CHECK(mistakes_in(R"({"default":null})") == strings{": has no routing rule: " + ways});
+    CHECK(mistakes_in(R"({"cases":{"a":null}})") == strings{"/cases: requires metadata_key, which names the metadata value to look up"});
     CHECK(mistakes_in(R"({"metadata_key":"k"})") == strings{"/metadata_key: needs cases or a default"});
     CHECK(mistakes_in(R"({"metadata_key":"k","default":null})").empty());
     CHECK(mistakes_in(R"({"when":[{"if":"a >","to":null},{"if":"a == 1","to":null},{"if":"b(","to":null}]})") ==
-          strings{"/when/0/if: the expression ends where a value is missing\n  a >\n     ^",
+          strings{"/when/0/if: expected a value, but the expression ends\n  a >\n     ^",
                   "/when/2/if: there is no function \"b\"\n  b(\n  ^"});
     CHECK(switch_factory{}.promise(R"({"default":null})", publisher_side).error().what == status::bad_config);
 }

@@ -123,7 +123,7 @@ boost::asio::awaitable<void> direct_endpoint::run(std::shared_ptr<direct_endpoin
         if (clean) clean = co_await self->close_all();
     } catch (const std::exception& e) { self->fail(std::string{"internal error: "} + e.what()); }
     clean ? self->drop() : self->keep_for_ever();
-    self->fail_all(clean ? "it is closed" : "it was given up: something did not come back from the endpoint");
+    self->fail_all(clean ? "the endpoint is closed" : "the endpoint was abandoned: a call into it did not return");
     self->end(!clean);
 }
 
@@ -226,7 +226,7 @@ void direct_endpoint::look() {
         is_closing_ = true;
         {
             std::lock_guard lock{requests_mutex_};
-            if (why_closed_.empty()) why_closed_ = "it is closed";
+            if (why_closed_.empty()) why_closed_ = "the endpoint is closed";
         }
         take_all();
         links_.end_pauses();
@@ -246,7 +246,7 @@ void direct_endpoint::set_deadline() {
 
 void direct_endpoint::fail(std::string why) {
     log_.write(core::log_level::error, name(), {}, "failed: " + why);
-    fail_all("it has failed: " + why);
+    fail_all("the endpoint has failed: " + why);
     stop_requested_ = true;
     wake();
 }
@@ -259,7 +259,7 @@ void direct_endpoint::on_state(bool connected, std::string_view cause) {
 
 void direct_endpoint::on_warning(std::string_view text) { log_.write(core::log_level::warning, name(), {}, text); }
 
-void direct_endpoint::abandon(const std::string& cause) { fail_all("it was given up: " + cause); }
+void direct_endpoint::abandon(const std::string& cause) { fail_all("the endpoint was abandoned: " + cause); }
 
 void direct_endpoint::tell_blocked(const std::string& cause) {
     if (!cause.empty()) log_.write(core::log_level::warning, name(), "", cause);

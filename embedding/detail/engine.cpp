@@ -81,8 +81,8 @@ result<void> engine::admit(const std::vector<std::shared_ptr<occupant>>& all) {
         const auto at = all_.find(one->name());
         if (at == all_.end() || (at->second->has_ended() && !at->second->is_given_up())) continue;
         return failure{status::rejected, '"' + one->name() + "\" " +
-                                             (at->second->has_ended() ? "was given up, and something of it is still inside a plugin"
-                                                                      : "runs here already: take another name, or stop it first")};
+                                             (at->second->has_ended() ? "was abandoned, and one of its calls into a plugin has not returned"
+                                                                      : "is already running: use another name, or stop it first")};
     }
     for (const auto& one : all) all_.insert_or_assign(one->name(), one);
     return {};

@@ -94,12 +94,12 @@ core::result<void> engine::add(core::factory_registry<Factory> config::known_typ
                                std::shared_ptr<Factory> factory) {
     const std::string what = "the " + std::string{loading::to_text(kind)} + " \"" + name + "\"";
     const auto refusal = [](std::string text) { return core::failure{core::status::rejected, std::move(text)}; };
-    if (name.empty() || name == "middlewares" || name == "custom") return refusal(what + ": is no name that a route can use");
+    if (name.empty() || name == "middlewares" || name == "custom") return refusal(what + ": the name is empty or reserved");
     if (!factory) return refusal(what + ": has no factory");
     std::lock_guard lock{types_mutex_};
     if (const auto files = catalogue_.files_that_offer(kind, name); !files.empty())
-        return refusal(what + " is offered by the plugin " + files.front().string() + " already: take another name");
-    if (!(own_types_.*to).add(name, std::move(factory))) return refusal(what + " is here already: take another name");
+        return refusal(what + " is already provided by the plugin " + files.front().string() + ": use another name");
+    if (!(own_types_.*to).add(name, std::move(factory))) return refusal(what + " is already registered: use another name");
     return {};
 }
 

@@ -26,7 +26,7 @@ config::environment variables() {
 void refuse_settings(const config::settings& set, const std::string& file_name, config::findings& to) {
     to.in_file(file_name);
     const auto refuse = [&](bool is_set, const char* key) {
-        if (is_set) to.error({}, key, "belongs to the bridge here: set it in its options");
+        if (is_set) to.error({}, key, "is not allowed in an embedded route file: set it in bridge_options");
     };
     refuse(!set.plugins.empty(), "plugins");
     refuse(!set.state_dir.empty(), "state_dir");

@@ -64,7 +64,7 @@ private:
         } catch (const std::exception& e) { thrown = e.what(); } catch (...) {
             thrown = "threw something that is not a std::exception";
         }
-        if (what && thrown.empty()) thrown = "failed without a text";
+        if (what && thrown.empty()) thrown = "failed without an error message";
         box_.put(mail_);
     }
 

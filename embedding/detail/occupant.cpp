@@ -61,7 +61,7 @@ void occupant::give_up() {
         cause = blocked_.empty() ? "did not stop in time" : blocked_;
     }
     abandon(cause);
-    if (const auto in = engine_.lock()) in->log().write(core::log_level::error, name_, "", "given up: " + cause);
+    if (const auto in = engine_.lock()) in->log().write(core::log_level::error, name_, "", "abandoned: " + cause);
     end(true);
 }
 

@@ -17,12 +17,12 @@ constexpr std::chrono::nanoseconds longest_pause = std::chrono::seconds{5};
 core::result<void> held_batch::mark(std::size_t from, std::size_t count) {
     std::lock_guard lock{mutex_};
     const auto refusal = [](std::string text) { return core::failure{status::rejected, std::move(text)}; };
-    if (is_returned_) return refusal("it is closed, and has given back what was not committed");
+    if (is_returned_) return refusal("the consumer is closed and has requeued its uncommitted messages");
     if (from + count > is_committed_.size())
-        return refusal(std::to_string(from + count) + " messages are to be committed, and the batch has " +
+        return refusal("cannot commit " + std::to_string(from + count) + " messages: the batch has " +
                        std::to_string(is_committed_.size()));
     for (std::size_t i = from; i < from + count; ++i)
-        if (is_committed_[i]) return refusal("message " + std::to_string(i) + " was committed before");
+        if (is_committed_[i]) return refusal("message " + std::to_string(i) + " was already committed");
     for (std::size_t i = from; i < from + count; ++i) is_committed_[i] = true;
     return {};
 }
@@ -92,7 +92,7 @@ void open_consumer::go_on() {
     std::erase_if(receives_, [this](const std::shared_ptr<receive_request>& each) {
         const bool is_served = receive_.pending && each == receives_.front();
         if (is_served || !(each->is_done() || each->is_cancelled || is_closing_)) return false;
-        done_with(each, [&] { each->why = is_closing_ ? "it is closed" : ""; });
+        done_with(each, [&] { each->why = is_closing_ ? "the endpoint is closed" : ""; });
         return true;
     });
     if (receive_.pending && !receive_.is_cancelled && (receives_.front()->is_cancelled || receives_.front()->is_done() || is_closing_)) {
@@ -194,7 +194,7 @@ void open_consumer::settle(const std::shared_ptr<settle_request>& what) {
         if (rest.empty() || held.is_freed_) return;
         asked = std::make_shared<settle_request>(what->held_, std::move(rest));
     }
-    if (held.is_freed_) return done_with(asked, [&] { asked->why = "it is closed, and has given back what was not committed"; });
+    if (held.is_freed_) return done_with(asked, [&] { asked->why = "the consumer is closed and has requeued its uncommitted messages"; });
     settle_request& r = *asked;
     const bool takes_replies = (chain_->leaf.dispositions & core::bit(core::disposition::reply)) != 0;
     const bool rejects = (chain_->leaf.dispositions & core::bit(core::disposition::reject)) != 0;
@@ -228,7 +228,7 @@ void open_consumer::settled(settle_request& r, status) {
         std::ranges::all_of(r.outcomes_, [](const core::outcome& o) { return o.settled() == core::settle_result::ok; });
     free_if_done(held);
     if (is_accepted) return accepted_.push_back(what);
-    done_with(what, [&] { what->why = "the source does not know some of these messages any more: they come again"; });
+    done_with(what, [&] { what->why = "the source no longer tracks some of these messages; they will be redelivered"; });
 }
 
 void open_consumer::free_if_done(held_batch& held) {

@@ -129,7 +129,7 @@ boost::asio::awaitable<void> open_publisher::finish_up() {
     if (f->came == status::ok || f->came == status::unsupported || f->came == status::end) co_return;
     const auto text = f->texts.best(core::whole_call);
     log_.write(core::log_level::warning, name(), "output",
-               "could not finish what it holds: " + std::string{text.empty() ? to_text(f->came) : text});
+               "could not flush buffered messages: " + std::string{text.empty() ? to_text(f->came) : text});
 }
 
 void open_publisher::stop_link() {

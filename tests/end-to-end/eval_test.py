@@ -62,11 +62,11 @@ class Eval(bridge.Case):
     def test_exit_codes_and_carets(self):
         for arguments, code, said in (
                 (["1 + lenn(a)", "{}"], 2, 'there is no function "lenn" (did you mean "len"?)\n  1 + lenn(a)\n      ^^^^\n'),
-                (["--filter", "a = 1", "{}"], 2, '"=" sets a value, which a filter does not do (did you mean "=="?)\n  a = 1\n    ^\n'),
+                (["--filter", "a = 1", "{}"], 2, '"=" is an assignment, which a filter does not allow (did you mean "=="?)\n  a = 1\n    ^\n'),
                 (["2 * (a + 1)", "{}"], 1, '"a" is missing or null\n  2 * (a + 1)\n       ^\n'),
-                (["a", "{"], 1, "the payload is not structured JSON: it ends too early\n  a\n  ^\n"),
+                (["a", "{"], 1, "the payload is not structured JSON: unexpected end of input\n  a\n  ^\n"),
                 (["a"], 1, "the message has no payload\n  a\n  ^\n"),
-                (["--filter", "a", '{"a": 1}'], 1, "the result is neither true nor false, but of the type number\n  a\n  ^\n"),
+                (["--filter", "a", '{"a": 1}'], 1, "the result must be a boolean, but is of type number\n  a\n  ^\n"),
                 (["a", "@nowhere.json"], 2, "nowhere.json: cannot be read\n"),
                 (["a", "@."], 2, ".: cannot be read\n"),
                 (["a", "--metadata", "k"], 2, 'mqbridge eval: --metadata takes KEY=VALUE, not "k"\n'),
@@ -86,7 +86,7 @@ class Eval(bridge.Case):
         for payload in ("[" * 100_000 + "]" * 100_000, '{"a":' * 100_000 + "1" + "}" * 100_000):
             done = self.evaluated("$root", "-", stdin=payload)
             self.assertEqual(done.returncode, 1)
-            self.assertIn("nesting", done.stderr)
+            self.assertIn("nested deeper than 128 levels", done.stderr)
 
     def test_decimals_agree_with_those_of_python(self):
         dice = random.Random(20261130)

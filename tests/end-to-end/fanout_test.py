@@ -167,7 +167,7 @@ class Fanout(dead_letters.Letters):
                                   "t: {input: {fanout: [null]}, output: {fanout: [{file: {path: o}}, {file: {path: o}}, {fle: {}}]}}\n")
         done = self.bridge("check", "routes.yaml")
         lines = done.stderr.splitlines()
-        self.assertEqual(lines[0], "routes.yaml:1:34: r.output.fanout: names no endpoints: every message would count as delivered and be gone")
+        self.assertEqual(lines[0], "routes.yaml:1:34: r.output.fanout: needs at least one endpoint; with an empty list every message would be acknowledged and lost")
         self.assertEqual(lines[1], "routes.yaml:2:34: s.output.fanout: null where list is wanted")
         self.assertEqual(lines[2], 'routes.yaml:3:13: t.input.fanout: "fanout" cannot stand at an input: it is for outputs')
         self.assertEqual(lines[3], 'routes.yaml:3:81: t.output.fanout[1].file.path: "o" is written by t.output.fanout[0].file.path too (routes.yaml:3:62)')

@@ -82,7 +82,7 @@ class Handler(bridge.Case):
     def test_answers_of_one_send_are_bounded(self):
         _, ledger = self.run_route(["publish a", "crowd 200", "crowd 2"], "max_in_flight_bytes: 100 KiB")
         self.assertEqual(self.lines(), ["a", "x" * 1024, "x" * 1024])
-        self.assertEqual(self.dead_letters(), [("handler: its answers hold more than 102400 bytes", 1)])
+        self.assertEqual(self.dead_letters(), [("handler: the output for this batch exceeds 102400 bytes (max_in_flight_bytes)", 1)])
 
     def test_a_replay_goes_through_the_handler(self):
         self.run_route(["refuse"])

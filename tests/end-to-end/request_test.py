@@ -58,14 +58,14 @@ answer:
 
     def test_what_is_sent_again_is_told_with_its_own_reason(self):
         self.ask([{"answer": "refused", "text": "never"}, {"answer": "again", "text": "busy"}, {"response": "b"}], [b"1", b"2"], ", on_error: fail")
-        self.assertRegex(self.said, r"a message will be \w+ again: .*busy")
+        self.assertRegex(self.said, r"a message will be (retried|redelivered): .*busy")
 
     def test_a_question_that_fails_goes_on_itself_with_the_reason_in_its_place(self):
         answers = [{"response": "one"}, {"answer": "refused", "text": "no"}, {"answer": "again", "text": "busy"}, {"response": "four"},
                    {"answer": "uncertain"}]
         self.assertEqual(self.ask(answers, [b"q%d" % i for i in range(5)]), {"delivered": 5})
         self.assertEqual([(row["payload"], row["metadata"].get("mqb.request.error")) for row in self.rows()],
-                         [("one", None), ("q1", "no"), ("q2", "busy"), ("four", None), ("q4", "output.request.to: may have it or not")])
+                         [("one", None), ("q1", "no"), ("q2", "busy"), ("four", None), ("q4", "output.request.to: may or may not have received the message")])
         self.assertEqual(self.sent("asked"), [f"q{i}" for i in range(5)])
 
     def test_with_on_error_fail_a_question_goes_the_way_of_failures(self):
@@ -79,8 +79,8 @@ answer:
     def test_what_takes_a_question_without_an_answer_is_told_once_and_nothing_goes_on(self):
         self.assertEqual(self.ask([{"response": "one"}], [b"q0", b"q1", b"q2"]), {"delivered": 3})
         self.assertEqual([row["payload"] for row in self.rows()], ["one"])
-        self.assertEqual(self.said.count("took a message and did not answer: nothing goes on for it"), 1, self.said)
-        self.assertIn("2 messages were taken without an answer", self.said)
+        self.assertEqual(self.said.count("accepted a message without responding, so nothing is forwarded for it"), 1, self.said)
+        self.assertIn("2 messages were accepted without a response", self.said)
 
     def test_what_forward_to_fails_at_is_asked_again(self):
         self.write("next.json", json.dumps([{"answer": "again", "text": "full"}]))
@@ -145,7 +145,7 @@ r: {input: {file: {path: a, mode: group_subscribe, group_id: g}}, output: {reque
                 ("{request: {to: {static: x}, forward_to: null, on_error: no}}",
                  '1:89: r.output.request.on_error: "no" is not known here; known are forward or fail'),
                 ("{request: {to: {memory: {topic: t}}, forward_to: {file: {path: o}}}}",
-                 '1:44: r.output.request.to: "memory" answers nothing here, so that nothing would ever go to forward_to: name an endpoint that does, or say '
+                 '1:44: r.output.request.to: "memory" returns no responses as configured, so forward_to would receive nothing: use an endpoint that responds, or set '
                  '"forward_to: null"'),
                 ("{reader: null}", '1:34: r.output.reader: "null" cannot stand at an input: it is for outputs'),
                 ("{reader: {fanout: []}}", '1:43: r.output.reader.fanout: "fanout" cannot stand at an input: it is for outputs')):
@@ -199,7 +199,7 @@ responder:
             self.assertEqual(row["metadata"].get("mqb.request.error"), "no answer within request_timeout_ms (2500)" if n in late else None)
         self.assertEqual(self.said.count("an answer came when its request had been given up on, and is dropped"), 1, self.said)
         self.assertIn('topic "questions": 10 answers came too late', self.said)
-        self.assertEqual(self.said.count("took a message and did not answer"), 1, self.said)
+        self.assertEqual(self.said.count("accepted a message without responding"), 1, self.said)
 
     def test_a_response_that_nobody_gets_is_told_when_the_file_is_loaded(self):
         ledger = self.run_routes("r:\n  exit_on_empty: true\n  input: {file: {path: in.jsonl, format: raw}}\n  output: {response: {}}\n", **{"in": [b"a", b"b"]})["r"]

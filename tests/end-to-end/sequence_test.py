@@ -70,14 +70,14 @@ class Sequence(bridge.Case):
         marks.write_text('{"sequence:s":"1 file,file"}')
         self.files(a=["a"], b=["b"], c=["c"])
         running, ledger = self.run_route("abc", MARKED % marks, code=1)
-        self.assertIn('is of a sequence of file,file, and this one is of file,file,file: give it a cursor_id of its own', running.text)
+        self.assertIn('was saved by a sequence of file,file, but this sequence reads file,file,file: use a different cursor_id', running.text)
         self.assertEqual(ledger["received"], 0)
 
     def test_a_mark_that_cannot_be_kept_is_told_and_nothing_is_lost(self):
         self.files(a=["a"], b=["b"])
         self.write("routes.yaml", ROUTE % ("", ", ".join(FILE % f"{n}.txt" for n in "ab"), MARKED % (self.folder / "later" / "marks.json")))
         running = self.start("run", "routes.yaml")
-        running.wait_for("the end of a phase cannot be kept: .*marks.json.new: cannot be made: No such file or directory")
+        running.wait_for("cannot save the checkpoint before switching to the next endpoint: .*marks.json.new: cannot be made: No such file or directory")
         self.assertEqual(self.out(), ["a"])
         (self.folder / "later").mkdir()
         self.assertEqual(running.end(), 0, running.text)
@@ -100,9 +100,9 @@ r:
         self.assertEqual(self.out(), ["a0", "a1", "l0", "l1"])
 
     def test_wrong_ones_are_told_with_their_place(self):
-        for text, said in [("input: {sequence: {endpoints: []}}", "r.input.sequence.endpoints: names no endpoints"),
+        for text, said in [("input: {sequence: {endpoints: []}}", "r.input.sequence.endpoints: needs at least one endpoint"),
                            ("input: {sequence: {}}", "r.input.sequence.endpoints: missing"),
-                           ("input: {sequence: {endpoints: [{file: {path: a}}], checkpoint_store: file:///m}}", "r.input.sequence.checkpoint_store: needs cursor_id beside it"),
+                           ("input: {sequence: {endpoints: [{file: {path: a}}], checkpoint_store: file:///m}}", "r.input.sequence.checkpoint_store: requires cursor_id"),
                            ("input: {sequence: {endpoints: [{file: {path: a}}], cursor_id: x, checkpoint_store: 'file:m'}}",
                             'r.input.sequence.checkpoint_store: "file:m" names no file: it has to be file:///PATH'),
                            ("input: null\n  output: {sequence: {endpoints: [{file: {path: a}}]}}", 'r.output.sequence: "sequence" cannot stand at an output: it is for inputs'),

@@ -70,7 +70,7 @@ class StreamBuffer(bridge.Case):
         self.write("routes.yaml", "r:\n  input: {stream_buffer: {topic: s}}\n  output: {file: {path: out.txt}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertIn("routes.yaml:2:11: r.input.stream_buffer: correlation_id: required at an input", done.stderr)
+        self.assertIn("routes.yaml:2:11: r.input.stream_buffer: correlation_id: is required on an input", done.stderr)
         self.write("routes.yaml", "r:\n  input: {file: {path: in.jsonl}}\n  output: {stream_buffer: {topic: s, correlation_id: a}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual((done.returncode, done.stderr), (0, ""))

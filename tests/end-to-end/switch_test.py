@@ -65,8 +65,8 @@ class Switch(dead_letters.Letters):
         letters = self.dlq("list")
         self.assertEqual(self.payloads(), [b'{"n":1}', b"text"])
         self.assertEqual([letter["error"] for letter in letters],
-                         ["unmatched: no condition of the switch holds, and it has no default",
-                          "switch: when[0]: the payload is not structured JSON: it is no JSON"])
+                         ["unmatched: no condition of the switch is true, and it has no default",
+                          "switch: when[0]: the payload is not structured JSON: syntax error"])
         self.assertEqual([(letter["class"], letter["endpoint"]) for letter in letters], [("refused", "output")] * 2)
 
     def test_a_dlq_around_it_takes_what_matches_nothing_and_may_be_a_switch_itself(self):
@@ -121,8 +121,8 @@ any: {input: {file: {path: a, mode: group_subscribe, group_id: h}}, output: {swi
         self.write("routes.yaml", "r: {input: {static: x}, output: {switch: {when: [{if: '${file:hidden.txt}', to: null}, {if: 'b >', to: null}]}}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.stderr.splitlines(), [
-            "routes.yaml:1:51: r.output.switch.when[0].if: the expression ends where a value is missing",
-            "routes.yaml:1:89: r.output.switch.when[1].if: the expression ends where a value is missing", "  b >", "     ^"])
+            "routes.yaml:1:51: r.output.switch.when[0].if: expected a value, but the expression ends",
+            "routes.yaml:1:89: r.output.switch.when[1].if: expected a value, but the expression ends", "  b >", "     ^"])
 
     def test_a_destination_that_can_never_be_opened_fails_the_route_and_is_named(self):
         counts = self.run_through([b"{}"], "    switch: {when: [{if: 'true', to: {file: {path: nowhere/out}}}]}\n", code=1)

@@ -27,7 +27,7 @@ tests:
           - payload: '{"a":{"b":7}}'
           - payload: '{"a":{"b":7}}'
           - payload: '{"a":{"b":7, "c":2}}'
-      dead_letters: [error: 'lookup: the payload is no JSON object all the way to "a.b"', payload: text]
+      dead_letters: [error: 'lookup: the payload or a parent of "a.b" is not a JSON object', payload: text]
   - name: a failure is that of one message
     route: at_input
     input: &three [payload: {id: 1}, payload: {id: 2}, payload: {id: 3}]

@@ -51,7 +51,7 @@ class Lasting:
         self.append("a", "old"), self.append("b", "new")
         both = {"endpoints": [file("old"), file("new")], "cursor_id": "c", "checkpoint_store": self.store}
         self.assertEqual([self.received({"sequence": both}) for _ in range(2)], [["a", "b"], ["b"]])
-        self.assertIn("give it a cursor_id of its own", self.drain({"sequence": both | {"endpoints": [file("old")]}}, None, code=1).text)
+        self.assertIn("use a different cursor_id", self.drain({"sequence": both | {"endpoints": [file("old")]}}, None, code=1).text)
 
 
 class Shared(Lasting):

@@ -75,7 +75,7 @@ class Shapes(shape_broker.Case, routes.Case):
         for name, window, more in (("a", 50, {}), ("b", 1000, {"max_in_flight_bytes": 5000})):
             running = self.drain(through(self.source(name, "gated", max_unsettled_messages=window), *alone), file(name), **more)
             self.assertEqual(sorted(json.loads(line)[0] for line in self.lines(name)), WANTED)
-            self.assertIn("groups time out while nothing more can be read", running.text)
+            self.assertIn("groups are timing out while no more messages can be read", running.text)
 
     def test_a_stop_gives_open_groups_back_or_sends_what_is_acknowledged(self):
         for ack, code, sent, left in (("on_join", 1, 1, 1), ("on_receive", 0, 2, 0)):

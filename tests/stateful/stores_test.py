@@ -121,14 +121,14 @@ class Bounds(routes.Case):
                 (once("keys?durabel=true"), 'store.durabel: unknown key (did you mean "durable"?)'),
                 (once("sled://"), "store.path: missing"), (once(None), "deduplication.store: missing"), (once([]), "a store is a URL"),
                 (once("sqlite:/keys"), "a store is a URL"),
-                (once("keys", sled_path="k"), 'sled_path: the same as "store"'), (once("keys", key="x"), "key: reads nothing of the message"),
-                (counted("keys", fields={"n": "ema(v, 2)"}), "fields.n: is written ema(path, alpha or half-life)"),
-                (counted("keys", fields={"n": "avg(v)"}), "fields.n: no such function; known are count, sum(path)"),
+                (once("keys", sled_path="k"), 'sled_path: the same as "store"'), (once("keys", key="x"), "key: does not depend on the message"),
+                (counted("keys", fields={"n": "ema(v, 2)"}), "fields.n: expected ema(path, alpha or half-life)"),
+                (counted("keys", fields={"n": "avg(v)"}), "fields.n: unknown function; available functions: count, sum(path)"),
                 (counted("keys", expression="1"), 'needs either "expression" or "fields"'),
                 ({"lookup": ask | {"from": file("f")}}, "lookup.from: never answers"),
                 ({"lookup": ask | {"entries": [ask | {"into": "a.b"}]}}, 'entries[0].into: would overwrite "a"'),
-                ({"lookup": ask | {"cache_ttl_ms": 5}}, 'cache_ttl_ms: needs "payload"'),
-                ({"weak_join": {"group_by": "g", "expected_count": 2, "timeout_ms": 1, "required": ["a"]}}, "required: needs branch_by")):
+                ({"lookup": ask | {"cache_ttl_ms": 5}}, 'cache_ttl_ms: requires "payload"'),
+                ({"weak_join": {"group_by": "g", "expected_count": 2, "timeout_ms": 1, "required": ["a"]}}, "required: requires branch_by")):
             with self.subTest(text):
                 done = self.check(through(file("in"), middleware), None)
                 self.assertEqual((done.returncode, len(done.stderr.splitlines())), (2, 1), done.stderr)
