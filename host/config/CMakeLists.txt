@@ -17,6 +17,7 @@ add_library(mqb_config STATIC
     overrides.cpp
     plan.cpp
     references.cpp
+    removed_fields.cpp
     route_file.cpp
     route_options.cpp
     route_set.cpp
@@ -26,7 +27,9 @@ add_library(mqb_config STATIC
     secret_file.cpp
     settings.cpp
     store_shape.cpp
+    syntax_hints.cpp
     test_schema.cpp
+    text_decoding.cpp
     tree_builder.cpp
     uri_text.cpp
     validation.cpp

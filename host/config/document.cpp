@@ -1,6 +1,8 @@
 #include "host/config/document.hpp"
 
 #include "host/config/json_reader.hpp"
+#include "host/config/syntax_hints.hpp"
+#include "host/config/text_decoding.hpp"
 #include "host/config/yaml_reader.hpp"
 
 #include <algorithm>
@@ -11,8 +13,6 @@
 #include <fstream>
 #include <string_view>
 
-#include <simdjson.h>
-
 namespace mqb::config {
 
 namespace {
@@ -21,15 +21,7 @@ constexpr std::size_t largest_file = 16u << 20;
 
 void tell_repeated(const tree_builder& tree, findings& to) {
     for (const repeated_key& key : tree.repeated())
-        to.error(key.at, "", "the key \"" + key.key + "\" is here twice; the first is in line " + std::to_string(key.before.line));
-}
-
-// Where the byte stands.
-position place_of(std::string_view text, std::size_t byte) {
-    const std::string_view before = text.substr(0, byte);
-    const auto line = static_cast<std::uint32_t>(std::count(before.begin(), before.end(), '\n') + 1);
-    const std::size_t newline = before.rfind('\n');
-    return {line, static_cast<std::uint32_t>(byte - (newline == std::string_view::npos ? 0 : newline + 1) + 1)};
+        to.error(key.at, "", "duplicate key \"" + key.key + "\"; the first is in line " + std::to_string(key.before.line));
 }
 
 bool is_no_text(char c) noexcept {
@@ -37,29 +29,16 @@ bool is_no_text(char c) noexcept {
     return (byte < 0x20 && c != '\n' && c != '\r' && c != '\t') || byte == 0x7f;
 }
 
-// The start of the first sequence that is not UTF-8.
-std::size_t first_bad_byte(std::string_view text) {
-    std::size_t good = 0;  // text up to here is good
-    while (good < text.size()) {
-        std::size_t length = 1;
-        while (length <= 4 && good + length <= text.size() && !simdjson::validate_utf8(text.data() + good, length)) ++length;
-        if (length > 4 || good + length > text.size()) return good;
-        good += length;
-    }
-    return good;
-}
-
 // What the parsers would guess about, or stumble over in words of their own.
 void refuse_what_is_no_text(std::string_view text) {
-    if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) throw unreadable({1, 1}, "is UTF-16: write UTF-8");
     const auto control = std::find_if(text.begin(), text.end(), is_no_text);
     if (control != text.end()) {
         char code[8];
         std::snprintf(code, sizeof code, "0x%02x", static_cast<unsigned>(static_cast<unsigned char>(*control)));
-        throw unreadable(place_of(text, static_cast<std::size_t>(control - text.begin())),
-                         std::string{"is not text: there is a byte "} + code);
+        throw unreadable(position_of(text, static_cast<std::size_t>(control - text.begin())),
+                         std::string{"is not a text file: it contains the control byte "} + code);
     }
-    if (!simdjson::validate_utf8(text.data(), text.size())) throw unreadable(place_of(text, first_bad_byte(text)), "is not UTF-8");
+    if (const std::size_t at = find_invalid_utf8(text); at != text.npos) throw unreadable(position_of(text, at), "is not UTF-8");
 }
 
 }  // namespace
@@ -67,17 +46,18 @@ void refuse_what_is_no_text(std::string_view text) {
 node_ptr read_document(std::string_view file_name, const std::string& whole, findings& to) {
     const std::uint32_t source = to.in_file(file_name);
     if (file_name.ends_with(".toml")) {
-        to.error({}, "", "TOML is not read: write YAML or JSON");
+        to.error({}, "", "TOML is not supported; use YAML or JSON");
         return nullptr;
     }
-    const std::string text = whole.starts_with("\xef\xbb\xbf") ? whole.substr(3) : whole;  // a byte order mark
+    const std::string text = normalize_lines(whole);
     tree_builder tree{source};
     try {
         refuse_what_is_no_text(text);
         if (file_name.ends_with(".json")) {
+            if (const auto extension = find_json_extension(text)) throw unreadable{*extension};
             read_json(text, tree);
         } else {
-            read_yaml(text, tree);
+            read_yaml(text, tree, to);
         }
     } catch (const unreadable& e) {
         tell_repeated(tree, to);
@@ -90,7 +70,7 @@ node_ptr read_document(std::string_view file_name, const std::string& whole, fin
 
 node_ptr read_document_file(const std::string& path, findings& to) {
     to.in_file(path);
-    const std::string too_large = "larger than " + std::to_string(largest_file >> 20) + " MiB";
+    const std::string too_large = "is larger than " + std::to_string(largest_file >> 20) + " MiB";
     std::error_code failed;
     if (std::filesystem::is_directory(path, failed)) {
         to.error({}, "", "cannot be read: is a directory");
@@ -117,7 +97,8 @@ node_ptr read_document_file(const std::string& path, findings& to) {
         to.error({}, "", too_large);
         return nullptr;
     }
-    return read_document(path, text, to);
+    const auto decoded = decode_text(std::move(text), to);
+    return decoded ? read_document(path, *decoded, to) : nullptr;
 }
 
 }  // namespace mqb::config

@@ -89,17 +89,17 @@ TEST_CASE("aliases of scalars, also as keys") {
 }
 
 TEST_CASE("what cannot be read is told with its place") {
-    CHECK(first_error("a: 1\nb: 2\na: 3\n") == "a.yaml:3:1: the key \"a\" is here twice; the first is in line 1");
-    CHECK(first_error("{\"a\": 1,\n \"a\": 2}", "a.json") == "a.json:2:2: the key \"a\" is here twice; the first is in line 1");
+    CHECK(first_error("a: 1\nb: 2\na: 3\n") == "a.yaml:3:1: duplicate key \"a\"; the first is in line 1");
+    CHECK(first_error("{\"a\": 1,\n \"a\": 2}", "a.json") == "a.json:2:2: duplicate key \"a\"; the first is in line 1");
     CHECK(first_error("a: *nobody\n").starts_with("a.yaml:1:4: "));
-    CHECK(first_error("a: &a\n  b: *a\n") == "a.yaml:2:6: the alias stands inside its own anchor");
+    CHECK(first_error("a: &a\n  b: *a\n") == "a.yaml:2:6: the alias refers to an anchor that contains it");
     CHECK(first_error("a: {<<: 5}\n") == "a.yaml:1:5: << takes a map or a list of maps");
-    CHECK(first_error("a: 1\n---\nb: 2\n").find("more than one document") != std::string::npos);
-    CHECK(first_error("a: !env X\n") == "a.yaml:1:4: tags are not supported");
+    CHECK(first_error("a: 1\n---\nb: 2\n").find("more than one document; remove the \"---\" or use separate files") != std::string::npos);
+    CHECK(first_error("a: !env X\n") == "a.yaml:1:4: tags are not supported; a value that starts with ! needs quotes");
     CHECK(first_error("r:\n  input: { file: { path: x }\n  output: null\n").starts_with("a.yaml:3:"));
-    CHECK(first_error("{[1]: 2}") == "a.yaml:1:2: a key has to be a text; or this is never closed");
-    CHECK(first_error("{a: {b: 1}") == "a.yaml:1:1: a key has to be a text; or this is never closed");
-    CHECK(first_error("x", "a.toml") == "a.toml: TOML is not read: write YAML or JSON");
+    CHECK(first_error("{[1]: 2}") == "a.yaml:1:2: a key must be a string, or a closing bracket is missing");
+    CHECK(first_error("{a: {b: 1}") == "a.yaml:1:1: a key must be a string, or a closing bracket is missing");
+    CHECK(first_error("x", "a.toml") == "a.toml: TOML is not supported; use YAML or JSON");
 }
 
 TEST_CASE("JSON is JSON to the letter") {
@@ -121,7 +121,7 @@ TEST_CASE("C090: ten levels of aliases or of merges that multiply cost nothing")
     for (int i = 0; i < 300; ++i) merged += "{<<: *m0, own: 1}, ";
     CHECK(first_error(merged + "]").find("aliases counted as copies") != std::string::npos);
     CHECK(first_error("a: {<<: *nobody}\n").starts_with("a.yaml:1:9: "));
-    CHECK(first_error("a: &a {b: {<<: *a}}\n") == "a.yaml:1:16: the alias stands inside its own anchor");
+    CHECK(first_error("a: &a {b: {<<: *a}}\n") == "a.yaml:1:16: the alias refers to an anchor that contains it");
 }
 
 TEST_CASE("many values are refused as they come, many keys in one map are no trouble") {
@@ -155,11 +155,11 @@ TEST_CASE("what is never closed is refused before all of it is in memory") {
         CAPTURE(part);
         std::string text;
         while (text.size() < (8u << 20)) text += part;
-        CHECK(first_error(text) == "a.yaml:1:1: goes on for more than 512 KiB without an end: something is never closed");
+        CHECK(first_error(text) == "a.yaml:1:1: the value is longer than 512 KiB; a closing quote or bracket is probably missing");
     }
     std::string quoted = "a: 1\nb: \"";
     quoted.append(1u << 20, 'x');
-    CHECK(first_error(quoted) == "a.yaml:2:1: goes on for more than 512 KiB without an end: something is never closed");
+    CHECK(first_error(quoted) == "a.yaml:2:1: the value is longer than 512 KiB; a closing quote or bracket is probably missing");
     std::string flow = "{";
     for (int i = 0; i < 10'000; ++i) flow += "\"key" + std::to_string(i) + "\": {\"a\": [1, 2]},\n";
     CHECK(json(flow + "}").size() > 100'000);

@@ -30,9 +30,10 @@ TEST_CASE("other lines are told, without their values") {
     read_dotenv("A=1\nwhat\n1X=2\nB='x\nC=\"x\" y\n", "dir/.env", into, to);
     lines found;
     for (const finding& f : to.sorted()) found.push_back(f.line());
-    CHECK(found == lines{"dir/.env:2:1: is no line like NAME=VALUE", "dir/.env:3:1: is no line like NAME=VALUE",
-                         "dir/.env:4:1: B: its quotes are not closed, or something stands behind them",
-                         "dir/.env:5:1: C: its quotes are not closed, or something stands behind them"});
+    CHECK(found == lines{"dir/.env:2:1: expected NAME=VALUE, with a name of letters, digits and _ that does not start with a digit",
+                         "dir/.env:3:1: expected NAME=VALUE, with a name of letters, digits and _ that does not start with a digit",
+                         "dir/.env:4:1: B: the closing quote is missing on this line, or text follows it",
+                         "dir/.env:5:1: C: the closing quote is missing on this line, or text follows it"});
     CHECK(into == environment{{"A", "1"}});
 }
 

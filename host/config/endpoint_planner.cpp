@@ -5,6 +5,7 @@
 #include "core/route/route_chain.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/option_warnings.hpp"
+#include "host/config/removed_fields.hpp"
 #include "host/config/store_shape.hpp"
 
 #include <algorithm>
@@ -78,6 +79,10 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     answered input = plan(route.input, core::consumer_side, {}, 0);
     answered output = plan(route.output, core::publisher_side, {}, 0);
     if (route.options.handler) plan_handler(*route.options.handler, output);
+    out_.lacks_output = output.is_omitted && !route.options.handler;
+    if (route.options.handler) input.steps.push_back({"handler", {}, nullptr, {}});
+    input.steps.insert(input.steps.end(), output.steps.begin(), output.steps.end());
+    if (!wanted_) warn_of_removed_fields(input.steps, to_);
     out_.input = std::move(input.definition);
     out_.output = std::move(output.definition);
     out_.has_one_stack = output.middlewares_write_alone || output.one_for_all_workers;
@@ -125,7 +130,7 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
     if (depth > deepest_endpoints || ++count_ > most_endpoints) {
         out_.is_complete = false;
         if (depth > deepest_endpoints)
-            to_.error(shape.what.at, shape.path, "endpoints in each other more than " + std::to_string(deepest_endpoints) + " deep");
+            to_.error(shape.what.at, shape.path, "endpoints are nested more than " + std::to_string(deepest_endpoints) + " levels deep");
         else if (count_ == most_endpoints + 1)
             to_.error(shape.what.at, shape.path,
                       "more than " + std::to_string(most_endpoints) + " endpoints in one route, references counted as copies");
@@ -135,6 +140,8 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
     if (shape.is_empty && shape.has_to_be_said && which == core::publisher_side) refuse_empty(shape);
     const typed_config& what = shape.what;
     out.definition.type = what.type;
+    out.is_omitted = shape.is_omitted;
+    out.steps.assign(shape.middlewares.rbegin(), shape.middlewares.rend());
     const auto factory =
         find(types_.endpoints, what, types_.broken_endpoints, types_.missing_endpoints, "endpoint", &type_names::endpoints);
     if (factory) {
@@ -144,6 +151,7 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
         if (!wanted_) tell_all(what, factory->mistakes(out.definition.config, which), may_ask(before));
         inside nested = plan_nested(checks_.take_nested(), which, open, depth);
         if (may_ask(before)) add_link(what, path + '.' + what.type, factory->promise_over(out.definition.config, which, nested), out.chain);
+        note_loss_cause(what, factory->schema(), which, out.chain);
         out.definition.nested = std::move(nested.definitions);
         note_address(what, factory->schema(), out, which);
         // Who promises no answers keeps those of its endpoints to itself.
@@ -175,14 +183,15 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         if (!factory) continue;
         const std::size_t before = to_.error_count();
         if (depth > 0 && which == core::consumer_side && factory->needs_ledger()) {
-            to_.error(what.at, what.path,
-                      '"' + what.type + "\" cannot stand at an input inside another endpoint: put it at the input of the route");
+            to_.error(what.at, what.path, '"' + what.type + "\" cannot be used on a nested input; move it to the input of the route");
             out_.is_complete = false;
         }
         if (step > 0 && which == core::consumer_side && factory->stands_next_to_source()) {
-            to_.error(what.at, what.path, "has to be the last entry of the list: on an input it stands next to the source");
+            to_.error(what.at, what.path, "must be the last entry of the list, because on an input it must run first");
             out_.is_complete = false;
         }
+        if (what.type == "metrics")
+            to_.warning(what.at, what.path, "exports nothing; every route is counted without it, and `mqbridge status` shows the counters");
         into.one_for_all_workers |= which == core::publisher_side && factory->serves_all_workers();
         made.config = config(what, "", factory->schema(), factory->sides(), which);
         if (!allows_faults_ && to_.error_count() == before && factory->injects_faults(made.config))
@@ -227,9 +236,10 @@ endpoint_planner::inside endpoint_planner::plan_nested(std::vector<nested_value>
         if (shape.what.type.empty()) out_.is_complete = false;
         const core::side which = n.side == 0 ? around : static_cast<core::side>(n.side);
         answered one = plan(std::move(shape), which, open, depth + 1);
+        if (!wanted_) warn_of_removed_fields(one.steps, to_);
         out.definitions.push_back({n.where, std::move(one.definition)});
         if (of == owner::asks && !one.chain.empty() && !one.chain.back().has.has(core::promises::responds))
-            to_.error(n.at, n.path, "never answers: an endpoint that responds is wanted here");
+            to_.error(n.at, n.path, "returns no responses; use an endpoint that does");
         if (of == owner::puts_aside)
             refuse_responses(one.responses);
         else
@@ -270,7 +280,7 @@ std::string endpoint_planner::inside::type(std::string_view where) const {
 }
 
 void endpoint_planner::refuse_empty(const endpoint_shape& shape) {
-    std::string text = "is empty, which would discard what goes there: name an endpoint, or say \"null: {}\" to discard";
+    std::string text = "is empty, so messages sent there would be discarded; name an endpoint, or write \"null: {}\" to discard them";
     if (!shape.referrer.empty()) text += " (" + shape.referrer + " refers to it)";
     to_.error(shape.what.at, shape.path, std::move(text));
     out_.is_complete = false;
@@ -278,7 +288,7 @@ void endpoint_planner::refuse_empty(const endpoint_shape& shape) {
 
 void endpoint_planner::refuse_responses(const std::vector<response_place>& all) {
     for (const response_place& one : all)
-        to_.error(one.at, one.path, "nobody waits for an answer here: what goes there would be discarded");
+        to_.error(one.at, one.path, "no caller receives a response here, so messages sent there would be discarded");
     if (!all.empty()) out_.is_complete = false;
 }
 
@@ -309,7 +319,7 @@ std::shared_ptr<Factory> endpoint_planner::find(const core::factory_registry<Fac
 std::string endpoint_planner::config(const typed_config& what, const std::string& referrer, std::string_view schema_text,
                                      std::uint32_t sides, core::side which) {
     if ((sides & which) == 0) {
-        std::string text = '"' + what.type + "\" cannot stand at an ";
+        std::string text = '"' + what.type + "\" cannot be used on an ";
         text += which == core::consumer_side ? "input: it is for outputs" : "output: it is for inputs";
         if (!referrer.empty()) text += " (" + referrer + " refers to it)";
         to_.error(what.at, what.path, std::move(text));
@@ -339,6 +349,11 @@ core::result<std::shared_ptr<const schema>> endpoint_planner::schema_of(std::str
     auto at = schemas_.find(text);
     if (at == schemas_.end()) at = schemas_.emplace(text, read_schema(text)).first;
     return at->second;
+}
+
+void endpoint_planner::note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain) {
+    const auto schema = schema_of(schema_text);
+    if (schema && !chain.empty()) chain.front().loss_cause = loss_cause(what.config ? *what.config : node{}, **schema, which);
 }
 
 void endpoint_planner::note_uses(const typed_config& what, core::side which) {

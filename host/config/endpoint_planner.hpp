@@ -36,6 +36,7 @@ struct planned_ends {
     std::vector<response_place> responses;  // what they answer goes to the input
     std::string broken;                     // a plugin that is needed cannot be used, and why
     bool has_one_stack = false;             // as in the definition of a route
+    bool lacks_output = false;              // it is missing or empty, so messages are discarded
     bool is_complete = true;                // everything that the chains of promises need is there
 };
 
@@ -59,8 +60,10 @@ private:
         core::endpoint_definition definition;
         chain_promises chain;
         std::vector<response_place> responses;  // in it, for its caller
-        bool middlewares_write_alone = false;   // some of them, to what only one may
-        bool one_for_all_workers = false;       // some of its own middlewares wants that
+        std::vector<typed_config> steps;        // its middlewares, in the order in which a message passes them
+        bool is_omitted = false;
+        bool middlewares_write_alone = false;  // some of them, to what only one may
+        bool one_for_all_workers = false;      // some of its own middlewares wants that
     };
     answered plan(endpoint_shape shape, core::side which, std::vector<std::string> open, std::size_t depth);
     void plan_middlewares(const endpoint_shape& shape, core::side which, const std::vector<std::string>& open, std::size_t depth,
@@ -91,6 +94,7 @@ private:
     std::string config(const typed_config& what, const std::string& referrer, std::string_view schema_text, std::uint32_t sides,
                        core::side which);
     core::result<std::shared_ptr<const schema>> schema_of(std::string_view text);
+    void note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain);
     void note_uses(const typed_config& what, core::side which);
     void note_address(const typed_config& what, std::string_view schema_text, const answered& endpoint, core::side which);
     void refuse_shared_keys(const typed_config& what, const core::middleware_definition& made);

@@ -21,7 +21,7 @@ void resolve_custom(typed_config& what, findings& to) {
         if (e.key != known[0] && e.key != known[1]) to.error(e.at, joined(what.path, e.key), "unknown key" + did_you_mean(e.key, known));
     const entry* name = value->find(known[0]);
     if (!name || name->value->what != shape::scalar || name->value->text.empty())
-        return to.error(name ? name->at : what.at, what.path + ".name", name ? "has to be a text" : "missing");
+        return to.error(name ? name->at : what.at, what.path + ".name", name ? "must be a string" : "missing");
     const entry* config = value->find(known[1]);
     what.type = name->value->text;
     what.config = config ? config->value : nullptr;
@@ -47,7 +47,7 @@ std::vector<node_ptr> items_of(const entry& list, const std::string& path, findi
         for (const entry& e : list.value->entries)
             if (is_index(e.key)) numbered.emplace(std::stoul(e.key), e.value);
     if (numbered.empty() || numbered.size() != list.value->entries.size()) {
-        to.error(list.at, path, "has to be a list");
+        to.error(list.at, path, "must be a list");
         return {};
     }
     std::vector<node_ptr> out;
@@ -62,7 +62,7 @@ void read_middlewares(const entry& list, endpoint_shape& out, findings& to) {
         const node& item = *items[i];
         const std::string item_path = path + '[' + std::to_string(i) + ']';
         if (item.what != shape::map || item.entries.size() != 1) {
-            to.error(item.at, item_path, "has to be a map with one key, the name of the middleware");
+            to.error(item.at, item_path, "must be a map with one key, the name of the middleware");
             out.middlewares.push_back({{}, item.at, nullptr, item_path});
         } else {
             out.middlewares.push_back(read_typed(item.entries.front(), item_path, to));
@@ -75,8 +75,9 @@ void too_many_types(const entry& first, const entry& other, const endpoint_shape
     static const std::array<std::string, 1> known{std::string{list_key}};
     const std::string hint = did_you_mean(other.key, known);
     if (!hint.empty()) return to.error(other.at, joined(out.path, other.key), "unknown key" + hint);
-    to.error(other.at, out.path,
-             "two endpoint types, \"" + first.key + "\" and \"" + other.key + "\": beside the type stands only \"middlewares\"");
+    to.error(
+        other.at, out.path,
+        "two endpoint types, \"" + first.key + "\" and \"" + other.key + "\": an endpoint has one type and, optionally, \"middlewares\"");
 }
 
 }  // namespace
@@ -90,10 +91,11 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
     if (value.what == shape::null || is_null_text || (value.what == shape::map && value.entries.empty())) {
         out.what.type = "null";
         out.is_empty = true;
+        out.is_omitted = value.is_omitted || value.what == shape::map;
         return out;
     }
     if (value.what != shape::map) {
-        to.error(value.at, out.path, "an endpoint is a map like \"TYPE: {…}\", or null");
+        to.error(value.at, out.path, "an endpoint must be a map such as \"TYPE: {…}\", or null");
         return out;
     }
     const entry* type = nullptr;
@@ -107,7 +109,7 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
             out.what = read_typed(e, out.path, to);
         }
     }
-    if (!type) to.error(key_at, out.path, "names no endpoint type beside its middlewares");
+    if (!type) to.error(key_at, out.path, "has middlewares but no endpoint type");
     return out;
 }
 

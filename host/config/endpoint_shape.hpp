@@ -25,6 +25,7 @@ struct endpoint_shape {
     std::string referrer = {};    // who refers to it: "routes.yaml:3:12: orders.input.ref"; empty: it stands where it is used
     bool is_empty = false;        // nothing was said, which is the endpoint "null"
     bool has_to_be_said = false;  // set by who reads it: to discard by being empty would be a mistake here
+    bool is_omitted = false;      // empty, and not spelled out as `null`
 };
 
 // Reads the value of `input` or `output`. `key_at` is the place of that key.

@@ -15,15 +15,16 @@ const chain_link* weak_link(const chain_promises& chain, std::uint32_t flag) {
     return &chain[at];
 }
 
+std::string because(const chain_link& link) { return link.loss_cause.empty() ? "" : " because " + link.loss_cause; }
+
 // What is sent again keeps its place where the output sees to it, or where the route is asked to and sends one message at a time.
 // Workers do not know of each other's messages: only what is divided among them by its key keeps its order.
 std::string order_weakness(const chain_promises& output, const core::route_definition& route) {
-    if (const chain_link* weak = weak_link(output, promises::ordered)) return weak->name + " does not keep the order";
+    if (const chain_link* weak = weak_link(output, promises::ordered)) return weak->name + " does not preserve order";
     if (route.keep_order) return {};
     if (const chain_link* weak = weak_link(output, promises::ordered_retry))
-        return weak->name + " may get a message again after later ones";
-    return route.has_workers() && !route.order_by ? "the workers of `concurrency` may send a message again after later ones"
-                                                  : std::string{};
+        return weak->name + " may receive a retried message after later ones";
+    return route.has_workers() && !route.order_by ? "with `concurrency`, a worker may retry a message after later ones" : std::string{};
 }
 
 }  // namespace
@@ -46,15 +47,15 @@ std::string guarantee::text() const {
 guarantee guarantee_of(const chain_promises& input, const chain_promises& output, const core::route_definition& route) {
     guarantee out;
     if (const chain_link* weak = weak_link(input, promises::acknowledges)) {
-        out.weakness = weak->name + " does not acknowledge";
+        out.weakness = weak->name + " does not acknowledge messages" + because(*weak);
     } else if (output.back().has.has(promises::unconfirmed)) {
-        out.weakness = output.front().name + " gets no confirmation";
+        out.weakness = output.front().name + " does not confirm delivery" + because(output.front());
     } else if (const chain_link* changing = weak_link(input, promises::stable_identity)) {
         out.how = delivery::at_least_once;
-        out.weakness = changing->name + " gives a message that comes again another id";
+        out.weakness = changing->name + " gives redelivered messages a new id, so duplicates cannot be detected";
     } else if (const chain_link* blind = weak_link(output, promises::idempotent)) {
         out.how = delivery::at_least_once;
-        out.weakness = blind->name + " does not recognise a message that comes again";
+        out.weakness = blind->name + " does not detect duplicates";
     } else {
         out.how = delivery::effectively_once;
     }
@@ -68,9 +69,9 @@ std::string shortfall(std::string_view wanted, const guarantee& has) {
     const delivery least = wanted == "effectively_once" ? delivery::effectively_once
                            : wanted == "at_least_once"  ? delivery::at_least_once
                                                         : delivery::at_most_once;
-    const std::string asks = "asks for " + std::string{wanted} + ", but the route is ";
+    const std::string asks = "requires " + std::string{wanted} + ", but the route is ";
     if (has.how < least) return asks + std::string{to_text(has.how)} + ": " + has.weakness;
-    return wanted == "ordered" && !has.is_ordered ? asks + "not: " + has.disorder : std::string{};
+    return wanted == "ordered" && !has.is_ordered ? asks + "not ordered: " + has.disorder : std::string{};
 }
 
 }  // namespace mqb::config

@@ -16,6 +16,7 @@ enum class delivery { at_most_once, at_least_once, effectively_once };
 struct chain_link {
     std::string name;  // "output.file", "output.middlewares[0].retry"
     core::promises has;
+    std::string loss_cause = {};  // the option that makes it at most once: "group_id is not set"
 };
 // From the transport towards the route; never empty.
 using chain_promises = std::vector<chain_link>;
@@ -27,7 +28,7 @@ struct guarantee {
     std::string disorder;    // the same for the order; empty if it is kept
     bool is_by_key = false;  // it is kept among the messages of one value of order_by
 
-    // "at least once (output.file does not recognise a message that comes again), ordered"
+    // "at least once (output.file does not detect duplicates), ordered"
     [[nodiscard]] std::string text() const;
 };
 

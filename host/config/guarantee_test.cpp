@@ -1,5 +1,7 @@
 #include "host/config/guarantee.hpp"
 
+#include "host/config/document.hpp"
+#include "host/config/option_warnings.hpp"
 #include "host/config/planned_text.hpp"
 
 #include <doctest/doctest.h>
@@ -30,25 +32,26 @@ std::string text(const std::string& route) {
 }  // namespace
 
 TEST_CASE("the guarantee names the link that weakens it") {
-    CHECK(text("r: {input: {wire: {}}, output: {file: {path: x}}}") == "at most once (input.wire does not acknowledge), ordered");
+    CHECK(text("r: {input: {wire: {}}, output: {file: {path: x}}}") == "at most once (input.wire does not acknowledge messages), ordered");
     CHECK(text("r: {input: {file: {path: x}}, output: {file: {path: y}}}") ==
-          "at least once (input.file gives a message that comes again another id), ordered");
-    CHECK(text("r: {input: {queue: {}}, output: {file: {path: y}}}") ==
-          "at least once (output.file does not recognise a message that comes again), ordered");
-    CHECK(text("r: {input: {queue: {}}, output: {sink: {}}}") == "effectively once, not ordered (output.sink does not keep the order)");
+          "at least once (input.file gives redelivered messages a new id, so duplicates cannot be detected), ordered");
+    CHECK(text("r: {input: {queue: {}}, output: {file: {path: y}}}") == "at least once (output.file does not detect duplicates), ordered");
+    CHECK(text("r: {input: {queue: {}}, output: {sink: {}}}") == "effectively once, not ordered (output.sink does not preserve order)");
     CHECK(text("r: {input: {queue: {}, middlewares: [{shuffle: {}}, {shuffle: {}}]}, output: {sink: {}}}") ==
-          "at least once (input.middlewares[1].shuffle gives a message that comes again another id), not ordered (output.sink does not "
+          "at least once (input.middlewares[1].shuffle gives redelivered messages a new id, so duplicates cannot be detected), not ordered "
+          "(output.sink does not "
           "keep the "
           "order)");
     CHECK(text("r: {input: {wire: {}}, output: {file: {path: y}, middlewares: [{again: {}}, {shuffle: {}}]}}") ==
-          "at most once (input.wire does not acknowledge), not ordered (output.middlewares[1].shuffle does not keep the order)");
+          "at most once (input.wire does not acknowledge messages), not ordered (output.middlewares[1].shuffle does not preserve order)");
     CHECK(text("r: {input: {wire: {}}, output: {spread: []}}") ==
-          "at most once (input.wire does not acknowledge), not ordered (output.spread may get a message again after later ones)");
+          "at most once (input.wire does not acknowledge messages), not ordered (output.spread may receive a retried message after later "
+          "ones)");
 }
 
 TEST_CASE("asking for the order makes an ordered output keep it") {
     CHECK(text("r: {require: [ordered], input: {wire: {}}, output: {spread: []}}") ==
-          "at most once (input.wire does not acknowledge), ordered");
+          "at most once (input.wire does not acknowledge messages), ordered");
 }
 
 TEST_CASE("with concurrency the order is kept only where the workers cannot pass each other") {
@@ -58,7 +61,7 @@ TEST_CASE("with concurrency the order is kept only where the workers cannot pass
     };
     const std::string workers = "output: {file: {path: y}, middlewares: [{again: {}}]}";
     CHECK(order("output: {file: {path: y}}") == "ordered");  // one at a time
-    CHECK(order(workers) == "not ordered (the workers of `concurrency` may send a message again after later ones)");
+    CHECK(order(workers) == "not ordered (with `concurrency`, a worker may retry a message after later ones)");
     CHECK(order("order_by: '${lane}', " + workers) == "ordered");
     CHECK(order("order_by: '${metadata:k}', " + workers) == "ordered by key");
     CHECK(order("require: [ordered], " + workers) == "ordered");  // no workers then
@@ -68,17 +71,19 @@ TEST_CASE("with concurrency the order is kept only where the workers cannot pass
 
 TEST_CASE("a guarantee that is not met is refused with the link that is in the way") {
     CHECK(complaints("r:\n  required_delivery: effectively_once\n  input: {file: {path: x}}\n  output: {sink: {}}\n") ==
-          lines{"f.yaml:2:3: r.required_delivery: asks for effectively_once, but the route is at least once: input.file gives a message "
+          lines{"f.yaml:2:3: r.required_delivery: requires effectively_once, but the route is at least once: input.file gives a message "
                 "that comes "
                 "again another id"});
     CHECK(complaints("r:\n  required_delivery: effectively_once\n  input: {queue: {}}\n  output: {sink: {}}\n").empty());
     CHECK(complaints("r:\n  required_delivery: at_most_once\n  input: {wire: {}}\n").empty());
     CHECK(complaints("r:\n  require: [at_least_once]\n  input: {wire: {}}\n") ==
-          lines{"f.yaml:2:13: r.require: asks for at_least_once, but the route is at most once: input.wire does not acknowledge"});
+          lines{"f.yaml:2:13: r.require: requires at_least_once, but the route is at most once: input.wire does not acknowledge messages"});
     CHECK(complaints("r:\n  require: [effectively_once, ordered]\n  input: {queue: {}}\n  output: {sink: {}}\n") ==
-          lines{"f.yaml:2:31: r.require: asks for ordered, but the route is not: output.sink does not keep the order"});
-    CHECK(complaints("r:\n  require: [effectively_once]\n  input: {wire: {}}\n  output: {sink: {}}\n") ==
-          lines{"f.yaml:2:13: r.require: asks for effectively_once, but the route is at most once: input.wire does not acknowledge"});
+          lines{"f.yaml:2:31: r.require: requires ordered, but the route is not ordered: output.sink does not preserve order"});
+    CHECK(
+        complaints("r:\n  require: [effectively_once]\n  input: {wire: {}}\n  output: {sink: {}}\n") ==
+        lines{
+            "f.yaml:2:13: r.require: requires effectively_once, but the route is at most once: input.wire does not acknowledge messages"});
 }
 
 TEST_CASE("what an inner link lacks and an outer one mends is not held against either") {
@@ -88,5 +93,23 @@ TEST_CASE("what an inner link lacks and an outer one mends is not held against e
     const chain_promises input{made("input.a", promises::acknowledges | promises::stable_identity)};
     CHECK(guarantee_of(input, mended, {}).text() == "effectively once, ordered");
     CHECK(guarantee_of(input, lost, {}).text() ==
-          "at least once (output.c does not recognise a message that comes again), not ordered (output.c does not keep the order)");
+          "at least once (output.c does not detect duplicates), not ordered (output.c does not preserve order)");
+}
+
+TEST_CASE("U31: the schema names the option that makes an endpoint at most once") {
+    const auto against = read_schema(R"({"properties": {
+        "group": {"x-mqb-warnings": [{"unset": true, "loss": true, "sides": ["consumer"]}]},
+        "qos": {"x-mqb-warnings": [{"is": "0", "loss": true, "text": "no acknowledgements"}]}}})");
+    REQUIRE(against.has_value());
+    findings found;
+    const auto cause = [&](const std::string& options, std::uint32_t side) {
+        const node_ptr root = read_document("a.yaml", options, found);
+        warn_of_options(*root, **against, {{}, "", side}, false, found);
+        return loss_cause(*root, **against, side);
+    };
+    CHECK(cause("{}", mqb::core::consumer_side) == "group is not set");
+    CHECK(cause("{}", mqb::core::publisher_side).empty());
+    CHECK(cause("{group: g, qos: 1}", mqb::core::consumer_side).empty());
+    CHECK(found.sorted().empty());
+    CHECK(cause("{group: g, qos: 0}", mqb::core::consumer_side) == "qos is 0");
 }

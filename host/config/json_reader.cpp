@@ -23,7 +23,7 @@ public:
         check(parser.iterate(text_).get(document));
         ondemand::value root;
         const simdjson::error_code what = document.get_value().get(root);
-        if (what == simdjson::SCALAR_DOCUMENT_AS_VALUE) throw unreadable({1, 1}, "a route file is a map");
+        if (what == simdjson::SCALAR_DOCUMENT_AS_VALUE) throw unreadable({1, 1}, "expected a JSON object");
         check(what);
         value(root);
         if (document.current_location().error() == simdjson::SUCCESS) fail("more than one value");

@@ -77,6 +77,9 @@ private:
             if ((from.types & type) != 0) any.emplace_back(scalar_of(type, from));
         if ((from.types & (is_bool | is_integer | is_number)) != 0 && (from.types & is_string) == 0) any.emplace_back(with_variable());
         if ((from.types & is_array) != 0) any.emplace_back(list(from));
+        if (from.is_pair_list())
+            any.emplace_back(json::object{{"type", "object"},
+                                          {"additionalProperties", json::object{{"type", json::array{"string", "number", "boolean"}}}}});
         if ((from.types & is_object) != 0) any.emplace_back(map(from));
         if ((from.types & is_null) != 0) any.emplace_back(json::object{{"type", "null"}});
         if (any.size() == 1) return std::move(any.front().get_object());
@@ -98,7 +101,7 @@ private:
             json::array names{view(p.name)};
             for (const std::string& alias : p.what.aliases) {
                 json::object other = written;
-                other["description"] = view("the same as `" + p.name + '`');
+                other["description"] = view("An alias of `" + p.name + "`.");
                 properties[view(alias)] = std::move(other);
                 names.emplace_back(view(alias));
             }
@@ -152,7 +155,7 @@ void add_types(const core::factory_registry<Factory>& from, const std::string& p
 
 json::object custom() {
     return {{"type", "object"},
-            {"description", "the explicit spelling of `NAME: config`"},
+            {"description", "The long form of `NAME: config`."},
             {"properties", json::object{{"name", json::object{{"type", "string"}}}, {"config", true}}},
             {"required", json::array{"name"}},
             {"additionalProperties", false}};
@@ -164,11 +167,12 @@ void add_side(const known_types& types, const std::string& name, std::uint32_t s
     add_types(types.middlewares, name + "-middleware-", side, defs, steps);
     defs[view(name + "-middleware")] = json::object{
         {"type", "object"}, {"properties", std::move(steps)}, {"additionalProperties", false}, {"minProperties", 1}, {"maxProperties", 1}};
-    json::object keys{{"custom", custom()},
-                      {"ref", json::object{{"type", "string"}, {"description", "an endpoint under `endpoints`"}}},
-                      {"middlewares", json::object{{"type", "array"},
-                                                   {"description", "a message passes them from the bottom up"},
-                                                   {"items", reference(name + "-middleware")}}}};
+    json::object keys{
+        {"custom", custom()},
+        {"ref", json::object{{"type", "string"}, {"description", "The name of an endpoint that is defined under `endpoints`."}}},
+        {"middlewares", json::object{{"type", "array"},
+                                     {"description", "The endpoint's middlewares. A message passes through them from last to first."},
+                                     {"items", reference(name + "-middleware")}}}};
     add_types(types.endpoints, name + '-', side, defs, keys);
     // One type, and beside it only middlewares; an output may say nothing at all.
     json::object by_itself{{"maxProperties", 1}};
@@ -190,7 +194,7 @@ json::object setting_keys() {
     const json::object text{{"type", "string"}};
     const json::object level{{"enum", json::array{"trace", "debug", "info", "warn", "warning", "error", ""}}};
     json::object out{
-        {"plugins", json::object{{"type", "array"}, {"items", text}, {"description", "plugin files, as with --plugin"}}},
+        {"plugins", json::object{{"type", "array"}, {"items", text}, {"description", "Plugin files to load, as with --plugin."}}},
         {"state_dir", text},
         {"log",
          json::object{{"type", "object"},
@@ -199,17 +203,18 @@ json::object setting_keys() {
         {"log_level", level},
         {"logger", json::object{{"enum", json::array{"human", "json", ""}}}},
         {"shutdown_timeout_ms", writer{3}.write(route_schema().find("shutdown_timeout_ms")->what)},
-        {"env_vars", json::object{{"type", "object"}, {"description", "the second source of `${NAME}`"}}},
+        {"env_vars",
+         json::object{{"type", "object"}, {"description", "Values for `${NAME}` that apply when the environment does not set NAME."}}},
         {"endpoints",
          json::object{{"type", "object"},
-                      {"description", "endpoints that `ref: NAME` stands for"},
+                      {"description", "Named endpoints, which routes use with `ref: NAME`."},
                       {"additionalProperties", json::object{{"anyOf", json::array{reference("input"), reference("output")}}}}}}};
     out["tests"] = json::object{{"anyOf", json::array{writer{3}.write(test_schema()), reference("route")}}};
     out["envVars"] = out["env_vars"];
     for (const std::string& name : ignored_setting_names())
-        out[view(name)] = json::object{{"deprecated", true}, {"description", "has no meaning here"}};
+        out[view(name)] = json::object{{"deprecated", true}, {"description", "Ignored; accepted for compatibility with mq-bridge."}};
     for (const std::string& name : later_setting_names())
-        out[view(name)] = json::object{{"enum", json::array{"", nullptr}}, {"description", "not supported by this version"}};
+        out[view(name)] = json::object{{"enum", json::array{"", nullptr}}, {"description", "Not supported by this version."}};
     return out;
 }
 

@@ -94,23 +94,24 @@ TEST_CASE("mistakes in nested endpoints are told like those of others") {
         lines{
             "f.yaml:5:10: r.output.spread[0].fiel: no plugin offers the endpoint \"fiel\" (did you mean \"file\"?); looked in /x",
             "f.yaml:6:26: r.output.spread[1].file.formt: unknown key (did you mean \"format\"?)",
-            "f.yaml:7:10: r.output.spread[2].queue: \"queue\" cannot stand at an output: it is for inputs",
-            "f.yaml:8:43: r.output.spread[3].middlewares[0].again.max: unknown key; known are max_attempts",
+            "f.yaml:7:10: r.output.spread[2].queue: \"queue\" cannot be used on an output: it is for inputs",
+            "f.yaml:8:43: r.output.spread[3].middlewares[0].again.max: unknown key; expected max_attempts",
             "f.yaml:8:54: r.output.spread[3].middlewares[1].shufle: no plugin offers the middleware \"shufle\" (did you mean \"shuffle\"?)",
-            "f.yaml:9:9: r.output.spread[4]: an endpoint is a map like \"TYPE: {…}\", or null"});
+            "f.yaml:9:9: r.output.spread[4]: an endpoint must be a map such as \"TYPE: {…}\", or null"});
     CHECK(complaints("r: {input: {queue: {}}, output: {pull: {sink: {}}}}") ==
-          lines{"f.yaml:1:41: r.output.pull.sink: \"sink\" cannot stand at an input: it is for outputs"});
+          lines{"f.yaml:1:41: r.output.pull.sink: \"sink\" cannot be used on an input: it is for outputs"});
     CHECK(complaints("r: {input: {queue: {}}, output: {sink: {}, middlewares: [{aside: {}}]}}") ==
           lines{"f.yaml:1:59: r.output.middlewares[0].aside.endpoint: missing"});
     CHECK(complaints("r: {input: {queue: {}}, output: {pull: }}") ==
-          lines{"f.yaml:1:34: r.output.pull: \"null\" cannot stand at an input: it is for outputs"});
-    CHECK(complaints("r: {input: {queue: {}}, output: {spread: }}") == lines{"f.yaml:1:34: r.output.spread: null where list is wanted"});
+          lines{"f.yaml:1:34: r.output.pull: \"null\" cannot be used on an input: it is for outputs"});
+    CHECK(complaints("r: {input: {queue: {}}, output: {spread: }}") ==
+          lines{"f.yaml:1:34: r.output.spread: null is not valid here; expected list"});
     CHECK(complaints("r: {input: {queue: {}}, output: {keep: {store: 'memory://x'}}}") ==
           lines{"f.yaml:1:41: r.output.keep.store: no plugin offers the store \"memory\""});
 }
 
 TEST_CASE("where dead letters go, and what a middleware puts aside, an empty endpoint is a mistake and null: {} is not") {
-    const std::string text = "is empty, which would discard what goes there: name an endpoint, or say \"null: {}\" to discard";
+    const std::string text = "is empty, so messages sent there would be discarded; name an endpoint, or write \"null: {}\" to discard";
     for (const std::string empty : {"", "null", "~", "{}", "'null'"}) {
         CAPTURE(empty);
         CHECK(complaints("r:\n  input: {queue: {}}\n  output: {sink: {}}\n  dead_letters:\n    endpoint: " + empty + "\n") ==
@@ -166,17 +167,17 @@ TEST_CASE("answers that nobody gets are told where they are made, and refused wh
         for (const finding& f : found.sorted()) out.push_back(f.line());
         return out;
     };
-    const std::string lost = "nobody gets the answers, and what goes there is discarded: input.queue takes no replies";
+    const std::string lost = "messages sent there are discarded, because input.queue does not accept replies";
     CHECK(told("r: {input: {queue: {}}, output: {response: {}}}") == lines{"f.yaml:1:34: warning: r.output.response: " + lost});
     CHECK(told("r: {input: {queue: {}}, output: {fanout: [{response: }, {sink: {}}]}}") ==
           lines{"f.yaml:1:44: warning: r.output.fanout[0].response: " + lost});
     CHECK(told("r: {input: {door: {}}, output: {fanout: [{response: {}}, {sink: {}}]}}").empty());
     CHECK(told("r: {input: {queue: {}}, output: {spread: [{response: {}}]}}").empty());  // who promises no answers reads them itself
     CHECK(told("r: {input: {door: {}}, output: {response: {x: 1}}}") ==
-          lines{"f.yaml:1:44: r.output.response.x: unknown key; none is known here"});
+          lines{"f.yaml:1:44: r.output.response.x: unknown key; no keys are allowed here"});
     CHECK(told("r: {input: {response: {}}, output: {sink: {}}}") ==
-          lines{"f.yaml:1:13: r.input.response: \"response\" cannot stand at an input: it is for outputs"});
-    const std::string text = ".response: nobody waits for an answer here: what goes there would be discarded";
+          lines{"f.yaml:1:13: r.input.response: \"response\" cannot be used on an input: it is for outputs"});
+    const std::string text = ".response: no caller receives a response here, so messages sent there would be discarded";
     CHECK(told("r: {input: {door: {}}, output: {sink: {}, middlewares: [{aside: {endpoint: {response: {}}}}]}}") ==
           lines{"f.yaml:1:77: r.output.middlewares[0].aside.endpoint" + text});
     CHECK(told("r: {input: {door: {}}, output: {sink: {}}, dead_letters: {endpoint: {response: {}}}}") ==

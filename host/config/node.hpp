@@ -39,6 +39,7 @@ struct node {
     std::uint64_t weight = 1;    // values in here, each alias counted as a copy
     std::uint32_t depth = 1;
     std::vector<file_span> files = {};  // in the order of the text
+    bool is_omitted = false;            // a null that is not spelled out, as after `key:`
 
     // Null if the map has no such key.
     [[nodiscard]] const entry* find(std::string_view key) const noexcept {

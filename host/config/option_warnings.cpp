@@ -38,7 +38,8 @@ void warn_of_options(const node& options, const schema& against, const place& wh
         const auto value = option && !option->what.warnings.empty() ? given_value(options, against, one.key) : std::nullopt;
         if (!value) continue;
         for (const warning_rule& rule : option->what.warnings) {
-            if ((rule.sides & where.side) == 0 || (rule.is_about_loss && accepts_loss) || !applies(rule, *value, options, against))
+            if (rule.is_unset || (rule.sides & where.side) == 0 || (rule.is_about_loss && accepts_loss) ||
+                !applies(rule, *value, options, against))
                 continue;
             to.warning(one.at, joined(where.path, one.key),
                        rule.is_about_loss
@@ -46,6 +47,17 @@ void warn_of_options(const node& options, const schema& against, const place& wh
                            : rule.text);
         }
     }
+}
+
+std::string loss_cause(const node& options, const schema& against, std::uint32_t side) {
+    for (const property& option : against.properties)
+        for (const warning_rule& rule : option.what.warnings) {
+            if (!rule.is_about_loss || (rule.sides & side) == 0) continue;
+            const auto value = given_value(options, against, option.name);
+            if (rule.is_unset != value.has_value() && applies(rule, value.value_or(""), options, against))
+                return option.name + " is " + (value ? rule.equals.value_or("set") : "not set");
+        }
+    return {};
 }
 
 }  // namespace mqb::config

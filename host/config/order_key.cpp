@@ -62,9 +62,9 @@ core::result<order_key> read_order_key(std::string_view text) {
     if (text == "${lane}") return order_key{[](const core::message& m) { return hash(&m.lane, sizeof m.lane, 0); }};
     auto made = core::templates::compile(text);
     if (!made) return mistake(made.error().text, core::expressions::excerpt(text, made.error()));
-    if (made->generates()) return mistake("has to be the same each time a message comes: no ${gen:…}");
+    if (made->generates()) return mistake("must give the same value when a message is redelivered, so it cannot use ${gen:…}");
     if (!made->reads_message())
-        return mistake("is the same for all messages: it wants ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}");
+        return mistake("is the same for all messages; use ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}");
     if (text == "${message:id}") return order_key{[](const core::message& m) { return hash(m.id.data(), m.id.size(), 0); }};
     if (std::string key{metadata_key(text)}; !key.empty())
         return order_key{[name = std::move(key)](const core::message& m) { return of_metadata(m, name); }};

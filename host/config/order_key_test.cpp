@@ -110,9 +110,9 @@ TEST_CASE("a template of payload and metadata is a key; messages that have not a
 TEST_CASE("what is no key is told") {
     const auto why = [](const char* text) { return config::read_order_key(text).error().text; };
     for (const char* text : {"", "x", "$", "${other:x}", "$${payload:x}"})
-        CHECK(why(text) == "is the same for all messages: it wants ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}");
+        CHECK(why(text) == "is the same for all messages; use ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}");
     for (const char* text : {"${gen:uuid}", "${metadata:k}${gen:counter}"})
-        CHECK(why(text) == "has to be the same each time a message comes: no ${gen:…}");
+        CHECK(why(text) == "must give the same value when a message is redelivered, so it cannot use ${gen:…}");
     CHECK(why("${metadata:}") == "${metadata:…} wants a key");
     CHECK(config::read_order_key("x${message:ids}").error().excerpt == "  x${message:ids}\n             ^^^");
 }

@@ -57,7 +57,7 @@ private:
         const entry* routes = root->find("routes");
         if (const entry* top = matched(*root, path_)) {
             if (folded(top->key) == "env_vars" || top->key == "envVars")
-                return fail("addresses \"" + top->key + "\": set the variable itself") != nullptr;
+                return fail("cannot override \"" + top->key + "\"; set the variable itself") != nullptr;
             return replace(root, path_, "");
         }
         const bool is_lone = root->find("input") || root->find("output");
@@ -85,7 +85,7 @@ private:
             const std::string key = folded(e.key);
             if (!rest.starts_with(key) || (rest.size() > key.size() && !rest.substr(key.size()).starts_with(separator))) continue;
             if (best && key.size() == longest) {
-                fail('"' + best->key + "\" and \"" + e.key + "\" have the same name in a variable");
+                fail('"' + best->key + "\" and \"" + e.key + "\" have the same spelling in a variable name, so the override is ambiguous");
                 return nullptr;
             }
             if (!best || key.size() > longest) {
@@ -99,7 +99,7 @@ private:
     // A copy of `from` with the value at `rest`; null after an error.
     node_ptr put(const node_ptr& from, std::string_view rest, const std::string& path) {
         if (rest.empty()) return leaf();
-        if (from->what == shape::scalar) return fail("addresses nothing: " + path + " is a text");
+        if (from->what == shape::scalar) return fail("matches no setting: " + path + " is a scalar");
         auto made = std::make_shared<node>(*from);
         if (from->what == shape::list) return item(made, rest, path);
         made->what = shape::map;
@@ -126,7 +126,7 @@ private:
         const auto [end, failed] = std::from_chars(part.data(), part.data() + part.size(), index);
         if (failed != std::errc{} || end != part.data() + part.size() || index >= list->items.size()) {
             const std::size_t count = list->items.size();
-            return fail("addresses nothing: " + path + " is a list of " + std::to_string(count) + (count == 1 ? " entry" : " entries") +
+            return fail("matches no setting: " + path + " is a list of " + std::to_string(count) + (count == 1 ? " entry" : " entries") +
                         ", counted from 0");
         }
         node_ptr& changed = list->items[index];
@@ -158,7 +158,7 @@ private:
                 for (const entry& e : routes->value->entries) known.push_back(folded(e.key));
         }
         const std::string part{first_part(path_)};
-        (void)fail("addresses nothing: there is no route and no key \"" + part + '"' + did_you_mean(part, known));
+        (void)fail("matches no setting: there is no route and no key \"" + part + '"' + did_you_mean(part, known));
     }
 
     std::string path_;

@@ -48,8 +48,9 @@ TEST_CASE("a place in a list changes that element alone") {
     CHECK(list[1].config == R"({"max_attempts":2})");
     CHECK(
         complaints(bare, {{"MQB__ORDERS_EU__OUTPUT__MIDDLEWARES__2__AGAIN__MAX_ATTEMPTS", "9"}}) ==
-        lines{"MQB__ORDERS_EU__OUTPUT__MIDDLEWARES__2__AGAIN__MAX_ATTEMPTS: addresses nothing: orders-EU.output.middlewares is a list of 2 "
-              "entries, counted from 0"});
+        lines{
+            "MQB__ORDERS_EU__OUTPUT__MIDDLEWARES__2__AGAIN__MAX_ATTEMPTS: matches no setting: orders-EU.output.middlewares is a list of 2 "
+            "entries, counted from 0"});
     CHECK(complaints(bare, {{"MQB__ORDERS_EU__OUTPUT__MIDDLEWARES__X", "9"}}).size() == 1);
 }
 
@@ -78,21 +79,22 @@ TEST_CASE("an endpoint may be replaced by null and an aliased one changes alone"
 }
 
 TEST_CASE("what addresses nothing is an error with the name of the variable") {
-    CHECK(complaints(bare, {{"MQB__ORDRES_EU__BATCH_SIZE", "7"}}) ==
-          lines{"MQB__ORDRES_EU__BATCH_SIZE: addresses nothing: there is no route and no key \"ordres_eu\" (did you mean \"orders_eu\"?)"});
+    CHECK(
+        complaints(bare, {{"MQB__ORDRES_EU__BATCH_SIZE", "7"}}) ==
+        lines{"MQB__ORDRES_EU__BATCH_SIZE: matches no setting: there is no route and no key \"ordres_eu\" (did you mean \"orders_eu\"?)"});
     CHECK(complaints(bare, {{"MQB__ORDERS_EU__BATCH_SIZ", "7"}}) ==
           lines{"MQB__ORDERS_EU__BATCH_SIZ: orders-EU.batch_siz: unknown key (did you mean \"batch_size\"?)"});
     CHECK(complaints(bare, {{"MQB__ORDERS_EU__INPUT__FILE__PTH", "7"}}) ==
           lines{"MQB__ORDERS_EU__INPUT__FILE__PTH: orders-EU.input.file.pth: unknown key (did you mean \"path\"?)"});
     CHECK(complaints(bare, {{"MQB__ORDERS_EU__INPUT__FILE__PATH__X", "7"}}) ==
-          lines{"MQB__ORDERS_EU__INPUT__FILE__PATH__X: addresses nothing: orders-EU.input.file.path is a text"});
+          lines{"MQB__ORDERS_EU__INPUT__FILE__PATH__X: matches no setting: orders-EU.input.file.path is a scalar"});
     CHECK(complaints(bare, {{"MQB__ORDERS_EU__INPUT__QUEUE__X", "7"}})
               .at(0)
               .starts_with("MQB__ORDERS_EU__INPUT__QUEUE__X: orders-EU.input: two endpoint types, \"file\" and \"queue\""));
     CHECK(complaints("a-b: {input: {file: {path: x}}}\na_b: {input: {file: {path: y}}}\n", {{"MQB__A_B__BATCH_SIZE", "7"}}) ==
-          lines{"MQB__A_B__BATCH_SIZE: \"a-b\" and \"a_b\" have the same name in a variable"});
+          lines{"MQB__A_B__BATCH_SIZE: \"a-b\" and \"a_b\" have the same spelling in a variable name, so the override is ambiguous"});
     CHECK(complaints("env_vars: {A: x}\n" + std::string{bare}, {{"MQB__ENV_VARS__A", "y"}}) ==
-          lines{"MQB__ENV_VARS__A: addresses \"env_vars\": set the variable itself"});
+          lines{"MQB__ENV_VARS__A: cannot override \"env_vars\"; set the variable itself"});
     std::string deep = "MQB__ORDERS_EU";
     for (int i = 0; i < 20'000; ++i) deep += "__A";
     CHECK(complaints(bare, {{deep, "y"}}) == lines{deep + ": has more than 64 parts"});
@@ -100,9 +102,9 @@ TEST_CASE("what addresses nothing is an error with the name of the variable") {
 
 TEST_CASE("a value is typed by the schema, and its mistakes have the name of the variable") {
     CHECK(complaints(bare, {{"MQB__ORDERS_EU__BATCH_SIZE", "many"}}) ==
-          lines{"MQB__ORDERS_EU__BATCH_SIZE: orders-EU.batch_size: \"many\" where integer is wanted"});
+          lines{"MQB__ORDERS_EU__BATCH_SIZE: orders-EU.batch_size: \"many\" is not valid here; expected integer"});
     CHECK(complaints(bare, {{"MQB__ORDERS_EU__BATCH_SIZE", "0"}}) ==
-          lines{"MQB__ORDERS_EU__BATCH_SIZE: orders-EU.batch_size: has to be at least 1"});
+          lines{"MQB__ORDERS_EU__BATCH_SIZE: orders-EU.batch_size: must be at least 1"});
     const planned secret = plan("r: {input: {login: {}}}", {{"MQB__R__INPUT__LOGIN__PASSWORD", "0123"}});
     CHECK(secret.routes.at(0).definition.input.config == R"({"password":"0123"})");
     CHECK(secret.secrets == std::vector<std::string>{"0123"});

@@ -27,7 +27,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     const core::promises& input = ends.input_chain.back().has;
     if ((input.dispositions & core::bit(core::disposition::reject)) == 0)
         to.error(from.options.reject->at, from.options.reject->path,
-                 "reject needs an input that takes messages back for good; " + ends.input_chain.back().name + " does not");
+                 "reject needs an input that can reject messages permanently; " + ends.input_chain.back().name + " cannot");
 }
 
 // Their messages are read, acknowledged and discarded.
@@ -35,14 +35,16 @@ void warn_of_responses(const planned_ends& ends, findings& to) {
     const chain_link& source = ends.input_chain.front();
     if ((source.has.dispositions & core::bit(core::disposition::reply)) != 0) return;
     for (const response_place& one : ends.responses)
-        to.warning(one.at, one.path, "nobody gets the answers, and what goes there is discarded: " + source.name + " takes no replies");
+        to.warning(one.at, one.path, "messages sent there are discarded, because " + source.name + " does not accept replies");
 }
 
-planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to) {
+planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to,
+                   std::vector<const endpoint_shape*>& omitted_outputs) {
     planned_route out;
     out.definition = from.definition;
     out.is_enabled = from.options.enabled;
     planned_ends ends = each.plan_ends(from);
+    if (ends.lacks_output && out.is_enabled) omitted_outputs.push_back(&from.output);
     out.definition.input = std::move(ends.input);
     out.definition.output = std::move(ends.output);
     out.definition.dead_letters.endpoint = std::move(ends.dead_letters);
@@ -89,11 +91,17 @@ void limit_cycles(std::vector<endpoint_address> addresses, std::vector<planned_r
 std::vector<planned_route> plan_routes(const route_set& set, const known_types& types, findings& to, std::vector<std::string>& secrets) {
     std::vector<planned_route> out;
     endpoint_planner each{types, set.names, to, secrets};
+    std::vector<const endpoint_shape*> omitted_outputs;
     for (const route_file& file : set.files)
-        for (const route_shape& route : file.routes) out.push_back(plan(route, each, types, to));
+        for (const route_shape& route : file.routes) out.push_back(plan(route, each, types, to, omitted_outputs));
     each.plan_unused();
     refuse_shared(each.exclusive_uses(), to);
-    if (!to.has_errors()) limit_cycles(each.addresses(), out, types, to);
+    if (to.has_errors()) return out;
+    for (const endpoint_shape* output : omitted_outputs)
+        to.warning(output->what.at, output->path,
+                   "is missing or empty, so all messages will be acknowledged and discarded; name an endpoint, or write \"null: {}\" to "
+                   "discard them");
+    limit_cycles(each.addresses(), out, types, to);
     return out;
 }
 

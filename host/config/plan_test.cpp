@@ -48,7 +48,7 @@ TEST_CASE("the exported form has its routes under config, unless that is a route
     const planned route = plan("config: {input: {file: {path: x}}}");
     CHECK(route.lines.empty());
     CHECK(route.routes.at(0).definition.name == "config");
-    CHECK(complaints("config: {log: {levl: x}}") == lines{"f.yaml:1:16: config.log.levl: unknown key; known are level and format"});
+    CHECK(complaints("config: {log: {levl: x}}") == lines{"f.yaml:1:16: config.log.levl: unknown key; expected level and format"});
 }
 
 TEST_CASE("every route option reaches the definition") {
@@ -116,7 +116,7 @@ TEST_CASE("a shutdown timeout beside the routes is that of routes without one") 
     CHECK(out.lines.empty());
     CHECK(out.routes.at(0).definition.shutdown_timeout.count() == 70);
     CHECK(out.routes.at(1).definition.shutdown_timeout.count() == 3);
-    CHECK(complaints("shutdown_timeout_ms: -1\n") == lines{"f.yaml:1:22: shutdown_timeout_ms: has to be at least 0"});
+    CHECK(complaints("shutdown_timeout_ms: -1\n") == lines{"f.yaml:1:22: shutdown_timeout_ms: must be at least 0"});
 }
 
 TEST_CASE("the ways to say null") {
@@ -176,24 +176,25 @@ TEST_CASE("what is wrong in a route") {
           lines{"f.yaml:2:3: r.concurency: unknown key (did you mean \"concurrency\"?)"});
     CHECK(complaints("routes:\n  r:\n    output: null\n") == lines{"f.yaml:2:3: routes.r.input: missing"});
     CHECK(complaints("r:\n  batch_size: many\n  input: { file: { path: x } }\n") ==
-          lines{"f.yaml:2:15: r.batch_size: \"many\" where integer is wanted"});
-    CHECK(complaints("r:\n  batch_size: 0\n  input: { file: { path: x } }\n") == lines{"f.yaml:2:15: r.batch_size: has to be at least 1"});
+          lines{"f.yaml:2:15: r.batch_size: \"many\" is not valid here; expected integer"});
+    CHECK(complaints("r:\n  batch_size: 0\n  input: { file: { path: x } }\n") == lines{"f.yaml:2:15: r.batch_size: must be at least 1"});
     CHECK(complaints("r: 5\n") == lines{"f.yaml:1:1: r: unknown key; a route is a map with an input and an output"});
     CHECK(complaints("routs:\n  r: {input: {file: {path: x}}}\n").size() == 2);
     CHECK(complaints("routes: {r: {input: {file: {path: x}}}}\ns: {input: {file: {path: y}}}\n") ==
-          lines{"f.yaml:2:1: s: a route has to stand under \"routes\" here"});
+          lines{"f.yaml:2:1: s: this file has a \"routes\" key, so every route must be under it"});
     CHECK(complaints("batch_siz: 5\ninput: {file: {path: x}}\n") ==
           lines{"f.yaml:1:1: batch_siz: unknown key (did you mean \"batch_size\"?)"});
-    CHECK(complaints("- 1\n") == lines{"f.yaml:1:1: a route file is a map of routes"});
+    CHECK(complaints("- 1\n") == lines{"f.yaml:1:1: expected a JSON object of routes"});
     CHECK(complaints("consumers: []\n") ==
-          lines{"f.yaml:1:1: consumers: not read here: write them as routes, each with an input and an output"});
-    CHECK(complaints("history: {}\n") == lines{"f.yaml:1:1: warning: history: has no meaning here"});
+          lines{"f.yaml:1:1: consumers: is not supported; write the entries as routes, each with an input and an output"});
+    CHECK(complaints("history: {}\n") ==
+          lines{"f.yaml:1:1: warning: history: is ignored; it is accepted for compatibility with mq-bridge"});
     CHECK(complaints("metrics_addr: '127.0.0.1:9090'\n") == lines{"f.yaml:1:1: metrics_addr: not supported by this version"});
-    CHECK(complaints("") == lines{"f.yaml:1:1: warning: says nothing: there is no route in it"});
+    CHECK(complaints("") == lines{"f.yaml:1:1: warning: the file is empty and defines no routes"});
 }
 
 TEST_CASE("a name with U+0000 in it is refused wherever it leads outside, and not in other texts") {
-    const std::string text = "holds U+0000, which would cut the name short";
+    const std::string text = "contains U+0000, which would truncate the name";
     CHECK(complaints("r: {input: {queue: {}}, output: {file: {path: \"a\\0b\"}}}\n") == lines{"f.yaml:1:47: r.output.file.path: " + text});
     CHECK(plan({{"f.json", R"({"r": {"input": {"queue": {}}, "output": {"file": {"path": "a\u0000"}}}})"}}).lines ==
           lines{"f.json:1:60: r.output.file.path: " + text});
@@ -208,14 +209,17 @@ TEST_CASE("a name with U+0000 in it is refused wherever it leads outside, and no
 TEST_CASE("what is wrong in an endpoint") {
     CHECK(complaints("r:\n  input:\n    file:\n      path: x\n      delet: true\n") ==
           lines{"f.yaml:5:7: r.input.file.delet: unknown key (did you mean \"delete\"?)"});
-    CHECK(complaints("r:\n  input:\n    file: {path: x}\n    queue: {}\n") ==
-          lines{"f.yaml:4:5: r.input: two endpoint types, \"file\" and \"queue\": beside the type stands only \"middlewares\""});
+    CHECK(
+        complaints("r:\n  input:\n    file: {path: x}\n    queue: {}\n") ==
+        lines{
+            "f.yaml:4:5: r.input: two endpoint types, \"file\" and \"queue\": an endpoint has one type and, optionally, \"middlewares\""});
     CHECK(complaints("r:\n  input: { file: {path: x}, middleware: [] }\n") ==
           lines{"f.yaml:2:29: r.input.middleware: unknown key (did you mean \"middlewares\"?)"});
-    CHECK(complaints("r:\n  input: \"file://x\"\n") == lines{"f.yaml:2:10: r.input: an endpoint is a map like \"TYPE: {…}\", or null"});
+    CHECK(complaints("r:\n  input: \"file://x\"\n") ==
+          lines{"f.yaml:2:10: r.input: an endpoint must be a map such as \"TYPE: {…}\", or null"});
     CHECK(complaints("r:\n  input: { sink: {} }\n") ==
-          lines{"f.yaml:2:12: r.input.sink: \"sink\" cannot stand at an input: it is for outputs"});
-    CHECK(complaints("r:\n  input: null\n") == lines{"f.yaml:2:3: r.input: \"null\" cannot stand at an input: it is for outputs"});
+          lines{"f.yaml:2:12: r.input.sink: \"sink\" cannot be used on an input: it is for outputs"});
+    CHECK(complaints("r:\n  input: null\n") == lines{"f.yaml:2:3: r.input: \"null\" cannot be used on an input: it is for outputs"});
     CHECK(complaints("r:\n  input: { file: { format: raw } }\n") == lines{"f.yaml:2:12: r.input.file.path: missing"});
     CHECK(complaints("r:\n  input: { file: }\n") == lines{"f.yaml:2:12: r.input.file.path: missing"});
     CHECK(complaints("r:\n  input: { file: {path: x} }\n  output: { file: {path: y, delete: true} }\n") ==
@@ -227,13 +231,13 @@ TEST_CASE("what is wrong in an endpoint") {
 
 TEST_CASE("what is wrong in a middleware") {
     CHECK(complaints("r:\n  input: { file: {path: x} }\n  output:\n    sink: {}\n    middlewares:\n      - again: { backoff: 2 }\n") ==
-          lines{"f.yaml:6:18: r.output.middlewares[0].again.backoff: unknown key; known are max_attempts"});
+          lines{"f.yaml:6:18: r.output.middlewares[0].again.backoff: unknown key; expected max_attempts"});
     CHECK(complaints("r:\n  input:\n    file: {path: x}\n    middlewares:\n      - again: {}\n") ==
-          lines{"f.yaml:5:9: r.input.middlewares[0].again: \"again\" cannot stand at an input: it is for outputs"});
+          lines{"f.yaml:5:9: r.input.middlewares[0].again: \"again\" cannot be used on an input: it is for outputs"});
     CHECK(complaints("r:\n  input: { file: {path: x}, middlewares: [again] }\n") ==
-          lines{"f.yaml:2:43: r.input.middlewares[0]: has to be a map with one key, the name of the middleware"});
+          lines{"f.yaml:2:43: r.input.middlewares[0]: must be a map with one key, the name of the middleware"});
     CHECK(complaints("r:\n  input: { file: {path: x}, middlewares: {again: {}} }\n") ==
-          lines{"f.yaml:2:29: r.input.middlewares: has to be a list"});
+          lines{"f.yaml:2:29: r.input.middlewares: must be a list"});
 }
 
 TEST_CASE("what is wrong in a middleware that is spelled custom") {
@@ -244,10 +248,10 @@ TEST_CASE("what is wrong in a middleware that is spelled custom") {
     CHECK(said("", "custom: {name: agian}") == lines{"f.yaml:3:36: r.output.middlewares[0].custom: no plugin offers the middleware "
                                                      "\"agian\" (did you mean \"again\"?); looked in /x"});
     CHECK(said("custom: {name: again}", "") ==
-          lines{"f.yaml:2:42: r.input.middlewares[0].custom: \"again\" cannot stand at an input: it is for outputs"});
+          lines{"f.yaml:2:42: r.input.middlewares[0].custom: \"again\" cannot be used on an input: it is for outputs"});
     CHECK(said("", "custom: {name: again, config: {max_attempts: 0, backoff: 2}}") ==
-          lines{"f.yaml:3:81: r.output.middlewares[0].custom.config.max_attempts: has to be at least 1",
-                "f.yaml:3:84: r.output.middlewares[0].custom.config.backoff: unknown key; known are max_attempts"});
+          lines{"f.yaml:3:81: r.output.middlewares[0].custom.config.max_attempts: must be at least 1",
+                "f.yaml:3:84: r.output.middlewares[0].custom.config.backoff: unknown key; expected max_attempts"});
     CHECK(said("", "custom: {nam: again}") ==
           lines{"f.yaml:3:36: r.output.middlewares[0].custom.name: missing",
                 "f.yaml:3:45: r.output.middlewares[0].custom.nam: unknown key (did you mean \"name\"?)"});
@@ -278,12 +282,12 @@ TEST_CASE("promises that a plugin cannot give break the route, and are no error 
 
 TEST_CASE("numbers that would not fit are refused") {
     CHECK(complaints("r:\n  startup_timeout_ms: 99999999999999\n  input: {file: {path: x}}\n") ==
-          lines{"f.yaml:2:23: r.startup_timeout_ms: has to be at most 31536000000"});
+          lines{"f.yaml:2:23: r.startup_timeout_ms: must be at most 31536000000"});
     CHECK(complaints("r:\n  max_deliveries: 4294967296\n  input: {file: {path: x}}\n") ==
-          lines{"f.yaml:2:19: r.max_deliveries: has to be at most 4294967295"});
+          lines{"f.yaml:2:19: r.max_deliveries: must be at most 4294967295"});
     CHECK(complaints("r:\n  dead_letters: {stop_after: -1}\n  input: {file: {path: x}}\n") ==
-          lines{"f.yaml:2:30: r.dead_letters.stop_after: has to be at least 0"});
-    CHECK(complaints("r:\n  batch_bytes: 0\n  input: {file: {path: x}}\n") == lines{"f.yaml:2:16: r.batch_bytes: has to be at least 1"});
+          lines{"f.yaml:2:30: r.dead_letters.stop_after: must be at least 0"});
+    CHECK(complaints("r:\n  batch_bytes: 0\n  input: {file: {path: x}}\n") == lines{"f.yaml:2:16: r.batch_bytes: must be at least 1"});
 }
 
 TEST_CASE("an order that is no key and an input that cannot reject are refused") {
@@ -291,16 +295,14 @@ TEST_CASE("an order that is no key and an input that cannot reject are refused")
         CAPTURE(text);
         CHECK(complaints("r:\n  order_by: '" + std::string{text} + "'\n  input: {file: {path: x}}\n").empty());
     }
-    CHECK(
-        complaints("r:\n  order_by: x\n  input: {file: {path: x}}\n") ==
-        lines{
-            "f.yaml:2:13: r.order_by: is the same for all messages: it wants ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}"});
+    CHECK(complaints("r:\n  order_by: x\n  input: {file: {path: x}}\n") ==
+          lines{"f.yaml:2:13: r.order_by: is the same for all messages; use ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}"});
     CHECK(complaints("r:\n  order_by: '${payload:a|up}'\n  input: {file: {path: x}}\n") ==
           lines{"f.yaml:2:13: r.order_by: unknown filter: known are raw and base64\n  ${payload:a|up}\n              ^^"});
     CHECK(complaints("r:\n  on_error: reject\n  input: {file: {path: x}}\n") ==
-          lines{"f.yaml:2:13: r.on_error: reject needs an input that takes messages back for good; input.file does not"});
+          lines{"f.yaml:2:13: r.on_error: reject needs an input that can reject messages permanently; input.file cannot"});
     CHECK(complaints("r:\n  on_error: ignore\n  input: {file: {path: x}}\n") ==
-          lines{"f.yaml:2:13: r.on_error: \"ignore\" is not known here; known are dead_letter, reject or stop"});
+          lines{"f.yaml:2:13: r.on_error: \"ignore\" is not a valid value; expected dead_letter, reject or stop"});
 }
 
 TEST_CASE("a handler is the outermost of the output, with what stands in its configuration, and weakens the guarantee") {
@@ -325,7 +327,7 @@ TEST_CASE("a handler is the outermost of the output, with what stands in its con
     CHECK(complaints("r:\n  handler: {name: worc}\n  input: {file: {path: x}}\n") ==
           lines{"f.yaml:2:3: r.handler: no plugin offers the handler \"worc\" (did you mean \"work\"?)"});
     CHECK(complaints("r:\n  handler: {name: work, config: {pace: x}}\n  input: {file: {path: x}}\n") ==
-          lines{"f.yaml:2:40: r.handler.config.pace: \"x\" where integer is wanted"});
+          lines{"f.yaml:2:40: r.handler.config.pace: \"x\" is not valid here; expected integer"});
     CHECK(complaints("r:\n  handler: {config: {}}\n  input: {file: {path: x}}\n") == lines{"f.yaml:2:3: r.handler.name: missing"});
 }
 
@@ -339,29 +341,31 @@ TEST_CASE("C092: each unknown or misplaced key is told with its place, its path 
               .at(0)
               .starts_with("f.yaml:2:27: r.input.file.max_attempts: unknown key"));
     CHECK(complaints("r:\n  input: {file: {path: x, format: cvs}}\n") ==
-          lines{"f.yaml:2:35: r.input.file.format: \"cvs\" is not known here (did you mean \"csv\"?)"});
+          lines{"f.yaml:2:35: r.input.file.format: \"cvs\" is not a valid value (did you mean \"csv\"?)"});
 }
 
 TEST_CASE("wrong types in every place are one clear error each") {
-    CHECK(complaints("r: {input: [1]}") == lines{"f.yaml:1:12: r.input: an endpoint is a map like \"TYPE: {…}\", or null"});
-    CHECK(complaints("r: {input: {file: 5}}") == lines{"f.yaml:1:19: r.input.file: \"5\" where map is wanted"});
-    CHECK(complaints("r: {input: {file: [5]}}") == lines{"f.yaml:1:19: r.input.file: a list where map is wanted"});
-    CHECK(complaints("r: {input: {file: {path: {}}}}") == lines{"f.yaml:1:20: r.input.file.path: a map where text is wanted"});
-    CHECK(complaints("r: {input: {file: {path: x}, middlewares: 5}}") == lines{"f.yaml:1:30: r.input.middlewares: has to be a list"});
+    CHECK(complaints("r: {input: [1]}") == lines{"f.yaml:1:12: r.input: an endpoint must be a map such as \"TYPE: {…}\", or null"});
+    CHECK(complaints("r: {input: {file: 5}}") == lines{"f.yaml:1:19: r.input.file: \"5\" is not valid here; expected map"});
+    CHECK(complaints("r: {input: {file: [5]}}") == lines{"f.yaml:1:19: r.input.file: a list is not valid here; expected map"});
+    CHECK(complaints("r: {input: {file: {path: {}}}}") ==
+          lines{"f.yaml:1:20: r.input.file.path: a map is not valid here; expected string"});
+    CHECK(complaints("r: {input: {file: {path: x}, middlewares: 5}}") == lines{"f.yaml:1:30: r.input.middlewares: must be a list"});
     CHECK(complaints("r: {input: {file: {path: x}, middlewares: [5, []]}}").size() == 2);
-    CHECK(complaints("routes: 5") == lines{"f.yaml:1:1: routes: has to be a map of routes"});
+    CHECK(complaints("routes: 5") == lines{"f.yaml:1:1: routes: must be a map of routes"});
     CHECK(complaints("routes: {r: []}") == lines{"f.yaml:1:10: routes.r: a route is a map with an input and an output"});
-    CHECK(complaints("endpoints: 5") == lines{"f.yaml:1:1: endpoints: has to be a map of names and endpoints"});
-    CHECK(complaints("env_vars: 5") == lines{"f.yaml:1:1: env_vars: has to be a map of names and texts"});
-    CHECK(complaints("plugins: {a: b}") == lines{"f.yaml:1:1: plugins: has to be a list of files"});
+    CHECK(complaints("endpoints: 5") == lines{"f.yaml:1:1: endpoints: must be a map of names to endpoints"});
+    CHECK(complaints("env_vars: 5") == lines{"f.yaml:1:1: env_vars: must be a map of names to strings"});
+    CHECK(complaints("plugins: {a: b}") == lines{"f.yaml:1:1: plugins: must be a list of files"});
     CHECK(complaints("log: 5") == lines{"f.yaml:1:1: log: takes a map with level and format"});
     CHECK(complaints("r: {require: ordered, input: {file: {path: x}}}") ==
-          lines{"f.yaml:1:14: r.require: \"ordered\" where list is wanted"});
-    CHECK(complaints("r: {dead_letters: 5, input: {file: {path: x}}}") == lines{"f.yaml:1:19: r.dead_letters: \"5\" where map is wanted"});
+          lines{"f.yaml:1:14: r.require: \"ordered\" is not valid here; expected list"});
+    CHECK(complaints("r: {dead_letters: 5, input: {file: {path: x}}}") ==
+          lines{"f.yaml:1:19: r.dead_letters: \"5\" is not valid here; expected map"});
     CHECK(complaints("r: {dead_letters: {endpoint: 5}, input: {file: {path: x}}}") ==
-          lines{"f.yaml:1:30: r.dead_letters.endpoint: an endpoint is a map like \"TYPE: {…}\", or null"});
+          lines{"f.yaml:1:30: r.dead_letters.endpoint: an endpoint must be a map such as \"TYPE: {…}\", or null"});
     CHECK(complaints("5").size() == 1);
-    CHECK(complaints("\"\"") == lines{"f.yaml:1:1: a route file is a map of routes"});
+    CHECK(complaints("\"\"") == lines{"f.yaml:1:1: expected a JSON object of routes"});
 }
 
 TEST_CASE("middlewares may be numbered") {

@@ -9,12 +9,12 @@ namespace mqb::config {
 
 void references::add(named_endpoint made, findings& to) {
     const auto [at, is_new] = all_.emplace(made.name, made);
-    if (!is_new) to.error(made.at, made.path, "an endpoint of this name is in " + to.place_text(at->second.at) + " already");
+    if (!is_new) to.error(made.at, made.path, "an endpoint with this name is already defined at " + to.place_text(at->second.at));
 }
 
 void references::add_all(const entry& endpoints, const std::string& path, findings& to) {
     if (endpoints.value->what == shape::null) return;
-    if (endpoints.value->what != shape::map) return to.error(endpoints.at, path, "has to be a map of names and endpoints");
+    if (endpoints.value->what != shape::map) return to.error(endpoints.at, path, "must be a map of names to endpoints");
     for (const entry& e : endpoints.value->entries) add({e.key, e.at, joined(path, e.key), e.value}, to);
 }
 
@@ -42,7 +42,7 @@ const named_endpoint* references::target(const typed_config& reference, severity
         std::string steps;
         for (auto name = first; name != open.end(); ++name) steps += '"' + *name + "\" refers to ";
         to.error(value->at, reference.path,
-                 "a circle: " + steps + '"' + at->first + "\" again, which is in " + to.place_text(at->second.at));
+                 "circular reference: " + steps + '"' + at->first + "\" again, which is defined at " + to.place_text(at->second.at));
         return nullptr;
     }
     return &at->second;

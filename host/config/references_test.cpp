@@ -49,13 +49,15 @@ TEST_CASE("what is wrong with a reference is told with both places") {
           lines{"f.yaml:2:18: r.input.ref: there is no \"ordres\" under \"endpoints\" (did you mean \"orders\"?)",
                 "f.yaml:2:36: r.output.ref: takes the name of an endpoint under \"endpoints\""});
     CHECK(complaints("endpoints:\n  a: {ref: b}\n  b: {ref: a}\nr: {input: {ref: a}}\n") ==
-          lines{"f.yaml:3:12: endpoints.b.ref: a circle: \"a\" refers to \"b\" refers to \"a\" again, which is in f.yaml:2:3"});
-    CHECK(complaints("endpoints:\n  out: {sink: {}}\nr: {input: {ref: out}}\n") ==
-          lines{"f.yaml:2:9: endpoints.out.sink: \"sink\" cannot stand at an input: it is for outputs (f.yaml:3:18: r.input.ref refers to "
-                "it)"});
+          lines{"f.yaml:3:12: endpoints.b.ref: circular reference: \"a\" refers to \"b\" refers to \"a\" again, which is defined at "
+                "f.yaml:2:3"});
+    CHECK(
+        complaints("endpoints:\n  out: {sink: {}}\nr: {input: {ref: out}}\n") ==
+        lines{"f.yaml:2:9: endpoints.out.sink: \"sink\" cannot be used on an input: it is for outputs (f.yaml:3:18: r.input.ref refers to "
+              "it)"});
     CHECK(plan({{"a.yaml", "endpoints: {x: {sink: {}}}\nr: {input: {queue: {}}, output: {ref: x}}\n"},
                 {"b.yaml", "endpoints: {x: {sink: {}}}\n"}})
-              .lines == lines{"b.yaml:1:13: endpoints.x: an endpoint of this name is in a.yaml:1:13 already"});
+              .lines == lines{"b.yaml:1:13: endpoints.x: an endpoint with this name is already defined at a.yaml:1:13"});
     CHECK(plan({{"a.yaml", "r: {input: {ref: x}}\n"}, {"b.yaml", "endpoints: {x: {file: {pth: y}}}\n"}}).lines ==
           lines{"b.yaml:1:17: endpoints.x.file.path: missing", "b.yaml:1:24: endpoints.x.file.pth: unknown key (did you mean \"path\"?)"});
 }
@@ -67,7 +69,7 @@ TEST_CASE("a name that is not there is a warning in a disabled route") {
 
 TEST_CASE("a circle through nested endpoints is found, and a copy of copies is bounded") {
     CHECK(complaints("endpoints:\n  a: {spread: [{sink: {}}, {ref: a}]}\nr: {input: {queue: {}}, output: {ref: a}}\n") ==
-          lines{"f.yaml:2:34: endpoints.a.spread[1].ref: a circle: \"a\" refers to \"a\" again, which is in f.yaml:2:3"});
+          lines{"f.yaml:2:34: endpoints.a.spread[1].ref: circular reference: \"a\" refers to \"a\" again, which is defined at f.yaml:2:3"});
     std::string bomb = "endpoints:\n  e0: {sink: {}}\n";
     for (int i = 1; i <= 15; ++i) {
         const std::string below = "{ref: e" + std::to_string(i - 1) + "}";
@@ -79,7 +81,7 @@ TEST_CASE("a circle through nested endpoints is found, and a copy of copies is b
     std::string deep = "endpoints:\n  e0: {sink: {}}\n";
     for (int i = 1; i <= 17; ++i) deep += "  e" + std::to_string(i) + ": {spread: [{ref: e" + std::to_string(i - 1) + "}]}\n";
     CHECK(complaints(deep + "r: {input: {queue: {}}, output: {ref: e16}}\ns: {input: {queue: {}}, output: {ref: e17}}\n") ==
-          lines{"f.yaml:3:18: endpoints.e1.spread[0]: endpoints in each other more than 16 deep"});
+          lines{"f.yaml:3:18: endpoints.e1.spread[0]: endpoints are nested more than 16 levels deep"});
 }
 
 TEST_CASE("an endpoint that nobody refers to is checked all the same") {

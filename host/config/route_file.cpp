@@ -2,8 +2,10 @@
 
 #include "core/text/readable.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/scalar.hpp"
 #include "host/config/settings.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 namespace mqb::config {
@@ -17,8 +19,8 @@ public:
         : into_(into), path_(std::move(path)), names_(names), to_(to), checks_(to, secrets) {}
 
     void file(const node& root) {
-        if (root.what == shape::null) return to_.warning(root.at, path_, "says nothing: there is no route in it");
-        if (root.what != shape::map) return to_.error(root.at, path_, "a route file is a map of routes");
+        if (root.what == shape::null) return to_.warning(root.at, path_, "the file is empty and defines no routes");
+        if (root.what != shape::map) return to_.error(root.at, path_, "a route file must be a map of routes");
         if (root.find("routes")) {
             named(root);
         } else if (root.find("input") || root.find("output")) {
@@ -38,14 +40,15 @@ private:
                 if (e.value->what == shape::map) {
                     for (const entry& r : e.value->entries) route(r.key, *r.value, r.at, joined(path, r.key));
                 } else if (e.value->what != shape::null) {
-                    to_.error(e.at, path, "has to be a map of routes");
+                    to_.error(e.at, path, "must be a map of routes");
                 }
             } else if (is_setting(e.key)) {
                 setting(e);
             } else {
                 const bool is_route = e.value->what == shape::map && e.value->find("input");
                 to_.error(e.at, joined(path_, e.key),
-                          is_route ? "a route has to stand under \"routes\" here" : "unknown key" + did_you_mean(e.key, setting_names()));
+                          is_route ? "this file has a \"routes\" key, so every route must be under it"
+                                   : "unknown key" + did_you_mean(e.key, setting_names()));
             }
         }
     }
@@ -57,6 +60,8 @@ private:
             } else if (e.value->what != shape::map) {
                 to_.error(e.at, joined(path_, e.key),
                           "unknown key" + did_you_mean(e.key, setting_names()) + "; a route is a map with an input and an output");
+            } else if (!e.value->find("input") && std::ranges::count(setting_names(), lower_case(e.key)) != 0) {
+                to_.error(e.at, joined(path_, e.key), "unknown key (did you mean \"" + lower_case(e.key) + "\"?)");
             } else {
                 route(e.key, *e.value, e.at, joined(path_, e.key));
             }
@@ -93,12 +98,13 @@ private:
     void route(const std::string& name, const node& value, position at, const std::string& path) {
         if (value.what != shape::map) return to_.error(at, path, "a route is a map with an input and an output");
         if (name.empty()) to_.error(at, path, "a route needs a name");
-        if (core::readable(name) != name) to_.error(at, path, "a route's name holds a control character");
+        if (core::readable(name) != name) to_.error(at, path, "the route name contains a control character");
         route_shape out;
         out.at = at;
         out.path = path;
         out.definition.name = name;
         out.output = read_endpoint(node{}, at, joined(path, "output"), to_);
+        out.output.is_omitted = true;
         out.options = read_route_options(value, {at, path}, out.definition, checks_, to_);
         for (const nested_value& n : out.options.endpoints) {
             endpoint_shape read = read_endpoint(*n.value, n.at, n.path, to_);

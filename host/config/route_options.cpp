@@ -19,36 +19,36 @@ namespace json = boost::json;
 constexpr std::string_view schema_text = R"({
   "type": "object",
   "properties": {
-    "input": {"x-mqb-endpoint": "consumer", "description": "the endpoint that messages come from"},
-    "output": {"x-mqb-endpoint": "publisher", "description": "the endpoint that they go to; without one they are discarded"},
-    "description": {"type": "string", "default": "", "description": "for people"},
-    "enabled": {"type": "boolean", "default": true, "description": "false: checked, but not run"},
-    "concurrency": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1, "description": "batches in work at once"},
-    "batch_size": {"type": "integer", "minimum": 1, "maximum": 100000000, "default": 512, "description": "messages of one batch, at most"},
-    "batch_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 16777216, "description": "bytes of one batch, at most; a larger message goes alone"},
-    "max_in_flight_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 67108864, "description": "bytes that the route holds, at most; a larger message waits and goes alone"},
-    "send_window": {"type": "integer", "minimum": 1, "maximum": 65536, "default": 8, "description": "sends started in order before the first is confirmed"},
-    "commit_concurrency_limit": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 4096, "description": "settlements in flight, at most"},
-    "order_by": {"type": "string", "description": "a template, or ${lane}; with concurrency: messages of one value stay in order"},
-    "max_deliveries": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 0, "description": "presentations of a message before it is dead; 0: no limit"},
-    "on_error": {"type": "string", "enum": ["dead_letter", "reject", "stop"], "default": "dead_letter", "description": "what a permanent failure does"},
-    "dead_letters": {"type": "object", "description": "takes what no `dlq` took", "additionalProperties": false, "properties": {
-      "endpoint": {"x-mqb-endpoint": "publisher", "description": "where dead letters go, instead of the host's store"},
-      "max_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 1073741824, "description": "bytes of dead letters; then the route pauses"},
-      "stop_after": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 1000, "description": "so many dead letters in a row pause the route; 0: never"}
+    "input": {"x-mqb-endpoint": "consumer", "description": "The endpoint that the route reads from."},
+    "output": {"x-mqb-endpoint": "publisher", "description": "The endpoint that the route writes to. Without one, messages are acknowledged and discarded."},
+    "description": {"type": "string", "default": "", "description": "A free-form description of the route."},
+    "enabled": {"type": "boolean", "default": true, "description": "Whether the route runs. A disabled route is still validated."},
+    "concurrency": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1, "description": "The number of batches that are processed concurrently."},
+    "batch_size": {"type": "integer", "minimum": 1, "maximum": 100000000, "default": 512, "description": "The maximum number of messages in a batch."},
+    "batch_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 16777216, "description": "The maximum size of a batch. A larger message is sent in a batch of its own."},
+    "max_in_flight_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 67108864, "description": "The maximum size of all messages in flight. A larger message waits until it is the only one."},
+    "send_window": {"type": "integer", "minimum": 1, "maximum": 65536, "default": 8, "description": "The maximum number of sends that are started, in order, before the first is confirmed."},
+    "commit_concurrency_limit": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 4096, "description": "The maximum number of pending acknowledgement calls to the input."},
+    "order_by": {"type": "string", "description": "The ordering key: a template or `${lane}`. With `concurrency` above 1, messages with the same key stay in order."},
+    "max_deliveries": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 0, "description": "The number of delivery attempts before a message is dead-lettered. 0 means no limit."},
+    "on_error": {"type": "string", "enum": ["dead_letter", "reject", "stop"], "default": "dead_letter", "description": "What happens to a message that fails permanently: it is dead-lettered, it is rejected at the input, or the route stops."},
+    "dead_letters": {"type": "object", "description": "The handling of failed messages that no `dlq` middleware has taken.", "additionalProperties": false, "properties": {
+      "endpoint": {"x-mqb-endpoint": "publisher", "description": "An endpoint that receives dead letters instead of the host's dead-letter store."},
+      "max_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 1073741824, "description": "The size of stored dead letters at which the route pauses."},
+      "stop_after": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 1000, "description": "The number of consecutive dead letters that pauses the route. 0 means no limit."}
     }},
-    "required_delivery": {"type": "string", "enum": ["at_most_once", "at_least_once", "effectively_once"], "description": "the least guarantee, else the route is refused"},
-    "require": {"type": "array", "items": {"type": "string", "enum": ["at_least_once", "ordered", "effectively_once"]}, "description": "the least guarantees, else the route is refused"},
-    "startup_timeout_ms": {"type": "integer", "minimum": 1, "maximum": 31536000000, "description": "set: the route fails when it has not connected by then"},
-    "reconnect_interval_ms": {"type": "integer", "minimum": 1, "maximum": 31536000000, "default": 5000, "description": "the longest pause between two tries"},
-    "empty_batch_delay_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 10, "description": "pause before an empty input is asked again"},
-    "shutdown_timeout_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 10000, "description": "time to finish what is in flight"},
-    "exit_on_empty": {"type": "boolean", "default": false, "description": "end at the end of the input"},
-    "allow_fault_injection": {"type": "boolean", "default": false, "description": "lets middlewares that inject faults run"},
+    "required_delivery": {"type": "string", "enum": ["at_most_once", "at_least_once", "effectively_once"], "description": "The minimum delivery guarantee. A route that does not provide it fails to load."},
+    "require": {"type": "array", "items": {"type": "string", "enum": ["at_least_once", "ordered", "effectively_once"]}, "description": "The required delivery and ordering guarantees. A route that does not provide them fails to load."},
+    "startup_timeout_ms": {"type": "integer", "minimum": 1, "maximum": 31536000000, "description": "The time after which a route that has not connected yet fails. By default it keeps trying."},
+    "reconnect_interval_ms": {"type": "integer", "minimum": 1, "maximum": 31536000000, "default": 5000, "description": "The maximum backoff between connection attempts."},
+    "empty_batch_delay_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 10, "description": "The delay before an input that returned no messages is polled again."},
+    "shutdown_timeout_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 10000, "description": "The time allowed at shutdown for completing the messages in flight."},
+    "exit_on_empty": {"type": "boolean", "default": false, "description": "Whether the route stops at the end of its input, as with `--drain`."},
+    "allow_fault_injection": {"type": "boolean", "default": false, "description": "Whether middlewares that inject faults, such as `random_panic`, are allowed."},
     "handler": {"type": "object", "additionalProperties": false, "required": ["name"], "properties": {
-      "name": {"type": "string", "minLength": 1, "description": "of a handler that a plugin offers"},
-      "config": {"description": "its configuration"}
-    }, "description": "sees each message before the output and its middlewares, and says what is published"}
+      "name": {"type": "string", "minLength": 1, "description": "The name of a handler that a plugin provides."},
+      "config": {"description": "The handler's configuration."}
+    }, "description": "A handler that receives each message before the output's middlewares and decides what is published."}
   },
   "required": ["input"],
   "additionalProperties": false

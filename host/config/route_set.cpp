@@ -17,7 +17,7 @@ void refuse_repeated_names(const std::vector<route_file>& files, findings& to) {
     for (const route_file& file : files) {
         for (const route_shape& r : file.routes) {
             const auto [at, is_new] = seen.emplace(r.definition.name, r.at);
-            if (!is_new) to.error(r.at, r.path, "a route of this name is in " + to.place_text(at->second) + " already");
+            if (!is_new) to.error(r.at, r.path, "a route with this name is already defined at " + to.place_text(at->second));
         }
     }
 }

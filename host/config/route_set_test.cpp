@@ -73,14 +73,14 @@ TEST_CASE("one name twice is refused with both places, one file twice as well") 
     const scratch_directory d;
     d.write("a.yaml", "\n" + route("r"));
     const std::string b = d.write("b.yaml", "routes:\n  " + route("r"));
-    CHECK(read({d.path}, d.path).found == lines{"DIR/b.yaml:2:3: routes.r: a route of this name is in DIR/a.yaml:2:1 already"});
-    CHECK(read({b, b}, d.path).found == lines{"DIR/b.yaml:2:3: routes.r: a route of this name is in DIR/b.yaml:2:3 already"});
+    CHECK(read({d.path}, d.path).found == lines{"DIR/b.yaml:2:3: routes.r: a route with this name is already defined at DIR/a.yaml:2:1"});
+    CHECK(read({b, b}, d.path).found == lines{"DIR/b.yaml:2:3: routes.r: a route with this name is already defined at DIR/b.yaml:2:3"});
 }
 
 TEST_CASE("a name that a terminal would obey is refused, and shown without what it would do") {
     const scratch_directory d;
     d.write("a.yaml", "\"a\\e[31mred\": {input: {file: {path: x}}}\n");
-    CHECK(read({d.path}, d.path).found == lines{"DIR/a.yaml:1:1: a [31mred: a route's name holds a control character"});
+    CHECK(read({d.path}, d.path).found == lines{"DIR/a.yaml:1:1: a [31mred: the route name contains a control character"});
 }
 
 TEST_CASE("what cannot be read is told, and the rest is read") {
@@ -102,13 +102,13 @@ TEST_CASE("what cannot be read is told, and the rest is read") {
     CHECK(out.routes == std::vector<std::string>{"a", "h"});
     lines found = out.found;
     REQUIRE(found.size() == 9);
-    CHECK(found[0] == "DIR/none: holds no *.yaml, *.yml or *.json");
-    CHECK(found[1] == "DIR/b.toml: TOML is not read: write YAML or JSON");
-    CHECK(found[2] == "DIR/c.yaml:1:4: is not text: there is a byte 0x00");
+    CHECK(found[0] == "DIR/none: contains no *.yaml, *.yml or *.json file");
+    CHECK(found[1] == "DIR/b.toml: TOML is not supported; use YAML or JSON");
+    CHECK(found[2] == "DIR/c.yaml:1:4: is not a text file: it contains the control byte 0x00");
     CHECK(found[3] == "DIR/d.yaml:2:6: is not UTF-8");
     CHECK(found[4] == "DIR/e.yaml:1:1: is UTF-16: write UTF-8");
     CHECK(found[5].starts_with("DIR/f.json:1:7: JSON: "));
-    CHECK(found[6] == "DIR/g.yaml:1:1: warning: says nothing: there is no route in it");
+    CHECK(found[6] == "DIR/g.yaml:1:1: warning: the file is empty and defines no routes");
     CHECK(found[7].starts_with("DIR/i.yaml:2:1: "));
     CHECK(found[8] == "DIR/j.yaml: cannot be read: No such file or directory");
 }

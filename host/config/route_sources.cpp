@@ -1,5 +1,7 @@
 #include "host/config/route_sources.hpp"
 
+#include "host/config/scalar.hpp"
+
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
@@ -10,8 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool is_route_file(const fs::path& file) {
-    const std::string end = file.extension().string();
+bool is_route_file(const fs::path& file, const std::string& end) {
     return file.stem().extension() != ".test" && !file.filename().string().starts_with('.') &&
            (end == ".yaml" || end == ".yml" || end == ".json" || end == ".toml");
 }
@@ -21,11 +22,17 @@ void list_directory(const std::string& name, std::vector<std::string>& into, fin
     std::error_code failed;
     for (fs::directory_iterator at{name, failed}, end; !failed && at != end; at.increment(failed)) {
         std::error_code unknown;
-        if (is_route_file(at->path()) && !at->is_directory(unknown)) found.push_back(at->path().string());
+        const std::string extension = at->path().extension().string(), wanted = lower_case(extension);
+        if (!is_route_file(at->path(), wanted) || at->is_directory(unknown)) continue;
+        if (extension == wanted)
+            found.push_back(at->path().string());
+        else
+            to.warning({0, 0, to.source(at->path().string())}, "",
+                       "is not loaded because its extension is not lower case; rename it to *" + wanted);
     }
     to.in_file(name);
     if (failed) return to.error({}, "", "cannot be read: " + failed.message());
-    if (found.empty()) return to.error({}, "", "holds no *.yaml, *.yml or *.json");
+    if (found.empty()) return to.error({}, "", "contains no *.yaml, *.yml or *.json file");
     std::sort(found.begin(), found.end());
     std::move(found.begin(), found.end(), std::back_inserter(into));
 }

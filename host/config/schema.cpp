@@ -22,8 +22,8 @@ struct type_name {
     const char* text;
 };
 constexpr type_name names_of_types[] = {
-    {"null", is_null, "null"},     {"boolean", is_bool, "boolean"}, {"integer", is_integer, "integer"}, {"number", is_number, "number"},
-    {"string", is_string, "text"}, {"array", is_array, "list"},     {"object", is_object, "map"}};
+    {"null", is_null, "null"},       {"boolean", is_bool, "boolean"}, {"integer", is_integer, "integer"}, {"number", is_number, "number"},
+    {"string", is_string, "string"}, {"array", is_array, "list"},     {"object", is_object, "map"}};
 
 std::uint32_t type_of(std::string_view name) {
     for (const type_name& t : names_of_types)
@@ -55,7 +55,7 @@ std::uint32_t sides_of(const json::value& value) {
         if (name == "consumer" || name == "input") out |= 1;
         if (name == "publisher" || name == "output") out |= 2;
     }
-    if (out == 0) throw std::runtime_error("a side is consumer or publisher");
+    if (out == 0) throw std::runtime_error("a side must be consumer or publisher");
     return out;
 }
 
@@ -87,7 +87,8 @@ void read_properties(const json::object& from, schema& to) {
 
 warning_rule read_warning(const json::object& from) {
     warning_rule rule;
-    rule.text = text_of(from.at("text"));
+    rule.is_unset = is_set(from, "unset");
+    if (!rule.is_unset) rule.text = text_of(from.at("text"));
     if (const json::value* value = from.if_contains("is")) rule.equals = text_of(*value);
     if (const json::value* value = from.if_contains("below")) rule.below = value->to_number<double>();
     if (const json::value* value = from.if_contains("sides")) rule.sides = sides_of(*value);
@@ -156,6 +157,10 @@ const property* schema::find(std::string_view key) const noexcept {
     return nullptr;
 }
 
+bool schema::is_pair_list() const noexcept {
+    return types == is_array && items && items->types == is_array && items->items && (items->items->types & is_string) != 0;
+}
+
 std::vector<std::string> schema::names() const {
     std::vector<std::string> out;
     for (const property& p : properties) out.push_back(p.name);
@@ -164,6 +169,7 @@ std::vector<std::string> schema::names() const {
 
 std::string schema::type_text() const {
     if (is_size) return "size";
+    if (is_pair_list()) return "list or map";
     std::string out;
     for (const type_name& t : names_of_types)
         if ((types & t.type) != 0 && t.type != is_null) out += (out.empty() ? "" : " or ") + std::string{t.text};
@@ -174,7 +180,7 @@ core::result<std::shared_ptr<const schema>> read_schema(std::string_view text) {
     try {
         if (text.empty()) text = "{}";
         return std::make_shared<const schema>(read(json::parse({text.data(), text.size()})));
-    } catch (const std::exception& e) { return core::failure{core::status::bad_config, std::string{"its schema is broken: "} + e.what()}; }
+    } catch (const std::exception& e) { return core::failure{core::status::bad_config, std::string{"its schema is invalid: "} + e.what()}; }
 }
 
 }  // namespace mqb::config

@@ -30,6 +30,7 @@ struct warning_rule {
     std::vector<std::pair<std::string, std::string>> with;  // sibling options and their values; "*" is any value
     std::vector<std::string> without;                       // sibling options that are not set
     bool is_about_loss = false;                             // silent if the route asks for at_most_once
+    bool is_unset = false;                                  // applies if the option is not set; names a cause of loss and does not warn
 };
 
 struct schema {
@@ -64,6 +65,8 @@ struct schema {
     bool rereads_secrets = false;
 
     [[nodiscard]] bool takes(std::uint32_t type) const noexcept { return types == 0 || (types & type) != 0; }
+    // A list of [name, value] pairs, which a route file may also write as a map.
+    [[nodiscard]] bool is_pair_list() const noexcept;
     // By name or alias; null if there is none.
     [[nodiscard]] const property* find(std::string_view key) const noexcept;
     [[nodiscard]] std::vector<std::string> names() const;

@@ -27,7 +27,7 @@ core::failure failed(const std::string& path, const std::string& why) {
 
 }  // namespace
 
-core::result<std::string> read_secret_file(const std::string& path, std::size_t largest) {
+core::result<std::string> read_small_file(const std::string& path, std::size_t largest) {
     if (const std::string fault = fault_in_name(path); !fault.empty()) return failed(path.substr(0, path.find('\0')) + "…", fault);
     const opened file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};  // a pipe must not hold us up
     if (file.number < 0) return failed(path, std::strerror(errno));
@@ -45,6 +45,13 @@ core::result<std::string> read_secret_file(const std::string& path, std::size_t 
     }
     if (size > largest) return failed(path, "is larger than " + std::to_string(largest) + " bytes");
     text.resize(size);
+    return text;
+}
+
+core::result<std::string> read_secret_file(const std::string& path, std::size_t largest) {
+    auto bytes = read_small_file(path, largest);
+    if (!bytes) return bytes;
+    std::string text = std::move(*bytes);
     if (text.ends_with('\n')) text.pop_back();
     if (text.ends_with('\r')) text.pop_back();
     if (!simdjson::validate_utf8(text.data(), text.size())) return failed(path, "is not UTF-8");

@@ -7,6 +7,8 @@
 
 namespace mqb::config {
 
+// The bytes of a regular file of at most `largest` bytes.
+[[nodiscard]] core::result<std::string> read_small_file(const std::string& path, std::size_t largest);
 // Without one line end at its end. At most `largest` bytes of UTF-8, of a regular file. The failure's text is for people.
 [[nodiscard]] core::result<std::string> read_secret_file(const std::string& path, std::size_t largest);
 

@@ -30,7 +30,7 @@ void read_text(const entry& from, const std::string& path, std::string& into, fi
         into = from.value->text;
         if (std::string fault = fault_in_name(into); !fault.empty()) to.error(from.value->at, path, std::move(fault));
     } else if (from.value->what != shape::null) {
-        to.error(from.at, path, "has to be a text");
+        to.error(from.at, path, "must be a string");
     }
 }
 
@@ -38,12 +38,12 @@ void check_level(const entry& from, const std::string& path, std::string& level,
     constexpr std::array known{"debug", "info", "warning", "error"};
     if (level == "trace") level = "debug";
     if (level == "warn") level = "warning";
-    if (!level.empty() && !is_one_of(level, known)) to.error(from.value->at, path, "known are debug, info, warning and error");
+    if (!level.empty() && !is_one_of(level, known)) to.error(from.value->at, path, "expected debug, info, warning or error");
 }
 
 void check_format(const entry& from, const std::string& path, std::string& format, findings& to) {
     if (format.empty()) format = "human";
-    if (format != "human" && format != "json") to.error(from.value->at, path, "known are human and json");
+    if (format != "human" && format != "json") to.error(from.value->at, path, "expected human or json");
 }
 
 void read_log(const entry& from, const std::string& at, settings& into, findings& to) {
@@ -57,20 +57,20 @@ void read_log(const entry& from, const std::string& at, settings& into, findings
             read_text(e, path, into.log_format, to);
             check_format(e, path, into.log_format, to);
         } else {
-            to.error(e.at, path, "unknown key; known are level and format");
+            to.error(e.at, path, "unknown key; expected level or format");
         }
     }
 }
 
 void read_plugins(const entry& from, const std::string& path, settings& into, findings& to) {
     if (from.value->what == shape::null) return;
-    if (from.value->what != shape::list) return to.error(from.at, path, "has to be a list of files");
+    if (from.value->what != shape::list) return to.error(from.at, path, "must be a list of files");
     for (const node_ptr& item : from.value->items) {
         if (item->what == shape::scalar) {
             into.plugins.push_back(item->text);
             if (std::string fault = fault_in_name(item->text); !fault.empty()) to.error(item->at, path, std::move(fault));
         } else {
-            to.error(item->at, path, "has to be a list of files");
+            to.error(item->at, path, "must be a list of files");
         }
     }
 }
@@ -93,9 +93,9 @@ std::vector<std::string> later_setting_names() { return {later.begin(), later.en
 void read_setting(const entry& from, const std::string& path, settings& into, findings& to) {
     const std::string& key = from.key;
     if (is_one_of(key, entities)) {
-        to.error(from.at, path, "not read here: write them as routes, each with an input and an output");
+        to.error(from.at, path, "is not supported; write the entries as routes, each with an input and an output");
     } else if (is_one_of(key, unused)) {
-        to.warning(from.at, path, "has no meaning here");
+        to.warning(from.at, path, "is ignored; it is accepted for compatibility with mq-bridge");
     } else if (is_one_of(key, later)) {
         if (!is_empty(*from.value)) to.error(from.at, path, "not supported by this version");
     } else if (key == "plugins") {

@@ -26,7 +26,7 @@ core::result<void> put_url(node& into, const std::string& url, const schema& aga
     if (!whole.empty()) return put_field(into, whole, url), core::result<void>{};
     const auto parts = host::split_uri(url.find("://") == url.npos ? "path://" + url : url);
     if (!parts) return parts.error();
-    if (!parts->middlewares.empty()) return core::failure{core::status::bad_config, "a \"|\" is written %7C here"};
+    if (!parts->middlewares.empty()) return core::failure{core::status::bad_config, "write \"|\" as %7C in a store URL"};
     host::uri_parameters all = parts->endpoint.parameters;
     if (const std::string where = parts->endpoint.authority + parts->endpoint.path; !where.empty())
         all.emplace_back(path.empty() ? "path" : path, where);
@@ -51,8 +51,9 @@ typed_config read_store(const nested_value& given, findings& to) {
     const bool is_mistyped = scheme == std::string::npos && (value.text.find(':') < value.text.find('/') || value.text.starts_with('~'));
     if (value.what == shape::scalar && !value.text.empty() && !type.empty() && !is_mistyped)
         return {type, given.at, given.value, given.path};
-    to.error(given.at, given.path,
-             "a store is a URL such as memory://, the path of a folder without \":\" or \"~\" in front, or a map like \"SCHEME: {…}\"");
+    to.error(
+        given.at, given.path,
+        "a store must be a URL such as memory://, a directory path without \"~\" or \":\" at its start, or a map such as \"SCHEME: {…}\"");
     return {};
 }
 

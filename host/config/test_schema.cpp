@@ -10,46 +10,48 @@ const schema& test_schema() {
         const auto list = [&](const std::string& fields) { return R"("type": "array", "items": {)" + map(fields) + '}'; };
         const std::string ms = R"("type": "integer", "minimum": 0, "maximum": 1e10)";
         const std::string message = R"(
-            "payload": {"additionalProperties": true, "description": "a text as it is; a map or a list as JSON; null: there is none"},
-            "metadata": {"type": "object", "additionalProperties": {"type": ["string", "number", "boolean", "null"]}, "description": "null: not this key"})";
-        const std::string timed = message + R"(, "at_ms": {)" + ms + R"(, "description": "after the start"})";
+            "payload": {"additionalProperties": true, "description": "The payload. A string is used unchanged, a map or list is encoded as JSON, and null means no payload."},
+            "metadata": {"type": "object", "additionalProperties": {"type": ["string", "number", "boolean", "null"]}, "description": "The metadata. A null value means that the key is absent."})";
+        const std::string timed = message + R"(, "at_ms": {)" + ms +
+                                  R"(, "description": "The time of the message, in milliseconds after the start of the test."})";
         const std::string expected = timed + R"(,
-            "payload_has": {"type": "object", "additionalProperties": true, "description": "these fields, among others"})";
+            "payload_has": {"type": "object", "additionalProperties": true, "description": "Fields that the JSON payload must contain. It may have more."})";
         const std::string input = timed + R"(,
-            "id": {"type": "string", "description": "messages of the same text here have the same id"},
-            "from": {"type": "string", "description": "the path of its input, where the route has several"})";
+            "id": {"type": "string", "description": "A label from which the message id is derived. Equal labels give equal ids."},
+            "from": {"type": "string", "description": "The path of the input that delivers the message, if the route has several."})";
         const std::string answer = R"(
-            "when": {"type": "string", "description": "only for messages of which this filter holds"},
-            "times": {"type": "integer", "minimum": 1, "description": "only so often"},
+            "when": {"type": "string", "description": "A filter expression. The rule applies only to messages that match it."},
+            "times": {"type": "integer", "minimum": 1, "description": "The maximum number of times that the rule applies."},
             "delay_ms": {)" + ms + R"(},
             "fail": {"type": "string", "enum": ["retryable", "permanent"]},
-            "error": {"type": "string", "description": "the text of the failure"},
+            "error": {"type": "string", "description": "The error message of the simulated failure."},
             "reply": {)" + map(message) +
                                    '}';
-        const std::string expect = R"(
-            "sent": {"type": "object", "description": "by the path of an output: all that it has taken", "additionalProperties": {)" +
-                                   list(expected) + R"(}},
-            "replies": {"description": "all that the input has got back", )" +
-                                   list(expected) + R"(},
-            "dead_letters": {"description": "all of them; unset: none", )" +
-                                   list(expected + R"(, "error": {"type": "string", "description": "a part of the reason"})") + R"(},
-            "settled": {"type": "array", "description": "one for each message of the input", "items": {"type": "string",
+        const std::string expect =
+            R"(
+            "sent": {"type": "object", "description": "All messages that each output must have accepted, keyed by the output's path.", "additionalProperties": {)" +
+            list(expected) + R"(}},
+            "replies": {"description": "All replies that the input must have received.", )" +
+            list(expected) + R"(},
+            "dead_letters": {"description": "All expected dead letters. By default none are expected.", )" +
+            list(expected + R"(, "error": {"type": "string", "description": "A substring of the failure reason."})") + R"(},
+            "settled": {"type": "array", "description": "The expected outcome of each input message.", "items": {"type": "string",
                 "enum": ["delivered", "replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "unsettled"]}},
-            "state": {"type": "string", "enum": ["running", "paused", "failed"], "default": "running", "description": "of the route, at the end"})";
+            "state": {"type": "string", "enum": ["running", "paused", "failed"], "default": "running", "description": "The expected state of the route at the end of the test."})";
         const std::string test = R"(
             "name": {"type": "string", "minLength": 1},
-            "route": {"type": "string", "description": "needed where there are several"},
+            "route": {"type": "string", "description": "The route to test. Required if there are several."},
             "until_ms": {)" + ms +
-                                 R"(, "default": 3600000, "description": "when the test ends, by its own clock"},
+                                 R"(, "default": 3600000, "description": "When the test ends, in milliseconds of simulated time."},
             "input": {)" + list(input) +
                                  R"(},
-            "mocks": {"type": "object", "description": "by the path of an output: its answers; the first one that applies counts",
+            "mocks": {"type": "object", "description": "Rules for how each mocked output responds, keyed by the output's path. The first matching rule applies.",
                       "additionalProperties": {)" +
                                  list(answer) + R"(}},
             "expect": {)" + map(expect) +
                                  '}';
         return read_schema(
-                   R"({"type": "array", "description": "for `mqbridge test`", "items": {"required": ["name", "input", "expect"], )" +
+                   R"({"type": "array", "description": "Test cases for `mqbridge test`.", "items": {"required": ["name", "input", "expect"], )" +
                    map(test) + "}}")
             .value();
     }();

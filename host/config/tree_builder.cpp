@@ -18,9 +18,11 @@ std::shared_ptr<node> tree_builder::make(shape what, position at) {
     return made;
 }
 
-void tree_builder::null(position at) {
+void tree_builder::null(position at, bool is_omitted) {
     if (take_key(at, "null", false)) return;
-    add(at, make(shape::null, at));
+    auto made = make(shape::null, at);
+    made->is_omitted = is_omitted;
+    add(at, std::move(made));
 }
 
 void tree_builder::scalar(position at, std::string_view text, bool is_quoted) {
@@ -38,7 +40,7 @@ void tree_builder::share(position at, node_ptr value) {
 
 void tree_builder::start_list(position at) {
     if (!open_.empty() && open_.back().value->what == shape::map && !open_.back().has_key)
-        throw unreadable(at, "a key has to be a text; or this is never closed");
+        throw unreadable(at, "a key must be a string, or a closing bracket is missing");
     if (open_.size() >= deepest) throw unreadable(at, "nested more than " + std::to_string(deepest) + " levels");
     open_.push_back({make(shape::list, at), false, false, {}, {}, {}, {}, {}});
 }
@@ -92,7 +94,7 @@ void tree_builder::add(position at, node_ptr value) {
         to.value->items.push_back(std::move(value));
         return;
     }
-    if (!to.has_key) throw unreadable(at, "a key has to be a text");
+    if (!to.has_key) throw unreadable(at, "a key must be a string");
     to.has_key = false;
     add_entry(to, std::move(value));
 }

@@ -30,7 +30,7 @@ public:
     // `source`: of the positions.
     explicit tree_builder(std::uint32_t source = 0) : source_(source) {}
 
-    void null(position at);
+    void null(position at, bool is_omitted = false);
     void scalar(position at, std::string_view text, bool is_quoted);
     void share(position at, node_ptr value);  // an alias
     void start_list(position at);

@@ -55,10 +55,10 @@ core::result<uri_parameters> read_parameters(std::string_view text) {
     for (const std::string_view one : split(text, '&')) {
         if (one.empty()) continue;
         const std::size_t equals = find_outside(one, '=');
-        if (equals == std::string_view::npos) return bad("the parameter " + in_quotes(one) + " has no value: FIELD=VALUE is wanted");
+        if (equals == std::string_view::npos) return bad("the parameter " + in_quotes(one) + " has no value; expected FIELD=VALUE");
         const auto name = percent_decoded(one.substr(0, equals));
         if (!name) return name.error();
-        if (name->empty()) return bad("the parameter " + in_quotes(one) + " has no name: FIELD=VALUE is wanted");
+        if (name->empty()) return bad("the parameter " + in_quotes(one) + " has no name; expected FIELD=VALUE");
         out.emplace_back(*name, one.substr(equals + 1));
     }
     return out;
@@ -88,7 +88,7 @@ core::result<uri_endpoint> read_endpoint(std::string_view text) {
             return bad(in_quotes(head) + " has no scheme: a URI begins with SCHEME:, such as file:" + std::string{head} + ", or is -");
         out.scheme = head.substr(0, colon);
         if (!is_word(out.scheme) || out.scheme == "-")
-            return bad("the scheme " + in_quotes(out.scheme) + " is none: letters, digits, +, - and . are wanted");
+            return bad("the scheme " + in_quotes(out.scheme) + " is not valid; use letters, digits, +, - and .");
         rest = head.substr(colon + 1);
     }
     if (rest.starts_with("//")) {
@@ -118,7 +118,8 @@ core::result<std::string> resolved(std::string_view text, bool is_for_variables)
             const int high = i + 1 < text.size() ? hex(text[i + 1]) : -1;
             const int low = i + 2 < text.size() ? hex(text[i + 2]) : -1;
             if (high < 0 || low < 0)
-                return bad(in_quotes(text.substr(i, 3)) + " is no escape: % and two hexadecimal digits are wanted; a % is written %25");
+                return bad(in_quotes(text.substr(i, 3)) +
+                           " is not a valid escape; expected % and two hexadecimal digits, or %25 for a literal %");
             c = static_cast<char>(high * 16 + low);
             length = 3;
         }
@@ -145,7 +146,8 @@ core::result<uri_text> split_uri(std::string_view text) {
     for (std::size_t i = 1; i < parts.size(); ++i) {
         const auto [name, behind] = cut(parts[i]);
         if (!is_word(name))
-            return bad("the middleware " + in_quotes(name) + " behind | has no name: NAME?FIELD=VALUE is wanted; a | is written %7C");
+            return bad("the middleware " + in_quotes(name) +
+                       " after | has no valid name; expected NAME?FIELD=VALUE, or %7C for a literal |");
         auto parameters = read_parameters(behind);
         if (!parameters) return parameters.error();
         out.middlewares.push_back({std::string{name}, std::move(*parameters)});

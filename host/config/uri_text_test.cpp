@@ -66,7 +66,7 @@ TEST_CASE("each mistake is named") {
     CHECK(complaint("a:b?=c").find("parameter \"=c\" has no name") != std::string::npos);
     CHECK(complaint("a:b|").find("the middleware \"\"") != std::string::npos);
     CHECK(complaint("a:b|x y").find("the middleware \"x y\"") != std::string::npos);
-    CHECK(complaint("a:b?%4=c").find("\"%4\" is no escape") != std::string::npos);
+    CHECK(complaint("a:b?%4=c").find("\"%4\" is not a valid escape") != std::string::npos);
 }
 
 TEST_CASE("escapes are bytes, but not inside variables") {

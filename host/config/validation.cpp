@@ -5,6 +5,7 @@
 #include "host/config/scalar.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -96,6 +97,37 @@ bool fits_64_bits(std::string_view integer) {
     return errno == 0;
 }
 
+// Where a setting goes that is written as other clients name it. Empty if that is not known.
+std::string foreign_key_hint(std::string_view key, const schema& against) {
+    constexpr std::array address_keys{"addr",
+                                      "address",
+                                      "addresses",
+                                      "bootstrapserver",
+                                      "bootstrapservers",
+                                      "broker",
+                                      "brokerlist",
+                                      "brokers",
+                                      "brokerurl",
+                                      "connectionstring",
+                                      "dsn",
+                                      "host",
+                                      "hostname",
+                                      "hosts",
+                                      "port",
+                                      "seedbrokers",
+                                      "server",
+                                      "servers",
+                                      "uri",
+                                      "urls"};
+    std::string word = lower_case(key);
+    std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == '.'; });
+    if (against.find("url") && std::ranges::find(address_keys, word) != address_keys.end()) return " (the server address goes in \"url\")";
+    std::vector<std::string> lists;
+    for (const property& p : against.properties)
+        if (p.what.is_pair_list()) lists.push_back(p.name);
+    return lists.empty() || key.find('.') == key.npos ? "" : " (client properties go in " + listed(lists) + ')';
+}
+
 }  // namespace
 
 std::string free_json(const node& value) {
@@ -133,6 +165,7 @@ std::string validation::check(const node& value, const schema& against, const pl
     switch (value.what) {
         case shape::null: return against.takes(is_null) ? "null" : wrong_type(value, against, where);
         case shape::map:
+            if (against.is_pair_list()) return pairs(value, against, where);
             if (!against.takes(is_object)) return wrong_type(value, against, where);
             return against.types == 0 && against.takes_others && !against.others ? free_json(value) : object(value, against, where);
         case shape::list: return against.takes(is_array) ? array(value, against, where) : wrong_type(value, against, where);
@@ -165,7 +198,7 @@ const entry* validation::pick(const node& value, const property& wanted, const p
     for (const entry& e : value.entries) {
         const std::vector<std::string>& aliases = wanted.what.aliases;
         if (e.key != wanted.name && std::find(aliases.begin(), aliases.end(), e.key) == aliases.end()) continue;
-        if (given) to_.error(e.at, joined(where.path, e.key), "the same as \"" + given->key + "\", which is here too");
+        if (given) to_.error(e.at, joined(where.path, e.key), "is another name for \"" + given->key + "\", which is also set");
         given = &e;
     }
     const bool null_says_nothing = (!wanted.what.takes(is_null) && !wanted.what.is_endpoint) || !wanted.what.store.empty();
@@ -198,7 +231,8 @@ std::string validation::object(const node& value, const schema& against, const p
 void validation::unknown_key(const entry& given, const schema& against, const place& where) {
     const std::vector<std::string> names = against.names();
     std::string text = "unknown key" + did_you_mean(given.key, names);
-    if (!text.ends_with(')')) text += names.empty() ? "; none is known here" : "; known are " + listed(names);
+    if (!text.ends_with(')')) text += foreign_key_hint(given.key, against);
+    if (!text.ends_with(')')) text += names.empty() ? "; no keys are allowed here" : "; expected " + listed(names);
     to_.error(given.at, joined(where.path, given.key), std::move(text));
 }
 
@@ -209,6 +243,17 @@ std::string validation::array(const node& value, const schema& against, const pl
         const place at{item.at, where.path + '[' + std::to_string(i) + ']', where.side, where.is_secret || against.is_secret,
                        step(where.pointer, std::to_string(i))};
         append(out, against.items ? check(item, *against.items, at) : free_json(item));
+    }
+    return '[' + out + ']';
+}
+
+std::string validation::pairs(const node& map, const schema& against, const place& where) {
+    std::string out;
+    std::size_t index = 0;
+    for (const entry& e : map.entries) {
+        place at = inside(where, against, e, std::to_string(index++));
+        at.pointer += "/1";
+        append(out, '[' + json_string(e.key) + ',' + check(*e.value, *against.items->items, at) + ']');
     }
     return '[' + out + ']';
 }
@@ -225,8 +270,8 @@ std::string validation::scalar(const node& value, const schema& against, const p
     }
     if (!against.exclusive.empty()) exclusive_.push_back({value.text, against.exclusive, value.at, where.path});
     if (!against.choices.empty() && std::find(against.choices.begin(), against.choices.end(), value.text) == against.choices.end()) {
-        std::string text = shown(value, against, where) + "is not known here" + did_you_mean(value.text, against.choices);
-        if (!text.ends_with(')')) text += "; known are " + listed(against.choices);
+        std::string text = shown(value, against, where) + "is not a valid value" + did_you_mean(value.text, against.choices);
+        if (!text.ends_with(')')) text += "; expected " + listed(against.choices);
         to_.error(value.at, where.path, std::move(text));
         return "null";
     }
@@ -239,7 +284,7 @@ std::string validation::typed(const node& value, const schema& against, const pl
         const auto bytes = read_size(value.text);
         if (bytes) return is_within_bounds(static_cast<double>(*bytes), against, value.at, where) ? std::to_string(*bytes) : "null";
         to_.error(value.at, where.path,
-                  shown(value, against, where) + "is not a size: a number of bytes, or one with k, M, G, KiB, MiB or GiB");
+                  shown(value, against, where) + "is not a size; expected a number of bytes, optionally with k, M, G, KiB, MiB or GiB");
         return "null";
     }
     if (against.types == 0) return free_json(value);
@@ -251,7 +296,8 @@ std::string validation::typed(const node& value, const schema& against, const pl
     }
     if (!against.takes(is_string)) return wrong_type(value, against, where);
     if (value.text.size() < against.shortest) {
-        to_.error(value.at, where.path, against.shortest == 1 ? "is empty" : "is shorter than " + std::to_string(against.shortest));
+        to_.error(value.at, where.path,
+                  against.shortest == 1 ? "is empty" : "is shorter than " + std::to_string(against.shortest) + " bytes");
         return "null";
     }
     return json_string(value.text);
@@ -259,11 +305,11 @@ std::string validation::typed(const node& value, const schema& against, const pl
 
 bool validation::is_within_bounds(double about, const schema& against, position at, const place& where) {
     if (against.minimum && about < *against.minimum) {
-        to_.error(at, where.path, "has to be at least " + number_text(*against.minimum));
+        to_.error(at, where.path, "must be at least " + number_text(*against.minimum));
         return false;
     }
     if (against.maximum && about > *against.maximum) {
-        to_.error(at, where.path, "has to be at most " + number_text(*against.maximum));
+        to_.error(at, where.path, "must be at most " + number_text(*against.maximum));
         return false;
     }
     return true;
@@ -273,7 +319,7 @@ bool validation::is_within_bounds(double about, const schema& against, position 
 std::string validation::number(const node& value, const schema& against, const place& where) {
     if (!is_within_bounds(std::strtod(value.text.c_str(), nullptr), against, value.at, where)) return "null";
     if ((against.types & is_number) != 0 || fits_64_bits(value.text)) return value.text;
-    to_.error(value.at, where.path, "does not fit 64 bits");
+    to_.error(value.at, where.path, "does not fit in 64 bits");
     return "null";
 }
 
@@ -284,7 +330,7 @@ std::string validation::wrong_type(const node& value, const schema& against, con
                                                     : "";
     std::string text = *given ? given : shown(value, against, where);
     to_.error(value.what == shape::map || value.what == shape::null ? where.at : value.at, where.path,
-              text + "where " + against.type_text() + " is wanted");
+              text + "is not valid here; expected " + against.type_text() + (against.types == is_bool ? " (true or false)" : ""));
     return "null";
 }
 

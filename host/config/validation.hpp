@@ -57,6 +57,7 @@ public:
 private:
     std::string object(const node& value, const schema& against, const place& where);
     std::string array(const node& value, const schema& against, const place& where);
+    std::string pairs(const node& map, const schema& against, const place& where);
     std::string scalar(const node& value, const schema& against, const place& where);
     // False: the mistake was told.
     bool is_template(const node& value, const schema& against, const place& where);

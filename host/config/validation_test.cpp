@@ -56,20 +56,23 @@ TEST_CASE("a scalar is what the schema wants") {
 TEST_CASE("all that is wrong is told at once, each with its place") {
     const checked out = check(typed, "s: [1]\ni: many\nn: 0x1\nb: yes\nz: 5 MB\nl: {}\nm:\n  k: [2]\nq: 1\n");
     CHECK(out.lines ==
-          lines{"a.yaml:1:4: r.input.x.s: a list where text is wanted", "a.yaml:2:4: r.input.x.i: \"many\" where integer is wanted",
-                "a.yaml:3:4: r.input.x.n: \"0x1\" where number is wanted", "a.yaml:4:4: r.input.x.b: \"yes\" where boolean is wanted",
-                "a.yaml:5:4: r.input.x.z: \"5 MB\" is not a size: a number of bytes, or one with k, M, G, KiB, MiB or GiB",
-                "a.yaml:6:1: r.input.x.l: a map where list is wanted", "a.yaml:8:6: r.input.x.m.k: a list where text is wanted",
-                "a.yaml:9:1: r.input.x.q: unknown key; known are s, i, n, b, z, l, u, m or any"});
+          lines{"a.yaml:1:4: r.input.x.s: a list is not valid here; expected string",
+                "a.yaml:2:4: r.input.x.i: \"many\" is not valid here; expected integer",
+                "a.yaml:3:4: r.input.x.n: \"0x1\" is not valid here; expected number",
+                "a.yaml:4:4: r.input.x.b: \"yes\" is not valid here; expected boolean (true or false)",
+                "a.yaml:5:4: r.input.x.z: \"5 MB\" is not a size; expected a number of bytes, optionally with k, M, G, KiB, MiB or GiB",
+                "a.yaml:6:1: r.input.x.l: a map is not valid here; expected list",
+                "a.yaml:8:6: r.input.x.m.k: a list is not valid here; expected string",
+                "a.yaml:9:1: r.input.x.q: unknown key; expected s, i, n, b, z, l, u, m or any"});
 }
 
 TEST_CASE("bounds hold") {
-    CHECK(check(typed, "{i: 0}").lines == lines{"a.yaml:1:5: r.input.x.i: has to be at least 1"});
-    CHECK(check(typed, "{i: 11}").lines == lines{"a.yaml:1:5: r.input.x.i: has to be at most 10"});
-    CHECK(check(R"({"type":"integer"})", "99999999999999999999").lines == lines{"a.yaml:1:1: r.input.x: does not fit 64 bits"});
+    CHECK(check(typed, "{i: 0}").lines == lines{"a.yaml:1:5: r.input.x.i: must be at least 1"});
+    CHECK(check(typed, "{i: 11}").lines == lines{"a.yaml:1:5: r.input.x.i: must be at most 10"});
+    CHECK(check(R"({"type":"integer"})", "99999999999999999999").lines == lines{"a.yaml:1:1: r.input.x: does not fit in 64 bits"});
     CHECK(check(R"({"type":"integer"})", "18446744073709551615").json == "18446744073709551615");
     CHECK(check(R"({"type":"integer","x-mqb-size":true,"minimum":1})", "0 MiB").lines ==
-          lines{"a.yaml:1:1: r.input.x: has to be at least 1"});
+          lines{"a.yaml:1:1: r.input.x: must be at least 1"});
     CHECK(check(R"({"type":"string", "minLength": 1})", "''").lines == lines{"a.yaml:1:1: r.input.x: is empty"});
 }
 
@@ -81,20 +84,21 @@ TEST_CASE("defaults are filled in, aliases resolved, null says nothing") {
     CHECK(check(schema, "{path: x, n: ~, sub: {}, maybe: ~}").json == R"({"path":"x","n":5,"sub":{"a":true},"maybe":null})");
     CHECK(check(schema, "{n: 1}").lines == lines{"a.yaml:1:1: r.input.x.path: missing"});
     CHECK(check(schema, "{path: ~}").lines == lines{"a.yaml:1:1: r.input.x.path: missing"});
-    CHECK(check(schema, "{path: x, file: y}").lines == lines{"a.yaml:1:11: r.input.x.file: the same as \"path\", which is here too"});
+    CHECK(check(schema, "{path: x, file: y}").lines ==
+          lines{"a.yaml:1:11: r.input.x.file: is another name for \"path\", which is also set"});
 }
 
 TEST_CASE("an unknown word of an enumeration is told with the known ones") {
     const char* schema = R"({"type":"object","properties":{"c":{"type":"string","enum":["none","gzip","zstd"]}}})";
-    CHECK(check(schema, "{c: gzib}").lines == lines{"a.yaml:1:5: r.input.x.c: \"gzib\" is not known here (did you mean \"gzip\"?)"});
+    CHECK(check(schema, "{c: gzib}").lines == lines{"a.yaml:1:5: r.input.x.c: \"gzib\" is not a valid value (did you mean \"gzip\"?)"});
     CHECK(check(schema, "{c: brotli}").lines ==
-          lines{"a.yaml:1:5: r.input.x.c: \"brotli\" is not known here; known are none, gzip or zstd"});
+          lines{"a.yaml:1:5: r.input.x.c: \"brotli\" is not a valid value; expected none, gzip or zstd"});
 }
 
 TEST_CASE("a secret is collected and never shown") {
     const char* schema = R"({"type":"object","properties":{"p":{"type":"integer","x-mqb-secret":true},"url":{"type":"string"}}})";
     const checked out = check(schema, "{p: hunter2, url: 'amqp://me:pass%20word@host/'}");
-    CHECK(out.lines == lines{"a.yaml:1:5: r.input.x.p: the value where integer is wanted"});
+    CHECK(out.lines == lines{"a.yaml:1:5: r.input.x.p: the value is not valid here; expected integer"});
     CHECK(out.secrets == std::vector<std::string>{"hunter2", "pass%20word"});
 }
 
@@ -103,8 +107,8 @@ TEST_CASE("what stands inside a secret is one too") {
         R"({"type":"object","properties":{"keys":{"type":"object","x-mqb-secret":true,"additionalProperties":{"type":"integer"}},
         "list":{"type":"array","x-mqb-secret":true,"items":{"type":"boolean"}}}})";
     const checked out = check(schema, "{keys: {old: hunter2}, list: [hunter3]}");
-    CHECK(out.lines == lines{"a.yaml:1:14: r.input.x.keys.old: the value where integer is wanted",
-                             "a.yaml:1:31: r.input.x.list[0]: the value where boolean is wanted"});
+    CHECK(out.lines == lines{"a.yaml:1:14: r.input.x.keys.old: the value is not valid here; expected integer",
+                             "a.yaml:1:31: r.input.x.list[0]: the value is not valid here; expected boolean (true or false)"});
     CHECK(out.secrets == std::vector<std::string>{"hunter2", "hunter3"});
 }
 
@@ -160,7 +164,7 @@ TEST_CASE("the mistake of a template is told at its place, with an excerpt unles
           lines{"a.yaml:1:7: r.input.x.key: \"${\" without \"}\"; a \"${\" that is text is written \"$${\"\n  ${payload:a\n  ^^",
                 "a.yaml:1:30: r.input.x.hidden: ${metadata:…} wants a key",
                 "a.yaml:1:56: r.input.x.keys[1]: unknown filter: known are raw and base64\n  ${payload:a|b}\n              ^"});
-    CHECK(check(schema, "{key: [a]}").lines == lines{"a.yaml:1:7: r.input.x.key: a list where text is wanted"});
+    CHECK(check(schema, "{key: [a]}").lines == lines{"a.yaml:1:7: r.input.x.key: a list is not valid here; expected string"});
 }
 
 TEST_CASE("a broken schema is told as such") {
@@ -171,4 +175,14 @@ TEST_CASE("a broken schema is told as such") {
     CHECK_FALSE(read_schema(R"({"minimum":"a"})").has_value());
     CHECK(read_schema("").has_value());
     CHECK(read_schema(R"({"type":"string"})").value()->type_text() == "text");
+}
+
+TEST_CASE("U26: a map is read as a list of pairs, in the order of the file") {
+    const std::string pairs =
+        R"({"type":"object","properties":{"options":{"type":"array","items":{"type":"array","items":{"type":"string"}}}}})";
+    const std::string json = R"({"options":[["b.c","10"],["a","true"]]})";
+    CHECK(check(pairs, "options: [[b.c, 10], [a, true]]").json == json);
+    CHECK(check(pairs, "options: {b.c: 10, a: true}").json == json);
+    CHECK(check(pairs, "options: {a: [1]}").lines ==
+          std::vector<std::string>{"a.yaml:1:14: r.input.x.options.a: a list is not valid here; expected string"});
 }

@@ -76,14 +76,14 @@ private:
     void read_own(const entry& from, const std::string& at) {
         sources_.push_back(from.value.get());
         if (from.value->what == shape::null) return;
-        if (from.value->what != shape::map) return to_.error(from.at, at, "has to be a map of names and texts");
+        if (from.value->what != shape::map) return to_.error(from.at, at, "must be a map of names to strings");
         std::vector<std::pair<std::string, node_ptr>> values;
         for (const entry& e : from.value->entries) {
             const std::string path = joined(at, e.key);
             if (name_at(e.key).size() != e.key.size() || e.key.empty()) {
-                to_.error(e.at, path, "is no name of a variable");
+                to_.error(e.at, path, "is not a valid variable name");
             } else if (e.value->what != shape::scalar) {
-                to_.error(e.at, path, "has to be a text");
+                to_.error(e.at, path, "must be a string");
             } else {
                 values.emplace_back(e.key, scalar(e.value, path));
             }
@@ -137,7 +137,7 @@ private:
             } else if (rest.starts_with("${")) {
                 const std::size_t end = rest.find('}');
                 if (end == std::string_view::npos) {
-                    to_.error(from->at, path, "\"${\" without \"}\"; a \"${\" that is text is written \"$${\"");
+                    to_.error(from->at, path, "\"${\" has no closing \"}\"; write \"$${\" for a literal \"${\"");
                     return from;
                 }
                 at = dollar + end + 1;
@@ -158,9 +158,10 @@ private:
             return true;
         }
         if (!what.is_valid)
-            return fail(into, path, '"' + std::string{as_written} + "\" names no variable; a \"${\" that is text is written \"$${\"");
+            return fail(into, path,
+                        '"' + std::string{as_written} + "\" is not a valid variable reference; write \"$${\" for a literal \"${\"");
         if (what.standard && what.standard->find("${") != std::string_view::npos)
-            return fail(into, path, "the default of a variable cannot hold another one");
+            return fail(into, path, "the default of a variable cannot contain another variable");
         into.is_quoted = true;
         const std::string name{what.name};
         std::string found;
@@ -210,7 +211,8 @@ private:
     void warn_of(std::string_view name, const node& at, const std::string& path) {
         if (name.empty() || (!from_.contains(name) && !own_.contains(std::string{name}))) return;
         const std::string word{name};
-        to_.warning(at.at, path, "\"$" + word + "\" is text, though " + word + " is set: a variable is written \"${" + word + "}\"");
+        to_.warning(at.at, path,
+                    "\"$" + word + "\" is not expanded, although " + word + " is set; write \"${" + word + "}\" to use the variable");
     }
 
     std::string near(const std::string& name) const {

@@ -89,28 +89,30 @@ TEST_CASE("what came out is never looked at again, and a dollar can be written")
     const planned tokens = plan("r: {input: {login: {user: '$${payload:x} $$${payload:x} ${gen:uuid}'}}}", from);
     CHECK(tokens.routes.at(0).definition.input.config == R"({"user":"${payload:x} $${payload:x} ${gen:uuid}"})");
     CHECK(tokens.lines == lines{"f.yaml:1:27: warning: r.input.login.user: looks like a template, but this field is used as literal text"});
-    CHECK(complaints("r: {input: {login: {user: '${A:-${B}}'}}}").at(0).ends_with("the default of a variable cannot hold another one"));
+    CHECK(complaints("r: {input: {login: {user: '${A:-${B}}'}}}")
+              .at(0)
+              .ends_with("the default of a variable cannot contain another variable"));
 }
 
 TEST_CASE("what is meant as a variable and is none is told") {
     CHECK(complaints("r: {input: {login: {user: 'x${A'}}}", {{"A", "1"}}) ==
-          lines{"f.yaml:1:27: r.input.login.user: \"${\" without \"}\"; a \"${\" that is text is written \"$${\""});
+          lines{"f.yaml:1:27: r.input.login.user: \"${\" has no closing \"}\"; write \"$${\" for a literal \"${\""});
     CHECK(complaints("r: {input: {login: {user: '${a b}'}}}") ==
-          lines{"f.yaml:1:27: r.input.login.user: \"${a b}\" names no variable; a \"${\" that is text is written \"$${\""});
+          lines{"f.yaml:1:27: r.input.login.user: \"${a b}\" is not a valid variable reference; write \"$${\" for a literal \"${\""});
     CHECK(complaints("r: {input: {login: {user: '${}'}}}").size() == 1);
     CHECK(complaints("r: {input: {login: {user: '${env:}'}}}").size() == 1);
     CHECK(complaints("r: {input: {login: {user: 'a$A'}}}", {{"A", "1"}}) ==
-          lines{"f.yaml:1:27: warning: r.input.login.user: \"$A\" is text, though A is set: a variable is written \"${A}\""});
+          lines{"f.yaml:1:27: warning: r.input.login.user: \"$A\" is not expanded, although A is set; write \"${A}\" to use the variable"});
     CHECK(user("'$A $1 $'") == R"({"user":"$A $1 $"})");
 }
 
-TEST_CASE("a number may come from a variable where a number is wanted, a structure never") {
+TEST_CASE("a number may come from a variable is not valid here; expected a number, a structure never") {
     const planned out = plan("r: {batch_size: '${N}', input: {login: {port: '${P}'}}}", {{"N", "7"}, {"P", "80"}});
     CHECK(out.lines.empty());
     CHECK(out.routes.at(0).definition.batch_size == 7);
     CHECK(out.routes.at(0).definition.input.config == R"({"port":80})");
     CHECK(complaints("r: {input: '${X}'}", {{"X", "{file: {path: x}}"}}) ==
-          lines{"f.yaml:1:12: r.input: an endpoint is a map like \"TYPE: {…}\", or null"});
+          lines{"f.yaml:1:12: r.input: an endpoint must be a map such as \"TYPE: {…}\", or null"});
 }
 
 TEST_CASE("keys are not expanded") {
@@ -124,7 +126,7 @@ TEST_CASE("env_vars is the second source of names") {
     CHECK(plan(file, {{"HOME", "/h"}, {"A", "env"}}).routes.at(0).definition.input.config == R"({"user":"env|x-/h|5"})");
     CHECK(complaints("env_vars: {A: '${B}', B: x, 'a-b': y, C: [z]}\n") ==
           lines{"f.yaml:1:15: env_vars.A: the variable B is not set and has no default",
-                "f.yaml:1:29: env_vars.a-b: is no name of a variable", "f.yaml:1:39: env_vars.C: has to be a text"});
+                "f.yaml:1:29: env_vars.a-b: is not a valid variable name", "f.yaml:1:39: env_vars.C: must be a string"});
     // Each file has its own.
     CHECK(plan({{"a.yaml", "envVars: {A: x}\n"}, {"b.yaml", "r: {input: {login: {user: '${A}'}}}"}}).lines.size() == 1);
 }
@@ -136,7 +138,7 @@ TEST_CASE("the text of a file is a secret wherever it stands, without the end of
     CHECK(out.routes.at(0).definition.input.config == R"({"user":"u-S3cr3t!"})");
     CHECK(out.secrets == std::vector<std::string>{"S3cr3t!"});
     const planned wrong = plan("r: {input: {login: {port: '${file:" + file.name + "}'}}}");
-    CHECK(wrong.lines == lines{"f.yaml:1:27: r.input.login.port: the value where integer is wanted"});
+    CHECK(wrong.lines == lines{"f.yaml:1:27: r.input.login.port: the value is not valid here; expected integer"});
     CHECK(complaints("r: {input: {login: {user: '${file:/nowhere/x}'}}}") ==
           lines{"f.yaml:1:27: r.input.login.user: /nowhere/x cannot be read: No such file or directory"});
     CHECK(complaints("r: {input: {login: {user: '${file:/}'}}}") ==
@@ -159,6 +161,6 @@ TEST_CASE("long values that are named often are bounded") {
 
 TEST_CASE("a secret of a schema is collected, and not shown, when it comes from a variable") {
     const planned out = plan("r: {input: {login: {password: ['${P}']}}}", {{"P", "S3cr3t"}});
-    CHECK(out.lines == lines{"f.yaml:1:31: r.input.login.password: a list where text is wanted"});
+    CHECK(out.lines == lines{"f.yaml:1:31: r.input.login.password: a list is not valid here; expected string"});
     CHECK(out.secrets == std::vector<std::string>{"S3cr3t"});
 }

@@ -1,5 +1,7 @@
 #include "host/config/yaml_reader.hpp"
 
+#include "host/config/syntax_hints.hpp"
+
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/mark.h>
@@ -9,6 +11,7 @@
 #include <istream>
 #include <map>
 #include <streambuf>
+#include <utility>
 
 namespace mqb::config {
 
@@ -23,6 +26,9 @@ position place_of(const YAML::Mark& mark) {
 class metered_text final : public std::streambuf {
 public:
     explicit metered_text(const std::string& text) : text_(text) {}
+    [[nodiscard]] std::string_view from(const YAML::Mark& mark) const noexcept {
+        return std::string_view{text_}.substr(std::min(static_cast<std::size_t>(mark.pos), text_.size()));
+    }
     void passed(position at) noexcept {
         last_ = at;
         until_ = given_;
@@ -32,7 +38,8 @@ protected:
     int_type underflow() override {
         constexpr std::size_t most = 512u << 10, part = 4096;
         if (given_ == text_.size()) return traits_type::eof();
-        if (given_ - until_ > most) throw unreadable(last_, "goes on for more than 512 KiB without an end: something is never closed");
+        if (given_ - until_ > most)
+            throw unreadable(last_, "the value is longer than 512 KiB; a closing quote or bracket is probably missing");
         const std::size_t size = std::min(part, text_.size() - given_);
         char* from = const_cast<char*>(text_.data()) + given_;  // the interface of streams; nobody writes
         setg(from, from, from + size);
@@ -50,20 +57,25 @@ private:
 // The events, because the library's own tree drops repeated keys, does not know merge keys and keeps no place of keys.
 class events final : public YAML::EventHandler {
 public:
-    events(tree_builder& to, metered_text& from) : to_(to), from_(from) {}
+    events(tree_builder& to, metered_text& from, findings& warnings) : to_(to), from_(from), warnings_(warnings) {}
 
     void OnDocumentStart(const YAML::Mark&) override {}
     void OnDocumentEnd() override {}
     void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
-        to_.null(place(mark));
+        // The mark of an omitted value is that of the next token.
+        const std::string_view rest = from_.from(mark), word = rest.substr(0, rest.find_first_of(" \t\n,]}"));
+        to_.null(place(mark), word != "null" && word != "Null" && word != "NULL" && word != "~");
         remember(mark, anchor, shape::null, "", false);
     }
     void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
         const auto at = anchored_.find(anchor);
-        if (at == anchored_.end()) throw unreadable(place(mark), "the alias stands inside its own anchor");
+        if (at == anchored_.end()) throw unreadable(place(mark), "the alias refers to an anchor that contains it");
         to_.share(place(mark), at->second);
     }
     void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor, const std::string& text) override {
+        if (const std::string_view problem = lookalike_in(text);
+            !problem.empty() && !is_text(mark, tag) && !std::exchange(has_warned_, true))
+            warnings_.warning(place_of(mark), "", std::string{problem});
         to_.scalar(place(mark), text, is_text(mark, tag));
         remember(mark, anchor, shape::scalar, text, is_text(mark, tag));
     }
@@ -103,7 +115,7 @@ private:
     }
     static void refuse_tag(const YAML::Mark& mark, const std::string& tag) {
         if (!tag.empty() && tag != "?" && tag != "!" && !tag.starts_with("tag:yaml.org,2002:"))
-            throw unreadable(place_of(mark), "tags are not supported");
+            throw unreadable(place_of(mark), "tags are not supported; a value that starts with ! needs quotes");
     }
     static bool is_text(const YAML::Mark& mark, const std::string& tag) {
         refuse_tag(mark, tag);
@@ -112,24 +124,28 @@ private:
 
     tree_builder& to_;
     metered_text& from_;
+    findings& warnings_;
+    bool has_warned_ = false;
     std::map<YAML::anchor_t, node_ptr> anchored_;
     std::vector<YAML::anchor_t> open_;
 };
 
 }  // namespace
 
-void read_yaml(const std::string& text, tree_builder& to) {
+void read_yaml(const std::string& text, tree_builder& to, findings& warnings) {
     metered_text source{text};
     std::istream stream{&source};
     try {
         YAML::Parser parser{stream};
-        events handler{to, source};
+        events handler{to, source, warnings};
         parser.HandleNextDocument(handler);
         if (!to.root()) to.null({1, 1});
         tree_builder second;
-        events ignored{second, source};
-        if (parser.HandleNextDocument(ignored)) throw unreadable(second.root() ? second.root()->at : position{}, "more than one document");
-    } catch (const YAML::Exception& e) { throw unreadable(place_of(e.mark), e.msg); }
+        events ignored{second, source, warnings};
+        if (parser.HandleNextDocument(ignored))
+            throw unreadable(second.root() ? second.root()->at : position{},
+                             "more than one document; remove the \"---\" or use separate files");
+    } catch (const YAML::Exception& e) { throw explain_yaml_error(text, static_cast<std::size_t>(e.mark.pos), e.msg); }
 }
 
 }  // namespace mqb::config

@@ -1,6 +1,7 @@
 // yaml_reader: the events of one YAML document.
 #pragma once
 
+#include "host/config/finding.hpp"
 #include "host/config/tree_builder.hpp"
 
 #include <string>
@@ -8,6 +9,6 @@
 namespace mqb::config {
 
 // Throws `unreadable`. An empty text makes a null.
-void read_yaml(const std::string& text, tree_builder& to);
+void read_yaml(const std::string& text, tree_builder& to, findings& warnings);
 
 }  // namespace mqb::config

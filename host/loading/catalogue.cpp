@@ -109,7 +109,7 @@ core::result<std::shared_ptr<const library>> plugin_catalogue::open(candidate& c
     }
     auto opened = library::open(c.found.file, std::chrono::seconds{30}, &c.facts.identity);
     if (const std::string changed = restore_signals(); !changed.empty())
-        warn(c.found.file.string() + ": changed what the host does on " + changed + " when it was opened: put back");
+        warn(c.found.file.string() + ": changed the handler of " + changed + " when it was loaded; the host restored it");
     return opened;
 }
 
@@ -150,7 +150,7 @@ lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view nam
     text += near.empty() ? "; looked in" : "? Looked in";
     const std::vector<search_place> places = search_places(options_);
     for (std::size_t i = 0; i < places.size(); ++i) text += (i ? ", " : " ") + places[i].directory.string();
-    if (places.empty()) text += " no directory at all";
+    if (places.empty()) text += " no directory, because the search path is empty";
     // Whoever named a file wants to know why it was not taken.
     for (const candidate& c : files_)
         if (c.found.is_named && !c.why.empty()) text += "; " + c.found.file.string() + ": " + c.why;
@@ -171,7 +171,7 @@ boost::system::result<offered, lookup_failure> plugin_catalogue::find(offer_kind
         return unusable("the " + what + " cannot be used: " + opened.error().text);
     }
     const checked_factory* factory = (*opened)->find(kind, name);
-    if (!factory) return unusable((*opened)->file().string() + ": does not offer the " + what + ", as its index says");
+    if (!factory) return unusable((*opened)->file().string() + ": does not offer the " + what + ", although its index lists it");
     return offered{*opened, factory};
 }
 

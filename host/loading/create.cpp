@@ -172,7 +172,7 @@ asio::awaitable<core::result<void>> creation::try_to_run(std::shared_ptr<creatio
     self->give_up(false);
     if (!text.empty()) co_return core::failure{what, std::move(text)};
     const std::string answered = is_known ? std::string{to_text(what)} : "the unknown status " + std::to_string(self->answer_);
-    co_return self->failed(what, "answered " + answered);
+    co_return self->failed(what, "returned " + answered);
 }
 
 namespace {
@@ -182,8 +182,8 @@ template <class Table, class Handle>
 core::result<Table> checked_table(void* made, const gate& door, std::string_view what) {
     const auto* handle = static_cast<const Handle*>(made);
     auto fault = [&](std::string text) { return core::failure{core::status::bad_config, door.place().plugin + ": " + std::move(text)}; };
-    if (!handle) return fault("create answered OK and made nothing");
-    if (!handle->table) return fault("its " + std::string{what} + " has no table");
+    if (!handle) return fault("create returned OK without an instance");
+    if (!handle->table) return fault("its " + std::string{what} + " has no function table");
     return null_filled(handle->table);
 }
 

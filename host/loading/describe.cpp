@@ -121,7 +121,7 @@ core::result<description> describer::describe(const std::filesystem::path& file)
         ::kill(child, SIGKILL);
         while (::waitpid(child, &how, 0) < 0 && errno == EINTR) {}
     }
-    if (!ended) return fault(file, "did not come back within " + limit_text(limit_) + " when it was opened");
+    if (!ended) return fault(file, "did not return within " + limit_text(limit_) + " when it was opened");
     if (WIFSIGNALED(how)) {
         const char* name = ::sigabbrev_np(WTERMSIG(how));
         return fault(file, "crashes with SIG" + std::string{name ? name : "?"} + " when it is opened");

@@ -75,7 +75,7 @@ core::result<description> description_from_json(std::string_view text) {
     if (!offers || !offers->is_array()) return fault("the description has no offers");
     for (const json::value& v : offers->as_array()) {
         offer one;
-        if (!read_offer(v, one)) return fault("the description has a bad offer");
+        if (!read_offer(v, one)) return fault("the description has an invalid entry in \"offers\"");
         out.offers.push_back(std::move(one));
     }
     return out;

@@ -29,13 +29,14 @@ core::result<checked_factory> check_factory(const mqb_factory* theirs) {
     checked_factory out;
     out.table = null_filled(theirs);
     if (!is_plugin_name(view(out.table.name)))
-        return fault("offers something with the bad name \"" + readable(view(out.table.name), 100) + "\"; a name is [a-z][a-z0-9_]*");
+        return fault("has a factory with the invalid name \"" + readable(view(out.table.name), 100) +
+                     "\"; a name must match [a-z][a-z0-9_]*");
     out.what = {static_cast<offer_kind>(out.table.kind), std::string{view(out.table.name)}, out.table.sides};
     const std::string who = std::string{to_text(out.what.kind)} + " " + out.what.name;
     if (!out.table.create) return fault(who + " lacks the required function create");
     const bool has_sides = out.what.kind == offer_kind::endpoint || out.what.kind == offer_kind::middleware;
     out.what.sides = has_sides ? out.what.sides & (MQB_SIDE_CONSUMER | MQB_SIDE_PUBLISHER) : 0;
-    if (has_sides && out.what.sides == 0) return fault(who + " has no side");
+    if (has_sides && out.what.sides == 0) return fault(who + " supports neither input nor output");
     if (!is_sound(out.table.schema, longest_schema)) return fault(who + " has a schema that is too long or null");
     if (std::string why = fault_in_schema(view(out.table.schema)); !why.empty()) return fault(who + " has a schema " + why);
     out.schema = view(out.table.schema);
@@ -43,7 +44,8 @@ core::result<checked_factory> check_factory(const mqb_factory* theirs) {
 }
 
 core::result<void> check_factories(const mqb_plugin& plugin, checked_descriptor& out) {
-    if (plugin.factory_count > most_factories || (plugin.factory_count && !plugin.factories)) return fault("has a bad list of factories");
+    if (plugin.factory_count > most_factories || (plugin.factory_count && !plugin.factories))
+        return fault("has an invalid list of factories");
     for (std::uint32_t i = 0; i < plugin.factory_count; ++i) {
         const mqb_factory* theirs = plugin.factories[i];
         const std::string which = "factory " + std::to_string(i);
@@ -66,7 +68,7 @@ core::result<void> check_factories(const mqb_plugin& plugin, checked_descriptor&
 }  // namespace
 
 core::result<checked_descriptor> check_descriptor(const mqb_plugin* plugin) {
-    if (!plugin) return fault("mqb_plugin_v1 answered null");
+    if (!plugin) return fault("mqb_plugin_v1 returned null");
     if (!reaches(plugin, offsetof(mqb_plugin, draft) + sizeof plugin->draft))
         return fault("its descriptor is too short: struct_size " + std::to_string(plugin->struct_size) +
                      " leaves no room for a draft number");
@@ -78,7 +80,7 @@ core::result<checked_descriptor> check_descriptor(const mqb_plugin* plugin) {
                      " leaves no room for the factories");
     const mqb_plugin known = null_filled(plugin);
     if (!is_plugin_name(view(known.name)))
-        return fault("has the bad name \"" + readable(view(known.name), 100) + "\"; a name is [a-z][a-z0-9_]*");
+        return fault("has the invalid name \"" + readable(view(known.name), 100) + "\"; a name must match [a-z][a-z0-9_]*");
     if (!is_sound(known.version, 256) || !is_sound(known.licence, 256)) return fault("has a version or licence that is too long or null");
     checked_descriptor out;
     out.about = {std::string{view(known.name)}, readable(view(known.version)), readable(view(known.licence)), known.draft, {}};

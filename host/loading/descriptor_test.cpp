@@ -64,7 +64,7 @@ TEST_CASE("the draft number is looked at before anything else") {
     CHECK(p.fault() == "is built for another plugin interface: found draft 0, wanted draft 1");
     p.plugin.struct_size = 4;
     CHECK(p.fault() == "its descriptor is too short: struct_size 4 leaves no room for a draft number");
-    CHECK(check_descriptor(nullptr).error().text == "mqb_plugin_v1 answered null");
+    CHECK(check_descriptor(nullptr).error().text == "mqb_plugin_v1 returned null");
 }
 
 TEST_CASE("each fault of a descriptor is named") {
@@ -75,7 +75,7 @@ TEST_CASE("each fault of a descriptor is named") {
     }
     SUBCASE("bad library name") {
         p.plugin.name = text("Not-Good");
-        CHECK(p.fault() == "has the bad name \"Not-Good\"; a name is [a-z][a-z0-9_]*");
+        CHECK(p.fault() == "has the invalid name \"Not-Good\"; a name must match [a-z][a-z0-9_]*");
     }
     SUBCASE("null version") {
         p.plugin.version = {nullptr, 5};
@@ -83,11 +83,11 @@ TEST_CASE("each fault of a descriptor is named") {
     }
     SUBCASE("null list") {
         p.plugin.factories = nullptr;
-        CHECK(p.fault() == "has a bad list of factories");
+        CHECK(p.fault() == "has an invalid list of factories");
     }
     SUBCASE("absurd count") {
         p.plugin.factory_count = 1u << 30;
-        CHECK(p.fault() == "has a bad list of factories");
+        CHECK(p.fault() == "has an invalid list of factories");
     }
     SUBCASE("null factory") {
         p.list[1] = nullptr;
@@ -104,11 +104,11 @@ TEST_CASE("each fault of a descriptor is named") {
     }
     SUBCASE("bad name") {
         p.factory.name = text("9lives");
-        CHECK(p.fault() == "offers something with the bad name \"9lives\"; a name is [a-z][a-z0-9_]*");
+        CHECK(p.fault() == "has a factory with the invalid name \"9lives\"; a name must match [a-z][a-z0-9_]*");
     }
     SUBCASE("no side") {
         p.factory.sides = 4;
-        CHECK(p.fault() == "endpoint thing has no side");
+        CHECK(p.fault() == "endpoint thing supports neither input nor output");
     }
     SUBCASE("two of one name") {
         p.plugin.factory_count = 2;
@@ -128,7 +128,7 @@ TEST_CASE("each fault of a descriptor is named") {
     }
     SUBCASE("default of another type") {
         p.factory.schema = text(R"({"properties":{"a":{"type":"object","properties":{"port":{"type":"integer","default":"x"}}}}})");
-        CHECK(p.fault() == "endpoint thing has a schema whose default for \"port\" is no integer");
+        CHECK(p.fault() == "endpoint thing has a schema whose default for \"port\" is not of type integer");
     }
 }
 

@@ -80,7 +80,7 @@ file_identity identity_of(const struct stat& s) {
 }
 
 std::string cut_text(std::uint64_t needed, std::uint64_t size) {
-    return "is cut: it should have " + std::to_string(needed) + " bytes and has " + std::to_string(size);
+    return "is truncated: it should have " + std::to_string(needed) + " bytes and has " + std::to_string(size);
 }
 
 std::string hex(const unsigned char* bytes, std::size_t n) {
@@ -133,7 +133,7 @@ std::string read_head(const open_file& in, elf_facts& facts) {
     const std::size_t size = std::min<std::size_t>(facts.size, sizeof head);
     if (!in.read(&head, size, 0)) return std::string{"cannot be read: "} + std::strerror(errno);
     const bool begins_like_elf = std::memcmp(head.e_ident, ELFMAG, std::min<std::size_t>(size, SELFMAG)) == 0;
-    if (!begins_like_elf || size < SELFMAG) return "is not a shared library: it is no ELF file";
+    if (!begins_like_elf || size < SELFMAG) return "is not a shared library: it is not an ELF file";
     if (size < sizeof head) return cut_text(sizeof head, facts.size);
     if (head.e_ident[EI_CLASS] != ELFCLASS64 || head.e_ident[EI_DATA] != our_data || head.e_machine != our_machine)
         return "is built for another architecture: " + machine_name(head.e_machine) + ", this is " + machine_name(our_machine);

@@ -86,7 +86,7 @@ void gate::tell(told_event e) noexcept try {
     if (is_about_lanes(e) && !book_lanes(e)) {
         const bool is_first = !std::exchange(has_flooded_, true);
         lock.unlock();
-        if (is_first) misbehaved("floods its route with events about lanes");
+        if (is_first) misbehaved("raises too many lane events");
         return;
     }
     event_mail* m = spare_;
@@ -181,7 +181,7 @@ void gate::threw(entry_point where, std::string_view what, bool is_start) noexce
 void gate::keep_signals(entry_point which) noexcept try {
     const std::string changed = restore_signals();
     if (!changed.empty())
-        write_log(core::log_level::warning, site(which).text() + " changed what the host does on " + changed + ": put back");
+        write_log(core::log_level::warning, site(which).text() + " changed the handler of " + changed + "; the host restored it");
 } catch (...) {}  // no memory for the text
 
 void gate::write_log(core::log_level level, std::string_view text) noexcept try {

@@ -37,7 +37,7 @@ void host_object::on_log(mqb_host* host, std::int32_t level, mqb_text text) {
 void host_object::on_event(mqb_host* host, const mqb_event* event) {
     try {
         take_event(of(host).gate_, event);
-    } catch (...) { of(host).gate_.misbehaved("raises an event for which there is no memory"); }
+    } catch (...) { of(host).gate_.misbehaved("raises an event that the host has no memory to store"); }
 }
 
 void host_object::take_event(gate& g, const mqb_event* event) {
@@ -47,7 +47,7 @@ void host_object::take_event(gate& g, const mqb_event* event) {
     switch (g.admits()) {
         case admission::fine: break;
         case admission::late: return;
-        case admission::forbidden: return g.misbehaved("raises an event outside of its life");
+        case admission::forbidden: return g.misbehaved("raises an event outside of its lifetime");
     }
     if (event->kind == MQB_LANES_ENDING && (event->lane_count == 0 || !event->lanes))
         return g.misbehaved("raises LANES_ENDING without lanes");

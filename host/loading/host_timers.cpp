@@ -12,7 +12,7 @@ constexpr std::size_t most_after_end = 64;  // timers that a middleware may stil
 mqb_status host_timers::wait_until(std::uint64_t steady_ns, mqb_call* call) {
     const admission admitted = gate_.admits();
     if (!call || !call->done || admitted == admission::forbidden) {
-        gate_.misbehaved("sets a timer while it is created, after its free, or without `done`");
+        gate_.misbehaved("sets a timer during create, after free, or without `done`");
         return MQB_REJECTED;
     }
     std::lock_guard lock{mutex_};

@@ -50,7 +50,7 @@ plugin_instance::plugin_instance(std::shared_ptr<const library> from, const call
 void plugin_instance::collect(operation& op, const mqb_list& outcomes) noexcept {
     if (!op.relaid) [[likely]]
         return;
-    if (!op.relaid->are_gaps_intact()) gate_.misbehaved(op.kind.load(std::memory_order_relaxed), "wrote behind an element of an array");
+    if (!op.relaid->are_gaps_intact()) gate_.misbehaved(op.kind.load(std::memory_order_relaxed), "wrote past the end of an array element");
     op.relaid->copy_back(outcomes);
     op.relaid.reset();
 }

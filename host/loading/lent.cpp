@@ -12,10 +12,10 @@ mqb_status lent::admit(const mqb_call* call, std::size_t least) noexcept {
     switch (gate_.admits()) {
         case admission::fine: break;
         case admission::late: return MQB_CANCELLED;
-        case admission::forbidden: gate_.misbehaved("calls a handle that is lent to it outside of its life"); return MQB_UNSUPPORTED;
+        case admission::forbidden: gate_.misbehaved("calls a host-provided handle outside of its lifetime"); return MQB_UNSUPPORTED;
     }
     if (!call || call->struct_size < least || !call->done || !call->explain) {
-        gate_.misbehaved("calls a handle that is lent to it with a call struct that is too short or has no `done` or `explain`");
+        gate_.misbehaved("calls a host-provided handle with a call struct that is too short or has no `done` or `explain`");
         return MQB_UNSUPPORTED;
     }
     return MQB_OK;
@@ -94,7 +94,7 @@ void lent::cancel(std::uint64_t operation) noexcept {
     switch (gate_.admits()) {
         case admission::fine: break;
         case admission::late: return;
-        case admission::forbidden: gate_.misbehaved("calls a handle that is lent to it outside of its life"); return;
+        case admission::forbidden: gate_.misbehaved("calls a host-provided handle outside of its lifetime"); return;
     }
     if (gate_.is_route_side()) return cancel_here(operation);
     gate_.post_work([this, operation] { cancel_here(operation); });
@@ -112,7 +112,7 @@ void lent::cancel_here(std::uint64_t operation) noexcept {
 }
 
 mqb_status lent::forbidden(const char* slot) noexcept {
-    gate_.misbehaved(std::string{"calls "} + slot + " of a handle that is lent to it");
+    gate_.misbehaved(std::string{"calls "} + slot + " on a host-provided handle, which is not allowed");
     return MQB_UNSUPPORTED;
 }
 

@@ -72,7 +72,7 @@ mqb_status lent_consumer::settle(mqb_settle* s) {
     if (const mqb_status admitted = admit(&s->call, v1::size<mqb_settle>); admitted != MQB_OK) return admitted;
     if (!loading::is_sound<mqb_entry>(s->entries) || !loading::is_sound<mqb_outcome>(s->outcomes) ||
         s->entries.count != s->outcomes.count) {
-        gate_.misbehaved("settles with arrays that do not fit");
+        gate_.misbehaved("settles with invalid or mismatched arrays");
         return MQB_REJECTED;
     }
     if (const char* fault = fault_in_entries(s->entries)) {
@@ -98,7 +98,7 @@ mqb_status lent_consumer::settle(mqb_settle* s) {
 core::status lent_consumer::begin(settle_op& op) noexcept {
     for (const settle_op& other : settles_) {
         if (&other == &op || !other.is_below || !overlaps(op, other)) continue;
-        gate_.misbehaved("settles what an earlier settle, which has not ended, settles too");
+        gate_.misbehaved("settles a message that a pending settle call already covers");
         return core::status::rejected;
     }
     op.is_below = true;
@@ -144,7 +144,7 @@ void lent_consumer::forget(const void* batch) noexcept {
 
 void lent_consumer::free_batch(void* batch) {
     // What crosses the plugin's free still comes before the end of the inner side.
-    if (gate_.admits() == admission::forbidden) return gate_.misbehaved("calls a handle that is lent to it outside of its life");
+    if (gate_.admits() == admission::forbidden) return gate_.misbehaved("calls a host-provided handle outside of its lifetime");
     const auto free = [this, batch] {
         forget(batch);
         inner_.free_batch(batch);

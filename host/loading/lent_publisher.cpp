@@ -19,7 +19,7 @@ mqb_status lent_publisher::send(mqb_send* s) {
     if (const mqb_status admitted = admit(&s->call, v1::size<mqb_send>); admitted != MQB_OK) return admitted;
     if (!loading::is_sound<mqb_message>(s->messages) || !loading::is_sound<mqb_outcome>(s->outcomes) ||
         s->messages.count != s->outcomes.count) {
-        gate_.misbehaved("sends with arrays that do not fit");
+        gate_.misbehaved("sends with invalid or mismatched arrays");
         return MQB_REJECTED;
     }
     if (const char* fault = fault_in_messages(s->messages)) {

@@ -18,7 +18,7 @@ mqb_status lent_store::apply(mqb_apply* a) {
     if (const mqb_status s = admit(&a->call, v1::size<mqb_apply>); s != MQB_OK) return s;
     if (!loading::is_sound<mqb_store_entry>(a->entries) || !loading::is_sound<mqb_outcome>(a->outcomes) ||
         a->entries.count != a->outcomes.count) {
-        gate_.misbehaved("applies with arrays that do not fit");
+        gate_.misbehaved("calls apply with invalid or mismatched arrays");
         return MQB_REJECTED;
     }
     apply_op* taken = take(applies_, inner_);

@@ -82,7 +82,7 @@ void open_and_ask(opening& o) {
         all_open().handles.push_back(std::move(lib));
     }
     if (!::dlsym(native, "mqb_plugin_v1")) {
-        o.why = "is no mqbridge plugin: it has no function mqb_plugin_v1";
+        o.why = "is not an mqbridge plugin: it has no function mqb_plugin_v1";
         return;
     }
     const auto door = reinterpret_cast<const mqb_plugin* (*)()>(::dlsym(native, "mqb_plugin_v1"));

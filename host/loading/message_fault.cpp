@@ -20,12 +20,12 @@ std::size_t broken(const mqb_buffer& b, std::size_t most) noexcept {
 }  // namespace
 
 const char* fault_in_message(const mqb_message& m) noexcept {
-    if (!m.payload.data && m.payload.size) return "gave a message whose payload has a size and no data";
-    if (m.payload.size > PTRDIFF_MAX) return "gave a message whose payload has an impossible size";
-    if (!m.metadata.data && m.metadata.size) return "gave a message whose metadata has a size and no data";
-    if (m.metadata.size > MQB_META_MAX_SIZE) return "gave a message whose metadata is too large";
-    if (m.payload.owner && is_broken(*m.payload.owner)) return "gave a message whose payload has an owner without retain or release";
-    if (m.metadata.owner && is_broken(*m.metadata.owner)) return "gave a message whose metadata has an owner without retain or release";
+    if (!m.payload.data && m.payload.size) return "returned a message whose payload has a size and no data";
+    if (m.payload.size > PTRDIFF_MAX) return "returned a message whose payload has an impossible size";
+    if (!m.metadata.data && m.metadata.size) return "returned a message whose metadata has a size and no data";
+    if (m.metadata.size > MQB_META_MAX_SIZE) return "returned a message whose metadata is too large";
+    if (m.payload.owner && is_broken(*m.payload.owner)) return "returned a message whose payload has an owner without retain or release";
+    if (m.metadata.owner && is_broken(*m.metadata.owner)) return "returned a message whose metadata has an owner without retain or release";
     return nullptr;
 }
 

@@ -34,7 +34,7 @@ void operation::on_done(mqb_call* call, mqb_status status) {
         const auto s = static_cast<state>(word & 0xFF);
         if (s != pending && s != starting) {
             op.owner->misbehaved(op.kind.load(std::memory_order_relaxed),
-                                 s == answered ? "called `done` of a call that it had answered" : "completed twice");
+                                 s == answered ? "called `done` for a call that had already returned its result" : "completed twice");
             return;
         }
         const bool inside = s == starting && op.starter.load(std::memory_order_relaxed) == &this_thread_entry();
@@ -70,7 +70,7 @@ bool operation::accepts(std::uint32_t index, std::string_view what) noexcept {
 
 void operation::on_explain(mqb_call* call, std::uint32_t entry, mqb_text text) try {
     operation& op = of(call);
-    if (!op.accepts(entry, "explained")) return;
+    if (!op.accepts(entry, "reported an error for")) return;
     const std::string clean = op.owner->without_secrets(readable(view(text)));
     std::lock_guard lock{op.notes_mutex};
     op.texts.set(entry, clean);
@@ -138,7 +138,7 @@ operation& operation_pool::take(entry_point kind, core::call& upper, void* adapt
 core::status operation_pool::started(operation& op, mqb_status answer) noexcept {
     if (answer != MQB_PENDING) [[likely]] {
         if (op.word.load(std::memory_order_relaxed) != operation::starting)
-            gate_.misbehaved(op.kind.load(std::memory_order_relaxed), "answered a call and called its `done` too");
+            gate_.misbehaved(op.kind.load(std::memory_order_relaxed), "returned a result and also called `done`");
         if (!is_lent_on(op)) [[likely]]
             return end(op, answer, operation::answered);
         ++in_flight_;
@@ -170,7 +170,7 @@ bool operation_pool::is_lent_on(const operation& op) const noexcept {
 void operation_pool::hold(operation& op) noexcept {
     const entry_point kind = op.kind.load(std::memory_order_relaxed);
     op.next_idle = std::exchange(held_, &op);
-    gate_.misbehaved(kind, "ended before a call of its inner side that has the same arrays");
+    gate_.misbehaved(kind, "completed before an inner call that uses the same arrays");
     switch (kind) {
         case entry_point::send: return lent_->stop_using(op.abi.send.messages, op.abi.send.outcomes);
         case entry_point::settle: return lent_->stop_using(op.abi.settle.entries, op.abi.settle.outcomes);
@@ -208,7 +208,7 @@ core::status operation_pool::end(operation& op, mqb_status answer, operation::st
         if (answer == MQB_PENDING)
             gate_.misbehaved(kind, "completed with PENDING");
         else
-            upper.texts.set(core::whole_call, gate_.site(kind).text() + " answered the unknown status " + std::to_string(answer));
+            upper.texts.set(core::whole_call, gate_.site(kind).text() + " returned the unknown status " + std::to_string(answer));
     }
     if (gate_.has_thrown()) [[unlikely]]
         upper.texts.set(core::whole_call, gate_.take_thrown());

@@ -9,17 +9,19 @@ core::status finish_connect(operation& op, mqb_status answer) noexcept {
 
 void tell_mask(gate& door) noexcept try {
     door.write_log(core::log_level::warning,
-                   door.site(entry_point::connect).text() + " changed the signal mask of a thread of the host: put back");
+                   door.site(entry_point::connect).text() + " changed the signal mask of a host thread; the host restored it");
 } catch (...) {}  // no memory for the text
 
 void keep_control_answer(mqb_control* control, mqb_text json) try {
     operation& op = operation::of(&control->call);
-    if (!op.accepts(MQB_WHOLE_CALL, "answered")) return;
+    if (!op.accepts(MQB_WHOLE_CALL, "responded to")) return;
     std::lock_guard lock{op.notes_mutex};
-    if (!op.json.empty()) return op.owner->misbehaved(entry_point::control, "answered twice");
+    if (!op.json.empty()) return op.owner->misbehaved(entry_point::control, "responded twice");
     op.json = view(json);
     op.has_notes.store(true, std::memory_order_release);
-} catch (...) { operation::of(&control->call).owner->misbehaved(entry_point::control, "answered with what there is no memory for"); }
+} catch (...) {
+    operation::of(&control->call).owner->misbehaved(entry_point::control, "returned a response that the host has no memory to store");
+}
 
 core::status finish_control(operation& op, mqb_status answer) noexcept {
     auto& c = static_cast<core::control_call&>(*op.upper);

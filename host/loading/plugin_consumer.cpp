@@ -44,11 +44,11 @@ core::status plugin_consumer::receive(core::receive_call& c) {
 
 // Null if the answer keeps the rules.
 const char* plugin_consumer::fault_in(const mqb_receive& r, mqb_status answer) const noexcept {
-    if (answer != MQB_OK) return r.messages.count ? "gave messages with an answer that is not OK" : nullptr;
-    if (r.messages.count == 0) return r.batch ? "gave a batch without messages" : nullptr;
-    if (!r.batch) return "gave messages without a batch";
-    if (r.messages.count > r.max_messages) return "gave more messages than it was asked for";
-    return is_sound<mqb_message>(r.messages) ? nullptr : "gave a list that cannot be one of messages";
+    if (answer != MQB_OK) return r.messages.count ? "returned messages with a status other than OK" : nullptr;
+    if (r.messages.count == 0) return r.batch ? "returned a batch without messages" : nullptr;
+    if (!r.batch) return "returned messages without a batch";
+    if (r.messages.count > r.max_messages) return "returned more messages than requested";
+    return is_sound<mqb_message>(r.messages) ? nullptr : "returned an invalid message array";
 }
 
 core::status plugin_consumer::finish_receive(operation& op, mqb_status answer) noexcept {
@@ -59,7 +59,7 @@ core::status plugin_consumer::finish_receive(operation& op, mqb_status answer) n
     const char* broken = fault || answer != MQB_OK ? nullptr : fault_in_messages(r.messages);
     // Only once the buffers are known to be what they say.
     if (!fault && !broken && answer == MQB_OK && self.instance_->is_checking() && !has_sound_metadata(r.messages))
-        fault = "gave a message whose metadata is invalid";
+        fault = "returned a message whose metadata is invalid";
     if (!fault && !broken && answer == MQB_OK) [[likely]] {
         c.messages = to_core<const core::message>(r.messages);
         c.batch = r.batch;

@@ -53,13 +53,13 @@ void plugin_publisher::on_answer(mqb_send* send, std::uint32_t index, const mqb_
     operation& op = operation::of(&send->call);
     try {
         take_answer(op, index, response);
-    } catch (...) { op.owner->misbehaved(entry_point::send, "answered with what there is no memory for"); }
+    } catch (...) { op.owner->misbehaved(entry_point::send, "returned a response that the host has no memory to store"); }
 }
 
 void plugin_publisher::take_answer(operation& op, std::uint32_t index, const mqb_message* response) {
-    if (!response || index == MQB_WHOLE_CALL) return op.owner->misbehaved(entry_point::send, "answered without a message");
+    if (!response || index == MQB_WHOLE_CALL) return op.owner->misbehaved(entry_point::send, "responded without a message");
     if (const char* fault = fault_in_message(*response)) return op.owner->misbehaved(entry_point::send, fault);
-    if (!op.accepts(index, "answered")) return;
+    if (!op.accepts(index, "responded to")) return;
     std::unique_lock lock{op.notes_mutex};
     if (op.is_starting_here() && op.answers.empty()) {
         lock.unlock();

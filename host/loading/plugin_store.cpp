@@ -35,13 +35,13 @@ void plugin_store::on_found(mqb_apply* apply, std::uint32_t index, mqb_text key,
     operation& op = operation::of(&apply->call);
     try {
         take_found(op, index, key, value, version, expires_in_ns);
-    } catch (...) { op.owner->misbehaved(entry_point::apply, "found what there is no memory for"); }
+    } catch (...) { op.owner->misbehaved(entry_point::apply, "returned a value that the host has no memory to store"); }
 }
 
 void plugin_store::take_found(operation& op, std::uint32_t index, mqb_text key, const mqb_buffer* value, std::uint64_t version,
                               std::uint64_t expires_in_ns) {
-    if (!value || index == MQB_WHOLE_CALL) return op.owner->misbehaved(entry_point::apply, "found something without a value");
-    if (!op.accepts(index, "found something for")) return;
+    if (!value || index == MQB_WHOLE_CALL) return op.owner->misbehaved(entry_point::apply, "reported a match without a value");
+    if (!op.accepts(index, "returned a value for")) return;
     const mqb_message as_message{.id = {}, .lane = 0, .delivery_count = 0, .struct_size = 0, .payload = *value, .metadata = {}};
     if (const char* fault = fault_in_message(as_message)) return op.owner->misbehaved(entry_point::apply, fault);
     const core::buffer bytes{value->data, value->size, reinterpret_cast<core::buffer_owner*>(value->owner)};

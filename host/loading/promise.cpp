@@ -56,15 +56,15 @@ mqb_support support_of(const offered& what) {
 }  // namespace
 
 std::string_view contradiction_in(const core::promises& p, std::uint32_t side) noexcept {
-    if (static_cast<std::uint32_t>(p.unit) > MQB_UNIT_BATCH) return "promises a settle unit that does not exist";
+    if (static_cast<std::uint32_t>(p.unit) > MQB_UNIT_BATCH) return "declares a settle unit that does not exist";
     if (side != MQB_SIDE_CONSUMER) return {};
     const auto may = [&](core::disposition d) { return (p.dispositions & core::bit(d)) != 0; };
     if (may(core::disposition::nack) && p.unit != core::settle_unit::message)
-        return "promises the disposition NACK, which only the settle unit MESSAGE allows";
+        return "declares the disposition NACK, which only the settle unit MESSAGE allows";
     if (may(core::disposition::reply) && p.unit == core::settle_unit::prefix && !may(core::disposition::reply_more))
-        return "promises REPLY with the settle unit PREFIX, but not REPLY_MORE";
+        return "declares REPLY with the settle unit PREFIX, but not REPLY_MORE";
     if (p.has(core::promises::acknowledges) && !may(core::disposition::ack))
-        return "acknowledges, but does not promise the disposition ACK";
+        return "acknowledges, but does not declare the disposition ACK";
     return {};
 }
 
@@ -97,7 +97,7 @@ core::result<core::promises> ask_promises(const offered& what, std::string_view 
         const bool is_known = s > MQB_PENDING && s <= MQB_UNSUPPORTED;
         std::lock_guard lock{a->mutex};
         std::string text =
-            !a->text.empty() ? a->text : site.text() + " answered " + (is_known ? std::string{to_text(to_core(s))} : std::to_string(s));
+            !a->text.empty() ? a->text : site.text() + " returned " + (is_known ? std::string{to_text(to_core(s))} : std::to_string(s));
         return core::failure{is_known ? to_core(s) : core::status::bad_config, std::move(text)};
     }
     answer = a->answer;

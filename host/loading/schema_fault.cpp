@@ -1,6 +1,7 @@
 #include "host/loading/schema_fault.hpp"
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 namespace mqb::loading {
 
@@ -40,8 +41,8 @@ std::string fault_in_default(const json::value& schema, std::string_view field) 
     const json::value* type = o.if_contains("type");
     const json::value* value = o.if_contains("default");
     if (type && value && (type->is_string() || type->is_array()) && !fits(*value, *type))
-        return "whose default for \"" + std::string{field} + "\" is no " +
-               (type->is_string() ? std::string{type->as_string()} : "value of its types");
+        return "whose default for \"" + std::string{field} + "\" is not of type " +
+               (type->is_string() ? std::string{type->as_string()} : json::serialize(*type));
     for (const auto& [key, part] : o) {
         if (key == "default" || key == "enum" || key == "const" || key == "examples") continue;  // values, not schemas
         if (std::string why = fault_in_default(part, key); !why.empty()) return why;

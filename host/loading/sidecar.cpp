@@ -16,7 +16,7 @@ constexpr std::size_t longest_index = 1u << 20;
 
 std::string fault_in(const json::object& index, const elf_facts& facts, const std::filesystem::path& library) {
     const auto* file = index.if_contains("file");
-    if (file && (!file->is_string() || file->as_string() != library.filename().string())) return "it speaks of another file";
+    if (file && (!file->is_string() || file->as_string() != library.filename().string())) return "it describes another file";
     const auto* size = index.if_contains("size");
     boost::system::error_code e;
     if (!size || !size->is_number() || size->to_number<std::uint64_t>(e) != facts.size || e) return "its size is not that of the library";

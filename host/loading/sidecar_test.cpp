@@ -52,13 +52,13 @@ TEST_CASE_FIXTURE(fixture, "an index that does not fit is ignored with a warning
     CHECK(warning_for(R"({"file":"libmqb_x.so","size":99,"build_id":"ab12",)" + rest) == "its size is not that of the library");
     CHECK(warning_for(R"({"file":"libmqb_x.so","build_id":"ab12",)" + rest) == "its size is not that of the library");
     CHECK(warning_for(R"({"file":"libmqb_x.so","size":1234,"build_id":"ff",)" + rest) == "its build id is not that of the library");
-    CHECK(warning_for(R"({"file":"libmqb_z.so","size":1234,"build_id":"ab12",)" + rest) == "it speaks of another file");
+    CHECK(warning_for(R"({"file":"libmqb_z.so","size":1234,"build_id":"ab12",)" + rest) == "it describes another file");
     CHECK(warning_for("{\"size\"") == "it is not a JSON object");
     CHECK(warning_for("[]") == "it is not a JSON object");
     CHECK(warning_for(R"({"size":1234,"build_id":"ab12","name":"x","draft":1})") == "the description has no offers");
     CHECK(warning_for(R"({"size":1234,"build_id":"ab12","draft":1,"offers":[]})") == "the description has no name or no draft number");
     CHECK(warning_for(R"({"size":1234,"build_id":"ab12","name":"x","draft":1,"offers":[{"kind":"what","name":"x"}]})") ==
-          "the description has a bad offer");
+          "the description has an invalid entry in \"offers\"");
     CHECK(warning_for(std::string(2u << 20, ' ')) == "it is too long");
 }
 

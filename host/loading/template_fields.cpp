@@ -87,9 +87,9 @@ core::result<prepared_config> prepare_templates(std::string_view schema, std::st
     if (schema.find("x-mqb-template") == schema.npos) return prepared_config{std::string{config}, {}};
     boost::system::error_code failed;
     const json::value s = json::parse(json::string_view{schema.data(), schema.size()}, failed);
-    if (failed) return core::failure{core::status::bad_config, "its schema is no JSON"};
+    if (failed) return core::failure{core::status::bad_config, "its schema is not valid JSON"};
     json_document document;
-    if (!document.read(config).empty()) return core::failure{core::status::bad_config, "its configuration is no JSON"};
+    if (!document.read(config).empty()) return core::failure{core::status::bad_config, "its configuration is not valid JSON"};
     search fields{document};
     fields.look(s, 0);
     prepared_config out;

@@ -32,13 +32,12 @@ bool holds_only_owner(gid_t group, uid_t owner) {
 
 std::string fault_in(const fs::path& path, std::optional<uid_t> also) {
     struct stat s {};
-    if (::stat(path.c_str(), &s) != 0) return path.string() + " cannot be looked at";
+    if (::stat(path.c_str(), &s) != 0) return path.string() + " cannot be inspected";
     const bool is_ours = s.st_uid == 0 || s.st_uid == ::geteuid() || (also && s.st_uid == *also);
     if (!is_ours) return path.string() + " belongs to another user (" + std::to_string(s.st_uid) + ")";
     if (S_ISDIR(s.st_mode) && (s.st_mode & S_ISVTX) && s.st_uid == 0) return {};  // nobody can replace what is another's in there
-    if (s.st_mode & S_IWOTH) return path.string() + " may be written by everybody";
-    if ((s.st_mode & S_IWGRP) && s.st_gid != 0 && !holds_only_owner(s.st_gid, s.st_uid))
-        return path.string() + " may be written by its group";
+    if (s.st_mode & S_IWOTH) return path.string() + " is world-writable";
+    if ((s.st_mode & S_IWGRP) && s.st_gid != 0 && !holds_only_owner(s.st_gid, s.st_uid)) return path.string() + " is group-writable";
     return {};
 }
 

@@ -43,7 +43,7 @@ def section(text, rows):
         assert case and row and case[0].replace("`", "").strip().startswith(row.begins), f"{title}: {case} is not run by {row}"
         assert bool(row.observe) != bool(row.needs), f"{title}: {case} is either run or needs an endpoint"
         assert "**BUG**" not in case[1] or row.differs or row.needs, f"{title}: {case} is not to be copied"
-    return Section(title, notes, ("Case", "The peer"), [Line(*case, row) for case, row in zip(cases, rows)])
+    return Section(title, notes, ("Case", "mq-bridge"), [Line(*case, row) for case, row in zip(cases, rows)])
 
 
 def sections(rows_of_each):

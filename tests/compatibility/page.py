@@ -1,24 +1,14 @@
 """page: the text of docs/compatibility.md, of rows and their results."""
 import collections
+import pathlib
 
-SAME, DIFFERS, NEEDS, FAILS = "as the peer", "differs on purpose", "needs an endpoint that is not there yet", "**fails**"
+SAME, DIFFERS, NEEDS, FAILS = "same", "differs", "endpoint not available", "**fails**"
 
-INTRODUCTION = """\
-# Compatibility with mq-bridge
+INTRODUCTION = pathlib.Path(__file__).with_name("introduction.md").read_text().rstrip()
 
-<!-- written by: tests/compatibility/compatibility_test.py --write -->
-
-mqbridge takes the route files of mq-bridge, here *the peer*. Such a file should load and do what its author meant; where the peer loses
-messages or hides an error, mqbridge does the safe thing and says so.
-
-What the peer does was observed by running its version 1.3.0 ([tests/golden](../tests/golden)). **BUG** marks what looked wrong to us and
-is not copied, *trap* what is surprising. The last column is written by [a test](../tests/compatibility) that runs mqbridge for each row:
-
-- *as the peer*: the same values. An error has the same cause, but words of our own; a mistake in a route file is told before anything
-  runs, with exit code 2; a message that fails is a [dead letter](dead-letters.md).
-- *differs on purpose*: the test asserts what the row says that we do.
-- *needs an endpoint that is not there yet*: not run. Of a route file it is asserted that `check` misses these endpoints and nothing else.\
-"""
+# The records in tests/golden are not edited. The page shows these of their phrases in the manual's terms.
+TERMS = {"sealed file": "encrypted file", "not told from": "indistinguishable from", "a text is no endpoint": "a string is not an endpoint",
+         "caller told success": "the caller sees success"}
 
 
 def kind_of(row, failed):
@@ -39,7 +29,7 @@ def totals(sections, failed):
     kinds = [SAME, DIFFERS, NEEDS] + ([FAILS] if failed else [])
     counts = {section.title: collections.Counter(kind_of(line.row, failed) for line in section.lines) for section in sections}
     counts["**All**"] = sum(counts.values(), collections.Counter())
-    return table(["Section", "rows", *kinds], [[title, count.total(), *(count[kind] for kind in kinds)] for title, count in counts.items()])
+    return table(["Section", "cases", *kinds], [[title, count.total(), *(count[kind] for kind in kinds)] for title, count in counts.items()])
 
 
 def render(sections, failed):
@@ -47,4 +37,7 @@ def render(sections, failed):
     for section in sections:
         body = [[line.case, line.peer, result_of(line.row, failed)] for line in section.lines]
         blocks += [f"## {section.title}", *section.notes, table([*section.heads, "mqbridge"], body)]
-    return "\n\n".join(blocks) + "\n"
+    text = "\n\n".join(blocks) + "\n"
+    for recorded, shown in TERMS.items():
+        text = text.replace(recorded, shown)
+    return text

@@ -75,13 +75,13 @@ class Files(bridge.Case):
         self.write("f.yaml", "orders: " + ROUTE % "o")
         done = self.check("f.yaml", MQB__ORDRES__BATCH_SIZE="5")
         self.assertEqual(done.returncode, 2)
-        self.assertEqual(done.stderr, 'MQB__ORDRES__BATCH_SIZE: addresses nothing: there is no route and no key "ordres" (did you mean "orders"?)\n')
+        self.assertEqual(done.stderr, 'MQB__ORDRES__BATCH_SIZE: matches no setting: there is no route and no key "ordres" (did you mean "orders"?)\n')
 
     def test_a_file_of_variables_in_the_working_directory(self):
         self.write("f.yaml", "r: {batch_size: '${N}', input: {file: {path: '${IN}'}}}\n")
         self.write(".env", "N=0\nIN=x\nMQB__R__SEND_WINDOW=0\n")
-        self.assertEqual(self.check("f.yaml", N="7").stderr, "MQB__R__SEND_WINDOW: r.send_window: has to be at least 1\n")
-        self.assertEqual(self.check("f.yaml").stderr.splitlines()[0], "f.yaml:1:17: r.batch_size: has to be at least 1")
+        self.assertEqual(self.check("f.yaml", N="7").stderr, "MQB__R__SEND_WINDOW: r.send_window: must be at least 1\n")
+        self.assertEqual(self.check("f.yaml").stderr.splitlines()[0], "f.yaml:1:17: r.batch_size: must be at least 1")
 
     def test_a_secret_of_a_file_is_not_shown(self):
         self.write("secret", "S3cr3t%21+x\n")
@@ -127,7 +127,7 @@ class Files(bridge.Case):
                     most_memory, most_time = (100, 1) if name == "bomb.yaml" else (200, 10)
                     self.assertLess(used.ru_maxrss, most_memory * 1024)
                     self.assertLess(used.ru_utime + used.ru_stime, most_time)
-        self.assertEqual(self.check("huge.yaml").stderr, "huge.yaml: larger than 16 MiB\n")
+        self.assertEqual(self.check("huge.yaml").stderr, "huge.yaml: is larger than 16 MiB\n")
 
     def test_two_hundred_routes_are_checked_in_a_moment(self):
         routes = "".join(

@@ -65,7 +65,8 @@ class Schema(bridge.Case):
         self.assertEqual(self.mistakes(good), [])
         self.write("good.json", json.dumps(good))
         done = self.bridge("check", "good.json")
-        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        self.assertEqual(done.returncode, 0)
+        self.assertRegex(done.stderr, r"\A\S+ warning: r.input.middlewares\[0\].custom: exports nothing.*\n\Z")
         for side in ("input", "output"):
             with self.subTest(side):
                 bad = json.loads(json.dumps(good))

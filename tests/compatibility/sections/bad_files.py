@@ -25,5 +25,5 @@ INDEX = next(block for block in (GOLDEN / "bad/INDEX.md").read_text().split("\n\
 LINES = [line_of(*cells) for cells in observations.table(INDEX)[1]]
 assert [line.row.begins for line in LINES] == sorted(BAD), "bad/INDEX.md and BAD name other files"
 
-NOTE = "The peer refuses each, when it loads or when the route starts. `check` and `run` do with exit code 2, the line and the key path."
-SECTION = Section("Bad route files", [NOTE], ("File and line", "Mistake"), LINES)
+NOTE = "mq-bridge rejects each file at load time or when the route starts. mqbridge exits with code 2 and names the line and the key path."
+SECTION = Section("Invalid route files", [NOTE], ("File and line", "Error"), LINES)

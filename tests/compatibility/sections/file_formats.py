@@ -85,7 +85,7 @@ ROWS = [
     Row("Source format json", lambda s: s.drain(file(s.put("in", [OBJECT, NUMBER, ARRAY]), format="json"), file("out")).lines(),
         [SPACED, "1.50", "[104,105]"]),
     Row("raw source, BOM first", read("\ufeffa\n\nb\nc"), (["a", "b", "c"], "\ufeffa\n\nb\nc")),
-    Row("order of metadata keys", metadata_keys, ["zam", "mza"], differs="the order in which they came"),
+    Row("order of metadata keys", metadata_keys, ["zam", "mza"], differs="their original order is kept"),
     Row("delimiter=0x00", lambda s: (s.copy(f"file:{s.put('in', 'ab')}?format=raw", "file:out?format=raw&delimiter=0x00").code, s.bytes()),
         (0, b"a\0b\0")),
     Row(".gz in a copy URI", lambda s: (s.copy(f"file:{gzipped(s)}?format=raw", "file:out?format=raw").code, s.lines()), (0, IN)),

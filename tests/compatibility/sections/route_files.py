@@ -90,7 +90,7 @@ RUNS = {
 NEED_SERVERS = {33, 34}
 DIFFERS = {
     5: "`consumers` and `publishers` are refused, with the advice to write them as routes",
-    24: "both routes end; the peer never ends the second one",
+    24: "both routes end; in mq-bridge the second one never does",
 }
 
 
@@ -107,6 +107,6 @@ def line_of(name):
     return Line(f"[{name}](../tests/golden/{name})", "checked and run" if is_run else "checked", row)
 
 
-NOTE = ("The peer loads each. Those that need no server are run to their end, and what they write is asserted. With 12 and 25 the peer "
-        "writes the same and keeps running; mqbridge ends when the spool is done (`stop_on_done`).")
-SECTION = Section("Route files", [NOTE], ("File", "Is"), [line_of(name) for name in WHEN])
+NOTE = ("mq-bridge loads each of these files. The test runs those that need no server and asserts their output. For files 12 and 25, "
+        "mq-bridge writes the same output and keeps running, whereas mqbridge stops when the spool is done (`stop_on_done`).")
+SECTION = Section("Route files", [NOTE], ("File", "Test"), [line_of(name) for name in WHEN])

@@ -102,7 +102,7 @@ ROWS = [
     Row("receiver fed", frame_received, (0, [envelope("hi", {"k": "v"}, FIRST_ID), {"message_id": small_id(7), "payload": "x"}])),
     Row("ipc://golden-t", named_socket, ("srw-------", 0, [])),
     Row("sender without listener", without_listener, ((1, saying("No such file or directory")), 0, IN),
-        differs="says so and waits for a listener; with `startup_timeout_ms` it fails, exit 1"),
+        differs="logs the error and waits for a listener; with `startup_timeout_ms` it fails, exit 1"),
     Row("spool", spool,
         ((["000000000.bin", "000000000.json"], b'{"v":1}', {"message_id": FIRST_ID, "metadata": {"order": "o1", "part": "a"}}),
          ["000000000.bin", "000000000.json", "000000001.bin", "000000001.json", "DONE"],

@@ -47,9 +47,9 @@ def override_in_a_list(s):
 
 ROWS = [
     Row("${EA} $EB", lambda s: (body("${EA} $EB")(s), s.warnings()), (["one $EB"], [saying("$EB")]),
-        differs="one, `$EB`; without braces it is text, with a warning if the name is set"),
+        differs="one, `$EB`; without braces it is not expanded, with a warning if the name is set"),
     Row("${NOPE}", lambda s: s.attempt({"static": "${NOPE}"}, None), (2, saying("the variable NOPE is not set")),
-        differs="a variable that is not set is an error of the file"),
+        differs="a variable that is not set is a route file error"),
     Row("${NOPE:-dflt}", body("${NOPE:-dflt}"), ["dflt"]),
     Row("$$EA", body("$$EA"), ["$EA"]),
     Row("$${EA}", body("$${EA}"), ["${EA}"]),
@@ -66,7 +66,7 @@ ROWS = [
         [r'"a\"b"', 'a"b', base64.b64encode(ASKED.encode()).decode(), "<>"]),
     Row("static input", body("hello"), ["hello"]),
     Row('id "${payload:country}', id_without_name, [("1", None), ("2", None)]),
-    Row("YAML merge key", route_file("r: {<<: %s, batch_size: 2}" % ROUTE), (0, ["x"] * 2), differs="applied; own keys win"),
+    Row("YAML merge key", route_file("r: {<<: %s, batch_size: 2}" % ROUTE), (0, ["x"] * 2), differs="applied; the map's own keys take precedence"),
     Row("MQB__R__BATCH_SIZE=2",
         route_file("r: {input: {static: x}, output: {file: {path: out}}}", MQB__R__BATCH_SIZE="2", MQB__R__OUTPUT__FILE__FORMAT="raw"),
         (0, ["x"] * 2)),
@@ -75,7 +75,7 @@ ROWS = [
         differs="applied to `My-Route`"),
     Row("…__MIDDLEWARES__1__", override_in_a_list, IN[:1], differs="that entry is changed, the other one stays"),
     Row("top-level config:", route_file("config: {routes: {r: %s}}" % ROUTE), (0, ["x"]),
-        differs="it is taken off and the routes run, as with the peer's library"),
+        differs="the wrapper is ignored and the routes run, as in the mq-bridge library"),
     Row("empty file", lambda s: s.command("run", s.put("empty.yaml", [])), (2, saying("nothing would run")),
-        differs="exit 2: to wait would hide a file that was lost"),
+        differs="exit 2, because waiting would hide a truncated file"),
 ]
