@@ -2,7 +2,7 @@
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 add_library(mqb_conformance STATIC
     catalog.cpp child.cpp command.cpp consumer.cpp entered.cpp fake_host.cpp feeder.cpp guarded.cpp handle.cpp lent.cpp library.cpp nested.cpp operation.cpp
-    parcel.cpp publisher.cpp quirks.cpp report.cpp run.cpp schema.cpp schema_config.cpp settling.cpp stage.cpp store.cpp subject.cpp verdict.cpp workplace.cpp
+    parcel.cpp publisher.cpp quirk_hint.cpp quirks.cpp report.cpp run.cpp schema.cpp schema_config.cpp settling.cpp stage.cpp store.cpp subject.cpp verdict.cpp workplace.cpp
     cases/factory.cpp cases/handler.cpp cases/instance.cpp cases/lanes.cpp cases/library.cpp cases/middleware.cpp cases/nested.cpp cases/provoked.cpp cases/receiving.cpp cases/redelivery.cpp
     cases/round_trip.cpp cases/sending.cpp cases/settling.cpp cases/store.cpp cases/units.cpp)
 add_library(mqb::conformance ALIAS mqb_conformance)

@@ -56,9 +56,13 @@ std::string printable(const std::string& text) {
 std::string packed(const result& r, const std::string& answer) {
     json::array warnings;
     for (const std::string& w : r.warnings) warnings.push_back(json::string(printable(w)));
+    json::array claims;
+    for (const claim& c : r.claims) claims.push_back(json::array{c.side, c.guarantee, c.reason});
     return json::serialize(json::object{{"verdict", static_cast<int>(r.found)},
                                         {"rule", printable(r.rule)},
                                         {"reason", printable(r.reason)},
+                                        {"hint", r.hint},
+                                        {"claims", claims},
                                         {"warnings", warnings},
                                         {"answer", answer}});
 }
@@ -67,6 +71,9 @@ void unpack(const std::string& text, result& r, std::string* answer) {
     r.found = static_cast<verdict>(v.at("verdict").as_int64());
     r.rule = v.at("rule").as_string();
     r.reason = v.at("reason").as_string();
+    r.hint = v.at("hint").as_string();
+    for (const json::value& c : v.at("claims").as_array())
+        r.claims.push_back({c.at(0).as_string().c_str(), c.at(1).as_string().c_str(), c.at(2).as_string().c_str()});
     for (const json::value& w : v.at("warnings").as_array()) r.warnings.emplace_back(w.as_string());
     if (answer) *answer = v.at("answer").as_string();
 }
@@ -128,15 +135,17 @@ result in_this_process(const std::function<std::string()>& work, std::string* an
         r.found = verdict::fail;
         r.rule = f.rule;
         r.reason = f.reason;
+        r.hint = f.hint;
     } catch (const skipped& s) {
         r.found = verdict::skip;
         r.reason = s.reason;
     } catch (const std::exception& e) {
         r.found = verdict::fail;
-        r.reason = std::string("the kit could not go on: ") + e.what();
+        r.reason = std::string("the case could not continue: ") + e.what();
     }
     const notes left = take_notes();
     r.warnings = left.warnings;
+    r.claims = left.claims;
     if (!left.broken.empty() && r.found != verdict::fail) {
         r.found = verdict::fail;
         r.rule = left.broken[0].rule;
@@ -165,7 +174,7 @@ result in_child(const std::function<std::string()>& work, std::chrono::milliseco
     const std::string place = where->where[0] ? std::string(" in ") + where->where : std::string();
     if (!in_time) {
         r.found = verdict::timeout;
-        r.reason = "no end within " + std::to_string(limit.count()) + " ms" + place;
+        r.reason = "did not finish within " + std::to_string(limit.count()) + " ms" + place;
     } else if (WIFSIGNALED(status)) {
         r.found = verdict::crash;
         r.reason = std::string(strsignal(WTERMSIG(status))) + " (signal " + std::to_string(WTERMSIG(status)) + ")" + place +

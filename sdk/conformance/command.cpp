@@ -9,14 +9,14 @@ namespace mqb::conformance {
 namespace {
 constexpr const char* usage =
     "usage: mqbridge conformance PLUGIN.so [options]\n"
-    "  --config FILE    conformance.json: configurations, quirks, skips\n"
-    "  --case NAME      one case only\n"
-    "  --factory NAME   one factory only\n"
-    "  --json, --junit  instead of lines for people\n"
-    "  --limit MS       time limit of each case (20000)\n"
-    "  --in-process     no child processes, for a debugger\n"
-    "  --verbose        shows what the plugin printed, for failures\n"
-    "  --list           the cases and quirks\n"
+    "  --config FILE    Read configurations, quirks and skipped cases from this conformance.json\n"
+    "  --case NAME      Run only this case\n"
+    "  --factory NAME   Test only this factory\n"
+    "  --json, --junit  Print the report as JSON or JUnit XML\n"
+    "  --limit MS       Time limit for each case (default: 20000)\n"
+    "  --in-process     Run without child processes, for use with a debugger\n"
+    "  --verbose        Show the plugin's output for failed cases\n"
+    "  --list           List the cases and quirks\n"
     "example: mqbridge conformance ./libmqb_pulsar.so --config conformance.json\n";
 }
 
@@ -46,7 +46,7 @@ int command(int count, const char* const* arguments) {
         else if (a == "--help")
             return std::cout << usage, 0;
         else if (a.rfind("--", 0) == 0 || !o.plugin.empty())
-            return std::cerr << "conformance: unexpected " << a << '\n' << usage, 2;
+            return std::cerr << "conformance: unexpected argument " << a << '\n' << usage, 2;
         else
             o.plugin = a;
     }

@@ -109,7 +109,7 @@ TEST_CASE("a failure names the rule and the exit code is 1, in every form") {
     const auto json = boost::json::parse(report_of(o, &code));
     CHECK(json.at("cases").at(0).at("result").as_string() == "fail");
     o.output = format::junit;
-    CHECK(report_of(o, &code).find("<failure message=\"send answered OK and left message 0 UNSENT\">") != std::string::npos);
+    CHECK(report_of(o, &code).find("<failure message=\"send returned OK and left message 0 UNSENT\">") != std::string::npos);
     o.in_process = true;
     {
         // A case that fails in this process leaves behind what it held, so that it cannot make things worse.

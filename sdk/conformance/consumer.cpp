@@ -7,14 +7,14 @@
 namespace mqb::conformance {
 namespace {
 void check_buffer(const mqb_buffer& b, const std::string& what) {
-    if (b.size > PTRDIFF_MAX) fail(rules::buffer, what + " has the size " + std::to_string(b.size) + ", which no memory has");
+    if (b.size > PTRDIFF_MAX) fail(rules::buffer, what + " has the size " + std::to_string(b.size) + ", which is impossibly large");
     if (!b.data && b.size) fail(rules::buffer, what + " has no data and size " + std::to_string(b.size));
     if (!b.owner) return;
     require(b.owner->struct_size >= offsetof(mqb_owner, release) + sizeof b.owner->release, rules::buffer,
             what + ": its owner has struct_size " + std::to_string(b.owner->struct_size));
     require(b.owner->retain && b.owner->release, rules::buffer, what + ": its owner lacks retain or release");
     require(b.owner->total_size >= b.size, rules::buffer,
-            what + ": its owner says total_size " + std::to_string(b.owner->total_size) + ", less than the buffer");
+            what + ": its owner reports total_size " + std::to_string(b.owner->total_size) + ", less than the buffer");
 }
 std::string bytes_of(const mqb_buffer& b) { return b.size ? std::string(reinterpret_cast<const char*>(b.data), b.size) : std::string(); }
 }  // namespace
@@ -61,16 +61,16 @@ std::optional<batch> consumer::take(operation& op) {
     const mqb_receive& r = op.as<mqb_receive>();
     const mqb_list& l = r.messages;
     if (l.count == 0) {
-        require(!r.batch, rules::receive_answer, "receive answered OK with no messages and a batch");
-        require(promises_to(MQB_NEEDS_POLLING), rules::promised, "receive answered OK without messages, and NEEDS_POLLING is not promised");
+        require(!r.batch, rules::receive_answer, "receive returned OK with no messages and a batch");
+        require(promises_to(MQB_NEEDS_POLLING), rules::promised, "receive returned OK without messages, and NEEDS_POLLING is not declared");
         return {};
     }
-    require(l.first, rules::list, "receive gave " + std::to_string(l.count) + " messages at null");
+    require(l.first, rules::list, "receive returned " + std::to_string(l.count) + " messages at null");
     require(l.size <= l.stride && l.size >= offsetof(mqb_message, metadata), rules::list,
-            "receive gave elements of stride " + std::to_string(l.stride) + " and size " + std::to_string(l.size));
+            "receive returned elements of stride " + std::to_string(l.stride) + " and size " + std::to_string(l.size));
     require(l.count <= limits.max, rules::receive_limits,
-            "receive gave " + std::to_string(l.count) + " messages, asked for at most " + std::to_string(limits.max));
-    mark("reading the messages that receive gave");
+            "receive returned " + std::to_string(l.count) + " messages, but the limit is " + std::to_string(limits.max));
+    mark("reading the messages that receive returned");
     batch b{r.batch, {}, op.answered_at()};
     std::uint64_t bytes = 0;
     for (std::uint32_t i = 0; i < l.count; ++i) {
@@ -88,8 +88,9 @@ std::optional<batch> consumer::take(operation& op) {
     mark(nullptr);
     if (limits.bytes && l.count > 1)
         require(bytes <= limits.bytes, rules::receive_limits,
-                "receive gave " + std::to_string(bytes) + " bytes, asked for at most " + std::to_string(limits.bytes));
-    require(live_.insert(b.token).second, rules::receive_answer, "receive gave a batch that is still in use");
+                "receive returned " + std::to_string(bytes) + " bytes, but the limit is " + std::to_string(limits.bytes));
+    require(live_.insert(b.token).second, rules::receive_answer, "receive returned a batch that is still in use");
+    has_received_ = true;
     return b;
 }
 
@@ -108,7 +109,7 @@ std::optional<batch> consumer::receive(std::chrono::milliseconds patience, std::
             if (ended) *ended = true;
             return {};
         }
-        if (op.status() != MQB_OK && op.status() != MQB_CANCELLED) fail(rules::receive, "receive answered " + op.why());
+        if (op.status() != MQB_OK && op.status() != MQB_CANCELLED) fail(rules::receive, "receive returned " + op.why());
         if (std::chrono::steady_clock::now() >= until) return {};
         if (op.status() == MQB_OK) std::this_thread::sleep_for(10ms);
     }

@@ -55,6 +55,8 @@ public:
     bool acknowledges() const { return promises_to(MQB_ACKNOWLEDGES) && slots_.settle; }
     bool declares(std::int32_t disposition) const { return (promises_.dispositions & MQB_BIT(disposition)) != 0; }
 
+    bool has_received() const { return has_received_; }
+
     void free_batch(batch&);
     void lanes_done(std::uint64_t token);
     operation& start_control(const std::string& id, const std::string& request);
@@ -69,6 +71,7 @@ private:
     };
     std::map<operation*, asked> asked_;
     std::set<void*> live_;
+    bool has_received_ = false;
 };
 
 operation& start_control_call(const char* what, const std::string& id, const std::string& request);

@@ -63,7 +63,7 @@ void fake_host::on_event(mqb_host* h, const mqb_event* e) {
     if (ending && !self.tokens_.insert(e->number).second)
         note(rules::event, "the token " + std::to_string(e->number) + " of LANES_ENDING was used before");
     if (e->kind == MQB_LANES_ENDED && !self.tokens_.count(e->number))
-        note(rules::event, "LANES_ENDED brings the token " + std::to_string(e->number) + ", which no LANES_ENDING had");
+        note(rules::event, "LANES_ENDED has the token " + std::to_string(e->number) + ", which no LANES_ENDING had");
     if (++self.raised_ > most_events)
         return warn("more than 4096 events were raised; a host drops events, or ends a route, that floods it");
     seen_event seen{e->kind, e->number, e->text.size ? std::string(e->text.data, e->text.size) : "", {}, e->deadline_ns, moment, now};

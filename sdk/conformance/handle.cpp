@@ -34,9 +34,9 @@ mqb_promises promises_of(const recipe& r, mqb_status* status) {
     p.side = r.side;
     p.promises = reinterpret_cast<mqb_promises*>(answer.data());
     const mqb_status s = op.start([&] { return f.promises(&p); });
-    require(s != MQB_PENDING, rules::promises, "promises answered PENDING");
+    require(s != MQB_PENDING, rules::promises, "promises returned PENDING");
     for (std::size_t i = sizeof out; i < answer.size(); ++i)
-        require(answer.data()[i] == poison, rules::growth, "promises wrote behind the part of the struct that it knows");
+        require(answer.data()[i] == poison, rules::growth, "promises wrote past the part of the struct that it knows");
     std::memcpy(&out, answer.data(), sizeof out);
     require(out.struct_size == answer.size(), rules::growth, "promises changed struct_size of the answer");
     out.struct_size = sizeof out;
@@ -45,7 +45,7 @@ mqb_promises promises_of(const recipe& r, mqb_status* status) {
     if (status)
         *status = s;
     else
-        require(s == MQB_OK, rules::promises, "promises answered " + op.why() + " for " + r.config);
+        require(s == MQB_OK, rules::promises, "promises returned " + op.why() + " for " + r.config);
     return out;
 }
 
@@ -76,8 +76,8 @@ creation create(const recipe& r, fake_host& host) {
     const mqb_status s = op.start([&] { return f.create(&c); });
     void* made = c.made;
     for (const guarded& g : texts) g.destroy();
-    require(s != MQB_PENDING, rules::create, "create answered PENDING");
-    require(children.tails_intact(), rules::list, "create wrote behind the elements of children");
+    require(s != MQB_PENDING, rules::create, "create returned PENDING");
+    require(children.tails_intact(), rules::list, "create wrote past the elements of children");
     host.enter_state(fake_host::state::running);
     return {made, &op};
 }

@@ -69,7 +69,7 @@ public:
         operation& op = start_connect();
         const mqb_status s = op.answer(q().patience * 2);
         if (s != MQB_OK && q().needs_service) skip(std::string(name("connect")) + ": " + op.why());
-        require(s == MQB_OK, rules::connect, std::string(name("connect")) + " answered " + op.why());
+        require(s == MQB_OK, rules::connect, std::string(name("connect")) + " returned " + op.why());
         return s;
     }
     // [any] for an endpoint.
@@ -108,9 +108,9 @@ protected:
         creation c = create(recipe_, host_);
         if (c.call->status() != MQB_OK) {
             if (recipe_.q->needs_service) skip("create: " + c.call->why());
-            fail(rules::create, "create answered " + c.call->why() + " for " + recipe_.config);
+            fail(rules::create, "create returned " + c.call->why() + " for " + recipe_.config);
         }
-        require(c.made != nullptr, rules::made, "create answered OK and made nothing");
+        require(c.made != nullptr, rules::made, "create returned OK without creating an instance");
         self_ = static_cast<Face*>(c.made);
         require(self_->table != nullptr, rules::growth, std::string("the ") + kind + " has no table");
         slots_ = as_known(self_->table);

@@ -134,7 +134,7 @@ mqb_status lent_consumer::on_settle(mqb_consumer* c, mqb_settle* s) {
     std::lock_guard lock(self.guard_);
     auto* l = static_cast<load*>(s->batch);
     if (!self.out_.count(l)) return note(rules::settle, "a middleware settled a batch that its inner side does not know"), MQB_OK;
-    if (s->entries.count != s->outcomes.count) note(rules::settle, "a middleware settled with outcomes of another count");
+    if (s->entries.count != s->outcomes.count) note(rules::settle, "a middleware settled with a wrong number of outcomes");
     for (std::uint32_t i = 0; i < s->entries.count; ++i) {
         mqb_entry e{};
         std::memcpy(&e, mqb_entry_at(&s->entries, i), std::min<std::size_t>(sizeof e, s->entries.size));
@@ -216,7 +216,7 @@ void lent_publisher::take(mqb_send* s) {
 mqb_status lent_publisher::on_send(mqb_publisher* p, mqb_send* s) {
     lent_publisher& self = of(p);
     std::lock_guard lock(self.guard_);
-    if (s->messages.count != s->outcomes.count) note(rules::send, "a middleware sent with outcomes of another count");
+    if (s->messages.count != s->outcomes.count) note(rules::send, "a middleware sent with a wrong number of outcomes");
     if (self.how_ == answering::at_once) return self.take(s), MQB_OK;
     self.waiting_.push_back({s, false});
     self.changed_.notify_all();

@@ -32,7 +32,7 @@ void require_regular(const std::string& path) {
 template <class T>
 T at(const std::string& file, std::size_t offset) {
     T out;
-    if (offset + sizeof out > file.size()) throw std::runtime_error("the file is cut");
+    if (offset + sizeof out > file.size()) throw std::runtime_error("the file is truncated");
     std::memcpy(&out, file.data() + offset, sizeof out);
     return out;
 }
@@ -77,7 +77,7 @@ std::vector<std::string> exported_symbols(const std::string& path) {
             const auto symbol = at<Elf64_Sym>(file, section.sh_offset + k);
             if (symbol.st_shndx == SHN_UNDEF || symbol.st_shndx == SHN_ABS || ELF64_ST_BIND(symbol.st_info) == STB_LOCAL) continue;
             const std::size_t from = strings.sh_offset + symbol.st_name;
-            if (from >= file.size()) throw std::runtime_error("the file is cut");
+            if (from >= file.size()) throw std::runtime_error("the file is truncated");
             names.emplace_back(file.data() + from, strnlen(file.data() + from, file.size() - from));
         }
     }

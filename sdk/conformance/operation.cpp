@@ -23,7 +23,7 @@ void check_text(const std::string& whose, mqb_text t) {
     if (t.size && !t.data) return note(rules::text, whose + " has a size and no data");
     for (std::size_t at = 0; at < t.size;) {
         const int n = sdk::utf8_character({t.data + at, t.size - at});
-        if (n < 0) return note(rules::text, whose + " is no UTF-8 at byte " + std::to_string(at));
+        if (n < 0) return note(rules::text, whose + " is not UTF-8 at byte " + std::to_string(at));
         at += static_cast<std::size_t>(n);
     }
 }
@@ -72,11 +72,11 @@ mqb_status operation::start(const std::function<mqb_status()>& call, std::recurs
     returned_ = true;
     if (answered == MQB_PENDING) {
         pending_ = true;
-        if (inside_start_) note(rules::done_inside, std::string("`done` of ") + what_ + " came inside its start");
+        if (inside_start_) note(rules::done_inside, std::string("`done` of ") + what_ + " was called inside the call that started it");
         if (completions_) close();
     } else {
-        if (completions_) note(rules::done_never, std::string(what_) + " answered " + name_of_status(answered) + " and called `done`");
-        if (!known(answered)) note(rules::known_status, std::string(what_) + " answered status " + std::to_string(answered));
+        if (completions_) note(rules::done_never, std::string(what_) + " returned " + name_of_status(answered) + " and called `done`");
+        if (!known(answered)) note(rules::known_status, std::string(what_) + " returned status " + std::to_string(answered));
         status_ = answered;
         close();
     }
@@ -92,14 +92,14 @@ void operation::on_completion(mqb_call* call, mqb_status status) {
         std::lock_guard lock(self->guard);
         const std::string what = self->what_;
         if (inside_now().start == call) self->inside_start_ = true;
-        if (inside_now().cancel) note(rules::done_inside, "`done` of " + what + " came inside cancel");
+        if (inside_now().cancel) note(rules::done_inside, "`done` of " + what + " was called inside cancel");
         if (self->returned_ && !self->pending_)
-            note(rules::done_never, what + " answered " + name_of_status(self->status_) + " and `done` was called later");
+            note(rules::done_never, what + " returned " + name_of_status(self->status_) + " and `done` was called later");
         else if (++self->completions_ > 1)
-            note(rules::done_once, "`done` of " + what + " came " + std::to_string(self->completions_) + " times");
+            note(rules::done_once, "`done` of " + what + " was called " + std::to_string(self->completions_) + " times");
         else {
             if (status == MQB_PENDING || !known(status))
-                note(rules::known_status, "`done` of " + what + " brought " + name_of_status(status) + " (" + std::to_string(status) + ")");
+                note(rules::known_status, "`done` of " + what + " passed " + name_of_status(status) + " (" + std::to_string(status) + ")");
             self->status_ = status;
             self->completed_at_ = now;
             if (self->returned_) self->close();
@@ -116,7 +116,7 @@ void operation::on_explain(mqb_call* call, std::uint32_t entry, mqb_text text) {
     check_text(std::string("a text of explain of ") + self->what_, text);
     std::lock_guard lock(self->guard);
     if (self->completions_ || (self->returned_ && !self->pending_))
-        note(rules::explain, std::string("explain of ") + self->what_ + " came after the answer");
+        note(rules::explain, std::string("explain of ") + self->what_ + " was called after the call completed");
     if (entry != MQB_WHOLE_CALL && entry >= self->entries)
         note(rules::explain,
              std::string("explain of ") + self->what_ + " names entry " + std::to_string(entry) + " of " + std::to_string(self->entries));
@@ -126,7 +126,7 @@ void operation::on_explain(mqb_call* call, std::uint32_t entry, mqb_text text) {
 void operation::close() {
     for (std::size_t i = 0; i < extra_struct; ++i)
         if (memory_.data()[size_ + i] != poison) {
-            note(rules::growth, std::string(what_) + " wrote behind the part of the call struct that it knows");
+            note(rules::growth, std::string(what_) + " wrote past the part of the call struct that it knows");
             break;
         }
     memory_.freeze();
@@ -140,7 +140,7 @@ mqb_status operation::answer(std::chrono::milliseconds patience) {
     const std::string waiting = std::string("waiting for `done` of ") + what_;
     mark(waiting.c_str());
     if (!wait(patience))
-        fail(rules::done_once, std::string("`done` of ") + what_ + " did not come within " + std::to_string(patience.count()) + " ms");
+        fail(rules::done_once, std::string("`done` of ") + what_ + " was not called within " + std::to_string(patience.count()) + " ms");
     mark(nullptr);
     return status();
 }

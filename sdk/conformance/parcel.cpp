@@ -16,7 +16,7 @@ long kit_owner::all_held() { return everybody; }
 void kit_owner::on_retain(mqb_owner* o) {
     kit_owner& self = *reinterpret_cast<face*>(o)->self;
     ++everybody;
-    if (self.count_.fetch_add(1) <= 0) note(rules::counted, "retain of an owner whose last count was given up before");
+    if (self.count_.fetch_add(1) <= 0) note(rules::counted, "an owner was retained after its last release");
 }
 void kit_owner::on_release(mqb_owner* o) {
     kit_owner& self = *reinterpret_cast<face*>(o)->self;

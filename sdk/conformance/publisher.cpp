@@ -13,8 +13,8 @@ publisher::publisher(recipe r) : handle(std::move(r), "publisher") {
 void publisher::on_answer(mqb_send* send, std::uint32_t index, const mqb_message* response) {
     operation* op = operation::of(send);
     if (!op) return note(rules::struct_owner, "answer was called with a struct that is not the caller's");
-    if (op->finished()) return note(rules::answer, "answer came after the answer to the send");
-    if (!response) return note(rules::answer, "answer brought no message");
+    if (op->finished()) return note(rules::answer, "answer was called after the send completed");
+    if (!response) return note(rules::answer, "answer was called without a message");
     if (index >= op->entries)
         return note(rules::answer, "answer names message " + std::to_string(index) + " of " + std::to_string(op->entries));
     std::string text =
@@ -38,7 +38,7 @@ sending publisher::start_send(const std::vector<letter>& letters, lending how, b
 std::vector<mqb_outcome> publisher::finish(sending& s, std::chrono::milliseconds patience) {
     const mqb_status status = s.op->answer(patience);
     std::erase(flying_, s.op);
-    require(s.outcomes.tails_intact(), rules::list, "send wrote behind the elements of outcomes");
+    require(s.outcomes.tails_intact(), rules::list, "send wrote past the elements of outcomes");
     std::vector<mqb_outcome> out;
     bool held_up = false;
     const bool handles = as_known(recipe_.factory).kind == MQB_HANDLER;
@@ -49,7 +49,7 @@ std::vector<mqb_outcome> publisher::finish(sending& s, std::chrono::milliseconds
         // Behind an entry that is to be sent again, UNSENT may be meant: order is kept so.
         const bool meant = held_up || promises_to(MQB_ORDERED_RETRY);
         require(status != MQB_OK || o.result != MQB_UNSENT || meant, rules::send_outcome,
-                "send answered OK and left message " + std::to_string(i) + " UNSENT");
+                "send returned OK and left message " + std::to_string(i) + " UNSENT");
         held_up = held_up || o.result == MQB_AGAIN || o.result == MQB_UNCERTAIN;
         out.push_back(o);
     }
@@ -73,14 +73,14 @@ void publisher::deliver(const std::vector<letter>& letters, lending how) {
         left = std::move(again);
         if (s.op->status() == MQB_DISCONNECTED) connect();
         if (!left.empty()) std::this_thread::sleep_for(20ms);
-        if (round == 99) fail(rules::send, "messages are still not sent after 100 times: " + s.op->why());
+        if (round == 99) fail(rules::send, "messages are still not sent after 100 attempts: " + s.op->why());
     }
 }
 
 void publisher::flush() {
     sending s = start_send({});
     finish(s, q().patience * 2);
-    require(s.op->status() == MQB_OK, rules::send_empty, "an empty send answered " + s.op->why());
+    require(s.op->status() == MQB_OK, rules::send_empty, "an empty send returned " + s.op->why());
 }
 
 operation& start_control_call(const char* what, const std::string& id, const std::string& request) {
@@ -91,11 +91,11 @@ operation& start_control_call(const char* what, const std::string& id, const std
     c.answer = [](mqb_control* control, mqb_text json) {
         operation* self = operation::of(control);
         if (!self) return note(rules::struct_owner, "answer was called with a struct that is not the caller's");
-        if (self->finished()) return note(rules::answer, "answer of control came after OK");
+        if (self->finished()) return note(rules::answer, "answer was called after control returned OK");
         check_text("the answer of control", json);
         std::lock_guard lock(self->guard);
         self->answers.push_back({0, as_string(json)});
-        if (self->answers.size() > 1) note(rules::answer, "control answered twice");
+        if (self->answers.size() > 1) note(rules::answer, "control called answer twice");
     };
     return op;
 }

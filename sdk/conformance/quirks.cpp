@@ -27,37 +27,40 @@ std::function<void(quirks&, const json::value&)> into(Member quirks::*member) {
 const std::vector<one>& table() {
     using n = std::uint64_t;
     static const std::vector<one> all = {
-        {"round_trip", "true", "what the publisher sends, the consumer of the same topic receives", into<bool>(&quirks::round_trip)},
-        {"keeps_binary", "true", "payloads of any bytes", into<bool>(&quirks::keeps_binary)},
-        {"keeps_null", "false", "a null payload arrives as null", into<bool>(&quirks::keeps_null)},
-        {"keeps_empty", "true", "an empty payload arrives as empty", into<bool>(&quirks::keeps_empty)},
-        {"keeps_id", "false", "the id arrives", into<bool>(&quirks::keeps_id)},
-        {"keeps_metadata", "true", "metadata of type text arrives", into<bool>(&quirks::keeps_metadata)},
-        {"keeps_types", "true", "metadata of the other types arrives typed", into<bool>(&quirks::keeps_types)},
-        {"keeps_repeated", "true", "repeated metadata keys arrive, in order", into<bool>(&quirks::keeps_repeated)},
-        {"keeps_order", "true", "one publisher to one consumer keeps the order", into<bool>(&quirks::keeps_order)},
-        {"payload", "\"message-${N}\"", "the payload that the kit sends, ${N} a number", into<std::string>(&quirks::payload)},
-        {"correlation_id", "\"\"", "the metadata `correlation_id` of what the kit sends; empty: none",
+        {"round_trip", "true", "A consumer receives what a publisher sends to the same topic.", into<bool>(&quirks::round_trip)},
+        {"keeps_binary", "true", "Payloads may contain arbitrary bytes.", into<bool>(&quirks::keeps_binary)},
+        {"keeps_null", "false", "A null payload arrives as null.", into<bool>(&quirks::keeps_null)},
+        {"keeps_empty", "true", "An empty payload arrives as empty.", into<bool>(&quirks::keeps_empty)},
+        {"keeps_id", "false", "The message id is preserved.", into<bool>(&quirks::keeps_id)},
+        {"keeps_metadata", "true", "String metadata is preserved.", into<bool>(&quirks::keeps_metadata)},
+        {"keeps_types", "true", "Metadata of other types keeps its type.", into<bool>(&quirks::keeps_types)},
+        {"keeps_repeated", "true", "Repeated metadata keys are preserved, in order.", into<bool>(&quirks::keeps_repeated)},
+        {"keeps_order", "true", "Order is preserved from one publisher to one consumer.", into<bool>(&quirks::keeps_order)},
+        {"payload", "\"message-${N}\"", "The payload of test messages. `${N}` is a sequence number.", into<std::string>(&quirks::payload)},
+        {"correlation_id", "\"\"", "The `correlation_id` metadata of test messages, if not empty.",
          into<std::string>(&quirks::correlation_id)},
-        {"json_payload", "false", "a payload must be a JSON text", into<bool>(&quirks::json_payload)},
-        {"passes", "true", "a middleware, or an endpoint that nests others, gives on every message, one for one",
-         into<bool>(&quirks::passes)},
-        {"max_payload", "1048576", "bytes of the largest payload that is tried", into<n>(&quirks::max_payload)},
-        {"consumer_first", "false", "a message reaches only consumers connected before it is sent", into<bool>(&quirks::consumer_first)},
-        {"drain_waits_for_publisher", "false", "with drain, END comes only after the publishers in this process are freed",
+        {"json_payload", "false", "Payloads must be JSON.", into<bool>(&quirks::json_payload)},
+        {"passes", "true", "A middleware or nesting endpoint forwards every message, one for one.", into<bool>(&quirks::passes)},
+        {"max_payload", "1048576", "The size of the largest test payload, in bytes.", into<n>(&quirks::max_payload)},
+        {"consumer_first", "false", "A message reaches only consumers that connected before it was sent.",
+         into<bool>(&quirks::consumer_first)},
+        {"drain_waits_for_publisher", "false", "A drain ends only after the publishers in this process are freed.",
          into<bool>(&quirks::drain_waits_for_publisher)},
-        {"redelivers", "true", "false: redelivery needs something that the kit cannot do (a lease of minutes)",
+        {"redelivers", "true", "Set to false if the suite cannot trigger redelivery, for example because a lease lasts minutes.",
          into<bool>(&quirks::redelivers)},
-        {"sends_wait_for_consumer", "false", "a send is pending until somebody receives", into<bool>(&quirks::sends_wait_for_consumer)},
-        {"keeps_threads", "false", "threads of the client library stay after free", into<bool>(&quirks::keeps_threads)},
-        {"needs_service", "false", "a connect that fails skips the case (a broker may be missing)", into<bool>(&quirks::needs_service)},
-        {"feed", "20", "messages that a case puts to the source at most", into<n>(&quirks::feed)},
-        {"patience_ms", "5000", "how long the kit waits for what must happen", into<n>(&quirks::patience)},
-        {"quiet_ms", "300", "how long the kit waits for what must not happen", into<n>(&quirks::quiet)},
-        {"disconnect", "\"\"", "shell command that breaks the connection, where no control does (`provoke`)",
+        {"sends_wait_for_consumer", "false", "A send stays pending until a consumer receives it.",
+         into<bool>(&quirks::sends_wait_for_consumer)},
+        {"keeps_threads", "false", "The client library's threads keep running after free.", into<bool>(&quirks::keeps_threads)},
+        {"needs_service", "false", "A failed create or connect skips the case, because the server may be unavailable.",
+         into<bool>(&quirks::needs_service)},
+        {"feed", "20", "The maximum number of messages that a case feeds to the source.", into<n>(&quirks::feed)},
+        {"patience_ms", "5000", "How long the suite waits for an expected event.", into<n>(&quirks::patience)},
+        {"quiet_ms", "300", "How long the suite watches for an event that must not occur.", into<n>(&quirks::quiet)},
+        {"disconnect", "\"\"", "A shell command that breaks the connection, as an alternative to a control under `provoke`.",
          into<std::string>(&quirks::disconnect)},
-        {"control_id", "\"\"", "a control id that answers OK", into<std::string>(&quirks::control_id)},
-        {"reply_to", "\"\"", "a payload that a handler or responding publisher answers", into<std::string>(&quirks::reply_to)},
+        {"control_id", "\"\"", "A control id that must return OK.", into<std::string>(&quirks::control_id)},
+        {"reply_to", "\"\"", "A payload for which a handler or responding publisher must produce a response.",
+         into<std::string>(&quirks::reply_to)},
     };
     return all;
 }
@@ -72,7 +75,7 @@ quirks quirks_from(const json::object& o) {
                 try {
                     each.set(q, value);
                 } catch (const std::exception&) {
-                    throw std::runtime_error("quirk \"" + std::string(key) + "\" has a value of a wrong type");
+                    throw std::runtime_error("quirk \"" + std::string(key) + "\" has a value of the wrong type");
                 }
                 found = true;
             }

@@ -99,7 +99,7 @@ TEST_CASE("a reply that arrives at the publisher that asked passes") {
 }
 
 TEST_CASE("a reply that is lost, doubled or changed on the way is found") {
-    CHECK(result_of(habit::drops_reply).find("0 responses came for one reply") != std::string::npos);
-    CHECK(result_of(habit::replies_twice).find("2 responses came for one reply") != std::string::npos);
+    CHECK(result_of(habit::drops_reply).find("0 responses were received for one reply") != std::string::npos);
+    CHECK(result_of(habit::replies_twice).find("2 responses were received for one reply") != std::string::npos);
     CHECK(result_of(habit::changes_reply).find("the response is \"reply of the ki\", not the reply") != std::string::npos);
 }

@@ -26,6 +26,14 @@ std::string escaped(const std::string& text) {
 }
 bool bad(const result& r) { return r.found != verdict::pass && r.found != verdict::skip; }
 std::string label(const result& r) { return r.factory.empty() ? r.name : r.factory + "/" + r.name; }
+std::string claim_lines(const result& r) {
+    std::string out;
+    for (claim c : r.claims) {
+        std::ranges::replace(c.guarantee, '_', ' ');
+        out += "claim   " + r.factory + " " + c.side + ": " + c.guarantee + " (" + c.reason + ")\n";
+    }
+    return out;
+}
 }  // namespace
 
 report::report(const options& o, std::ostream& to) : options_(o), to_(to) {}
@@ -40,6 +48,7 @@ void report::line(const result& r) {
     to_ << std::left << std::setw(8) << name_of(r.found) << std::setw(40) << label(r);
     if (!r.reason.empty()) to_ << ' ' << r.reason;
     if (!r.rule.empty()) to_ << "\n        rule: " << r.rule;
+    if (!r.hint.empty()) to_ << "\n        hint: " << r.hint;
     to_ << '\n';
     for (const std::string& w : r.warnings) to_ << "        warning: " << w << '\n';
     if (options_.verbose && bad(r) && !r.output.empty()) to_ << "        output: " << r.output.substr(0, 4000) << '\n';
@@ -47,16 +56,19 @@ void report::line(const result& r) {
 }
 
 void report::write_json() {
-    json::array cases;
+    json::array cases, claims;
     for (const result& r : all_) {
         json::array warnings;
         for (const std::string& w : r.warnings) warnings.push_back(json::string(w));
         json::object o{{"case", r.name}, {"factory", r.factory}, {"result", name_of(r.found)}, {"reason", r.reason},
                        {"rule", r.rule}, {"seconds", r.seconds}, {"warnings", warnings}};
         if (bad(r)) o["output"] = r.output.substr(0, 4000);
+        if (!r.hint.empty()) o["hint"] = r.hint;
         cases.push_back(o);
+        for (const claim& c : r.claims)
+            claims.push_back(json::object{{"factory", r.factory}, {"side", c.side}, {"guarantee", c.guarantee}, {"reason", c.reason}});
     }
-    to_ << json::serialize(json::object{{"plugin", options_.plugin}, {"cases", cases}}) << '\n';
+    to_ << json::serialize(json::object{{"plugin", options_.plugin}, {"cases", cases}, {"claims", claims}}) << '\n';
 }
 
 void report::write_junit() {
@@ -70,10 +82,13 @@ void report::write_junit() {
         to_ << "  <testcase classname=\"" << escaped(r.factory.empty() ? "library" : r.factory) << "\" name=\"" << escaped(r.name)
             << "\" time=\"" << r.seconds << "\">";
         if (r.found == verdict::skip) to_ << "<skipped message=\"" << escaped(r.reason) << "\"/>";
-        if (r.found == verdict::fail) to_ << "<failure message=\"" << escaped(r.reason) << "\">" << escaped(r.rule) << "</failure>";
+        if (r.found == verdict::fail)
+            to_ << "<failure message=\"" << escaped(r.reason) << "\">" << escaped(r.rule + (r.hint.empty() ? "" : "\nhint: " + r.hint))
+                << "</failure>";
         if (r.found == verdict::crash || r.found == verdict::timeout)
             to_ << "<error type=\"" << name_of(r.found) << "\" message=\"" << escaped(r.reason) << "\">"
                 << escaped(r.output.substr(0, 4000)) << "</error>";
+        if (!r.claims.empty()) to_ << "<system-out>" << escaped(claim_lines(r)) << "</system-out>";
         to_ << "</testcase>\n";
     }
     to_ << "</testsuite>\n";
@@ -85,6 +100,7 @@ bool report::finish() {
     if (options_.output == format::json) write_json();
     if (options_.output == format::junit) write_junit();
     if (options_.output == format::human) {
+        for (const result& r : all_) to_ << claim_lines(r);
         for (verdict v : {verdict::pass, verdict::fail, verdict::crash, verdict::timeout, verdict::skip})
             to_ << (v == verdict::pass ? "" : ", ") << n[static_cast<int>(v)] << ' ' << name_of(v);
         to_ << '\n';

@@ -3,6 +3,7 @@
 
 #include "catalog.hpp"
 #include "child.hpp"
+#include "quirk_hint.hpp"
 #include "report.hpp"
 #include "workplace.hpp"
 
@@ -61,7 +62,7 @@ private:
         if (only) {
             r.name = options_.only;
         } else {
-            r.name = "all cases of the factories";
+            r.name = "all factory cases";
             r.found = verdict::skip;
             r.reason = "the factories cannot be read: " + why.reason;
         }
@@ -121,9 +122,9 @@ private:
         r.name = c.name;
         r.factory = face.factory;
         const bool door = c.id == case_id::create || c.id == case_id::connect;
-        if (door && (r.found == verdict::crash || r.found == verdict::timeout)) broken_ = std::string(c.name) + " did not end well";
+        if (door && (r.found == verdict::crash || r.found == verdict::timeout)) broken_ = std::string(c.name) + " crashed or timed out";
         report_.add(std::move(r));
-        if (report_.timeouts() >= patience_with_timeouts && broken_.empty()) broken_ = "three cases have timed out before";
+        if (report_.timeouts() >= patience_with_timeouts && broken_.empty()) broken_ = "three earlier cases timed out";
     }
     std::string play(const test_case& c, std::size_t index) {
         std::thread(this_thread_is_the_kits).join();  // a sanitizer starts a thread of its own with the first one
@@ -135,8 +136,13 @@ private:
         place where{scratch_, "kit" + std::to_string(getpid()) + c.name + std::to_string(case_number_)};
         std::ranges::replace(where.topic, '_', 'x');
         stage s(lib_, about, where);
-        c.body(s);
-        s.finish();
+        try {
+            c.body(s);
+            s.finish();
+        } catch (failure& failed) {
+            failed.hint = quirk_hint(c.id, failed, s);
+            throw;
+        }
         return {};
     }
     const subject nobody_{};
@@ -152,7 +158,7 @@ int run_on(const library& l, const options& o) {
     std::ostream& to = o.to ? *o.to : std::cout;
     if (o.list) return to << catalog_as_table() << '\n' << quirks_as_text(), 0;
     if (!o.only.empty() && !find_case(o.only)) {
-        std::cerr << "conformance: there is no case \"" << o.only << "\"; --list shows them\n";
+        std::cerr << "conformance: unknown case \"" << o.only << "\"; --list shows all cases\n";
         return 2;
     }
     try {

@@ -113,7 +113,8 @@ private:
     void fault(const std::string& at, const std::string& what) { out_.faults.push_back("schema" + at + ": " + what); }
     void read_types(const json::value& t, const std::string& at, std::vector<std::string_view>& allowed) {
         auto one = [&](const json::value& v) {
-            if (!v.is_string() || !types.count(v.get_string())) return fault(at, "type " + json::serialize(v) + " is none of JSON Schema");
+            if (!v.is_string() || !types.count(v.get_string()))
+                return fault(at, "type " + json::serialize(v) + " is not a JSON Schema type");
             allowed.push_back(v.get_string());
         };
         if (t.is_array())
@@ -134,7 +135,7 @@ private:
             const json::value* b = o.if_contains(key);
             if (!b || !d.is_number()) return;
             if (!b->is_number()) return fault(at, std::string(key) + " must be a number");
-            if (!holds(d.to_number<double>(), b->to_number<double>())) fault(at, json::serialize(d) + " breaks " + key);
+            if (!holds(d.to_number<double>(), b->to_number<double>())) fault(at, json::serialize(d) + " violates " + key);
         };
         bound("minimum", [](double a, double b) { return a >= b; });
         bound("maximum", [](double a, double b) { return a <= b; });
@@ -167,7 +168,7 @@ schema_findings inspect_schema(const json::value& schema) {
     }
     inspector(out).visit(schema, "");
     if (const json::value* t = schema.get_object().if_contains("type"); t && t->is_string() && t->get_string() != "object")
-        out.faults.push_back("schema: a configuration is an object, type says " + json::serialize(*t));
+        out.faults.push_back("schema: a configuration must be an object, but type is " + json::serialize(*t));
     return out;
 }
 

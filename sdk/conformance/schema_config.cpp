@@ -97,8 +97,8 @@ json::object smallest(const json::object& schema, std::string_view side) {
 }
 
 std::vector<std::pair<std::string, std::string>> garbage(const json::object& schema, const json::object& good) {
-    std::vector<std::pair<std::string, std::string>> out = {{"an empty text", ""},
-                                                            {"no JSON", "{\"a\":"},
+    std::vector<std::pair<std::string, std::string>> out = {{"an empty string", ""},
+                                                            {"invalid JSON", "{\"a\":"},
                                                             {"a number", "42"},
                                                             {"null", "null"},
                                                             {"an array", "[]"},
@@ -115,8 +115,8 @@ std::vector<std::pair<std::string, std::string>> garbage(const json::object& sch
                                                          {"a fraction", 1e300},
                                                          {"an object", json::object()},
                                                          {"an array", json::array{1, "x"}},
-                                                         {"an empty text", ""},
-                                                         {"a long text", json::string(10000, 'x')},
+                                                         {"an empty string", ""},
+                                                         {"a long string", json::string(10000, 'x')},
                                                          {"a boolean", true}};
     for (const auto& [name, each] : p->get_object())
         for (const auto& [what, value] : wrong) {

@@ -25,7 +25,7 @@ std::vector<mqb_outcome> settling::result() const {
 
 settling consumer::start_settle(const batch& b, const std::vector<wanted>& what) {
     const auto n = static_cast<std::uint32_t>(what.size());
-    const guarded reason(std::string_view("the kit said so"));
+    const guarded reason(std::string_view("requested by the conformance suite"));
     settling s{&operation::make<mqb_settle>(name("settle")), hostile_list<mqb_entry>(n), hostile_list<mqb_outcome>(n), {reason}};
     for (std::uint32_t i = 0; i < n; ++i) {
         mqb_entry& e = s.entries[i];
@@ -53,7 +53,7 @@ std::vector<mqb_outcome> consumer::settle(const batch& b, const std::vector<want
     settling s = start_settle(b, what);
     s.op->answer(q().patience);
     std::erase(flying_, s.op);
-    require(s.outcomes.tails_intact(), rules::list, "settle wrote behind the elements of outcomes");
+    require(s.outcomes.tails_intact(), rules::list, "settle wrote past the elements of outcomes");
     auto out = s.result();
     for (const guarded& g : s.lent) g.destroy();  // whoever kept a reply or a reason faults on it
     if (!what.empty()) s.entries.memory().destroy();
@@ -72,19 +72,19 @@ void consumer::settle_until_final(const batch& b, std::vector<wanted> left) {
         const auto out = settle(b, left);
         std::vector<wanted> again;
         for (std::size_t i = 0; i < out.size(); ++i) {
-            require(out[i].result != MQB_SETTLE_GONE, rules::settle_outcome, "settle answered GONE for a message that was just received");
+            require(out[i].result != MQB_SETTLE_GONE, rules::settle_outcome, "settle returned GONE for a message that was just received");
             if (out[i].result == MQB_SETTLE_RETRY)
                 again.push_back(left[i]);
             else if (promises_.settle_unit == MQB_UNIT_PREFIX)
                 for (const wanted& w : again)
                     require(b.messages[w.index].what.lane != b.messages[left[i].index].what.lane, rules::settle,
-                            "a PREFIX consumer recorded an entry behind one that is not OK in the same lane");
+                            "a PREFIX consumer recorded an entry after one that is not OK in the same lane");
         }
         left = std::move(again);
         if (!left.empty()) std::this_thread::sleep_for(20ms);
     }
     require(left.empty(), rules::settle_outcome,
-            "settle left entry " + std::to_string(left.empty() ? 0 : left[0].index) + " at RETRY for ever");
+            "settle left entry " + std::to_string(left.empty() ? 0 : left[0].index) + " at RETRY indefinitely");
 }
 
 void consumer::settle_all(const batch& b, std::int32_t disposition) {

@@ -6,6 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -17,7 +18,7 @@ stage::stage(const library& l, const subject& s, place p) : lib(l), about(s), wh
 const mqb_plugin* stage::plugin() {
     const mqb_plugin* p = lib.open();
     require(as_known(p).draft == MQB_ABI_DRAFT, rules::draft,
-            "the plugin has draft " + std::to_string(as_known(p).draft) + ", this kit " + std::to_string(MQB_ABI_DRAFT));
+            "the plugin has draft " + std::to_string(as_known(p).draft) + ", but this host requires " + std::to_string(MQB_ABI_DRAFT));
     return p;
 }
 const mqb_factory* stage::factory() {
@@ -74,7 +75,7 @@ std::string stage::common_metadata() const { return q().correlation_id.empty() ?
 void stage::prepare_once() {
     if (prepared_ || !about.prepare || about.prepare->command.empty()) return;
     prepared_ = true;
-    if (run_at_start(where.fill(about.prepare->command)) != 0) skip("the command of `prepare` failed");
+    if (run_at_start(where.fill(about.prepare->command)) != 0) skip("the `prepare` command failed");
 }
 
 void stage::write_prepared(std::uint32_t n) {
@@ -146,8 +147,13 @@ const provocation& stage::how_to(const std::string& what) const {
         {"refusal", R"({"control": "refuse", "json": {"operation": "send", "nth": 2, "class": "retry"}})"}};
     auto it = about.provoke.find(what);
     if (it == about.provoke.end())
-        skip("conformance.json does not say how to provoke it; for instance: \"provoke\": {\"" + what + "\": " + lines.at(what) + "}");
+        skip("needs fault injection; add to conformance.json, for example: \"provoke\": {\"" + what + "\": " + lines.at(what) + "}");
     return it->second;
+}
+
+bool stage::nothing_arrived() const {
+    return round_trips() && !publishers_.empty() && !consumers_.empty() &&
+           std::ranges::none_of(consumers_, [](const auto& c) { return c->has_received(); });
 }
 
 consumer& stage::reopen(consumer& first) {
@@ -163,8 +169,8 @@ void stage::require_exactly_fed(const std::vector<batch>& batches, const rule& r
     for (const std::string& p : got) --left[p];
     for (const auto& [payload, n] : left) {
         const std::string shown = payload.substr(0, 60);
-        require(n <= 0, r, "lost: \"" + shown + "\" (" + std::to_string(got.size()) + " of " + std::to_string(fed.size()) + " came)");
-        require(n >= 0, r, "came twice or was never sent: \"" + shown + "\"");
+        require(n <= 0, r, "lost: \"" + shown + "\" (" + std::to_string(got.size()) + " of " + std::to_string(fed.size()) + " arrived)");
+        require(n >= 0, r, "received twice or never sent: \"" + shown + "\"");
     }
 }
 

@@ -48,8 +48,11 @@ public:
         const provocation& how = how_to(what);
         operation& op = at.start_control(how.control, where.fill(how.json));
         op.answer(q().patience);
-        if (op.status() != MQB_OK) skip("control \"" + how.control + "\", which is to provoke the " + what + ", answered " + op.why());
+        if (op.status() != MQB_OK) skip("control \"" + how.control + "\", configured to provoke the " + what + ", returned " + op.why());
     }
+
+    // Whether the case used both sides of the endpoint, and no consumer received any message.
+    bool nothing_arrived() const;
 
     // The next consumer of the same configuration, after the first one was freed.
     consumer& reopen(consumer& first);

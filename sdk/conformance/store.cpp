@@ -8,7 +8,7 @@ std::vector<found_value> collected;
 void on_found(mqb_apply* apply, std::uint32_t index, mqb_text key, const mqb_buffer* value, std::uint64_t version, std::uint64_t expires) {
     operation* op = operation::of(apply);
     if (!op) return note(rules::struct_owner, "found was called with a struct that is not the caller's");
-    if (op->finished()) return note(rules::store, "found was called after the answer");
+    if (op->finished()) return note(rules::store, "found was called after the call completed");
     if (index >= op->entries) return note(rules::store, "found names entry " + std::to_string(index));
     std::lock_guard lock(guard);
     collected.push_back({index, as_string(key),
@@ -52,15 +52,15 @@ store_answer store::apply(const std::vector<store_entry>& what) {
     op.answer(q().patience);
     std::erase(flying_, &op);
     checkpoint();
-    require(op.status() == MQB_OK, rules::store, "apply answered " + op.why());
-    require(outcomes.tails_intact(), rules::list, "apply wrote behind the elements of outcomes");
+    require(op.status() == MQB_OK, rules::store, "apply returned " + op.why());
+    require(outcomes.tails_intact(), rules::list, "apply wrote past the elements of outcomes");
     for (const guarded& g : lent) g.destroy();
     store_answer out;
     std::lock_guard lock(guard);
     out.found = collected;
     for (std::uint32_t i = 0; i < n; ++i) {
         require(outcomes[i].result > MQB_STORE_NOT_DONE && outcomes[i].result <= MQB_STORE_CONFLICT, rules::store,
-                "apply answered OK, and entry " + std::to_string(i) + " has outcome " + std::to_string(outcomes[i].result));
+                "apply returned OK, and entry " + std::to_string(i) + " has outcome " + std::to_string(outcomes[i].result));
         out.outcomes.push_back(outcomes[i]);
     }
     return out;

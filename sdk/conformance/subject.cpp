@@ -29,7 +29,7 @@ provocation read_provocation(const std::string& what, const json::object& how) {
     if (what != "revocation" && what != "disconnect" && what != "refusal") throw std::runtime_error("unknown provocation \"" + what + "\"");
     for (const auto& [key, value] : how)
         if (key != "control" && key != "json") throw std::runtime_error("unknown key \"" + std::string(key) + "\" in provoke." + what);
-    if (!how.contains("control")) throw std::runtime_error("provoke." + what + " names no control");
+    if (!how.contains("control")) throw std::runtime_error("provoke." + what + " requires the key \"control\"");
     const json::value* request = how.if_contains("json");
     return {std::string(how.at("control").as_string()), request ? json::serialize(*request) : "{}"};
 }

@@ -36,6 +36,10 @@ void warn(const std::string& text) noexcept {
     std::lock_guard lock(guard);
     if (std::find(kept.warnings.begin(), kept.warnings.end(), text) == kept.warnings.end()) kept.warnings.push_back(text);
 }
+void record(claim claimed) {
+    std::lock_guard lock(guard);
+    kept.claims.push_back(std::move(claimed));
+}
 void checkpoint() {
     std::lock_guard lock(guard);
     if (kept.broken.empty()) return;

@@ -18,6 +18,7 @@ struct rule {
 struct failure {
     std::string rule;
     std::string reason;
+    std::string hint = {};  // the quirk that may apply
 };
 // Ends a case: it does not apply here.
 struct skipped {
@@ -37,8 +38,16 @@ void checkpoint();
 // [any] Something an author should know that breaks no rule.
 void warn(const std::string&) noexcept;
 
+// The delivery guarantee that one side of an endpoint claims through its capabilities.
+struct claim {
+    std::string side, guarantee, reason;
+};
+// Adds a claim to the result of the running case.
+void record(claim);
+
 struct notes {
     std::vector<failure> broken;
+    std::vector<claim> claims;
     std::vector<std::string> warnings;
 };
 notes take_notes();
@@ -46,7 +55,8 @@ notes take_notes();
 struct result {
     std::string name, factory;
     verdict found = verdict::pass;
-    std::string rule, reason, output;
+    std::string rule, reason, hint, output;
+    std::vector<claim> claims;
     std::vector<std::string> warnings;
     double seconds = 0;
 };

@@ -56,6 +56,21 @@ void free_made(const subject& s, std::uint32_t side, void* made, fake_host& host
 bool same(const mqb_promises& a, const mqb_promises& b) {
     return std::memcmp(reinterpret_cast<const char*>(&a) + 4, reinterpret_cast<const char*>(&b) + 4, sizeof a - 4) == 0;
 }
+// The best guarantee that a route can have with this side. The host applies the same rules in host/config/guarantee.cpp.
+claim consumer_claim(std::uint32_t flags) {
+    if (!(flags & MQB_ACKNOWLEDGES))
+        return {"consumer", "at_most_once", "ACKNOWLEDGES is not declared, so messages in flight are lost in a crash"};
+    if (!(flags & MQB_STABLE_IDENTITY))
+        return {"consumer", "at_least_once", "ACKNOWLEDGES is declared, so unsettled messages must be redelivered"};
+    return {"consumer", "effectively_once", "ACKNOWLEDGES and STABLE_IDENTITY are declared; the output must be idempotent"};
+}
+claim publisher_claim(std::uint32_t flags) {
+    if (flags & MQB_UNCONFIRMED) return {"publisher", "at_most_once", "UNCONFIRMED is declared, so a sent message can still be lost"};
+    if (!(flags & MQB_IDEMPOTENT))
+        return {"publisher", "at_least_once",
+                "the default: DONE must mean that the destination has the message; otherwise declare UNCONFIRMED"};
+    return {"publisher", "effectively_once", "IDEMPOTENT is declared and UNCONFIRMED is not; the input must have stable ids"};
+}
 void fits_together(const subject& s, std::uint32_t side, const mqb_promises& p) {
     if (side != MQB_SIDE_CONSUMER || s.kind == MQB_MIDDLEWARE) return;
     require(p.settle_unit <= MQB_UNIT_BATCH, rules::promised, "settle_unit is " + std::to_string(p.settle_unit));
@@ -63,9 +78,9 @@ void fits_together(const subject& s, std::uint32_t side, const mqb_promises& p) 
         fail(rule{"call.h", "NACK is declared only with MQB_UNIT_MESSAGE."},
              "NACK is declared with settle_unit " + std::to_string(p.settle_unit));
     if ((p.flags & MQB_ACKNOWLEDGES) && !(p.dispositions & MQB_BIT(MQB_ACK)))
-        fail(rules::promised, "ACKNOWLEDGES is promised, and ACK is no declared disposition");
+        fail(rules::promised, "ACKNOWLEDGES is declared, but ACK is not a declared disposition");
     if ((p.dispositions & MQB_BIT(MQB_REPLY)) && p.settle_unit == MQB_UNIT_PREFIX && !(p.dispositions & MQB_BIT(MQB_REPLY_MORE)))
-        fail(rules::promised, "a PREFIX consumer that declares REPLY declares REPLY_MORE too");
+        fail(rules::promised, "a PREFIX consumer that declares REPLY must also declare REPLY_MORE");
 }
 }  // namespace
 
@@ -73,7 +88,7 @@ void schema(stage& s) {
     const std::string text = as_string(as_known(s.factory()).schema);
     boost::system::error_code ec;
     const json::value v = json::parse(text, ec);
-    if (ec) fail(rules::schema, "the schema is no JSON: " + ec.message());
+    if (ec) fail(rules::schema, "the schema is not JSON: " + ec.message());
     const schema_findings found = inspect_schema(v);
     for (const std::string& w : found.warnings) warn(w);
     if (!found.faults.empty()) fail(rules::schema, found.faults.front());
@@ -83,14 +98,21 @@ void schema(stage& s) {
 }
 
 void promises_pure(stage& s) {
-    if (!as_known(s.factory()).promises) skip("the factory has no promises");
+    const auto record_claim = [&](std::uint32_t side, std::uint32_t flags) {
+        if (s.about.kind == MQB_ENDPOINT) record(side == MQB_SIDE_CONSUMER ? consumer_claim(flags) : publisher_claim(flags));
+    };
+    if (!as_known(s.factory()).promises) {
+        for (std::uint32_t side : sides_of(s.about)) record_claim(side, 0);
+        skip("the factory has no promises function");
+    }
     for (std::uint32_t side : sides_of(s.about)) {
         const recipe r = whole(s, side);
         mqb_status first, second;
         const mqb_promises a = promises_of(r, &first), b = promises_of(r, &second);
-        require(first == second && same(a, b), rules::promises, "promises answered differently the second time");
-        require(first == MQB_OK, rules::promises, std::string("promises answered ") + name_of_status(first) + " for " + r.config);
+        require(first == second && same(a, b), rules::promises, "promises returned a different result the second time");
+        require(first == MQB_OK, rules::promises, std::string("promises returned ") + name_of_status(first) + " for " + r.config);
         fits_together(s.about, side, a);
+        record_claim(side, a.flags);
     }
     recipe odd = whole(s, sides_of(s.about).front());
     odd.side = 64;
@@ -108,9 +130,9 @@ void create(stage& s) {
         const creation c = conformance::create(r, host);
         const mqb_status status = c.call->status();
         if (status != MQB_OK && (s.about.derived || s.q().needs_service))
-            skip("create answered " + c.call->why() + (s.about.derived ? " (no conformance.json)" : ""));
-        require(status == MQB_OK, rules::create, "create answered " + c.call->why() + " for " + r.config);
-        require(c.made, rules::made, "create answered OK and made nothing");
+            skip("create returned " + c.call->why() + (s.about.derived ? " (no conformance.json)" : ""));
+        require(status == MQB_OK, rules::create, "create returned " + c.call->why() + " for " + r.config);
+        require(c.made, rules::made, "create returned OK without creating an instance");
         require(threads_now() == threads, rules::create, "create started a thread");
         checkpoint();
         // These check the required slots.
@@ -136,10 +158,10 @@ void create_garbage(stage& s) {
             host.enter_state(fake_host::state::creating);
             const creation c = conformance::create(r, host);
             if (c.call->status() == MQB_OK) {
-                require(c.made, rules::made, "create answered OK and made nothing, given " + what);
+                require(c.made, rules::made, "create returned OK without creating an instance, given " + what);
                 free_made(s.about, side, c.made, host);
             } else if (c.call->explained().empty()) {
-                warn("create refused a wrong configuration without saying why");
+                warn("create refused a wrong configuration without an explanation");
             }
             checkpoint();
         }
@@ -153,7 +175,7 @@ void create_free_leaks(stage& s) {
         fake_host& host = fake_host::make(nullptr);
         host.enter_state(fake_host::state::creating);
         const creation c = conformance::create(r, host);
-        if (c.call->status() != MQB_OK) skip("create answered " + c.call->why());
+        if (c.call->status() != MQB_OK) skip("create returned " + c.call->why());
         free_made(s.about, side, c.made, host);
     };
     for (std::uint32_t side : sides)
@@ -167,11 +189,11 @@ void create_free_leaks(stage& s) {
     if (!s.q().keeps_threads) require(threads_now().size() <= threads.size(), rules::free_quiet, "threads are left after free");
     require(descriptors_now() <= descriptors, rules::free_quiet,
             std::to_string(descriptors_now() - descriptors) + " descriptors are left after " + std::to_string(cycles) +
-                " times create and free");
+                " cycles of create and free");
     // The kit itself keeps some kilobytes of each round for ever.
     constexpr std::size_t own = 8192;
     if (after > before + cycles * own)
-        warn(std::to_string((after - before) / cycles - own / 2) + " bytes or so are left of each create and free");
+        warn(std::to_string((after - before) / cycles - own / 2) + " bytes (approximately) leak in each cycle of create and free");
 }
 
 }  // namespace mqb::conformance::cases

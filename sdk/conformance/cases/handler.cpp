@@ -15,8 +15,9 @@ void ask(stage& s, lending how) {
     publisher& p = s.open_publisher();
     sending x = p.start_send(letters_of(s), how);
     p.finish(x, s.q().patience);
-    require(x.op->status() == MQB_OK, rules::send, "the handler answered " + x.op->why());
-    if (!s.q().reply_to.empty()) require(!x.op->answers.empty(), rules::answer, "no answer came for the payload of the quirk reply_to");
+    require(x.op->status() == MQB_OK, rules::send, "the handler returned " + x.op->why());
+    if (!s.q().reply_to.empty())
+        require(!x.op->answers.empty(), rules::answer, "the handler produced no message for the payload of the quirk reply_to");
     p.flush();
     p.close();
 }
@@ -26,7 +27,7 @@ void handler(stage& s) {
     ask(s, lending::counted);
     for (int wait = 0; wait < 50 && kit_owner::all_held() > 0; ++wait) std::this_thread::sleep_for(10ms);
     require(kit_owner::all_held() == 0, rules::counted,
-            std::to_string(kit_owner::all_held()) + " counts of payload owners were never released");
+            std::to_string(kit_owner::all_held()) + " references to payload owners were never released");
 }
 void handler_borrowed(stage& s) { ask(s, lending::borrowed); }
 

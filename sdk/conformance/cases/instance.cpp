@@ -46,16 +46,16 @@ void control_unknown(stage& s) {
         asked = true;
         operation& op = instance.start_control("no.such.ability.of.anybody", "{}");
         const mqb_status status = op.answer(s.q().patience);
-        require(status == MQB_UNSUPPORTED, rules::control, std::string("control with an unknown id answered ") + name_of_status(status));
-        require(op.answers.empty(), rules::answer, "control with an unknown id gave an answer");
+        require(status == MQB_UNSUPPORTED, rules::control, std::string("control with an unknown id returned ") + name_of_status(status));
+        require(op.answers.empty(), rules::answer, "control with an unknown id produced a response");
         if (!s.q().control_id.empty()) {
             operation& known = instance.start_control(s.q().control_id, "{}");
             known.answer(s.q().patience);
-            if (known.status() != MQB_OK) warn("control \"" + s.q().control_id + "\" answered " + known.why());
+            if (known.status() != MQB_OK) warn("control \"" + s.q().control_id + "\" returned " + known.why());
         }
         checkpoint();
     });
-    if (!asked) skip("no side has control");
+    if (!asked) skip("neither side implements control");
 }
 
 void cancel_unknown(stage& s) {
@@ -75,10 +75,10 @@ void unprovable_promises(stage& s) {
             if (instance.promises_to(flag)) names += std::string(names.empty() ? "" : ", ") + name;
         };
         if (!s.about.provoke.count("refusal")) add(MQB_ORDERED_RETRY, "ORDERED_RETRY"), add(MQB_TRANSACTIONAL, "TRANSACTIONAL");
-        add(MQB_TRANSACTIONAL, "positions of the source inside a transaction (the optional table for it is no draft yet)");
+        add(MQB_TRANSACTIONAL, "source offsets inside a transaction (the ABI has no table for them)");
         if (!s.round_trips()) add(MQB_IDEMPOTENT, "IDEMPOTENT"), add(MQB_ORDERED, "ORDERED");
     });
-    if (!names.empty()) skip("declared, and not proved by this kit: " + names);
+    if (!names.empty()) skip("declared, but not verifiable by this suite: " + names);
 }
 
 }  // namespace mqb::conformance::cases

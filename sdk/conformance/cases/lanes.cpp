@@ -22,7 +22,7 @@ struct revoked {
                 const auto over = ended(0ms);
                 if (over && over->moment < b.given_at)
                     fail(rules::lane, "lane " + std::to_string(m.what.lane) + " was used again after LANES_ENDED");
-                fail(rules::lanes_ending, "receive gave a message of lane " + std::to_string(m.what.lane) + " after LANES_ENDING");
+                fail(rules::lanes_ending, "receive returned a message of lane " + std::to_string(m.what.lane) + " after LANES_ENDING");
             }
     }
     // Settles what is not settled yet, and frees it.
@@ -41,21 +41,21 @@ struct revoked {
 
 revoked revoke(stage& s) {
     s.how_to("revocation");
-    if (!s.can_feed()) skip("the kit cannot put anything to the source");
+    if (!s.can_feed()) skip("the suite cannot feed the source");
     consumer& c = acknowledging(s, 0);
     must_redeliver(s, c);
     const std::uint32_t most = c.promises().max_unsettled_messages, batches = c.promises().max_unsettled_batches;
     const std::uint32_t n = std::min<std::uint32_t>(most ? most : 8, 8);
     feed_two_lanes(s, n);
     revoked r{c, c.collect(n, s.q().patience, n), {}};
-    require(count_of(r.got) == n, rules::receive, std::to_string(count_of(r.got)) + " of " + std::to_string(n) + " messages came");
+    require(count_of(r.got) == n, rules::receive, std::to_string(count_of(r.got)) + " of " + std::to_string(n) + " messages arrived");
     // A host always asks for more, and messages go on arriving.
     const bool room = (!most || most >= n + 4) && (!batches || r.got.size() < batches);
     operation* waiting = room ? &c.start_receive(4) : nullptr;
     s.provoke(c, "revocation");
     feed_two_lanes(s, 4);
     const auto ending = c.host().wait_for_event(MQB_LANES_ENDING, s.q().patience);
-    require(ending.has_value(), rules::lanes_ending, "the revocation was provoked, and LANES_ENDING did not come");
+    require(ending.has_value(), rules::lanes_ending, "the revocation was provoked, but LANES_ENDING was not raised");
     r.ending = *ending;
     if (waiting) {
         if (!waiting->wait(s.q().quiet)) c.cancel(waiting->id());
@@ -78,22 +78,22 @@ void lanes_ending(stage& s) {
     try {
         r.settle_from(0);  // served as before
     } catch (const failure&) {
-        if (r.ended(0ms)) skip("the deadline passed while messages were settled: provoke it with a later one");
+        if (r.ended(0ms)) skip("the deadline passed while messages were settled; set a later deadline under provoke");
         throw;
     }
     c.lanes_done(0x77777777);  // ignored
     require(!r.ended(0ms) || steady_now() >= r.ending.deadline_ns, rules::lanes_done,
-            "LANES_ENDED came with the wrong token of lanes_done");
+            "LANES_ENDED was raised with the wrong token of lanes_done");
     c.lanes_done(static_cast<std::uint64_t>(r.ending.number));
     require(r.ended(left_until(r.ending.deadline_ns) + s.q().patience).has_value(), rules::lanes_served,
-            "all messages had their outcome and the deadline passed, and LANES_ENDED did not come");
+            "all messages had their outcome and the deadline passed, but LANES_ENDED was not raised");
     feed_two_lanes(s, 2);
     std::size_t settled = r.got.size();
     r.collect(s, s.fed.size() - count_of(r.got));
     r.settle_from(settled);
     int times = 0;
     for (const seen_event& e : c.host().events()) times += e.kind == MQB_LANES_ENDED && e.number == r.ending.number;
-    require(times == 1, rules::lanes_served, "LANES_ENDED came " + std::to_string(times) + " times for one token");
+    require(times == 1, rules::lanes_served, "LANES_ENDED was raised " + std::to_string(times) + " times for one token");
     if (count_of(r.got) < s.fed.size()) {  // the next owner has the rest
         consumer& next = s.reopen(c);
         for (batch& b : next.collect(s.fed.size() - count_of(r.got), s.q().patience)) {
@@ -108,9 +108,9 @@ void lanes_deadline(stage& s) {
     revoked r = revoke(s);
     consumer& c = r.c;
     const auto over = r.ended(left_until(r.ending.deadline_ns) + s.q().patience);
-    require(over.has_value(), rules::lanes_served, "the deadline passed, and LANES_ENDED did not come");
+    require(over.has_value(), rules::lanes_served, "the deadline passed, but LANES_ENDED was not raised");
     require(over->at_ns >= r.ending.deadline_ns, rules::lanes_served,
-            "LANES_ENDED came " + std::to_string((r.ending.deadline_ns - over->at_ns) / 1000000) + " ms before the deadline");
+            "LANES_ENDED was raised " + std::to_string((r.ending.deadline_ns - over->at_ns) / 1000000) + " ms before the deadline");
     std::multiset<std::string> left(s.fed.begin(), s.fed.end());
     for (batch& b : r.got) {
         std::vector<wanted> all;

@@ -40,7 +40,7 @@ void check_factory(const mqb_factory* theirs, std::uint32_t i, std::set<std::str
     require(f.schema.data && f.schema.size, rules::factory, which + " (" + name + ") has no schema");
     require(names.insert(std::to_string(f.kind) + name).second, rules::factory, "two factories are called \"" + name + "\"");
     if (f.kind < MQB_ENDPOINT || f.kind > MQB_STORE)
-        return warn(which + " has kind " + std::to_string(f.kind) + ", which this kit does not know");
+        return warn(which + " has kind " + std::to_string(f.kind) + ", which this suite does not know");
     const std::uint32_t both = MQB_SIDE_CONSUMER | MQB_SIDE_PUBLISHER;
     if (f.kind == MQB_ENDPOINT || f.kind == MQB_MIDDLEWARE)
         require((f.sides & both) && !(f.sides & ~both), rules::factory, which + " (" + name + ") has sides " + std::to_string(f.sides));
@@ -85,7 +85,7 @@ void descriptor(stage& s) {
     require(p->struct_size >= offsetof(mqb_plugin, factory_count) + sizeof p->factory_count, rules::descriptor,
             "the descriptor has struct_size " + std::to_string(p->struct_size));
     require(p->draft == MQB_ABI_DRAFT, rules::draft,
-            "the plugin has draft " + std::to_string(p->draft) + ", this kit " + std::to_string(MQB_ABI_DRAFT));
+            "the plugin has draft " + std::to_string(p->draft) + ", but this host requires " + std::to_string(MQB_ABI_DRAFT));
     if (!s.lib.linked) {
         auto* door = s.lib.door();
         require(enter("mqb_plugin_v1", [&] { return door(); }) == p, rules::looking,
@@ -94,7 +94,8 @@ void descriptor(stage& s) {
     const mqb_plugin known = as_known(p);
     require(is_name(as_string(known.name)), rules::descriptor, "the name is \"" + as_string(known.name) + "\"");
     require(known.version.size > 0, rules::descriptor, "there is no version");
-    require(is_spdx(as_string(known.licence)), rules::descriptor, "the licence \"" + as_string(known.licence) + "\" is no SPDX expression");
+    require(is_spdx(as_string(known.licence)), rules::descriptor,
+            "the licence \"" + as_string(known.licence) + "\" is not an SPDX expression");
     require(known.factories && known.factory_count, rules::descriptor, "there is no factory");
     std::set<std::string> names;
     for (std::uint32_t i = 0; i < known.factory_count; ++i) check_factory(known.factories[i], i, names);

@@ -35,9 +35,9 @@ void closed_well(lent_consumer& inner) {
 void nothing_lost(lent_consumer& inner, std::size_t settled) {
     require(inner.acknowledged() + inner.waiting() == n, rules::free_batch,
             "the inner side has " + std::to_string(inner.acknowledged()) + " messages acknowledged and " + std::to_string(inner.waiting()) +
-                " back, of " + std::to_string(n));
+                " returned, of " + std::to_string(n));
     require(inner.acknowledged() >= settled, rules::settle,
-            std::to_string(settled) + " messages were settled, the inner side was told of " + std::to_string(inner.acknowledged()));
+            std::to_string(settled) + " messages were settled, but the inner side recorded " + std::to_string(inner.acknowledged()));
 }
 }  // namespace
 
@@ -57,8 +57,8 @@ void middleware_consumer(stage& s) {
             outer->settle_all(*b);
             outer->free_batch(*b);
         }
-        require(ended, rules::receive, "END of the inner side did not come through");
-        if (s.q().passes) require(got == n, rules::receive, std::to_string(got) + " of " + std::to_string(n) + " messages came through");
+        require(ended, rules::receive, "END of the inner side was not forwarded");
+        if (s.q().passes) require(got == n, rules::receive, std::to_string(got) + " of " + std::to_string(n) + " messages were forwarded");
         outer->close();
         closed_well(inner);
         nothing_lost(inner, s.q().passes ? got : 0);
@@ -82,7 +82,7 @@ void middleware_publisher(stage& s) {
             sending x = outer.start_send({s.next_letter(), s.next_letter()});
             x.op->wait(s.q().quiet);
             require(!x.op->finished() || (!inner.uses(x.messages->list()) && !inner.uses(x.outcomes.list())), rules::borrowed,
-                    "a middleware answered a send while its inner side still works on the messages of it");
+                    "a middleware completed a send while its inner side was still processing the messages");
             inner.hold(false);
             outer.finish(x, s.q().patience);
             before = 2;
@@ -96,7 +96,7 @@ void middleware_publisher(stage& s) {
         outer.flush();
         if (s.q().passes)
             require(inner.sent().size() == before + n, rules::send,
-                    std::to_string(inner.sent().size()) + " of " + std::to_string(before + n) + " messages were sent on");
+                    std::to_string(inner.sent().size()) + " of " + std::to_string(before + n) + " messages were forwarded");
         outer.close();
         checkpoint();
     }
@@ -123,7 +123,7 @@ void middleware_cancel(stage& s) {
         outer->free_batch(*b);
     }
     require(got == n, rules::receive,
-            std::to_string(got) + " of " + std::to_string(n) + " messages came through, " + std::to_string(cancelled) +
+            std::to_string(got) + " of " + std::to_string(n) + " messages were forwarded, " + std::to_string(cancelled) +
                 " receives were cancelled");
     // Nothing is there: only the cancel can end it.
     operation& idle = outer->start_receive();

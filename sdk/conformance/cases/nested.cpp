@@ -73,7 +73,7 @@ void nested_in_consumer(stage& s, const json::object& schema) {
     }
     if (s.q().passes)
         require(got == put, rules::receive,
-                std::to_string(got) + " of " + std::to_string(put) + " messages of the nested inputs came through");
+                std::to_string(got) + " of " + std::to_string(put) + " messages of the nested inputs were forwarded");
     outer.close();
     closed_well(lent);
     std::size_t acknowledged = 0, waiting = 0;
@@ -81,7 +81,7 @@ void nested_in_consumer(stage& s, const json::object& schema) {
         if (one.input) acknowledged += one.input->acknowledged(), waiting += one.input->waiting();
     require(acknowledged + waiting == put, rules::free_batch,
             "the nested inputs have " + std::to_string(acknowledged) + " messages acknowledged and " + std::to_string(waiting) +
-                " back, of " + std::to_string(put));
+                " returned, of " + std::to_string(put));
     checkpoint();
 }
 }  // namespace
@@ -95,7 +95,7 @@ void nested_children(stage& s) {
         json::object probe;
         nest_everything(schema, probe, side);
         if (!has_side || nested_places(schema, probe, side).empty()) continue;
-        if (s.about.kind == MQB_MIDDLEWARE) skip("the schema has a nested endpoint: of a middleware the kit does not show it");
+        if (s.about.kind == MQB_MIDDLEWARE) skip("nested endpoints of a middleware are not tested");
         any = true;
         side == MQB_SIDE_CONSUMER ? nested_in_consumer(s, schema) : nested_in_publisher(s, schema);
     }

@@ -9,12 +9,12 @@ namespace {
 template <class Instance>
 void break_connection(stage& s, Instance& at) {
     if (s.about.provoke.count("disconnect") || s.q().disconnect.empty()) return s.provoke(at, "disconnect");
-    if (run_at_start(s.where.fill(s.q().disconnect)) != 0) skip("the command of `disconnect` failed");
+    if (run_at_start(s.where.fill(s.q().disconnect)) != 0) skip("the `disconnect` command failed");
 }
 // False: the client has reconnected by itself, as may be after a command.
 bool was_told(stage& s, mqb_status status, const char* what) {
     if (status == MQB_DISCONNECTED) return true;
-    const std::string answer = std::string("after the break ") + what + " answered " + name_of_status(status) + ", not DISCONNECTED";
+    const std::string answer = std::string("after the disconnect ") + what + " returned " + name_of_status(status) + ", not DISCONNECTED";
     require(!s.about.provoke.count("disconnect"), rules::reconnect, answer);
     warn(answer);
     return false;
@@ -25,7 +25,7 @@ void connect_again(stage& s, Instance& at) {
         operation& op = at.start_connect();
         const mqb_status status = op.answer(s.q().patience * 2);
         if (status == MQB_OK) return;
-        require(status != MQB_BAD_CONFIG && i < 50, rules::reconnect, "connect on the same handle after DISCONNECTED answered " + op.why());
+        require(status != MQB_BAD_CONFIG && i < 50, rules::reconnect, "connect on the same handle after DISCONNECTED returned " + op.why());
         std::this_thread::sleep_for(100ms);
     }
 }
@@ -69,7 +69,7 @@ void reconnect_consumer(stage& s) {
         const std::string wrong = difference(lost, as_set(again));
         require(wrong.empty(), rules::reconnect, "after connect on the same handle " + wrong);
     }
-    require(!again.empty(), rules::reconnect, "nothing comes after connect on the same handle");
+    require(!again.empty(), rules::reconnect, "no message was received after connect on the same handle");
     for (batch& b : again) c.settle_all(b);
 }
 void reconnect_publisher(stage& s) {
@@ -129,7 +129,7 @@ void reconnect(stage& s) {
 
 void ordered_retry(stage& s) {
     publisher& p = s.make_publisher();
-    if (!p.promises_to(MQB_ORDERED_RETRY)) skip("ORDERED_RETRY is not promised");
+    if (!p.promises_to(MQB_ORDERED_RETRY)) skip("ORDERED_RETRY is not declared");
     s.how_to("refusal");
     consumer* c = s.round_trips() && s.q().consumer_first ? &s.open_consumer() : nullptr;
     p.connect();
@@ -149,13 +149,13 @@ void ordered_retry(stage& s) {
             const std::string text = "message " + std::to_string(i) + " of send " + std::to_string(k) + " is " + name_of_outcome(result);
             auto at = broken.find(l.lane);
             if (at != broken.end() && (at->second.send == k || all[k].began_at < at->second.answered_at))
-                require(result == MQB_UNSENT, rules::ordered_retry, text + ", behind one of its lane: " + at->second.text);
+                require(result == MQB_UNSENT, rules::ordered_retry, text + ", after a failed message of its lane: " + at->second.text);
             else if (result != MQB_DONE && result != MQB_REFUSED)
                 broken.insert_or_assign(l.lane, failed{k, all[k].answered_at, text});
             if (result != MQB_DONE && result != MQB_REFUSED) again.push_back(l);
             if (result != MQB_REFUSED) want[l.lane].push_back(*l.payload);
         }
-    if (broken.empty()) skip("the refusal was provoked, and no message came back to be sent again");
+    if (broken.empty()) skip("the refusal was provoked, but no message was marked for retry");
     p.deliver(again);
     p.flush();
     if (!s.round_trips()) return;
@@ -171,12 +171,12 @@ void ordered_retry(stage& s) {
     for (batch& b : got) c->settle_all(b);
     for (const auto& [lane, payloads] : want)
         require(came[lane] == payloads, rules::ordered_retry,
-                "sent again, the messages of lane " + std::to_string(lane) + " did not arrive in their order, each once");
+                "after the retry, the messages of lane " + std::to_string(lane) + " did not arrive in order and exactly once");
 }
 
 void transactional(stage& s) {
     publisher& p = s.make_publisher();
-    if (!p.promises_to(MQB_TRANSACTIONAL)) skip("TRANSACTIONAL is not promised");
+    if (!p.promises_to(MQB_TRANSACTIONAL)) skip("TRANSACTIONAL is not declared");
     s.how_to("refusal");
     consumer* c = s.round_trips() && s.q().consumer_first ? &s.open_consumer() : nullptr;
     p.connect();
@@ -191,7 +191,7 @@ void transactional(stage& s) {
             if (!done && x.outcomes[i].result != MQB_UNCERTAIN) none.insert(*x.letters[i].payload);
         }
     }
-    if (none.empty()) skip("the refusal was provoked, and every message was DONE");
+    if (none.empty()) skip("the refusal was provoked, but every message was DONE");
     p.flush();
     if (!s.round_trips()) return;
     if (!c) c = &s.open_consumer();
@@ -199,7 +199,7 @@ void transactional(stage& s) {
     for (const batch& more : c->collect(1, s.q().quiet)) got.push_back(more);
     for (batch& b : got) c->settle_all(b);
     for (const std::string& payload : payloads_of(got))
-        require(!none.count(payload), rules::transactional, "\"" + payload.substr(0, 60) + "\" arrived, of a send that is not done");
+        require(!none.count(payload), rules::transactional, "\"" + payload.substr(0, 60) + "\" arrived although its send failed");
     const std::string wrong = difference(whole, as_set(got));
     require(wrong.empty(), rules::transactional, wrong);
 }

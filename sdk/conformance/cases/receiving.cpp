@@ -8,7 +8,7 @@
 namespace mqb::conformance::cases {
 namespace {
 void must_have(const std::vector<batch>& got, std::size_t n, const rule& r) {
-    require(count_of(got) >= n, r, std::to_string(count_of(got)) + " of " + std::to_string(n) + " messages came");
+    require(count_of(got) >= n, r, std::to_string(count_of(got)) + " of " + std::to_string(n) + " messages arrived");
 }
 std::uint32_t some(stage& s, std::uint32_t n) { return std::min(n, s.q().feed); }
 
@@ -30,7 +30,7 @@ void receive(stage& s) {
     const std::uint32_t n = some(s, 10);
     consumer& c = s.source_with(n);
     auto got = c.collect(n, s.q().patience);
-    if (!s.can_feed() && count_of(got) == 0) skip("nothing came, and the kit cannot put anything to the source (prepare)");
+    if (!s.can_feed() && count_of(got) == 0) skip("no message arrived, and the suite cannot feed the source; set `prepare`");
     if (s.can_feed()) must_have(got, n, rules::receive);
     s.require_exactly_fed(got, rules::receive);
     for (batch& b : got) {
@@ -54,12 +54,12 @@ void receive_limits(stage& s) {
         if (!b) break;
         if (bytes == 1)
             require(b->size() == 1, rules::receive_limits,
-                    "receive gave " + std::to_string(b->size()) + " messages where max_bytes 1 allows the first only");
+                    "receive returned " + std::to_string(b->size()) + " messages where max_bytes 1 allows the first only");
         c.settle_all(*b);
         got.push_back(*b);
         c.free_batch(*b);
     }
-    if (got.empty() && !s.can_feed()) skip("nothing came");
+    if (got.empty() && !s.can_feed()) skip("no message arrived");
     must_have(got, s.can_feed() ? 1 : 0, rules::receive);
 }
 
@@ -106,7 +106,7 @@ void receive_cancel(stage& s) {
         wins += op.status() == MQB_CANCELLED;
         ended = op.status() == MQB_END;
         if (ended || op.status() == MQB_OK || op.status() == MQB_CANCELLED) return c.take(op);
-        fail(rules::cancel, "a cancelled receive answered " + op.why());
+        fail(rules::cancel, "a cancelled receive returned " + op.why());
     };
     try {
         for (int i = 0; (i < 60 || count_of(got) < n) && std::chrono::steady_clock::now() < until; ++i) {
@@ -127,7 +127,7 @@ void receive_cancel(stage& s) {
     // What is left comes without cancel.
     for (batch& b : c.collect(n - std::min<std::size_t>(count_of(got), n), s.q().quiet * 3)) got.push_back(b);
     s.require_exactly_fed(got, rules::receive);
-    if (!pending) warn("no receive was pending, so that nothing could be cancelled");
+    if (!pending) warn("no receive was pending, so nothing could be cancelled");
 }
 
 void receive_then_free(stage& s) {
@@ -165,20 +165,22 @@ void drain_end(stage& s) {
             c.settle_all(*b);
             c.free_batch(*b);
         } else if (!ended) {
-            fail(rules::drain, "receive with drain did not answer END within " + std::to_string(s.q().patience.count()) + " ms");
+            fail(rules::drain, "receive with drain did not return END within " + std::to_string(s.q().patience.count()) + " ms");
         }
-        if (!s.can_feed() && std::chrono::steady_clock::now() > until) skip("the source feeds itself without an end");
+        if (!s.can_feed() && std::chrono::steady_clock::now() > until) skip("the source generates messages endlessly");
     }
-    if (s.can_feed()) require(got == n, rules::drain, "END came after " + std::to_string(got) + " of " + std::to_string(n) + " messages");
+    if (s.can_feed())
+        require(got == n, rules::drain,
+                "END was returned when " + std::to_string(got) + " of " + std::to_string(n) + " messages had arrived");
     bool again = false;
     c.receive(s.q().patience, 1, &again, true);
-    require(again, rules::drain, "the second receive with drain on an empty source did not answer END");
+    require(again, rules::drain, "the second receive with drain on an empty source did not return END");
 }
 
 void finite_end(stage& s) {
     const std::uint32_t n = some(s, 5);
     consumer& c = s.source_with(n);
-    if (!c.promises_to(MQB_FINITE)) skip("FINITE is not promised");
+    if (!c.promises_to(MQB_FINITE)) skip("FINITE is not declared");
     bool ended = false;
     std::size_t got = 0;
     for (int i = 0; i < 10000 && !ended; ++i) {
@@ -188,16 +190,17 @@ void finite_end(stage& s) {
         c.settle_all(*b);
         c.free_batch(*b);
     }
-    require(ended, rules::promised, "FINITE is promised, and END did not come after " + std::to_string(got) + " messages");
+    require(ended, rules::promised, "FINITE is declared, but END was not returned after " + std::to_string(got) + " messages");
     if (s.can_feed())
-        require(got == n, rules::promised, "END came after " + std::to_string(got) + " of " + std::to_string(n) + " messages");
+        require(got == n, rules::promised,
+                "END was returned when " + std::to_string(got) + " of " + std::to_string(n) + " messages had arrived");
 }
 
 void payload_outlives(stage& s) {
     const std::uint32_t n = some(s, 3);
     consumer& c = s.source_with(n);
     auto got = c.collect(n, s.q().patience);
-    if (count_of(got) == 0 && !s.can_feed()) skip("nothing came");
+    if (count_of(got) == 0 && !s.can_feed()) skip("no message arrived");
     must_have(got, s.can_feed() ? 1 : 0, rules::receive);
     std::vector<received> kept;
     for (batch& b : got) {

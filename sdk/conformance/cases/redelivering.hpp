@@ -6,21 +6,21 @@ namespace mqb::conformance::cases {
 
 inline consumer& acknowledging(stage& s, std::uint32_t n) {
     consumer& c = s.source_with(n);
-    if (!c.slots().settle) skip("the consumer acknowledges nothing");
+    if (!c.slots().settle) skip("the consumer does not implement settle");
     return c;
 }
 // Messages that are waited for; skips when the source gives none of itself.
 inline std::vector<batch> got_from(stage& s, consumer& c, std::uint32_t n) {
     auto got = c.collect(std::min(n, s.q().feed), s.q().patience);
-    if (!s.can_feed() && got.empty()) skip("nothing came");
+    if (!s.can_feed() && got.empty()) skip("no message arrived");
     if (s.can_feed())
         require(count_of(got) >= std::min(n, s.q().feed), rules::receive,
-                std::to_string(count_of(got)) + " of " + std::to_string(n) + " messages came");
+                std::to_string(count_of(got)) + " of " + std::to_string(n) + " messages arrived");
     return got;
 }
 inline void must_redeliver(stage& s, consumer& c) {
-    if (!c.acknowledges()) skip("ACKNOWLEDGES is not promised");
-    if (!s.can_feed()) skip("the kit cannot put anything to the source");
+    if (!c.acknowledges()) skip("ACKNOWLEDGES is not declared");
+    if (!s.can_feed()) skip("the suite cannot feed the source");
     if (!s.q().redelivers) skip("conformance.json: redelivers is false");
 }
 // n messages, of two lanes in turn where the kit chooses.
@@ -45,9 +45,10 @@ inline std::multiset<std::string> as_set(const std::vector<batch>& b) {
 }
 inline std::string difference(const std::multiset<std::string>& want, const std::multiset<std::string>& got) {
     for (const auto& p : want)
-        if (got.count(p) < want.count(p)) return "\"" + p.substr(0, 60) + "\" did not come again";
+        if (got.count(p) < want.count(p)) return "\"" + p.substr(0, 60) + "\" was not redelivered";
     for (const auto& p : got)
-        if (got.count(p) > want.count(p)) return "\"" + p.substr(0, 60) + "\" came, though it had been settled or came before";
+        if (got.count(p) > want.count(p))
+            return "\"" + p.substr(0, 60) + "\" was delivered although it had been settled or already redelivered";
     return {};
 }
 

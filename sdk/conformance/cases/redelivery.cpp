@@ -15,16 +15,16 @@ void free_unsettled(stage& s) {
     for (const batch& more : next.collect(1, s.q().quiet)) again.push_back(more);
     const std::string wrong = difference(want, as_set(again));
     require(wrong.empty(), rules::free_batch,
-            wrong + " (" + std::to_string(count_of(again)) + " of " + std::to_string(want.size()) + " came again)");
+            wrong + " (" + std::to_string(count_of(again)) + " of " + std::to_string(want.size()) + " redelivered)");
     for (batch& b : again) next.settle_all(b);
     for (batch& b : again) next.free_batch(b);
     consumer& last = s.reopen(next);
-    require(last.collect(1, s.q().quiet).empty(), rules::settle, "a message came again after it had been settled");
+    require(last.collect(1, s.q().quiet).empty(), rules::settle, "a message was redelivered after it had been settled");
 }
 
 void free_lanes(stage& s) {
     const std::uint32_t n = std::min<std::uint32_t>(8, s.q().feed);
-    if (!s.can_feed()) skip("the kit cannot put anything to the source");
+    if (!s.can_feed()) skip("the suite cannot feed the source");
     consumer& c = acknowledging(s, 0);
     must_redeliver(s, c);
     feed_two_lanes(s, n);
@@ -37,7 +37,7 @@ void free_lanes(stage& s) {
         lanes.insert(here.begin(), here.end());
         if (here.size() > 1) wide = &b;
     }
-    if (!wide) skip("no batch with two lanes came (" + std::to_string(lanes.size()) + " lanes in all)");
+    if (!wide) skip("no batch with two lanes was received (" + std::to_string(lanes.size()) + " lanes in all)");
     const auto want = as_set(got);
     for (batch& b : got) c.free_batch(b);
     consumer& next = s.reopen(c);
@@ -50,23 +50,23 @@ void free_lanes(stage& s) {
 
 void stable_identity(stage& s) {
     consumer& c = acknowledging(s, 3);
-    if (!c.promises_to(MQB_STABLE_IDENTITY)) skip("STABLE_IDENTITY is not promised");
+    if (!c.promises_to(MQB_STABLE_IDENTITY)) skip("STABLE_IDENTITY is not declared");
     must_redeliver(s, c);
     std::map<std::string, std::string> ids;
     auto got = got_from(s, c, 3);
     for (batch& b : got) {
         for (const received& m : b.messages) {
-            require(m.what.id != std::string(16, '\0'), rules::promised, "STABLE_IDENTITY is promised, and a message has no id");
+            require(m.what.id != std::string(16, '\0'), rules::promised, "STABLE_IDENTITY is declared, but a message has no id");
             ids[m.what.payload.value_or("")] = m.what.id;
         }
         c.free_batch(b);
     }
     consumer& next = s.reopen(c);
     auto again = next.collect(ids.size(), s.q().patience);
-    require(!again.empty(), rules::free_batch, "nothing came again");
+    require(!again.empty(), rules::free_batch, "no message was redelivered");
     for (batch& b : again) {
         for (const received& m : b.messages)
-            require(m.what.id == ids[m.what.payload.value_or("")], rules::promised, "a message that came again has another id");
+            require(m.what.id == ids[m.what.payload.value_or("")], rules::promised, "a redelivered message has a different id");
         next.settle_all(b);
     }
 }
@@ -91,7 +91,7 @@ void max_unsettled(stage& s) {
         out.push_back(*b);
     }
     require(got >= s.fed.size(), rules::promised,
-            "only " + std::to_string(got) + " of " + std::to_string(s.fed.size()) + " messages came within max_unsettled");
+            "only " + std::to_string(got) + " of " + std::to_string(s.fed.size()) + " messages arrived within max_unsettled");
     for (batch& b : out) c.settle_all(b);
 }
 

@@ -8,7 +8,8 @@
 namespace mqb::conformance::cases {
 namespace {
 void must_round_trip(stage& s) {
-    if (!s.round_trips()) skip(s.has_consumer() && s.has_publisher() ? "conformance.json: round_trip is false" : "one side only");
+    if (!s.round_trips())
+        skip(s.has_consumer() && s.has_publisher() ? "conformance.json: round_trip is false" : "the endpoint has only one side");
 }
 // Sends these and gives what came, in order.
 std::vector<received> sent_and_received(stage& s, const std::vector<letter>& letters) {
@@ -23,7 +24,7 @@ std::vector<received> sent_and_received(stage& s, const std::vector<letter>& let
         c->free_batch(b);
     }
     require(out.size() == letters.size(), rules::receive,
-            std::to_string(out.size()) + " of " + std::to_string(letters.size()) + " messages came");
+            std::to_string(out.size()) + " of " + std::to_string(letters.size()) + " messages arrived");
     return out;
 }
 std::string shown(const std::optional<std::string>& p) {
@@ -32,7 +33,7 @@ std::string shown(const std::optional<std::string>& p) {
 }
 void same_payload(const letter& want, const received& got, const std::string& what) {
     require(want.payload == got.what.payload, rules::receive,
-            what + " came as " + shown(got.what.payload) + ", sent as " + shown(want.payload));
+            what + " arrived as " + shown(got.what.payload) + ", but was sent as " + shown(want.payload));
 }
 std::vector<std::pair<int, std::string>> entries_of(const std::string& block, const std::string& key) {
     const mqb_buffer b{reinterpret_cast<const std::uint8_t*>(block.data()), block.size(), nullptr};
@@ -79,7 +80,7 @@ void round_trip_null(stage& s) {
         consumer& c = first ? *first : s.open_consumer();
         auto b = c.receive(s.q().patience);
         require(b.has_value(), rules::receive,
-                null ? "a message with a null payload did not come" : "a message with an empty payload did not come");
+                null ? "a message with a null payload did not arrive" : "a message with an empty payload did not arrive");
         same_payload(l, b->messages[0], null ? "the null payload" : "the empty payload");
         c.settle_all(*b);
         c.close();
@@ -123,14 +124,14 @@ void round_trip_metadata(stage& s) {
     const auto got = sent_and_received(s, {l});
     for (const auto& [key, values] : want)
         require(entries_of(got[0].what.metadata, key) == values, rules::metadata,
-                "metadata \"" + key + "\" did not come as it was sent; what came: " + block_as_text(got[0].what.metadata));
+                "metadata \"" + key + "\" was not received as it was sent; received: " + block_as_text(got[0].what.metadata));
 }
 
 void ordered(stage& s) {
     must_round_trip(s);
     if (!s.q().keeps_order) skip("conformance.json: keeps_order is false");
     publisher& p = s.make_publisher();
-    if (!p.promises_to(MQB_ORDERED)) skip("ORDERED is not promised");
+    if (!p.promises_to(MQB_ORDERED)) skip("ORDERED is not declared");
     consumer* c = s.q().consumer_first || s.q().sends_wait_for_consumer ? &s.open_consumer() : nullptr;
     p.connect();
     std::vector<std::string> want;
@@ -155,16 +156,16 @@ void ordered(stage& s) {
     if (s.q().sends_wait_for_consumer) finish_all();
     const auto came = payloads_of(got);
     require(came.size() == want.size(), rules::receive,
-            std::to_string(came.size()) + " of " + std::to_string(want.size()) + " messages came");
+            std::to_string(came.size()) + " of " + std::to_string(want.size()) + " messages arrived");
     for (std::size_t i = 0; i < want.size(); ++i)
         require(came[i] == want[i], rules::promised,
-                "ORDERED: at place " + std::to_string(i) + " came \"" + came[i] + "\", sent was \"" + want[i] + "\"");
+                "ORDERED: message " + std::to_string(i) + " is \"" + came[i] + "\", expected \"" + want[i] + "\"");
 }
 
 void idempotent(stage& s) {
     must_round_trip(s);
     publisher& p = s.make_publisher();
-    if (!p.promises_to(MQB_IDEMPOTENT)) skip("IDEMPOTENT is not promised");
+    if (!p.promises_to(MQB_IDEMPOTENT)) skip("IDEMPOTENT is not declared");
     p.connect();
     const std::vector<letter> letters = {s.next_letter(), s.next_letter()};
     p.deliver(letters);
@@ -174,7 +175,8 @@ void idempotent(stage& s) {
     auto got = c.collect(2, s.q().patience);
     for (const batch& more : c.collect(1, s.q().quiet)) got.push_back(more);
     for (batch& b : got) c.settle_all(b);
-    require(count_of(got) == 2, rules::promised, "IDEMPOTENT: two messages sent twice came as " + std::to_string(count_of(got)));
+    require(count_of(got) == 2, rules::promised,
+            "IDEMPOTENT: two messages were sent twice; the number that arrived is " + std::to_string(count_of(got)));
 }
 
 }  // namespace mqb::conformance::cases

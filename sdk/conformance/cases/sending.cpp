@@ -108,9 +108,9 @@ void send_cancel(stage& s) {
             }
         }
         const auto took = std::chrono::steady_clock::now() - begin;
-        if (took > 1s) warn("a cancelled send needed " + std::to_string(took / 1ms) + " ms to end");
+        if (took > 1s) warn("a cancelled send took " + std::to_string(took / 1ms) + " ms to end");
     }
-    if (!pending) skip("no send was pending, so that nothing could be cancelled");
+    if (!pending) skip("no send was pending, so nothing could be cancelled");
     if (!s.round_trips() || s.q().sends_wait_for_consumer) return;
     p.flush();
     if (!c) c = &s.open_consumer();
@@ -118,17 +118,17 @@ void send_cancel(stage& s) {
     for (const batch& more : c->consume(SIZE_MAX, s.q().quiet)) got.push_back(more);
     std::set<std::string> came;
     for (const std::string& payload : payloads_of(got)) {
-        require(!unsent.count(payload), rules::send_cancelled, "\"" + payload.substr(0, 60) + "\" arrived, and its outcome was UNSENT");
+        require(!unsent.count(payload), rules::send_cancelled, "\"" + payload.substr(0, 60) + "\" arrived, but its outcome was UNSENT");
         came.insert(payload);
     }
     for (const std::string& payload : done)
-        require(came.count(payload), rules::send_cancelled, "\"" + payload.substr(0, 60) + "\" did not arrive, and its outcome was DONE");
+        require(came.count(payload), rules::send_cancelled, "\"" + payload.substr(0, 60) + "\" did not arrive, but its outcome was DONE");
 }
 
 void send_concurrent(stage& s) {
     const taker all(s);
     publisher& p = s.open_publisher();
-    if (!p.promises_to(MQB_CONCURRENT) && !p.promises_to(MQB_ORDERED_RETRY)) skip("CONCURRENT is not promised");
+    if (!p.promises_to(MQB_CONCURRENT) && !p.promises_to(MQB_ORDERED_RETRY)) skip("CONCURRENT is not declared");
     std::vector<sending> flying;
     for (int i = 0; i < 8; ++i) flying.push_back(p.start_send(letters_of(s, 3)));
     for (sending& x : flying) {
@@ -167,13 +167,13 @@ void owners_balanced(stage& s) {
     // A client library may let go a moment later.
     for (int wait = 0; wait < 100 && kit_owner::all_held() > 0; ++wait) std::this_thread::sleep_for(10ms);
     require(kit_owner::all_held() == 0, rules::counted,
-            std::to_string(kit_owner::all_held()) + " counts of payload owners were never released");
+            std::to_string(kit_owner::all_held()) + " references to payload owners were never released");
 }
 
 void responds(stage& s) {
     const taker all(s);
     publisher& p = s.open_publisher();
-    if (!p.promises_to(MQB_RESPONDS)) skip("RESPONDS is not promised");
+    if (!p.promises_to(MQB_RESPONDS)) skip("RESPONDS is not declared");
     letter l = s.next_letter();
     if (!s.q().reply_to.empty()) l.payload = s.q().reply_to;
     sending x = p.start_send({l});
@@ -182,7 +182,7 @@ void responds(stage& s) {
     require(x.op->answers.size() <= 1, rules::answer,
             "a publisher gave " + std::to_string(x.op->answers.size()) + " responses for one message");
     if (!s.q().reply_to.empty())
-        require(x.op->answers.size() == 1, rules::answer, "no response came for the payload of the quirk reply_to");
+        require(x.op->answers.size() == 1, rules::answer, "no response was received for the payload of the quirk reply_to");
 }
 
 }  // namespace mqb::conformance::cases

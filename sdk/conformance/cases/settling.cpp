@@ -12,16 +12,16 @@ void settle_dispositions(stage& s) {
             c.settle_all(b);
             c.free_batch(b);
         }
-        if (!s.can_feed()) skip("only ACK was tried: the kit cannot put anything to the source");
+        if (!s.can_feed()) skip("only ACK was tried: the suite cannot feed the source");
         c.close();
     }
-    require(declared != 0, rules::promised, "there is a settle and no declared disposition");
-    if (declared >> (MQB_RELEASED + 1)) warn("dispositions that this kit does not know are declared");
+    require(declared != 0, rules::promised, "settle is implemented, but no disposition is declared");
+    if (declared >> (MQB_RELEASED + 1)) warn("unknown dispositions are declared");
     for (std::int32_t d : {MQB_ACK, MQB_REJECT, MQB_RELEASED, MQB_REPLY, MQB_NACK}) {
         if (!(declared & MQB_BIT(d))) continue;
         consumer& c = s.source_with(2);
         auto got = c.collect(1, s.q().patience);
-        require(!got.empty(), rules::receive, "no message came for disposition " + std::to_string(d));
+        require(!got.empty(), rules::receive, "no message arrived for disposition " + std::to_string(d));
         for (batch& b : got) {
             if (d == MQB_REPLY && c.promises().settle_unit == MQB_UNIT_PREFIX)
                 c.settle(b, {{0, MQB_REPLY_MORE}}), c.settle_all(b);
@@ -37,7 +37,7 @@ void settle_parts(stage& s) {
     const std::uint32_t n = std::min<std::uint32_t>(6, s.q().feed);
     consumer& c = acknowledging(s, n);
     must_redeliver(s, c);
-    if (c.promises().settle_unit == MQB_UNIT_BATCH) skip("a BATCH consumer settles no parts");
+    if (c.promises().settle_unit == MQB_UNIT_BATCH) skip("a BATCH consumer does not settle parts of a batch");
     auto got = got_from(s, c, n);
     std::multiset<std::string> rest;
     for (batch& b : got) {
@@ -86,7 +86,7 @@ void settle_beside_receive(stage& s) {
 void nack_delay(stage& s) {
     consumer& c = acknowledging(s, 1);
     if (!c.declares(MQB_NACK)) skip("NACK is not declared");
-    if (!s.can_feed()) skip("the kit cannot put anything to the source");
+    if (!s.can_feed()) skip("the suite cannot feed the source");
     auto got = got_from(s, c, 1);
     constexpr auto delay = 200ms;
     const auto begin = std::chrono::steady_clock::now();
@@ -94,11 +94,12 @@ void nack_delay(stage& s) {
     require(out[0].result == MQB_SETTLE_OK, rules::settle_outcome, "NACK got the outcome " + std::to_string(out[0].result));
     c.free_batch(got[0]);
     auto again = c.receive(s.q().patience);
-    require(again.has_value(), rules::nack, "the message did not come again");
+    require(again.has_value(), rules::nack, "the message was not redelivered");
     const auto took = std::chrono::steady_clock::now() - begin;
-    require(took >= delay - 5ms, rules::nack, "it came after " + std::to_string(took / 1ms) + " ms, with a delay of 200 ms");
-    require(again->messages[0].what.payload == got[0].messages[0].what.payload, rules::settle, "another message came");
-    if (again->messages[0].what.delivery_count == 1) warn("delivery_count is 1 for a message that came again");
+    require(took >= delay - 5ms, rules::nack,
+            "the message was redelivered after " + std::to_string(took / 1ms) + " ms, with a delay of 200 ms");
+    require(again->messages[0].what.payload == got[0].messages[0].what.payload, rules::settle, "a different message was delivered");
+    if (again->messages[0].what.delivery_count == 1) warn("delivery_count is 1 for a redelivered message");
     c.settle_all(*again);
     c.free_batch(*again);
     require(c.collect(1, s.q().quiet).empty(), rules::nack, "one NACK delivered the message more than once");
@@ -107,7 +108,7 @@ void nack_delay(stage& s) {
     s.fed.clear();
     s.feed(2);
     auto two = c.collect(2, s.q().patience);
-    require(count_of(two) == 2, rules::receive, std::to_string(count_of(two)) + " of 2 messages came");
+    require(count_of(two) == 2, rules::receive, std::to_string(count_of(two)) + " of 2 messages arrived");
     std::string back;
     for (batch& b : two) {
         for (std::uint32_t i = 0; i < b.size(); ++i) {
@@ -121,7 +122,7 @@ void nack_delay(stage& s) {
     auto only = c.collect(1, s.q().patience);
     for (const batch& more : c.collect(1, s.q().quiet)) only.push_back(more);
     require(payloads_of(only) == std::vector<std::string>{back}, rules::nack,
-            std::to_string(count_of(only)) + " messages came for one NACK beside one ACK");
+            std::to_string(count_of(only)) + " messages were redelivered after one NACK and one ACK");
     for (batch& b : only) c.settle_all(b);
 }
 

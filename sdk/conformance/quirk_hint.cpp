@@ -1,0 +1,59 @@
+#include "quirk_hint.hpp"
+
+#include "rules.hpp"
+
+#include <array>
+
+namespace mqb::conformance {
+namespace {
+
+struct quirk_suggestion {
+    bool applies;
+    const char* setting;
+    const char* condition;
+};
+
+}  // namespace
+
+std::string quirk_hint(case_id id, const failure& failed, const stage& state) {
+    const quirks& q = state.q();
+    const auto broke = [&](const rule& r) { return failed.rule.ends_with(r.text); };
+    const auto mentions = [&](const char* word) { return failed.reason.find(word) != std::string::npos; };
+    const bool nothing_arrived = mentions("arrive") && state.nothing_arrived();
+    const bool metadata_changed = id == case_id::round_trip_metadata && broke(rules::metadata);
+    const bool send_failed = broke(rules::send) && mentions("REFUSED");
+    const bool not_redelivered = mentions("not redelivered") || mentions("no message was redelivered");
+
+    const auto suggestions = std::to_array<quirk_suggestion>({
+        {nothing_arrived && !q.consumer_first, R"("consumer_first": true)", "messages reach only consumers that are already connected"},
+        {nothing_arrived, R"("round_trip": false)", "the consumer cannot receive what the publisher sends"},
+        {id == case_id::round_trip && q.keeps_binary, R"("keeps_binary": false)", "payloads cannot contain arbitrary bytes"},
+        {id == case_id::round_trip && q.keeps_id && mentions("the id of"), R"("keeps_id": false)", "the message id is not transmitted"},
+        {id == case_id::round_trip_null && q.keeps_null, R"("keeps_null": false)", "null payloads are not preserved"},
+        {id == case_id::round_trip_null && q.keeps_empty, R"("keeps_empty": false)", "empty payloads are not preserved"},
+        {id == case_id::round_trip_large, R"("max_payload": BYTES)", "the transport limits the payload size"},
+        {metadata_changed, R"("keeps_metadata": false)", "the transport has no metadata"},
+        {metadata_changed && q.keeps_types, R"("keeps_types": false)", "metadata values arrive as strings"},
+        {metadata_changed && q.keeps_repeated, R"("keeps_repeated": false)", "a metadata key can occur only once"},
+        {id == case_id::ordered && broke(rules::promised), R"("keeps_order": false)", "the consumer does not preserve order"},
+        {send_failed && id != case_id::round_trip_large && !q.json_payload, R"("json_payload": true)", "payloads must be JSON"},
+        {send_failed && id != case_id::round_trip_large, R"("payload": "TEXT")", "payloads must have a particular format"},
+        {broke(rules::drain) && mentions("not return END") && state.round_trips() && !q.drain_waits_for_publisher,
+         R"("drain_waits_for_publisher": true)", "a drain waits for publishers in the same process"},
+        {not_redelivered && q.redelivers, R"("redelivers": false)", "redelivery waits for a long lease"},
+        {mentions("`done` of publisher.send was not called") && !q.sends_wait_for_consumer, R"("sends_wait_for_consumer": true)",
+         "a send completes only when a consumer receives it"},
+        {broke(rules::free_quiet) && mentions("thread") && !q.keeps_threads, R"("keeps_threads": true)",
+         "the client library keeps threads of its own"},
+        {broke(rules::connect) && !q.needs_service, R"("needs_service": true)", "cases should be skipped when the server is unavailable"},
+        {mentions("were forwarded") && q.passes, R"("passes": false)", "the plugin drops, splits or merges messages by design"},
+        {mentions(" within ") && mentions(" ms"), R"("patience_ms": MS)", "the operation needs more time"},
+    });
+
+    std::string hint;
+    for (const quirk_suggestion& one : suggestions)
+        if (one.applies) hint += std::string(hint.empty() ? "set the quirk " : ", or ") + one.setting + " if " + one.condition;
+    return hint;
+}
+
+}  // namespace mqb::conformance
