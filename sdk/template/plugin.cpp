@@ -1,4 +1,4 @@
-// @NAME@: lines of a file, one message each. Everything of the plugin is here; put your protocol in its place.
+// @NAME@: an endpoint with one message per line of a file. Replace the file I/O with your protocol.
 #include <mqb/sdk.hpp>
 
 #include <fstream>
@@ -8,30 +8,52 @@ namespace sdk = mqb::sdk;
 struct config {
     std::string path;
     static constexpr auto options() {
-        return sdk::options(sdk::option("path", &config::path).required().not_empty().uri_path().doc("The file with the lines."));
+        return sdk::options(sdk::option("path", &config::path).required().not_empty().uri_path().doc("The file to read or append to."));
     }
 };
 
-// Threads of both: the host's calls, one at a time. How far the consumer is settled stands in `path`.position.
+// The host calls an instance from one thread at a time, so neither class needs a lock.
+// For a client library that blocks, derive from sdk::blocking_consumer and sdk::blocking_publisher instead.
 struct consumer : sdk::consumer {
-    consumer(const sdk::context& made, const config& c) : sdk::consumer(made), path(c.path) {}
-    static auto promise(const config&) { return sdk::promises().acknowledges(sdk::settles::batch).unsettled(0, 1).needs_polling(); }
-    void connect() {
-        if (in = std::ifstream(path); !in) throw sdk::retry_later("cannot open ", path);
-        std::ifstream(path + ".position") >> settled, next = settled;
+    consumer(const sdk::context& context, const config& c) : sdk::consumer(context), path(c.path) {}
+
+    // Choose the guarantee of the input:
+    //   at least once: declare acknowledges() if the source redelivers unsettled messages, as this file does.
+    //   at most once:  omit acknowledges() and settle().
+    static sdk::promises promise(const config&) {
+        return sdk::promises().acknowledges(sdk::settles::batch).keeps_position().unsettled(0, 1).needs_polling();
     }
+
+    void connect() {
+        in = std::ifstream(path);
+        if (!in) throw sdk::retry_later("cannot open ", path);
+        std::ifstream(path + ".position") >> settled;
+        next = settled;
+    }
+
     sdk::status receive(sdk::receive_call& call) {
         auto batch = batches.open();
-        in.clear(), in.seekg(next);
+        in.clear();
+        in.seekg(next);
         for (std::string line; std::getline(in, line) && !in.eof() && batch->takes(call, line.size()); next = in.tellg()) batch->add(line);
         if (batch->size() == 0 && call.drains()) return sdk::status::end;
-        return batch.give(call);  // without a line: nothing now, the host asks again
+        return batch.give(call);  // after an empty batch, the host polls again
     }
+
+    // Stores the offset. If that fails, no outcome is set and the host retries.
     void settle(sdk::settle_call& call) {
         std::ofstream position(path + ".position");
-        if (position << next << std::flush) settled = next, call.all_ok();  // else: nothing is said, so the host settles again
+        if (!(position << next << std::flush)) return;
+        settled = next;
+        call.all_ok();
     }
-    void free_batch(void* batch) { next = settled, batches.recycle(batch); }  // unsettled lines are read again
+
+    // Rewinds, so that unsettled lines are redelivered.
+    void free_batch(void* batch) {
+        next = settled;
+        batches.recycle(batch);
+    }
+
     std::string path;
     std::ifstream in;
     std::streamoff next = 0, settled = 0;
@@ -39,20 +61,32 @@ struct consumer : sdk::consumer {
 };
 
 struct publisher : sdk::publisher {
-    publisher(const sdk::context& made, const config& c) : sdk::publisher(made), path(c.path) {}
+    publisher(const sdk::context& context, const config& c) : sdk::publisher(context), path(c.path) {}
+
+    // Choose the guarantee of the output:
+    //   at least once: the default. Call done() only when the destination has the message.
+    //   at most once:  add .unconfirmed() if the destination does not confirm messages, as with UDP.
     static sdk::promises promise(const config&) { return sdk::promises().ordered(); }
+
     void connect() {
-        if (out = std::ofstream(path, std::ios::app); !out) throw sdk::retry_later("cannot open ", path);
+        out = std::ofstream(path, std::ios::app);
+        if (!out) throw sdk::retry_later("cannot open ", path);
     }
+
     sdk::status send(sdk::send_call& call) {
         for (const auto message : call) {
-            const bool is_line = message.text().find('\n') == std::string_view::npos;
-            if (!is_line) call.refused(message.index(), "a line has no line feed in it");
-            if (is_line) out << message.text() << std::endl, out ? call.done(message.index()) : call.uncertain(message.index());
-            if (!out) return call.fail(sdk::status::disconnected, "cannot write to " + path);
+            if (message.text().find('\n') != std::string_view::npos) {
+                call.refused(message.index(), "the payload contains a line feed");
+            } else if (out << message.text() << '\n' << std::flush) {
+                call.done(message.index());
+            } else {
+                call.uncertain(message.index());
+                return call.fail(sdk::status::disconnected, "cannot write to " + path);
+            }
         }
         return sdk::status::done;
     }
+
     std::string path;
     std::ofstream out;
 };

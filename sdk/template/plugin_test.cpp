@@ -1,4 +1,4 @@
-// The plugin through its own tables, without a host. Ends with 1 and a line when something is wrong.
+// Tests the plugin without a host. On a failure, it prints the condition and exits with 1.
 #include <mqb/sdk/testing/handles.hpp>
 
 #include <cstdio>
@@ -21,13 +21,13 @@ int main() {
     CHECK(writer.connect() == sdk::status::done);
     auto sent = writer.send({testing::message_of("one"), testing::message_of("t\nwo"), testing::message_of("three")});
     CHECK(sent->outcomes[0].result == MQB_DONE && sent->outcomes[1].result == MQB_REFUSED && sent->outcomes[2].result == MQB_DONE);
-    CHECK(sent->text(1) == "a line has no line feed in it");
+    CHECK(sent->text(1) == "the payload contains a line feed");
 
     testing::consumer reader(factory, config);
     CHECK(reader.connect() == sdk::status::done);
     auto first = reader.receive(10);
     CHECK(first->size() == 2 && first->payload(0) == "one" && first->payload(1) == "three");
-    reader.free_batch(*first);  // unsettled, so it comes again
+    reader.free_batch(*first);  // unsettled, so it is redelivered
     auto again = reader.receive(1);
     CHECK(again->size() == 1 && again->payload(0) == "one");
     reader.settle_all(*again);
@@ -37,5 +37,5 @@ int main() {
     reader.settle_all(*rest);
     reader.free_batch(*rest);
     CHECK(reader.receive(10, true)->wait() == sdk::status::end);
-    std::puts("all is well");
+    std::puts("all checks passed");
 }

@@ -22,11 +22,11 @@ class NewPlugin(bridge.Case):
         self.assertEqual(done.returncode, 0, f"{block}\n{done.stdout}\n{done.stderr}")
         return done.stdout
 
-    def test_it_builds_and_runs(self):
+    def test_U39_it_builds_and_runs_in_both_documented_ways(self):
         self.call("cmake", "--install", bridge.BUILD, "--prefix", self.folder / "prefix")
         project = self.folder / "pulsar"
         guide = pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "writing-a-plugin.md"
-        self.assertTrue(self.follow(guide, "## The shortest way", self.folder).endswith("first line\nsecond line\n"))
+        self.assertTrue(self.follow(guide, "## Generate a plugin", self.folder).endswith("first line\nsecond line\n"))
         (project / "in.txt.position").unlink()
         self.assertIn("first line\nsecond line\n", self.follow(project / "README.md", "# pulsar", project))
         self.assertEqual((project / "out.txt").read_text(), "first line\nsecond line\n")
@@ -35,7 +35,7 @@ class NewPlugin(bridge.Case):
         self.assertEqual(made.returncode, 0, made.stderr)
         again = self.bridge("new", "plugin", "sample")
         self.assertEqual(again.returncode, 1)
-        self.assertIn("is there already", again.stderr)
+        self.assertIn("already exists", again.stderr)
         for file in (self.folder / "sample").rglob("*"):
             self.assertNotIn("@NAME@", str(file))
             if file.is_file():

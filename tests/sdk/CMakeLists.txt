@@ -30,3 +30,7 @@ add_test(NAME sdk_template_test COMMAND sdk_template_test)
 set_tests_properties(sdk_template_test PROPERTIES LABELS unit)
 
 include(alone.cmake)
+
+# e2e.first_use_sdk builds the guide's example against an installation. This target gives the linter a compile command for it.
+add_library(sdk_udp_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/udp-plugin/plugin.cpp")
+target_link_libraries(sdk_udp_example PRIVATE mqb::sdk)

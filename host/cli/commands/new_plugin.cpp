@@ -32,13 +32,13 @@ void write(const fs::path& path, const std::string& text, bool is_executable) {
 
 int new_plugin(const new_plugin_options& options) {
     if (!loading::is_plugin_name(options.name)) {
-        std::cerr << "new plugin: a name is a lower-case letter and then letters, digits and _\n";
+        std::cerr << "new plugin: the name must start with a lower-case letter and contain only lower-case letters, digits and _\n";
         return exit_bad_input;
     }
     const fs::path folder = options.directory.empty() ? options.name : options.directory;
     try {
         if (fs::exists(folder) && !(fs::is_directory(folder) && fs::is_empty(folder))) {
-            std::cerr << folder.string() << ": is there already\n";
+            std::cerr << folder.string() << ": already exists; choose another name or an empty directory\n";
             return exit_failed;
         }
         for (const starter_file& file : starter_files())
@@ -51,7 +51,8 @@ int new_plugin(const new_plugin_options& options) {
         std::cerr << "new plugin: this program was built without the template\n";
         return exit_failed;
     }
-    std::cout << "made " << folder.string() << "; next:\n  cd " << folder.string() << " && cmake -B build && cmake --build build\n";
+    std::cout << "Created " << folder.string() << ". Build it with:\n  cd " << folder.string()
+              << " && cmake -B build && cmake --build build\n";
     return exit_done;
 }
 

@@ -1,0 +1,158 @@
+"""The plugin guides: their code matches its sources, and the UDP endpoint builds, conforms, installs and runs as printed."""
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+import unittest
+from xml.etree import ElementTree
+
+import bridge
+
+TREE = pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent
+EXAMPLE = TREE / "examples/udp-plugin"
+GUIDE = (TREE / "docs/writing-a-plugin.md").read_text()
+GUIDE_PORT = "9514"
+
+
+def block(label):
+    """The fenced block of the guide that follows the comment with this label."""
+    return re.search(rf"<!-- {label} -->\n```\w+\n(.*?)```", GUIDE, re.S)[1]
+
+
+def quotations(page):
+    return re.findall(r"<!-- from (\S+) -->\n```\w+\n(.*?)```", page, re.S)
+
+
+def unindented(text):
+    return "\n".join(line.strip() for line in text.strip().splitlines())
+
+
+class Guides(bridge.Case):
+    def test_U41_the_guide_contains_every_file_of_the_example_exactly(self):
+        self.assertEqual({file.name for file in EXAMPLE.iterdir() if file.is_file()},
+                         {"CMakeLists.txt", "conformance.json", "plugin.cpp", "routes.yaml"})
+        for file in filter(pathlib.Path.is_file, EXAMPLE.iterdir()):
+            parts = [text for name, text in quotations(GUIDE) if TREE / name == file]
+            self.assertEqual("\n".join(parts), file.read_text(), file)
+
+    def test_U40_the_guide_lists_every_capability_with_a_default(self):
+        header = (TREE / "sdk/include/mqb/sdk/promises.hpp").read_text()
+        methods = set(re.findall(r"promises& (\w+)\(", header)) - {"set", "clear"}
+        section = GUIDE.partition("## Declare capabilities")[2].partition("\n## ")[0]
+        defaults = dict(re.findall(r"^\| `(\w+)\(.*?\)` \| .+ \| (.+) \|$", section, re.M))
+        self.assertEqual(set(defaults), methods)
+        self.assertEqual((defaults["acknowledges"], defaults["unconfirmed"]), ("At most once", "**At least once**"))
+
+    def test_U40_the_generated_plugin_shows_the_choice_of_guarantee(self):
+        self.assertEqual(self.bridge("new", "plugin", "demo").returncode, 0)
+        for name in ("plugin.cpp", "README.md"):
+            text = (self.folder / "demo" / name).read_text()
+            self.assertRegex(text, r"(?s)acknowledges\(.*unconfirmed\(\)")
+
+    def test_U40_conformance_reports_the_default_guarantee_of_a_publisher_in_every_format(self):
+        self.write("conformance.json", json.dumps({"endpoint": "file", "sides": ["publisher"], "config": {"path": "${SCRATCH}/out"}}))
+        command = ["conformance", bridge.PLUGINS / "libmqb_file.so", "--config", "conformance.json", "--case", "promises_pure"]
+        line = r"claim   file publisher: at least once \(the default: .* declare UNCONFIRMED\)"
+        self.assertRegex(self.bridge(*command).stdout, line)
+        self.assertRegex(ElementTree.fromstring(self.bridge(*command, "--junit").stdout).findtext("testcase/system-out"), line)
+        claims = json.loads(self.bridge(*command, "--json").stdout)["claims"]
+        self.assertEqual([(c["factory"], c["side"], c["guarantee"]) for c in claims], [("file", "publisher", "at_least_once")])
+
+    def test_the_broker_guide_quotes_its_sources(self):
+        page = (TREE / "docs/writing-a-broker-plugin.md").read_text()
+        quoted = quotations(page)
+        self.assertEqual(len(quoted), len(re.findall(r"^```\w", page, re.M)))
+        self.assertGreater(len(quoted), 5)
+        for name, text in quoted:
+            rest = unindented((TREE / name).read_text())
+            for part in re.split(r"^\s*…\n", text, flags=re.M):
+                _, found, rest = rest.partition(unindented(part))
+                self.assertTrue(found, f"{name} does not contain:\n{part}")
+
+
+@unittest.skipIf(os.environ.get("MQB_SANITIZED"), "the example is built without sanitizers")
+class UdpEndpoint(bridge.Case):
+    """Follows the guide in a copy of the example, with a free port and a scratch home directory."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.home = pathlib.Path(tempfile.mkdtemp(prefix="mqb-e2e-"))
+        cls.addClassCleanup(shutil.rmtree, cls.home, ignore_errors=True)
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
+            probe.bind(("127.0.0.1", 0))
+            cls.port = probe.getsockname()[1]
+        cls.project = cls.home / "udp"
+        cls.project.mkdir()
+        for file in filter(pathlib.Path.is_file, EXAMPLE.iterdir()):
+            (cls.project / file.name).write_text(file.read_text().replace(GUIDE_PORT, str(cls.port)))
+        subprocess.run(["cmake", "--install", bridge.BUILD, "--prefix", cls.home / "mqb"], check=True, stdout=subprocess.DEVNULL)
+        cls.environment = bridge.environment() | {"HOME": str(cls.home), "PATH": f"{cls.home}/mqb/bin:{os.environ['PATH']}"}
+        del cls.environment["MQB_PLUGIN_PATH"]
+        cls.library = cls.project / "build/libmqb_udp.so"
+        cls.follow("build")
+
+    @classmethod
+    def follow(cls, step):
+        script = block(f"step: {step}").replace(GUIDE_PORT, str(cls.port))
+        done = subprocess.run(["bash", "-e", "-c", script], cwd=cls.project, env=cls.environment, capture_output=True, text=True,
+                              timeout=500)
+        assert done.returncode == 0, f"{script}\n{done.stdout}\n{done.stderr}"
+        return done.stdout
+
+    def failure_without(self, quirk, case, *options):
+        settings = json.loads((self.project / "conformance.json").read_text())
+        del settings["quirks"][quirk]
+        if quirk == "consumer_first":
+            settings["quirks"]["patience_ms"] = 1000  # the case waits this long for messages that never arrive
+        self.write("conformance.json", json.dumps(settings))
+        done = self.bridge("conformance", self.library, "--config", "conformance.json", "--case", case, *options)
+        self.assertEqual(done.returncode, 1, done.stdout)
+        return done.stdout
+
+    def test_U40_it_conforms_and_claims_at_most_once(self):
+        report = self.follow("conformance")
+        self.assertIn(block("output: claims"), report)
+        self.assertNotIn("hint:", report)
+        for case in ("receive", "receive_cancel", "drain_end", "send", "round_trip", "round_trip_large"):
+            self.assertRegex(report, rf"(?m)^pass +udp/{case} ")
+
+    def test_U40_a_route_to_it_is_at_most_once(self):
+        route = {"input": {"file": {"path": "in"}}, "output": {"udp": {"address": f"127.0.0.1:{self.port}"}}}
+        self.write("in", "")
+        self.write("routes.json", json.dumps({"r": route}))
+        self.assertIn("at most once", self.bridge("check", "routes.json", "--plugin", self.library).stdout)
+
+    def test_an_invalid_address_is_a_configuration_error(self):
+        for address in ("127.0.0.1", "9514", "localhost:9514", "127.0.0.1:0", "127.0.0.1:65536"):
+            self.write("routes.json", json.dumps({"r": {"input": {"udp": {"address": address}}, "output": {"null": {}}}}))
+            done = self.bridge("check", "routes.json", "--plugin", self.library)
+            self.assertNotEqual(done.returncode, 0)
+            self.assertIn("expected an IPv4 address and a port", done.stdout + done.stderr)
+
+    def test_U41_a_failure_names_the_missing_quirk(self):
+        self.assertIn(block("output: failure"), self.failure_without("max_payload", "round_trip_large"))
+        for quirk, case in [("keeps_metadata", "round_trip_metadata"), ("consumer_first", "receive"), ("consumer_first", "drain_end")]:
+            [result] = json.loads(self.failure_without(quirk, case, "--json"))["cases"]
+            self.assertRegex(result["hint"], f'^set the quirk "{quirk}"', result)
+
+    def test_U41_it_runs_from_the_plugin_directory(self):
+        self.assertIn(f"{self.home}/.local/share/mqbridge/plugins/libmqb_udp.so", self.follow("install"))
+        with subprocess.Popen(["bash", "-c", "exec " + block("step: run")], cwd=self.project, env=self.environment) as host:
+            try:
+                self.until(lambda: f"0100007F:{self.port:04X} " in pathlib.Path("/proc/net/udp").read_text())
+                self.follow("send")
+                received = self.project / "received.txt"
+                self.until(lambda: received.exists() and received.read_text() == "hello\n")
+                host.send_signal(signal.SIGTERM)
+                self.assertEqual(host.wait(bridge.PATIENCE), 0)
+            finally:
+                host.kill()
+
+
+if __name__ == "__main__":
+    bridge.main()
