@@ -23,7 +23,7 @@ public:
         boost::json::value value = boost::json::parse({json.data(), json.size()}, failed);
         if (failed) return failure{status::bad_config, failed.message()};
         if (value.is_null()) return config_fields{{}};
-        if (!value.is_object()) return failure{status::bad_config, "has to be a map"};
+        if (!value.is_object()) return failure{status::bad_config, "must be a map"};
         return config_fields{std::move(value.get_object())};
     }
 

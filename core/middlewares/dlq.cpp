@@ -7,9 +7,9 @@ namespace mqb::core {
 std::string_view dlq_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "sends what the endpoint refused for good, and what a retry next to the endpoint has given up, to a dead-letter endpoint",
+  "description": "Sends a message to a dead-letter endpoint if it failed permanently, or if a retry middleware listed before this one has used up its attempts.",
   "properties": {
-    "endpoint": {"x-mqb-endpoint": "publisher", "description": "where dead letters go, with the reason in the metadata mq_bridge.dlq.error, mq_bridge.dlq.route and mq_bridge.dlq.timestamp_ms"}
+    "endpoint": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives dead letters. Each one has the metadata `mq_bridge.dlq.error`, `mq_bridge.dlq.route` and `mq_bridge.dlq.timestamp_ms`."}
   },
   "required": ["endpoint"],
   "additionalProperties": false
@@ -25,7 +25,7 @@ result<promises> dlq_factory::promise(std::string_view, side, promises inner) co
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> dlq_factory::wrap(instance_context context, std::string, publisher& inner) {
-    if (!context.nested) co_return failure{status::bad_config, "has no endpoint"};
+    if (!context.nested) co_return failure{status::bad_config, "needs an endpoint"};
     auto making = context.nested->make_publisher("/endpoint");
     auto made = co_await std::move(making);
     if (!made) co_return made.error();

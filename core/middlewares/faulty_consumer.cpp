@@ -47,7 +47,7 @@ status faulty_consumer::settle(settle_call& c) {
         c.outcomes[k].set(settle_result::ok);
         if (e.what == disposition::ack || e.what == disposition::reply || e.what == disposition::reply_more) continue;
         const std::string_view why = e.reason;
-        log_.warn("the made-up message was not delivered" + (why.empty() ? std::string{} : ": " + std::string{why}));
+        log_.warn("the injected message was not delivered" + (why.empty() ? std::string{} : ": " + std::string{why}));
     }
     return status::ok;
 }

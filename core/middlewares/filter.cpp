@@ -1,6 +1,7 @@
 #include "core/middlewares/filter.hpp"
 
 #include "core/expressions/evaluator.hpp"
+#include "core/middlewares/field_case_check.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
@@ -16,16 +17,19 @@ public:
     filter_stage(expressions::program condition, bool discards) : condition_(std::move(condition)), discards_(discards) {}
 
     staged apply(message& m, std::vector<counted_block>&, std::string& why) override {
+        if (case_check_.is_due()) case_check_.inspect(m.payload.text(), condition_.internal().fields);
         const auto holds = evaluator_.holds(condition_, m.payload, m.metadata);
         if (holds) return *holds ? staged::passes : staged::filtered;
         why = holds.error().text;
         return discards_ ? staged::discarded : staged::refused;
     }
+    std::string take_warning() override { return case_check_.take_warning(); }
 
 private:
     const expressions::program condition_;
     const bool discards_;
     expressions::evaluator evaluator_;
+    field_case_check case_check_;
 };
 
 }  // namespace
@@ -33,10 +37,10 @@ private:
 std::string_view filter_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
-  "description": "lets through the messages of which an expression holds, and counts the others as filtered; a text by itself is the expression",
+  "description": "Passes the messages for which an expression is true, and counts the rest as filtered. A plain string is taken as the expression.",
   "properties": {
-    "expression": {"type": "string", "description": "true or false for each message, as docs/expressions.md describes"},
-    "on_error": {"type": "string", "enum": ["fail", "drop"], "default": "fail", "description": "a message for which the expression has no answer: fail, it goes the way of failures; drop, it is discarded and counted"}
+    "expression": {"type": "string", "description": "The condition that a message must meet. See docs/expressions.md."},
+    "on_error": {"type": "string", "enum": ["fail", "drop"], "default": "fail", "description": "Sets what happens when the expression cannot be evaluated. `fail` applies the route's error policy. `drop` discards and counts the message."}
   },
   "required": ["expression"],
   "additionalProperties": false
@@ -49,7 +53,7 @@ result<std::unique_ptr<message_stage>> filter_factory::make(std::string_view con
     if (failed) return failure{status::bad_config, failed.message()};
     const boost::json::object* const all = value.if_object();
     const boost::json::value* const source = all ? all->if_contains("expression") : &value;
-    if (!source || !source->is_string()) return failure{status::bad_config, "has no expression"};
+    if (!source || !source->is_string()) return failure{status::bad_config, "needs an expression"};
     const boost::json::value* const on_error = all ? all->if_contains("on_error") : nullptr;
     const std::string_view text{source->get_string().data(), source->get_string().size()};
     auto condition = expressions::compile(text, expressions::purpose::filter);

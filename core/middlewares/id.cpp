@@ -31,9 +31,9 @@ public:
                 m.metadata = made.emplace_back(std::move(block)).get();
                 return staged::changed;
             }
-            warn(why, "its metadata has no room for it");
+            warn(why, "the metadata would exceed the size limit");
         } else {
-            warn(why, rendered.is_whole() ? std::string{"it would be empty"} : templates::why_not(from_, rendered));
+            warn(why, rendered.is_whole() ? std::string{"the id would be empty"} : templates::why_not(from_, rendered));
         }
         if (!has_key(m.metadata, id_key)) return staged::passes;
         const text_edit removal[] = {{id_key}};
@@ -46,7 +46,7 @@ public:
 private:
     void warn(std::string& why, const std::string& reason) {
         if (std::exchange(has_warned_, true)) return;
-        why = "a message gets no mqb.id: " + reason + "; others will not be told";
+        why = "mqb.id is not set for a message: " + reason + "; further cases are not logged";
     }
 
     const templates::text_template from_;
@@ -61,9 +61,9 @@ std::string_view id_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
   "x-mqb-template": true,
-  "description": "gives a message the metadata mqb.id, by which deduplication and other programs know it; a text by itself is the template",
+  "description": "Sets the metadata `mqb.id`, which deduplication and other programs use to identify a message. A plain string is taken as the template.",
   "properties": {
-    "template": {"type": "string", "x-mqb-template": true, "description": "what mqb.id is, as docs/templates.md describes; it has a token at least"}
+    "template": {"type": "string", "x-mqb-template": true, "description": "The template for `mqb.id`. It must contain at least one token. See docs/templates.md."}
   },
   "required": ["template"],
   "additionalProperties": false
@@ -76,12 +76,12 @@ result<std::unique_ptr<message_stage>> id_factory::make(std::string_view config,
     if (failed) return failure{status::bad_config, failed.message()};
     const boost::json::object* const all = value.if_object();
     const boost::json::value* const source = all ? all->if_contains("template") : &value;
-    if (!source || !source->is_string()) return failure{status::bad_config, "has no template"};
+    if (!source || !source->is_string()) return failure{status::bad_config, "needs a template"};
     const std::string_view text{source->get_string().data(), source->get_string().size()};
     auto made = templates::compile(text);
     if (!made) return failure{status::bad_config, made.error().text, expressions::excerpt(text, made.error())};
     if (made->is_constant())
-        return failure{status::bad_config, "is the same for all messages: it wants a token such as ${payload:order.id}"};
+        return failure{status::bad_config, "would be the same for all messages: add a token such as ${payload:order.id}"};
     return std::unique_ptr<message_stage>{std::make_unique<id_stage>(std::move(*made))};
 }
 

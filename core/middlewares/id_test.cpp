@@ -59,7 +59,7 @@ TEST_CASE("a message of which a token has none has no mqb.id, and that is told o
     id_stage_of by{R"("${payload:country}-${payload:name}")"};
     CHECK(by(R"({"country":"DE"})", {{"a", "b"}}) == std::nullopt);
     CHECK(by.result == staged::passes);
-    CHECK(by.why == "a message gets no mqb.id: ${payload:name} has no value; others will not be told");
+    CHECK(by.why == "mqb.id is not set for a message: ${payload:name} has no value; further cases are not logged");
     CHECK(by("text") == std::nullopt);
     CHECK(by.why.empty());
     CHECK(by(R"({"country":"DE","name":"Ada"})") == "DE-Ada");
@@ -73,7 +73,7 @@ TEST_CASE("a message of which a token has none has no mqb.id, and that is told o
 TEST_CASE("an identity that many messages would share is none") {
     id_stage_of empty{R"("${payload:a}")"};
     CHECK(empty(R"({"a":""})") == std::nullopt);
-    CHECK(empty.why == "a message gets no mqb.id: it would be empty; others will not be told");
+    CHECK(empty.why == "mqb.id is not set for a message: the id would be empty; further cases are not logged");
     id_stage_of lossy{R"("${message:payload}")"};
     CHECK(lossy("\xff") == std::nullopt);
     CHECK(lossy("\xc3\xa4") == "\xc3\xa4");
@@ -85,16 +85,16 @@ TEST_CASE("an identity for which the metadata has no room is none") {
     id_stage_of by{R"("${message:payload}")"};
     const std::string large(17u << 20, 'x');
     CHECK(by(large, {{"a", "b"}, {"mqb.id", "old"}}) == std::nullopt);
-    CHECK(by.why == "a message gets no mqb.id: its metadata has no room for it; others will not be told");
+    CHECK(by.why == "mqb.id is not set for a message: the metadata would exceed the size limit; further cases are not logged");
 }
 
 TEST_CASE("a template without a token, or with a mistake, is one of the configuration") {
     for (const char* text : {R"("x")", R"("")", R"("$${payload:a}")", R"({"template": "${other:x}"})"})
-        CHECK(mistake_of(text).text == "is the same for all messages: it wants a token such as ${payload:order.id}");
+        CHECK(mistake_of(text).text == "would be the same for all messages: add a token such as ${payload:order.id}");
     const failure why = mistake_of(R"("a ${payload:b|c}")");
     CHECK(why.what == status::bad_config);
-    CHECK(why.text == "unknown filter: known are raw and base64");
+    CHECK(why.text == "unknown filter: the filters are raw and base64");
     CHECK(why.excerpt == "  a ${payload:b|c}\n                ^");
-    CHECK(mistake_of("{}").text == "has no template");
+    CHECK(mistake_of("{}").text == "needs a template");
     CHECK(id_factory{}.sides() == consumer_side);
 }

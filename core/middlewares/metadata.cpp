@@ -66,9 +66,9 @@ std::string_view metadata_factory::schema() const noexcept {
   "type": "object",
   "description": "Sets, renames and removes metadata entries.",
   "properties": {
-    "set": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "Keys and their values. A value is a template, evaluated on the unchanged message."},
-    "rename": {"type": "object", "additionalProperties": {"type": "string", "minLength": 1}, "description": "Old keys and their new names. Values keep their types."},
-    "remove": {"type": "array", "items": {"type": "string", "minLength": 1}, "description": "Keys to remove. A final * matches any ending."}
+    "set": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "The metadata keys to set, and their values. Each value is a template, evaluated on the unchanged message."},
+    "rename": {"type": "object", "additionalProperties": {"type": "string", "minLength": 1}, "description": "The metadata keys to rename, and their new names. Values keep their types."},
+    "remove": {"type": "array", "items": {"type": "string", "minLength": 1}, "description": "The metadata keys to remove. A trailing `*` matches any suffix."}
   },
   "additionalProperties": false
 })";
@@ -77,7 +77,7 @@ std::string_view metadata_factory::schema() const noexcept {
 result<std::unique_ptr<message_stage>> metadata_factory::make(std::string_view config, side) const {
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
-    const failure bad_key{status::bad_config, "a metadata key has 1 to 65535 bytes and no U+0000"};
+    const failure bad_key{status::bad_config, "a metadata key must be 1 to 65535 bytes long and must not contain U+0000"};
     metadata_rules rules{fields->texts("remove"), {}, {}};
     for (const auto& [from, to] : fields->text_map("rename")) {
         if (!is_metadata_key(to)) return bad_key;

@@ -7,7 +7,7 @@ namespace mqb::core {
 std::string_view metrics_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
-  "description": "does nothing: what passes through a route is always counted",
+  "description": "Accepted for compatibility with mq-bridge and has no effect. Every route always collects metrics.",
   "properties": {},
   "additionalProperties": false
 })";

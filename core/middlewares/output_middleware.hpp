@@ -15,7 +15,7 @@ public:
     [[nodiscard]] std::uint32_t sides() const noexcept final { return publisher_side; }
     using middleware_factory::wrap;
     boost::asio::awaitable<result<std::unique_ptr<consumer>>> wrap(instance_context, std::string, consumer&) final {
-        co_return failure{status::bad_config, '"' + name_ + "\" cannot stand at an input: it is for outputs"};
+        co_return failure{status::bad_config, '"' + name_ + "\" cannot be used on an input: it supports only outputs"};
     }
 
 private:

@@ -10,11 +10,11 @@ namespace mqb::core {
 std::string_view random_panic_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
-  "description": "makes receives or sends go wrong on purpose, to see what a route does then; only where the route says allow_fault_injection: true",
+  "description": "Injects failures into receives or sends, to test a route's error handling. The route must set `allow_fault_injection: true`.",
   "properties": {
-    "mode": {"type": "string", "enum": ["panic", "disconnect", "timeout", "json_format_error", "nack"], "default": "panic", "description": "what goes wrong"},
-    "trigger_on_message": {"type": "integer", "minimum": 1, "maximum": 1000000000, "description": "the number of the one call (batch) that goes wrong; none: every call"},
-    "enabled": {"type": "boolean", "default": true, "description": "false: everything passes as it is"}
+    "mode": {"type": "string", "enum": ["panic", "disconnect", "timeout", "json_format_error", "nack"], "default": "panic", "description": "The kind of failure to inject."},
+    "trigger_on_message": {"type": "integer", "minimum": 1, "maximum": 1000000000, "description": "The number of the one receive or send call (batch) that fails, counted from 1. By default every call fails."},
+    "enabled": {"type": "boolean", "default": true, "description": "Whether failures are injected. If false, all messages pass unchanged."}
   },
   "additionalProperties": false
 })";

@@ -184,7 +184,7 @@ TEST_CASE("a made-up message is no message of the source: it is settled and free
     CHECK(settle(s.faulty, first, {0}) == "o");
     CHECK(s.log.all.empty());
     CHECK(settle(s.faulty, second, {0}, disposition::reject) == "o");
-    CHECK(s.log.all == words{"input.middlewares[0] random_panic: the made-up message was not delivered"});
+    CHECK(s.log.all == words{"input.middlewares[0] random_panic: the injected message was not delivered"});
     s.faulty.free_batch(first);
     s.faulty.free_batch(second);
     CHECK(s.inner.settled.empty());

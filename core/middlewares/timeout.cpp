@@ -13,7 +13,7 @@ result<std::uint64_t> limit_of(std::string_view config) {
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
     const auto ms = fields->number("timeout_ms");
-    if (!ms || *ms < 1 || *ms > 1e12) return failure{status::bad_config, "timeout_ms: has to be a number of ms, at least 1"};
+    if (!ms || *ms < 1 || *ms > 1e12) return failure{status::bad_config, "timeout_ms: must be a number of milliseconds, at least 1"};
     return static_cast<std::uint64_t>(*ms * 1e6);
 }
 
@@ -24,9 +24,9 @@ bool takes_several(const promises& inner) noexcept { return inner.has(promises::
 std::string_view timeout_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "gives up on a send that is not answered in time: it is cancelled, and its messages have failed for now",
+  "description": "Cancels a send that does not complete in time, and reports a retryable failure for its messages.",
   "properties": {
-    "timeout_ms": {"type": "integer", "minimum": 1, "maximum": 1000000000, "description": "how long a send may take, in ms"}
+    "timeout_ms": {"type": "integer", "minimum": 1, "maximum": 1000000000, "description": "The time limit for each send, in milliseconds."}
   },
   "required": ["timeout_ms"],
   "additionalProperties": false

@@ -92,8 +92,8 @@ void timeout_publisher::came_late(one_send& s) {
     std::uint32_t done = 0;
     for (std::uint32_t i = 0; i < s.outcomes.count; ++i) done += s.outcomes[i].sent() == send_result::done ? 1 : 0;
     if (answered_late_++ == 0)
-        log_.warn("a send was answered after it had been given up on, " + std::to_string(done) + " of its " +
-                  std::to_string(s.outcomes.count) + " messages had arrived; others will only be counted");
+        log_.warn("a send completed after its timeout, and " + std::to_string(done) + " of its " + std::to_string(s.outcomes.count) +
+                  " messages were delivered; further cases are only counted");
     if (sink_) sink_->on_count("answered_late", 1);
     recycle(s);
     if (!held_.empty()) start_held_soon();
@@ -123,13 +123,13 @@ void timeout_publisher::give_up(one_send& s) {
         if (s.is_below) upper.outcomes[i].flags |= was_uncertain;
     }
     if (s.is_below) {
-        upper.texts.set(whole_call, "timeout: no answer " + limit + "; it may have arrived");
+        upper.texts.set(whole_call, "timeout: the send did not complete " + limit + "; the message may have been delivered");
         s.keep();
         s.upper = nullptr;
         ++late_;
         inner_.cancel(s);
     } else {
-        upper.texts.set(whole_call, "timeout: not sent " + limit + ": what was given up on before has not been answered");
+        upper.texts.set(whole_call, "timeout: not sent " + limit + " because an earlier send timed out and has not completed");
         std::erase(held_, &s);
         recycle(s);
     }
@@ -180,7 +180,7 @@ void timeout_publisher::cancel(call& c) {
 }
 
 status timeout_publisher::close(call& c) {
-    if (answered_late_ > 1) log_.warn(std::to_string(answered_late_) + " sends were answered after they had been given up on");
+    if (answered_late_ > 1) log_.warn(std::to_string(answered_late_) + " sends completed after their timeout");
     if (below_ == 0 && !watch_.pending && !turn_.is_posted) return status::ok;
     closing_ = &c;
     if (watch_.pending) clock_.cancel(watch_);

@@ -93,7 +93,7 @@ TEST_CASE("what is not answered in time is cancelled and has failed for now; wha
     s.at(100);
     CHECK(abc.answers == answers{status::ok});
     CHECK(abc.results() == "a*a*a*");
-    CHECK(abc.texts.best(1) == "timeout: no answer within 100 ms; it may have arrived");
+    CHECK(abc.texts.best(1) == "timeout: the send did not complete within 100 ms; the message may have been delivered");
     REQUIRE(s.inner.cancelled.size() == 1);
     CHECK(s.inner.cancelled.front() == s.inner.pending.front());
     CHECK(s.timed.answered_late() == 0);
@@ -103,8 +103,8 @@ TEST_CASE("what is not answered in time is cancelled and has failed for now; wha
     CHECK(s.timed.answered_late() == 1);
     CHECK(s.heard.all == words{"answered_late1"});
     CHECK(s.log.all ==
-          words{"output timeout: a send was answered after it had been given up on, 2 of its 3 messages had arrived; others will "
-                "only be counted"});
+          words{"output timeout: a send completed after its timeout, and 2 of its 3 messages were delivered; further cases are "
+                "only counted"});
 }
 
 TEST_CASE("each send has its own time, with one timer for all of them") {
@@ -178,7 +178,7 @@ TEST_CASE("an inner side that takes one send at a time gets the next when it has
     CHECK(s.inner.log == words{"a"});
     s.at(200);
     CHECK(b.results() == "a");  // never sent: it cannot have arrived
-    CHECK(b.texts.of(whole_call) == "timeout: not sent within 100 ms: what was given up on before has not been answered");
+    CHECK(b.texts.of(whole_call) == "timeout: not sent within 100 ms because an earlier send timed out and has not completed");
     s.send(c);
     s.inner.answer("d");
     s.deliver();

@@ -81,29 +81,29 @@ TEST_CASE("mistakes have their place") {
         std::uint32_t offset, length;
         const char* text;
     } rows[] = {
-        {"a ${payload:b", 2, 2, "\"${\" without \"}\"; a \"${\" that is text is written \"$${\""},
-        {"${other", 0, 2, "\"${\" without \"}\"; a \"${\" that is text is written \"$${\""},
-        {"x${message:ids}", 11, 3, "unknown selector: ${message:…} knows id and payload"},
-        {"${message}", 0, 10, "unknown selector: ${message:…} knows id and payload"},
-        {"${gen:uid}", 6, 3, "unknown selector: ${gen:…} knows uuid, now, timestamp, counter and random(a,b)"},
-        {"${gen}", 0, 6, "unknown selector: ${gen:…} knows uuid, now, timestamp, counter and random(a,b)"},
-        {"${gen:random}", 6, 6, "random wants two whole numbers, such as random(1,6)"},
-        {"${gen:random()}", 0, 15, "random wants two whole numbers, such as random(1,6)"},
-        {"${gen:random(1)}", 13, 1, "random wants two whole numbers, such as random(1,6)"},
-        {"${gen:random(1,x)}", 13, 3, "random wants two whole numbers, such as random(1,6)"},
-        {"${gen:random(1,9223372036854775808)}", 13, 21, "random wants two whole numbers, such as random(1,6)"},
-        {"${gen:random(6, 1)}", 13, 4, "the first number of random is larger than the second one"},
-        {"${metadata:}", 0, 12, "${metadata:…} wants a key"},
-        {"${metadata}", 0, 11, "${metadata:…} wants a key"},
+        {"a ${payload:b", 2, 2, "\"${\" has no closing \"}\"; write \"$${\" for a literal \"${\""},
+        {"${other", 0, 2, "\"${\" has no closing \"}\"; write \"$${\" for a literal \"${\""},
+        {"x${message:ids}", 11, 3, "unknown selector: ${message:…} supports id and payload"},
+        {"${message}", 0, 10, "unknown selector: ${message:…} supports id and payload"},
+        {"${gen:uid}", 6, 3, "unknown selector: ${gen:…} supports uuid, now, timestamp, counter and random(a,b)"},
+        {"${gen}", 0, 6, "unknown selector: ${gen:…} supports uuid, now, timestamp, counter and random(a,b)"},
+        {"${gen:random}", 6, 6, "random needs two integers, such as random(1,6)"},
+        {"${gen:random()}", 0, 15, "random needs two integers, such as random(1,6)"},
+        {"${gen:random(1)}", 13, 1, "random needs two integers, such as random(1,6)"},
+        {"${gen:random(1,x)}", 13, 3, "random needs two integers, such as random(1,6)"},
+        {"${gen:random(1,9223372036854775808)}", 13, 21, "random needs two integers, such as random(1,6)"},
+        {"${gen:random(6, 1)}", 13, 4, "the first argument of random is greater than the second"},
+        {"${metadata:}", 0, 12, "${metadata:…} needs a key"},
+        {"${metadata}", 0, 11, "${metadata:…} needs a key"},
         {"${payload:a..b}", 10, 4, "the path has an empty name"},
         {"${payload:.a}", 10, 2, "the path has an empty name"},
         {"${payload:a.}", 10, 2, "the path has an empty name"},
-        {"${payload:a|upper}", 12, 5, "unknown filter: known are raw and base64"},
-        {"${payload:a|}", 0, 13, "unknown filter: known are raw and base64"},
-        {"${payload:a | raw | base64}", 14, 12, "unknown filter: known are raw and base64"},
-        {"${env:}", 0, 7, "${env:…} wants the name of a variable"},
+        {"${payload:a|upper}", 12, 5, "unknown filter: the filters are raw and base64"},
+        {"${payload:a|}", 0, 13, "unknown filter: the filters are raw and base64"},
+        {"${payload:a | raw | base64}", 14, 12, "unknown filter: the filters are raw and base64"},
+        {"${env:}", 0, 7, "${env:…} needs the name of a variable"},
         {"${env:MQB_NO_SUCH_VARIABLE}", 6, 20, "the variable MQB_NO_SUCH_VARIABLE is not set"},
-        {"${env:MQB_NO_SUCH_VARIABLE|up}", 27, 2, "unknown filter: known are raw and base64"},
+        {"${env:MQB_NO_SUCH_VARIABLE|up}", 27, 2, "unknown filter: the filters are raw and base64"},
     };
     for (const auto& row : rows) {
         CAPTURE(row.source);
@@ -119,7 +119,7 @@ TEST_CASE("mistakes have their place") {
 TEST_CASE("in JSON a backslash before a token is a mistake: it would take the escape of a quote in the value away") {
     const auto made = compile(R"({"a":"x\${payload:b}"})", escaping::json);
     REQUIRE_FALSE(made.has_value());
-    CHECK(made.error().text == R"(in JSON no backslash may stand before a token; a backslash that is text is written \\)");
+    CHECK(made.error().text == R"(a token in a JSON template must not follow a backslash; write \\ for a literal backslash)");
     CHECK(made.error().offset == 8);
     CHECK(made.error().length == 12);
     CHECK(compile(R"({"a":"x\\${payload:b}"})", escaping::json).has_value());
@@ -133,11 +133,11 @@ TEST_CASE("templates are bounded") {
     for (int i = 0; i < 10'000; ++i) many += "${gen:counter} ";
     CHECK(compile(many).has_value());
     for (int i = 0; i < 1'000; ++i) many += "${gen:counter} ";
-    CHECK(compile(many).error().text == "more than 10000 tokens");
+    CHECK(compile(many).error().text == "the template has more than 10000 tokens");
     const variable long_one{std::string(100'000, 'x').c_str()};
     std::string variables;
     for (int i = 0; i < 200; ++i) variables += "${env:MQB_TEMPLATE_TEST}";
-    CHECK(compile(variables).error().text == "the values of variables are longer than 16 MiB together");
+    CHECK(compile(variables).error().text == "the template is longer than 16 MiB after its variables are expanded");
     // Text that only looks like tokens has no such bound, and does not take the square of its length.
     std::string others;
     for (int i = 0; i < 200'000; ++i) others += "${other:x}$5";

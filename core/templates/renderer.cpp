@@ -20,12 +20,18 @@ using expressions::kind;
 
 constexpr std::size_t most_memory = 64u << 20;
 constexpr std::size_t most_kept = 1u << 20;
-constexpr std::string_view no_memory = "there is no memory for it";
+constexpr std::string_view no_memory = "out of memory";
 constexpr int type_bytes = 1;  // of metadata
+constexpr int type_json = 7;
 
 std::uint64_t system_clock_ns() noexcept {
     return static_cast<std::uint64_t>(
         std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count());
+}
+
+// A token outside the quotes of a JSON template yields exactly one JSON value, unless it has a filter.
+bool is_json_value(const template_code& code, const template_part& part) noexcept {
+    return code.escapes_json && !part.is_in_quotes && part.from != token_source::literal && part.through == token_filter::none;
 }
 
 std::size_t escaped_size(std::string_view text) noexcept {
@@ -80,7 +86,9 @@ rendering renderer::append(std::string& to, const text_template& from, const mes
     task t{to, code, of};
     try {
         for (const template_part& part : code.parts) {
+            const std::size_t before = to.size();
             write(t, part);
+            if (to.size() == before && is_json_value(code, part) && t.result.what != rendered::too_long && t.has_room(4)) to += "null";
             if (t.result.what == rendered::too_long) break;
             ++t.part;
         }
@@ -107,7 +115,7 @@ void renderer::write(task& t, const template_part& part) {
             if (!has_id(t.of)) return t.lacks();
             scratch_.clear();
             append_uuid(scratch_, t.of.id);
-            return put(t, part, scratch_, true);
+            return put(t, part, scratch_);
         case token_source::message_payload: return write_payload(t, part);
         case token_source::uuid: {
             std::array<std::uint8_t, 16> id;
@@ -115,12 +123,12 @@ void renderer::write(task& t, const template_part& part) {
             ids_.write(id);
             scratch_.clear();
             append_uuid(scratch_, id);
-            return put(t, part, scratch_, true);
+            return put(t, part, scratch_);
         }
         case token_source::now:
             scratch_.clear();
             append_time(scratch_, static_cast<std::int64_t>(clock_() / 1'000'000'000), 0);
-            return put(t, part, scratch_, true);
+            return put(t, part, scratch_);
         case token_source::timestamp: return write_generated(t, part, clock_() / 1'000'000);
         case token_source::counter: return write_generated(t, part, t.code.counter.fetch_add(1, std::memory_order_relaxed));
         case token_source::random: {
@@ -148,7 +156,7 @@ void renderer::write_field(task& t, const template_part& part) {
         case kind::text: return put(t, part, v.view());
         // It stands in the payload with its escapes.
         case kind::raw_text:
-            if (escapes) return put(t, part, v.view(), true);
+            if (escapes && part.is_in_quotes) return put(t, part, v.view(), true);
             scratch_.resize(v.view().size());
             scratch_.resize(expressions::unescape(v.view(), scratch_.data()));
             return put(t, part, scratch_);
@@ -175,6 +183,7 @@ expressions::value renderer::field_of(const template_part& part) const {
 void renderer::write_payload(task& t, const template_part& part) {
     if (t.of.payload.is_null()) return t.lacks();
     const std::string_view text = t.of.payload.text();
+    if (is_json_value(t.code, part) && read_payload(t)) return put(t, part, document_.raw(0), true);
     if (part.through == token_filter::base64 || simdjson::validate_utf8(text)) return put(t, part, text);
     t.lacks(lack::value, "the payload is not UTF-8");
     if (!t.has_room(text.size())) return;
@@ -189,7 +198,9 @@ void renderer::write_metadata(task& t, const template_part& part) {
     if (entry.type == type_bytes && part.through == token_filter::base64) return put(t, part, entry.value);
     scratch_.clear();
     append_metadata(scratch_, entry);
-    put(t, part, scratch_);
+    const bool is_json = entry.type == type_json && is_json_value(t.code, part) && value_.read(scratch_).empty();
+    put(t, part, scratch_, is_json);
+    if (entry.type == type_json) value_.shrink();
 }
 
 void renderer::put(task& t, const template_part& part, std::string_view text, bool is_plain) {
@@ -198,10 +209,11 @@ void renderer::put(task& t, const template_part& part, std::string_view text, bo
         t.result = {rendered::too_long};
         return;
     }
+    if (!is_plain && is_json_value(t.code, part)) return put_json_value(t, text);
     if (t.code.is_path) {
-        if (text.empty()) return t.lacks(lack::file_name, "it is empty");
+        if (text.empty()) return t.lacks(lack::file_name, "the value is empty");
         if (text.find_first_of(std::string_view{"/\0", 2}) != std::string_view::npos)
-            return t.lacks(lack::file_name, "it has a / or a U+0000");
+            return t.lacks(lack::file_name, "the value contains / or U+0000");
         if (t.name_part == task::no_part) t.name_part = t.part;
     }
     if (t.code.is_destination) {
@@ -209,7 +221,7 @@ void renderer::put(task& t, const template_part& part, std::string_view text, bo
         if (text.empty() || (t.to.size() == t.begin && text.front() == '$') ||
             std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }) ||
             (!takes_separators && text.find_first_of(t.code.separators) != std::string_view::npos))
-            return t.lacks(lack::value, "it is not valid in the name of a destination");
+            return t.lacks(lack::value, "it is not valid in a destination name");
     }
     const bool escapes = t.code.escapes_json && !is_plain && part.through == token_filter::none;
     if (!t.has_room(escapes ? escaped_size(text) : text.size())) return;
@@ -219,10 +231,22 @@ void renderer::put(task& t, const template_part& part, std::string_view text, bo
         t.to += text;
 }
 
+// A string with a quote in it always stays a string, so that it cannot add keys, such as query operators, to the document.
+void renderer::put_json_value(task& t, std::string_view text) {
+    const std::size_t size = escaped_size(text);
+    const bool is_value = size == text.size() && (expressions::is_json_number(text) || value_.read(text).empty());
+    value_.shrink();
+    if (!t.has_room(is_value ? size : size + 2)) return;
+    if (is_value)
+        t.to += text;
+    else
+        expressions::append_json(t.to, text);
+}
+
 void renderer::end_name(task& t, std::size_t end) {
     const std::string_view name{t.to.data() + t.name_begin, end - t.name_begin};
     if (t.name_part != task::no_part && (name == "." || name == ".."))
-        t.lacks_at(t.name_part, lack::file_name, "it makes a name that is . or ..");
+        t.lacks_at(t.name_part, lack::file_name, "the value would form the name . or ..");
     t.name_begin = end + 1;
     t.name_part = task::no_part;
 }
@@ -253,11 +277,11 @@ std::uint64_t renderer::random_bits() noexcept {
 
 std::string why_not(const text_template& from, const rendering& what) {
     if (what.what == rendered::too_long)
-        return what.reason.empty() ? "the text is longer than " + std::to_string(renderer::longest_text >> 20) + " MiB"
+        return what.reason.empty() ? "the rendered text is longer than " + std::to_string(renderer::longest_text >> 20) + " MiB"
                                    : std::string{what.reason};
     const template_part& part = from.internal().parts[what.part];
     std::string out = from.source().substr(part.offset, part.length);
-    out += what.of == lack::file_name ? " is no part of a path" : " has no value";
+    out += what.of == lack::file_name ? " cannot be used in a file path" : " has no value";
     if (what.reason.empty()) return out;
     return out + ": " + (what.of == lack::json ? "the payload is not structured JSON: " : "") + std::string{what.reason};
 }

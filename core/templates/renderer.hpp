@@ -54,6 +54,8 @@ private:
     void write_generated(task& t, const template_part& part, std::uint64_t number);
     // As the part wants it. is_plain: it needs no escapes.
     void put(task& t, const template_part& part, std::string_view text, bool is_plain = false);
+    // Writes a string where a JSON template needs a whole value.
+    void put_json_value(task& t, std::string_view text);
     // Of a path: a name ends there, and the next one begins behind it.
     static void end_name(task& t, std::size_t end);
     [[nodiscard]] bool read_payload(task& t);
@@ -67,6 +69,7 @@ private:
     expressions::json_document document_;
     expressions::arena memory_;
     std::string scratch_;
+    expressions::json_document value_;  // checks a string for put_json_value
 };
 
 // What is wrong with a rendering that is not whole, for people.

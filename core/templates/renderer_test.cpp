@@ -176,6 +176,19 @@ TEST_CASE("in a JSON text values are escaped, unless they are raw or stand there
           "\"a\\\"\xef\xbf\xbd\" (${message:payload} has no value: the payload is not UTF-8)");
 }
 
+TEST_CASE("U16: outside the quotes of a JSON template a token is exactly one JSON value") {
+    trial t{R"({"five":"5","yes":"true","list":"[1,2]","word":"n/a","empty":"","two":"1,2","keys":"{\"$ne\":1}","zip":"007","none":null})",
+            {{"k", "a\"b"}, {"n", "1.50"}}};
+    CHECK(t("[${payload:five},${payload:yes},${payload:list},${metadata:n}]", escaping::json) == "[5,true,[1,2],1.50]");
+    CHECK(t("[${payload:word},${payload:empty},${payload:two},${payload:zip}]", escaping::json) == R"(["n/a","","1,2","007"])");
+    CHECK(t("[${payload:keys},${metadata:k}]", escaping::json) == R"(["{\"$ne\":1}","a\"b"])");
+    CHECK(t("[${payload:word | base64},${payload:word | raw}]", escaping::json) == "[bi9h,n/a]");
+    CHECK(t(R"([${payload:none},${payload:x},${metadata:x},"${payload:x}"${payload:x | raw}])", escaping::json) ==
+          R"([null,null,null,""] (${payload:none} has no value))");
+    CHECK(trial{R"({"a":"b"})"}("[${message:payload}]", escaping::json) == R"([{"a":"b"}])");
+    CHECK(trial{"a,b"}("[${message:payload}]", escaping::json) == R"(["a,b"])");
+}
+
 TEST_CASE("in a path a value is a part of one name") {
     trial t{R"({"a":"DE","slash":"../x","deep":"a/b","dot":".","dots":"..","empty":"","zero":"a\u0000b","o":{"k":"a/b"},"n":1.5})"};
     const auto path = [&](std::string_view source) { return t(source, escaping::path); };
@@ -185,15 +198,15 @@ TEST_CASE("in a path a value is a part of one name") {
     CHECK(path(".${payload:a}") == ".DE");
     CHECK(path("${payload:dots}${payload:a}/x") == "..DE/x");
     for (const char* source : {"out/${payload:slash}", "${payload:deep}", "${payload:zero}", "${payload:o}", "x${payload:o.k}"})
-        CHECK(path(source).ends_with(" is no part of a path: it has a / or a U+0000)"));
-    CHECK(path("out/${payload:empty}.jsonl") == "out/.jsonl (${payload:empty} is no part of a path: it is empty)");
+        CHECK(path(source).ends_with(" cannot be used in a file path: the value contains / or U+0000)"));
+    CHECK(path("out/${payload:empty}.jsonl") == "out/.jsonl (${payload:empty} cannot be used in a file path: the value is empty)");
     CHECK(path("out/${payload:none}.jsonl") == "out/.jsonl (${payload:none} has no value)");
     for (const char* source :
          {"${payload:dot}", "${payload:dots}", "a/${payload:dots}/b", "${payload:dot}${payload:dot}/b", "a/.${payload:dot}"}) {
         CAPTURE(source);
-        CHECK(path(source).find(" is no part of a path: it makes a name that is . or ..)") != std::string::npos);
+        CHECK(path(source).find(" cannot be used in a file path: the value would form the name . or ..)") != std::string::npos);
     }
-    CHECK(path("${payload:a | base64}") == "compile: base64 has a /, which no name of a file has");
+    CHECK(path("${payload:a | base64}") == "compile: base64 cannot be used in a file path, because its output may contain /");
     CHECK(path("../x") == "../x");
 }
 
@@ -216,7 +229,7 @@ TEST_CASE("the text of one message is bounded") {
     const auto longer = *compile("${message:payload}${message:payload}.");
     const rendering r = t.by.append(out, longer, t.of);
     CHECK(r.what == rendered::too_long);
-    CHECK(why_not(longer, r) == "the text is longer than 64 MiB");
+    CHECK(why_not(longer, r) == "the rendered text is longer than 64 MiB");
     CHECK(out == "kept");
     // Counted with its escapes, and as base64.
     const std::string quotes(renderer::longest_text / 2 + 1, '"'), most(renderer::longest_text / 4 * 3, 'x');

@@ -50,7 +50,7 @@ void template_parser::run() {
             const std::size_t end = source_.find('}', dollar);
             token_at_ = dollar;
             token_size_ = end == std::string_view::npos ? 2 : end + 1 - dollar;
-            if (end == std::string_view::npos) fail({}, "\"${\" without \"}\"; a \"${\" that is text is written \"$${\"");
+            if (end == std::string_view::npos) fail({}, "\"${\" has no closing \"}\"; write \"$${\" for a literal \"${\"");
             token(dollar, end);
             at = end + 1;
         } else if (!rest.empty()) {
@@ -68,7 +68,7 @@ void template_parser::token(std::size_t from, std::size_t end) {
     const std::string_view selector = trimmed(what.substr(colon == std::string_view::npos ? what.size() : colon + 1));
     const bool is_known = space == "payload" || space == "metadata" || space == "message" || space == "gen" || space == "env";
     if (!is_known) return literal(source_.substr(from, end + 1 - from));
-    if (to_.parts.size() >= 2 * most_tokens) fail({}, "more than " + std::to_string(most_tokens) + " tokens");
+    if (to_.parts.size() >= 2 * most_tokens) fail({}, "the template has more than " + std::to_string(most_tokens) + " tokens");
     template_part part;
     part.offset = static_cast<std::uint32_t>(token_at_);
     part.length = static_cast<std::uint32_t>(token_size_);
@@ -79,7 +79,7 @@ void template_parser::token(std::size_t from, std::size_t end) {
     } else if (space == "payload") {
         payload(selector, part);
     } else if (space == "metadata") {
-        if (selector.empty()) fail({}, "${metadata:…} wants a key");
+        if (selector.empty()) fail({}, "${metadata:…} needs a key");
         part.from = token_source::metadata;
         part.text = selector;
     } else if (space == "message") {
@@ -89,7 +89,7 @@ void template_parser::token(std::size_t from, std::size_t end) {
     }
     // It would escape the first character of the value, and take the escape of a quote away.
     if (to_.escapes_json && is_behind_backslash_)
-        fail({}, "in JSON no backslash may stand before a token; a backslash that is text is written \\\\");
+        fail({}, "a token in a JSON template must not follow a backslash; write \\\\ for a literal backslash");
     (space == "gen" ? to_.generates : to_.reads_message) = true;
     to_.parts.push_back(std::move(part));
 }
@@ -98,7 +98,7 @@ void template_parser::token(std::size_t from, std::size_t end) {
 void template_parser::literal(std::string_view text) {
     if (text.empty()) return;
     if (text.size() > longest_template - literal_size_)
-        fail({}, "the values of variables are longer than " + std::to_string(longest_template >> 20) + " MiB together");
+        fail({}, "the template is longer than " + std::to_string(longest_template >> 20) + " MiB after its variables are expanded");
     literal_size_ += text.size();
     for (const char c : text) {
         if (c == '"' && !is_behind_backslash_) is_in_quotes_ = !is_in_quotes_;
@@ -109,7 +109,7 @@ void template_parser::literal(std::string_view text) {
 }
 
 bool template_parser::environment(std::string_view name, template_part& part) {
-    if (name.empty()) fail({}, "${env:…} wants the name of a variable");
+    if (name.empty()) fail({}, "${env:…} needs the name of a variable");
     const char* const value = std::getenv(std::string{name}.c_str());
     if (!value) fail(name, "the variable " + std::string{name} + " is not set");
     if (part.through == token_filter::base64) {
@@ -145,7 +145,7 @@ void template_parser::message(std::string_view selector, template_part& part) co
     else if (selector == "payload")
         part.from = token_source::message_payload;
     else
-        fail(selector, "unknown selector: ${message:…} knows id and payload");
+        fail(selector, "unknown selector: ${message:…} supports id and payload");
 }
 
 void template_parser::generated(std::string_view selector, template_part& part) const {
@@ -160,16 +160,16 @@ void template_parser::generated(std::string_view selector, template_part& part) 
         }
     const std::string_view arguments = selector.starts_with("random") ? trimmed(selector.substr(6)) : std::string_view{};
     if (arguments.starts_with('(') && arguments.ends_with(')')) return random(arguments.substr(1, arguments.size() - 2), part);
-    if (selector.starts_with("random")) fail(selector, "random wants two whole numbers, such as random(1,6)");
-    fail(selector, "unknown selector: ${gen:…} knows uuid, now, timestamp, counter and random(a,b)");
+    if (selector.starts_with("random")) fail(selector, "random needs two integers, such as random(1,6)");
+    fail(selector, "unknown selector: ${gen:…} supports uuid, now, timestamp, counter and random(a,b)");
 }
 
 void template_parser::random(std::string_view inside, template_part& part) const {
     const std::size_t comma = inside.find(',');
     const auto least = whole_number(trimmed(inside.substr(0, comma)));
     const auto most = comma == std::string_view::npos ? std::nullopt : whole_number(trimmed(inside.substr(comma + 1)));
-    if (!least || !most) fail(inside, "random wants two whole numbers, such as random(1,6)");
-    if (*most < *least) fail(inside, "the first number of random is larger than the second one");
+    if (!least || !most) fail(inside, "random needs two integers, such as random(1,6)");
+    if (*most < *least) fail(inside, "the first argument of random is greater than the second");
     part.from = token_source::random;
     part.least = *least;
     part.most = *most;
@@ -177,9 +177,9 @@ void template_parser::random(std::string_view inside, template_part& part) const
 
 token_filter template_parser::filter(std::string_view name) const {
     if (name == "raw") return token_filter::raw;
-    if (name == "base64" && to_.is_path) fail(name, "base64 has a /, which no name of a file has");
+    if (name == "base64" && to_.is_path) fail(name, "base64 cannot be used in a file path, because its output may contain /");
     if (name == "base64") return token_filter::base64;
-    fail(name, "unknown filter: known are raw and base64");
+    fail(name, "unknown filter: the filters are raw and base64");
 }
 
 void template_parser::fail(std::string_view at, std::string text) const {

@@ -46,11 +46,11 @@ b:
         self.assertEqual(out.read_text(), (self.folder / "in.txt").read_text())
 
     def test_where_it_may_not_stand_and_wrong_settings(self):
-        needs = "cannot stand at this input: only next to a source that keeps its messages in this process"
+        needs = "cannot be used on this input: it needs an in-process source, such as memory"
         rows = [("file: {path: a.txt}", ["buffer: {max_messages: 5, max_delay_ms: 5}"], [f"5:9: r.input.middlewares[0].buffer: {needs}"]),
                 ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 5}", "delay: {delay_ms: 1}"],
                  ["5:9: r.input.middlewares[0].buffer: has to be the last entry of the list: on an input it stands next to the source"]),
-                ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 0}"], ["5:35: r.input.middlewares[0].buffer.max_delay_ms: has to be more than 0 on an input"]),
+                ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 0}"], ["5:35: r.input.middlewares[0].buffer.max_delay_ms: must be greater than 0 on an input"]),
                 ("memory: {topic: t}", ["buffer: {max_messages: 0}"],
                  ["5:9: r.input.middlewares[0].buffer.max_delay_ms: missing", "5:32: r.input.middlewares[0].buffer.max_messages: has to be at least 1"])]
         for source, entries, said in rows:

@@ -50,7 +50,7 @@ class CookieJar(bridge.Case):
         running = self.run_routes(SERVER.format(topic="shop", metadata=metadata) + CLIENT.replace("JAR", jar))
         later = {"cookie": "sid=7", "authorization": "t1", "s.cookie.sid": "7", "s.value.x-token": "t1"}
         self.assertEqual(self.seen("shop"), [(0, {}), (1, later), (2, later)])
-        self.assertEqual(running.text.count("cookie_jar: a set-cookie is passed over"), 1, running.text)
+        self.assertEqual(running.text.count("cookie_jar: a set-cookie value is ignored"), 1, running.text)
         self.assertNotIn("no cookie", running.text)
 
     def test_routes_with_one_scope_share_a_session(self):
@@ -84,7 +84,7 @@ class CookieJar(bridge.Case):
     def test_wrong_settings_are_named_with_their_place(self):
         for what, said in [("{max_cookies: -1}", "35: r.output.middlewares[0].cookie_jar.max_cookies: has to be at least 0"),
                            ("{max_cookie: 1}", "22: r.output.middlewares[0].cookie_jar.max_cookie: unknown key (did you mean \"max_cookies\"?)"),
-                           ("{cookie_metadata_key: set-cookie}", "22: r.output.middlewares[0].cookie_jar.cookie_metadata_key: the same as set_cookie_metadata_key"),
+                           ("{cookie_metadata_key: set-cookie}", "22: r.output.middlewares[0].cookie_jar.cookie_metadata_key: must differ from set_cookie_metadata_key"),
                            ("{inject_metadata: {a: [1]}}", "43: r.output.middlewares[0].cookie_jar.inject_metadata.a: a list where text is wanted")]:
             with self.subTest(what):
                 self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl}}\n    middlewares:\n      - cookie_jar: {what}\n")

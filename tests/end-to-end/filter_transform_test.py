@@ -71,7 +71,7 @@ class FilterTransform(dead_letters.Letters):
             with self.subTest(name):
                 counts, out = self.run_through([b'{"a":1}', b"text", b"more text"], input=name)
                 self.assertEqual(counts, {"delivered": 1, "discarded": 2})
-                self.assertEqual(self.said.count("the message is discarded, and others will only be counted"), 1)
+                self.assertEqual(self.said.count("the message is discarded, and further cases are only counted"), 1)
 
     def test_a_transform_that_fails_passes_the_message_on_with_the_reason(self):
         counts, out = self.run_through([b'{"a":"1"}', b'{"b":1}'], format="normal",
@@ -80,7 +80,7 @@ class FilterTransform(dead_letters.Letters):
         first, second = map(json.loads, out)
         self.assertEqual(first["payload"], {"a": 1} if isinstance(first["payload"], dict) else '{"a":1}')
         self.assertNotIn("mqb.transform_error", first["metadata"])
-        self.assertEqual(second["metadata"]["mqb.transform_error"], "transform failed at $.a [missing_required]: the field is not there")
+        self.assertEqual(second["metadata"]["mqb.transform_error"], "transform failed at $.a [missing_required]: the required field is missing")
 
     def test_a_source_of_which_nothing_passes_is_settled_and_ends(self):
         counts, out = self.run_through([b'{"a":%d}' % i for i in range(50_000)], input='filter: "a < 0"')

@@ -86,7 +86,7 @@ class RandomPanic(dead_letters.Letters):
         self.assertEqual((self.folder / "out.jsonl").read_text().splitlines(), ["{invalid json}", *ROWS])
         counts = self.run_route(input='{filter: "n >= 0"}, {random_panic: {mode: json_format_error, trigger_on_message: 1}}', format="raw")
         self.assertEqual(counts, {"delivered": 5})
-        self.assertRegex(self.said, r"random_panic: the made-up message was not delivered: filter: ")
+        self.assertRegex(self.said, r"random_panic: the injected message was not delivered: filter: ")
 
     def test_a_panic_fails_its_route_and_no_other(self):
         for side in ("input", "output"):

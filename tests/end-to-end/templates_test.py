@@ -53,8 +53,8 @@ class Templates(bridge.Case):
                 (["<${payload:a}>", '{"b":1}'], "<>\n", "${payload:a} has no value\n", 0),
                 (["<${payload:a}>", "text"], "<>\n", "${payload:a} has no value: the payload is not structured JSON: it is no JSON\n", 0),
                 (["${metadata:k}", "--metadata", "k=v"], "v\n", "", 0),
-                (["x ${payload:a|up}"], "", "unknown filter: known are raw and base64\n  x ${payload:a|up}\n                ^^\n", 2),
-                (["x ${payload:a"], "", '"${" without "}"; a "${" that is text is written "$${"\n  x ${payload:a\n    ^^\n', 2)):
+                (["x ${payload:a|up}"], "", "unknown filter: the filters are raw and base64\n  x ${payload:a|up}\n                ^^\n", 2),
+                (["x ${payload:a"], "", '"${" has no closing "}"; write "$${" for a literal "${"\n  x ${payload:a\n    ^^\n', 2)):
             with self.subTest(arguments):
                 done = self.evaluated(*arguments)
                 self.assertEqual((done.stdout, done.stderr, done.returncode), (out, said, code))
@@ -87,19 +87,19 @@ class Templates(bridge.Case):
         running = self.routes("r:\n  exit_on_empty: true\n  input: {file: {path: in.jsonl, format: raw}, middlewares: [id: '${payload:country}-${payload:name}']}\n"
                               "  output: {file: {path: out.jsonl, format: normal}}\n", [*ORDERS, b"text"])
         self.assertEqual([json.loads(line)["metadata"].get("mqb.id") for line in self.lines("out.jsonl")], ["DE-Ada", 'FR-B"o', None, None])
-        self.assertEqual(running.text.count("gets no mqb.id"), 1, running.text)
-        self.assertIn("id: a message gets no mqb.id: ${payload:name} has no value; others will not be told", running.text)
+        self.assertEqual(running.text.count("mqb.id is not set"), 1, running.text)
+        self.assertIn("id: mqb.id is not set for a message: ${payload:name} has no value; further cases are not logged", running.text)
         self.assertEqual(running.ledgers()["r"]["delivered"], 4)
 
     def test_mistakes_are_told_with_place_and_excerpt(self):
         for route, said in (
-                ("input: {static: 'a ${gen:uid}'}", "r.yaml:1:21: r.input.static: unknown selector: ${gen:…} knows uuid, now, timestamp, counter and "
+                ("input: {static: 'a ${gen:uid}'}", "r.yaml:1:21: r.input.static: unknown selector: ${gen:…} supports uuid, now, timestamp, counter and "
                                                     "random(a,b)\n  a ${gen:uid}\n          ^^^\n"),
                 ("input: {static: {body: '${env:NO_SUCH_VARIABLE_X}'}}", "r.yaml:1:28: r.input.static.body: the variable NO_SUCH_VARIABLE_X is not set and has no default\n"),
                 ("input: {static: {body: '$${env:NO_SUCH_VARIABLE_X}'}}",
                  "r.yaml:1:28: r.input.static.body: the variable NO_SUCH_VARIABLE_X is not set\n  ${env:NO_SUCH_VARIABLE_X}\n        ^^^^^^^^^^^^^^^^^^\n"),
                 ("input: {memory: {topic: t}, middlewares: [id: fixed]}",
-                 "r.yaml:1:47: r.input.middlewares[0].id: is the same for all messages: it wants a token such as ${payload:order.id}\n"),
+                 "r.yaml:1:47: r.input.middlewares[0].id: would be the same for all messages: add a token such as ${payload:order.id}\n"),
                 ("input: {memory: {topic: t}}, output: {null: {}, middlewares: [id: '${message:id}']}",
                  'r.yaml:1:67: r.output.middlewares[0].id: "id" cannot stand at an output: it is for inputs\n'),
                 ("input: {memory: {topic: t}}, order_by: '${gen:counter}'", "r.yaml:1:44: r.order_by: has to be the same each time a message comes: no ${gen:…}\n")):

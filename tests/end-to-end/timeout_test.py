@@ -37,7 +37,7 @@ class Timeout(bridge.Case):
         running, ledger = self.run_script([{"answer": "never"}], "{timeout: {timeout_ms: 100}}")
         self.assertEqual(ledger["delivered"], 2)
         self.assertEqual(self.sent().count("m0"), 2)
-        self.assertIn("timeout: no answer within 100 ms; it may have arrived", running.text)
+        self.assertIn("timeout: the send did not complete within 100 ms; the message may have been delivered", running.text)
 
     def test_when_retry_gives_up_the_dlq_has_it_with_the_reason(self):
         _, ledger = self.run_script([{"answer": "never"}] * 9, "{timeout: {timeout_ms: 30}}, {retry: {max_attempts: 2, initial_interval_ms: 1}}, "
@@ -45,13 +45,13 @@ class Timeout(bridge.Case):
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (0, 1))
         letter = json.loads((self.folder / "dead.jsonl").read_text())
         self.assertEqual(letter["metadata"]["mq_bridge.dlq.error"],
-                         "retryable error: Retries exhausted after 2 attempts: retryable error: timeout: no answer within 30 ms; it may have arrived")
+                         "retryable error: Retries exhausted after 2 attempts: retryable error: timeout: the send did not complete within 30 ms; the message may have been delivered")
         self.assertEqual(self.sent(), ["m0", "m0"])
 
     def test_a_late_answer_is_told_and_changes_nothing(self):
         running, ledger = self.run_script([{"delay_ms": 400}], "{timeout: {timeout_ms: 50}}, {retry: {initial_interval_ms: 1}}", requests=1)
         self.assertEqual((ledger["received"], ledger["delivered"]), (1, 1))
-        self.assertIn("timeout: a send was answered after it had been given up on", running.text)
+        self.assertIn("timeout: a send completed after its timeout", running.text)
 
     def test_wrong_places_and_settings(self):
         for side, what, said in [("input", "timeout: {timeout_ms: 1}", '7:9: r.input.middlewares[0].timeout: "timeout" cannot stand at an input: it is for outputs'),

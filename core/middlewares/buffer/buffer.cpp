@@ -17,17 +17,17 @@ result<setting> read(std::string_view config) {
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
     const auto count = fields->number("max_messages"), ms = fields->number("max_delay_ms");
-    if (!count || *count < 1 || *count > UINT32_MAX) return failure{status::bad_config, "max_messages: has to be at least 1"};
-    if (!ms || *ms < 0 || *ms > 1e9) return failure{status::bad_config, "max_delay_ms: has to be a number of ms"};
+    if (!count || *count < 1 || *count > UINT32_MAX) return failure{status::bad_config, "max_messages: must be at least 1"};
+    if (!ms || *ms < 0 || *ms > 1e9) return failure{status::bad_config, "max_delay_ms: must be a number of milliseconds"};
     return setting{static_cast<std::uint32_t>(*count), static_cast<std::uint64_t>(*ms * 1e6)};
 }
 
 result<setting> read_for_input(std::string_view config, const promises& inner) {
     const auto all = read(config);
     if (!all) return all;
-    if (all->max_delay_ns == 0) return failure{status::bad_config, "max_delay_ms: has to be more than 0 on an input"};
+    if (all->max_delay_ns == 0) return failure{status::bad_config, "max_delay_ms: must be greater than 0 on an input"};
     if (!inner.has(promises::emptied_at_stop))
-        return failure{status::bad_config, "cannot stand at this input: only next to a source that keeps its messages in this process"};
+        return failure{status::bad_config, "cannot be used on this input: it needs an in-process source, such as memory"};
     return all;
 }
 
@@ -36,10 +36,10 @@ result<setting> read_for_input(std::string_view config, const promises& inner) {
 std::string_view buffer_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "puts what comes within a short time together: on an output the sends that are under way at the same time into one, on an input the batches of a source in this process",
+  "description": "Combines small batches into larger ones. On an output it merges concurrent sends. On an input it merges the batches of an in-process source.",
   "properties": {
-    "max_messages": {"type": "integer", "minimum": 1, "maximum": 100000000, "description": "so many are enough: they go at once"},
-    "max_delay_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "how long the first of them waits for others, in ms; on an output 0 is not at all, on an input it has to be more"}
+    "max_messages": {"type": "integer", "minimum": 1, "maximum": 100000000, "description": "The number of buffered messages at which the batch is released immediately."},
+    "max_delay_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "How long the first buffered message waits for more, in milliseconds. On an output, 0 means no wait. On an input it must be greater than 0."}
   },
   "required": ["max_messages", "max_delay_ms"],
   "additionalProperties": false

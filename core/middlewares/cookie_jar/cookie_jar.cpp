@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t longest_key = 1024;
 
-failure too_long(const std::string& where) { return {status::bad_config, where + ": has to have 1 to 1024 bytes"}; }
+failure too_long(const std::string& where) { return {status::bad_config, where + ": must be 1 to 1024 bytes long"}; }
 
 bool is_key(std::string_view text) { return !text.empty() && text.size() <= longest_key; }
 
@@ -29,11 +29,11 @@ result<cookie_jar_config> read(std::string_view config) {
     if (!is_key(out.cookie_key)) return too_long("cookie_metadata_key");
     if (!is_key(out.set_cookie_key)) return too_long("set_cookie_metadata_key");
     if (out.cookie_key == out.set_cookie_key)
-        return failure{status::bad_config, "cookie_metadata_key: the same as set_cookie_metadata_key"};
+        return failure{status::bad_config, "cookie_metadata_key: must differ from set_cookie_metadata_key"};
     for (const std::string& key : out.captured)
         if (!is_key(key)) return too_long("capture_metadata_keys");
     if (out.prefix && out.prefix->size() > longest_key)
-        return failure{status::bad_config, "export_metadata_prefix: has more than 1024 bytes"};
+        return failure{status::bad_config, "export_metadata_prefix: must be at most 1024 bytes long"};
     for (const auto& [key, name] : out.inject)
         if (!is_key(key) || !is_key(name)) return too_long("inject_metadata");
     return out;
@@ -44,15 +44,15 @@ result<cookie_jar_config> read(std::string_view config) {
 std::string_view cookie_jar_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
-  "description": "keeps the cookies and other values of a session, and gives them to later messages",
+  "description": "Stores the cookies and other values of a session, and adds them to later messages.",
   "properties": {
-    "shared_scope": {"type": "string", "description": "all jars of this name in the process are one; without it each place in a route file has its own"},
-    "cookie_metadata_key": {"type": "string", "default": "cookie", "description": "where the cookies of a message stand, as in a=1; b=2; a message without the key gets those of the jar"},
-    "set_cookie_metadata_key": {"type": "string", "default": "set-cookie", "description": "what sets or deletes a cookie, one a line"},
-    "capture_metadata_keys": {"type": "array", "items": {"type": "string"}, "default": [], "description": "metadata keys whose values are kept too"},
-    "export_metadata_prefix": {"type": "string", "description": "messages and answers get all that is in the jar, under this with cookie.NAME and value.KEY behind it"},
-    "inject_metadata": {"type": "object", "additionalProperties": {"type": "string"}, "default": {}, "description": "metadata keys that a message without them gets, and the name in the jar of what they get: a captured key, a cookie, or cookie.NAME or value.KEY"},
-    "max_cookies": {"type": "integer", "minimum": 0, "maximum": 1000000, "default": 256, "description": "above it the cookie that was set longest ago is dropped; 0 is 1"}
+    "shared_scope": {"type": "string", "description": "A name under which cookie jars in this process share their contents. By default each configured jar is separate."},
+    "cookie_metadata_key": {"type": "string", "default": "cookie", "description": "The metadata key that holds a message's cookies, in the form `a=1; b=2`. A message without this key gets the stored cookies."},
+    "set_cookie_metadata_key": {"type": "string", "default": "set-cookie", "description": "The metadata key whose value sets or deletes cookies, one per line."},
+    "capture_metadata_keys": {"type": "array", "items": {"type": "string"}, "default": [], "description": "Further metadata keys whose values are stored in the jar."},
+    "export_metadata_prefix": {"type": "string", "description": "If set, the jar's contents are added to messages and responses as metadata, under this prefix followed by `cookie.NAME` or `value.KEY`."},
+    "inject_metadata": {"type": "object", "additionalProperties": {"type": "string"}, "default": {}, "description": "Maps metadata keys to the stored values that fill them when a message lacks them. A value is named by a captured key, a cookie name, `cookie.NAME` or `value.KEY`."},
+    "max_cookies": {"type": "integer", "minimum": 0, "maximum": 1000000, "default": 256, "description": "The maximum number of stored cookies. Beyond it, the least recently set cookie is removed. 0 is treated as 1."}
   },
   "additionalProperties": false
 })";

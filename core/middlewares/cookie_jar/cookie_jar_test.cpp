@@ -196,16 +196,17 @@ TEST_CASE("above its bound the jar drops the cookie that was set longest ago") {
 TEST_CASE("what is no cookie is passed over, and told once without what it says") {
     jar_stage jar{R"({"capture_metadata_keys":["t"]})"};
     CHECK(jar({{"set-cookie", "secret\na=1\n=x"}}) == "set-cookie=secret\na=1\n=x,cookie=a=1");
-    CHECK(jar.why == "a set-cookie is passed over: it does not begin with a name=value of at most 4096 bytes; others will not be told");
+    CHECK(jar.why ==
+          "a set-cookie value is ignored: it does not begin with a name=value pair of at most 4096 bytes; further cases are not logged");
     jar({{"set-cookie", "secret"}, {"cookie", "x"}, {"t", std::string(65537, 'x')}});
     CHECK(jar.why.empty());
     jar_stage cookies{"{}"};
     CHECK(cookies({{"cookie", "a=1; secret; b=2"}}) == "cookie=a=1; secret; b=2");
-    CHECK(cookies.why == "a part of a cookie is passed over: it is no name=value of at most 4096 bytes; others will not be told");
+    CHECK(cookies.why == "a cookie is ignored: it is not a name=value pair of at most 4096 bytes; further cases are not logged");
     CHECK(cookies({}) == "cookie=a=1; b=2");
     jar_stage values{R"({"capture_metadata_keys":["t"],"inject_metadata":{"k":"t"}})"};
     values({{"t", std::string(65537, 'x')}});
-    CHECK(values.why == "a value is passed over: it is longer than 64 KiB; others will not be told");
+    CHECK(values.why == "a metadata value is not captured: it is longer than 64 KiB; further cases are not logged");
     CHECK(values({}) == "");
     values({{"t", std::string(65536, 'x')}});
     CHECK(values({}).size() == 65538);
@@ -219,7 +220,7 @@ TEST_CASE("a message whose metadata has no room for the jar goes on as it came")
     block += large;
     CHECK(jar.raw(block).size() == large.size() + 2);
     CHECK(jar.result == staged::passes);
-    CHECK(jar.why == "a message gets nothing from the jar: its metadata has no room for it; others will not be told");
+    CHECK(jar.why == "no cookies or values are added to a message: its metadata would exceed the size limit; further cases are not logged");
 }
 
 TEST_CASE("an answer sets cookies, and gets what is exported but no cookies to send") {
@@ -242,8 +243,8 @@ TEST_CASE("at an output an answer sets the cookies of later requests, whether th
     CHECK(ask(all, *by, {{"n", "2"}}, {{"set-cookie", "bad"}, {"x", "y"}}, &caller) == "n=2,cookie=sid=7");
     CHECK(caller.answers_of == std::vector<std::string>{"0set-cookie=bad,x=y"});
     CHECK(all.log.all ==
-          std::vector<std::string>{"r output cookie_jar: a set-cookie is passed over: it does not begin with a name=value of "
-                                   "at most 4096 bytes; others will not be told"});
+          std::vector<std::string>{"r output cookie_jar: a set-cookie value is ignored: it does not begin with a name=value of "
+                                   "at most 4096 bytes; further cases are not logged"});
     CHECK(ask(all, *by, {}, {{"set-cookie", "sid=8; Max-Age=0"}}) == "cookie=sid=7");
     CHECK(ask(all, *by, {{"n", "3"}}, {}) == "n=3");
 }
@@ -316,13 +317,13 @@ TEST_CASE("a jar may be used by several workers at once") {
 }
 
 TEST_CASE("what is wrong with the settings of a jar") {
-    CHECK(mistake_of(R"({"cookie_metadata_key":""})").text == "cookie_metadata_key: has to have 1 to 1024 bytes");
-    CHECK(mistake_of(R"({"set_cookie_metadata_key":"cookie"})").text == "cookie_metadata_key: the same as set_cookie_metadata_key");
-    CHECK(mistake_of(R"({"capture_metadata_keys":["a",""]})").text == "capture_metadata_keys: has to have 1 to 1024 bytes");
-    CHECK(mistake_of(R"({"inject_metadata":{"":"a"}})").text == "inject_metadata: has to have 1 to 1024 bytes");
-    CHECK(mistake_of(R"({"inject_metadata":{"a":""}})").text == "inject_metadata: has to have 1 to 1024 bytes");
+    CHECK(mistake_of(R"({"cookie_metadata_key":""})").text == "cookie_metadata_key: must be 1 to 1024 bytes long");
+    CHECK(mistake_of(R"({"set_cookie_metadata_key":"cookie"})").text == "cookie_metadata_key: must differ from set_cookie_metadata_key");
+    CHECK(mistake_of(R"({"capture_metadata_keys":["a",""]})").text == "capture_metadata_keys: must be 1 to 1024 bytes long");
+    CHECK(mistake_of(R"({"inject_metadata":{"":"a"}})").text == "inject_metadata: must be 1 to 1024 bytes long");
+    CHECK(mistake_of(R"({"inject_metadata":{"a":""}})").text == "inject_metadata: must be 1 to 1024 bytes long");
     const std::string large(1025, 'x');
-    CHECK(mistake_of(R"({"export_metadata_prefix":")" + large + "\"}").text == "export_metadata_prefix: has more than 1024 bytes");
+    CHECK(mistake_of(R"({"export_metadata_prefix":")" + large + "\"}").text == "export_metadata_prefix: must be at most 1024 bytes long");
     CHECK(mistake_of(R"({"set_cookie_metadata_key":")" + large + "\"}").what == status::bad_config);
     promises inner;
     inner.flags = promises::all_flags;

@@ -37,13 +37,13 @@ void cookie_stage::capture(const buffer& metadata, std::string& why) {
             if (const auto read = read_cookie(pair))
                 jar_->set_cookie(read->name, read->value, config_.most_cookies);
             else
-                warn(why, "a part of a cookie is passed over: it is no name=value of at most 4096 bytes");
+                warn(why, "a cookie is ignored: it is not a name=value pair of at most 4096 bytes");
         }
     for (const std::string_view lines : all_texts_of(metadata, config_.set_cookie_key))
         for (const std::string_view line : parts_of(lines, '\n')) {
             const auto read = read_set_cookie(line);
             if (!read)
-                warn(why, "a set-cookie is passed over: it does not begin with a name=value of at most 4096 bytes");
+                warn(why, "a set-cookie value is ignored: it does not begin with a name=value pair of at most 4096 bytes");
             else if (read->is_deletion)
                 jar_->remove_cookie(read->what.name);
             else
@@ -58,7 +58,7 @@ void cookie_stage::capture_value(const buffer& metadata, const std::string& key,
     text_.clear();
     if (entry.value.size() <= longest_value) templates::append_metadata(text_, entry);
     if (entry.value.size() > longest_value || text_.size() > longest_value)
-        warn(why, "a value is passed over: it is longer than 64 KiB");
+        warn(why, "a metadata value is not captured: it is longer than 64 KiB");
     else
         jar_->set_value(key, text_);
 }
@@ -74,7 +74,7 @@ bool cookie_stage::add(message& m, std::vector<counted_block>& made, std::string
     if (edits_.empty()) return false;
     counted_block block = edited(m.metadata, edits_);
     if (block.get().is_null()) {
-        warn(why, "a message gets nothing from the jar: its metadata has no room for it");
+        warn(why, "no cookies or values are added to a message: its metadata would exceed the size limit");
         return false;
     }
     m.metadata = made.emplace_back(std::move(block)).get();
@@ -116,7 +116,7 @@ bool cookie_stage::is_exported(std::string_view key) const noexcept {
 // No part of what a message says: it would be a secret in the log.
 void cookie_stage::warn(std::string& why, std::string_view text) {
     if (!why.empty() || std::exchange(has_warned_, true)) return;
-    why = std::string{text} + "; others will not be told";
+    why = std::string{text} + "; further cases are not logged";
 }
 
 }  // namespace mqb::core

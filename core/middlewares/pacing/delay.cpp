@@ -7,9 +7,9 @@ namespace mqb::core {
 std::string_view delay_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "waits before each receive or send, however many messages it has; one after the other",
+  "description": "Waits for a fixed time before each receive or send, regardless of the batch size. The waits do not overlap.",
   "properties": {
-    "delay_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "how long, in ms; 0: not at all"}
+    "delay_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "The delay before each batch, in milliseconds. 0 disables it."}
   },
   "required": ["delay_ms"],
   "additionalProperties": false
@@ -20,7 +20,7 @@ result<std::shared_ptr<pace>> delay_factory::make(std::string_view config) const
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
     const auto ms = fields->number("delay_ms");
-    if (!ms || *ms < 0) return failure{status::bad_config, "delay_ms: has to be a number of ms"};
+    if (!ms || *ms < 0) return failure{status::bad_config, "delay_ms: must be a number of milliseconds"};
     return pace::of_calls(static_cast<std::uint64_t>(*ms * 1e6));
 }
 

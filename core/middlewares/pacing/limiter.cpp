@@ -9,9 +9,9 @@ namespace mqb::core {
 std::string_view limiter_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "lets so many messages a second through: each batch waits for the time that its messages take, and time that was not used is gone",
+  "description": "Limits the message rate. Each batch waits in proportion to its size, and idle time does not allow a later burst.",
   "properties": {
-    "messages_per_second": {"type": "number", "minimum": 0.000000001, "description": "more than 0; a batch of n messages waits n/messages_per_second seconds, on an input after it was read, on an output before it is sent on"}
+    "messages_per_second": {"type": "number", "minimum": 0.000000001, "description": "The maximum rate, greater than 0. A batch of n messages waits n/messages_per_second seconds, after it is read from an input or before it is sent to an output."}
   },
   "required": ["messages_per_second"],
   "additionalProperties": false
@@ -22,7 +22,8 @@ result<std::shared_ptr<pace>> limiter_factory::make(std::string_view config) con
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
     const double rate = fields->number("messages_per_second").value_or(0);
-    if (!std::isfinite(rate) || rate <= 0) return failure{status::bad_config, "messages_per_second: has to be more than 0, and finite"};
+    if (!std::isfinite(rate) || rate <= 0)
+        return failure{status::bad_config, "messages_per_second: must be a finite number greater than 0"};
     return pace::of_messages(rate);
 }
 

@@ -8,14 +8,14 @@ namespace mqb::core {
 std::string_view retry_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
-  "description": "sends again, after a pause that grows, what the endpoint refused for now; what was refused for good passes at once, and a lost connection is made again below it",
+  "description": "Resends messages after a retryable failure, with exponential backoff. Permanent failures are not retried, and reconnecting uses no attempts.",
   "properties": {
-    "max_attempts": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 3, "description": "tries in all; 0 is 1"},
-    "initial_interval_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 100, "description": "pause after the first try"},
-    "max_interval_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 5000, "description": "the longest pause"},
-    "multiplier": {"type": "number", "minimum": 0, "default": 2.0, "x-mqb-warnings": [{"below": 1, "text": "is below 1, so each backoff is shorter than the one before"}], "description": "by which the pause grows with each try"},
-    "jitter": {"type": "number", "minimum": 0, "maximum": 1, "default": 0.2, "description": "share of a pause by which it is longer or shorter, at random; 0: the pauses are exact"},
-    "max_elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 0, "description": "no try starts so long after the first; 0: no limit"}
+    "max_attempts": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 3, "description": "The maximum number of attempts, including the first. 0 is treated as 1."},
+    "initial_interval_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 100, "description": "The backoff after the first attempt, in milliseconds."},
+    "max_interval_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 5000, "description": "The maximum backoff between attempts, in milliseconds."},
+    "multiplier": {"type": "number", "minimum": 0, "default": 2.0, "x-mqb-warnings": [{"below": 1, "text": "is below 1, so each backoff is shorter than the one before"}], "description": "The factor by which the backoff grows after each attempt."},
+    "jitter": {"type": "number", "minimum": 0, "maximum": 1, "default": 0.2, "description": "The fraction by which each backoff is randomly lengthened or shortened. 0 disables jitter."},
+    "max_elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 0, "description": "The time after the first attempt beyond which no further attempt starts, in milliseconds. 0 means no limit."}
   },
   "additionalProperties": false
 })";

@@ -25,7 +25,7 @@ public:
         boost::system::error_code failed;
         const auto number = v->to_number<double>(failed);
         if (failed || !(number >= lowest) || !(number <= highest))
-            why_ = std::string{name} + ": has to be a number from " + text(lowest) + " to " + text(highest);
+            why_ = std::string{name} + ": must be a number from " + text(lowest) + " to " + text(highest);
         else
             into = number;
     }
@@ -43,7 +43,7 @@ result<retry_policy> retry_policy::read(std::string_view config) {
     boost::system::error_code failed;
     const boost::json::value value = boost::json::parse({config.data(), config.size()}, failed);
     if (failed) return failure{status::bad_config, failed.message()};
-    if (!value.is_object() && !value.is_null()) return failure{status::bad_config, "has to be a map"};
+    if (!value.is_object() && !value.is_null()) return failure{status::bad_config, "must be a map"};
     const boost::json::object none;
     settings from{value.is_object() ? value.get_object() : none};
     retry_policy out;

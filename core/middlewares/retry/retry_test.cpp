@@ -314,10 +314,10 @@ TEST_CASE("settings that make no sense are refused, each with its name") {
     CHECK(why("{}").empty());
     CHECK(why("null").empty());
     CHECK(why(R"({"jitter": 1})").empty());
-    CHECK(why(R"({"jitter": 1.5})") == "jitter: has to be a number from 0 to 1");
-    CHECK(why(R"({"max_attempts": -1})") == "max_attempts: has to be a number from 0 to 4294967295");
-    CHECK(why(R"({"multiplier": "two"})") == "multiplier: has to be a number from 0 to 1000000000");
-    CHECK(why("[]") == "has to be a map");
+    CHECK(why(R"({"jitter": 1.5})") == "jitter: must be a number from 0 to 1");
+    CHECK(why(R"({"max_attempts": -1})") == "max_attempts: must be a number from 0 to 4294967295");
+    CHECK(why(R"({"multiplier": "two"})") == "multiplier: must be a number from 0 to 1000000000");
+    CHECK(why("[]") == "must be a map");
     CHECK_FALSE(why("{").empty());
 }
 

@@ -27,6 +27,8 @@ public:
     virtual void apply_to_answer(message& response, std::vector<counted_block>& made, std::string& why) {
         (void)response, (void)made, (void)why;
     }
+    // Asked after each batch: a warning for the log that does not depend on what happened to the messages. Empty if there is none.
+    [[nodiscard]] virtual std::string take_warning() { return {}; }
 };
 
 // The messages of one call behind a stage, and what became of the others. Used again and again.

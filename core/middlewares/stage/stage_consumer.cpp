@@ -150,7 +150,7 @@ void stage_consumer::settled_removed(held_batch& h, status answer) {
     h.own.is_pending = false;
     const bool is_accepted =
         answer == status::ok && std::ranges::all_of(h.own.came, [](const outcome& o) { return o.settled() == settle_result::ok; });
-    if (!is_accepted) log_.warn("a settlement was not accepted");
+    if (!is_accepted) log_.warn("the input did not accept the settlement of a filtered or failed message");
     release_if_done(h);
     if (!waits_ || waits_for_settles()) return;
     waits_ = false;

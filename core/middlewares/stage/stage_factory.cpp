@@ -22,7 +22,8 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> stage_factory::wrap(in
     // Told by `check` already; this is for who makes chains in code.
     const bool has_ledger = context.inner.unit == settle_unit::message && (context.inner.dispositions & bit(disposition::reject)) != 0;
     if (needs_ledger() && !has_ledger)
-        co_return failure{status::bad_config, '"' + name_ + "\" needs a ledger below: an input that settles in any order"};
+        co_return failure{status::bad_config,
+                          '"' + name_ + "\" needs an input that can settle messages in any order: configure it on the route's input"};
     auto made = make_at(context, config, consumer_side);
     if (!made) co_return made.error();
     co_return std::unique_ptr<consumer>{std::make_unique<stage_consumer>(

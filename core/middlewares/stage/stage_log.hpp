@@ -26,7 +26,7 @@ public:
         const auto* first = has_told_ ? nullptr : messages.first_discarded();
         if (!first) return;
         has_told_ = true;
-        log_->write(log_level::warning, route_, path_, first->why + "; the message is discarded, and others will only be counted");
+        log_->write(log_level::warning, route_, path_, first->why + "; the message is discarded, and further cases are only counted");
     }
 
 private:

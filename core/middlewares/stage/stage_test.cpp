@@ -181,7 +181,7 @@ TEST_CASE("an output stage sends what is left, and every message has its own out
     CHECK(x.texts.of(3) == "by_letter: no good");
     CHECK(x.texts.of(4) == "no a");
     CHECK(x.texts.of(0).empty());
-    CHECK(s.log.all == words{"r output by_letter: no good; the message is discarded, and others will only be counted"});
+    CHECK(s.log.all == words{"r output by_letter: no good; the message is discarded, and further cases are only counted"});
     named_send y{"xx"};
     CHECK(s.send(y) == "dd");
     CHECK(s.log.all.size() == 1);
@@ -240,7 +240,7 @@ TEST_CASE("an input stage settles at once what goes no further, and numbers the 
     CHECK(s.receive() == status::ok);
     CHECK(s.letters() == "abC");
     CHECK(s.inner.settled == words{"f(filtered) rj(by_letter: no good) x(discarded)"});
-    CHECK(s.log.all == words{"r input by_letter: no good; the message is discarded, and others will only be counted"});
+    CHECK(s.log.all == words{"r input by_letter: no good; the message is discarded, and further cases are only counted"});
     void* const batch = s.upper.batch;
     CHECK(s.settle(batch, {2, 0}) == "oo");
     CHECK(s.settle(batch, {1}, disposition::nack) == "o");
@@ -388,7 +388,7 @@ TEST_CASE("a settlement of an input stage that is not accepted is told, and the 
     s.inner.outcome_of_settle = settle_result::retry;
     s.inner.script = {"f", "a"};
     CHECK(s.receive() == status::ok);
-    CHECK(s.log.all == words{"r input by_letter: a settlement was not accepted"});
+    CHECK(s.log.all == words{"r input by_letter: the input did not accept the settlement of a filtered or failed message"});
     CHECK(s.inner.freed == words{"f"});
     s.stage.free_batch(s.upper.batch);
     s.stage.lanes_done(7);

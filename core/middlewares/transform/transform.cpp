@@ -1,7 +1,9 @@
 #include "core/middlewares/transform/transform.hpp"
 
 #include "core/expressions/evaluator.hpp"
+#include "core/middlewares/field_case_check.hpp"
 #include "core/middlewares/text_pieces.hpp"
+#include "core/middlewares/transform/schema_keywords.hpp"
 #include "core/middlewares/transform/transform_failure.hpp"
 #include "core/middlewares/transform/transform_mapping.hpp"
 #include "core/middlewares/transform/transform_schema.hpp"
@@ -12,6 +14,7 @@
 #include <fstream>
 #include <new>
 #include <optional>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -37,10 +40,14 @@ struct transform_config {
 
 class transform_stage final : public message_stage {
 public:
-    explicit transform_stage(transform_config config) : config_(std::move(config)) {}
+    explicit transform_stage(transform_config config) : config_(std::move(config)) {
+        if (config_.mapping) mapping_fields_ = config_.mapping->fields();
+        if (config_.schema) schema_fields_ = config_.schema->fields();
+    }
 
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override {
         try {
+            inspects_ = case_check_.is_due();
             if (config_.mapping) map(m);
             if (config_.mapping && !config_.expression && !config_.schema) {
                 counted_block& block = made.emplace_back(mapped_.size());
@@ -59,13 +66,15 @@ public:
             return staged::changed;
         } catch (const transform_failure& failed) { why = failed.text; } catch (const expressions::arena::exhausted&) {
             why = "failed: the message needs more than " + std::to_string(most_memory >> 20) + " MiB of memory";
-        } catch (const std::bad_alloc&) { why = "failed: there is no memory"; }
+        } catch (const std::bad_alloc&) { why = "failed: out of memory"; }
         return failed(m, made, why);
     }
+    std::string take_warning() override { return case_check_.take_warning(); }
 
 private:
     void map(const message& m) {
         read(m.payload.text(), !m.payload.is_null());
+        if (inspects_) case_check_.inspect(m.payload.text(), mapping_fields_);
         mapped_.clear();
         config_.mapping->write(document_, memory_, mapped_);
     }
@@ -83,6 +92,7 @@ private:
         }
         if (config_.expression) {
             const buffer payload{is_there ? reinterpret_cast<const std::uint8_t*>(now.data()) : nullptr, now.size(), nullptr};
+            if (inspects_) case_check_.inspect(now, config_.expression->internal().fields);
             const auto result = evaluator_.json(*config_.expression, payload, m.metadata);
             if (!result) throw transform_failure("$", "expression", result.error().text);
             now = *result;
@@ -90,6 +100,7 @@ private:
         }
         if (config_.schema) {
             read(now, is_there);
+            if (inspects_) case_check_.inspect(now, schema_fields_);
             begin(checked_);
             config_.schema->shrink();
             if (config_.schema->write(document_, memory_, checked_)) now = checked_;
@@ -117,7 +128,7 @@ private:
         const text_edit edit[] = {{error_key, text}};
         counted_block block = edited(m.metadata, edit);
         if (block.get().is_null()) {
-            why += "; and its metadata has no room to say so";
+            why += "; the metadata has no room for mqb.transform_error";
             return staged::refused;
         }
         m.metadata = made.emplace_back(std::move(block)).get();
@@ -130,6 +141,9 @@ private:
     expressions::evaluator evaluator_;
     text_pieces mapped_;  // of the payload
     std::string joined_, checked_;
+    field_case_check case_check_;
+    std::vector<expressions::path> mapping_fields_, schema_fields_;
+    bool inspects_ = false;  // the current message is in the sample of case_check_
 };
 
 failure mistake(std::string text, std::string excerpt = {}) { return {status::bad_config, std::move(text), std::move(excerpt)}; }
@@ -137,8 +151,8 @@ failure mistake(std::string text, std::string excerpt = {}) { return {status::ba
 result<std::string> text_of_file(const std::string& path) {
     const auto broken = [&](const std::string& why) { return mistake("schema_file: " + path + ": " + why); };
     std::error_code failed;
-    if (!std::filesystem::is_regular_file(path, failed)) return broken(failed ? failed.message() : "is not a file");
-    if (std::filesystem::file_size(path, failed) > largest_schema || failed) return broken("longer than 16 MiB");
+    if (!std::filesystem::is_regular_file(path, failed)) return broken(failed ? failed.message() : "is not a regular file");
+    if (std::filesystem::file_size(path, failed) > largest_schema || failed) return broken("is larger than 16 MiB");
     std::ifstream file{path, std::ios::binary};
     if (!file) return broken(std::generic_category().message(errno));
     return std::string{std::istreambuf_iterator<char>{file}, {}};
@@ -149,7 +163,8 @@ result<std::unique_ptr<transform_schema>> read_schema(const json_view& all, expr
         const auto v = all.find_value(key);
         return v ? v->is_true() : standard;
     };
-    const transform_schema::options how{is_on("coerce", true), is_on("apply_defaults", true), is_on("coerce_empty_as_null", false)};
+    const transform_schema::options how{is_on("coerce", true), is_on("apply_defaults", true), is_on("coerce_empty_as_null", false),
+                                        is_on("validate", false)};
     const auto inside = all.find_value("schema"), file = all.find_value("schema_file");
     if (inside && file) return mistake("set either schema or schema_file, not both");
     if (inside) return transform_schema::read(*inside, how);
@@ -158,7 +173,7 @@ result<std::unique_ptr<transform_schema>> read_schema(const json_view& all, expr
     if (!text) return text.error();
     expressions::json_document document;
     if (const std::string_view wrong = document.read(*text); !wrong.empty())
-        return mistake("schema_file: " + file->text() + ": is no JSON: " + std::string{wrong});
+        return mistake("schema_file: " + file->text() + ": is not valid JSON: " + std::string{wrong});
     auto made = transform_schema::read({document, document.at(0), memory}, how);
     if (!made) return mistake("schema_file: " + file->text() + ": " + made.error().text);
     return made;
@@ -170,12 +185,12 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
     expressions::arena memory{most_memory};
     transform_config out;
     if (const std::string_view wrong = document.read(config); !wrong.empty()) {
-        mistakes.push_back(mistake("is no JSON: " + std::string{wrong}));
+        mistakes.push_back(mistake("is not valid JSON: " + std::string{wrong}));
         return out;
     }
     const json_view all{document, document.at(0), memory};
     if (!all.is_object()) {
-        mistakes.push_back(mistake("has to be a map"));
+        mistakes.push_back(mistake("must be a map"));
         return out;
     }
     if (const auto mapping = all.find_value("mapping"); mapping && mapping->is_object() && !mapping->members().empty()) {
@@ -199,6 +214,12 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
         out.then = then->text() == "drop"           ? at_failure::drop
                    : then->text() == "pass_through" ? at_failure::pass_through
                                                     : at_failure::reject;
+    if (const auto validate = all.find_value("validate"); validate && validate->is_true()) {
+        if (!all.find_value("schema") && !all.find_value("schema_file"))
+            mistakes.push_back(mistake("validate: needs schema or schema_file"));
+        if (out.then == at_failure::pass_through)
+            mistakes.push_back(mistake("validate: cannot be combined with on_error: pass_through; use reject or drop"));
+    }
     return out;
 }
 
@@ -207,27 +228,28 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
 std::string_view transform_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "description": "makes another JSON payload of each message: first the mapping, then the expression, then the schema; nothing of them: the payload stays as it is, and is not read",
+  "description": "Rewrites the JSON payload of each message. It applies the mapping, then the expression, then the schema. Without any of them the payload is not parsed or changed.",
   "properties": {
-    "mapping": {"type": "object", "default": {}, "description": "keys of the new document, with dots for objects inside, to paths such as $.a.b, items[0] or $ for all of it; what has no key is left out",
+    "mapping": {"type": "object", "default": {}, "description": "Maps each field of the new payload to a source path, such as `$.a.b`, `items[0]` or `$` for the whole payload. Dots in a field name create nested objects. Unmapped fields are removed.",
       "additionalProperties": {
         "type": ["string", "object"],
         "properties": {
-          "path": {"type": "string", "description": "where the value comes from"},
-          "default": {"description": "the value where there is none"},
-          "required": {"type": "boolean", "default": false, "description": "a message without the value fails"}
+          "path": {"type": "string", "description": "The path of the source field."},
+          "default": {"description": "The value to use if the source field is missing."},
+          "required": {"type": "boolean", "default": false, "description": "Whether a message fails if the source field is missing and there is no default."}
         },
         "required": ["path"],
         "additionalProperties": false
       }
     },
-    "expression": {"type": "string", "description": "its result is the new payload, as docs/expressions.md describes"},
-    "schema": {"type": "object", "additionalProperties": {}, "description": "a JSON Schema that the document is checked against: type, nullable, properties, required, default, items, enum, contentMediaType and contentSchema"},
-    "schema_file": {"type": "string", "description": "the same from a file; not with schema"},
-    "coerce": {"type": "boolean", "default": true, "description": "texts become the integers, numbers and truths that the schema asks for, numbers become texts"},
-    "apply_defaults": {"type": "boolean", "default": true, "description": "the defaults of the schema stand in for fields that are not there"},
-    "coerce_empty_as_null": {"type": "boolean", "default": false, "description": "an empty text is null where the schema asks for something else than a text"},
-    "on_error": {"type": "string", "enum": ["reject", "pass_through", "drop"], "default": "reject", "description": "a message that cannot be transformed: reject, it goes the way of failures; pass_through, it goes on as it came, with the reason in the metadata mqb.transform_error; drop, it is discarded and counted"}
+    "expression": {"type": "string", "description": "An expression whose result becomes the new payload. See docs/expressions.md."},
+    "schema": {"type": "object", "additionalProperties": {}, "description": "A JSON Schema for the payload. Without `validate`, only type, nullable, properties, required, default, items, enum, contentMediaType and contentSchema apply."},
+    "schema_file": {"type": "string", "description": "The path of a JSON file that contains the schema. It cannot be combined with `schema`."},
+    "validate": {"type": "boolean", "default": false, "description": "Whether to enforce the other keywords of the schema too, such as minimum, pattern and oneOf. It needs the json_schema plugin."},
+    "coerce": {"type": "boolean", "default": true, "description": "Whether to convert strings to integers, numbers and booleans, and numbers to strings, where the schema requires that type."},
+    "apply_defaults": {"type": "boolean", "default": true, "description": "Whether to fill in missing fields with the schema's defaults."},
+    "coerce_empty_as_null": {"type": "boolean", "default": false, "description": "Whether an empty string becomes null in a field whose type is not string. The field must be nullable."},
+    "on_error": {"type": "string", "enum": ["reject", "pass_through", "drop"], "default": "reject", "description": "Sets what happens when a message cannot be transformed. `reject` applies the route's error policy. `pass_through` forwards it unchanged, with the reason in the metadata `mqb.transform_error`. `drop` discards and counts it."}
   },
   "additionalProperties": false
 })";
@@ -238,12 +260,38 @@ std::vector<failure> transform_factory::mistakes(std::string_view config) const 
     std::vector<failure> all;
     (void)read(config, all);
     for (failure& one : all)
-        for (const std::string field : {"mapping", "expression", "schema_file"})
+        for (const std::string field : {"mapping", "expression", "schema_file", "validate"})
             if (one.where.empty() && one.text.starts_with(field + ": ")) {
                 one.text.erase(0, field.size() + 2);
                 one.where = '/' + field;
             }
     return all;
+}
+
+failure unenforced_schema_keywords(std::string_view transform_config) {
+    expressions::json_document document, from_file;
+    expressions::arena memory{most_memory};
+    failure out = mistake({});
+    if (!document.read(transform_config).empty()) return out;
+    const json_view all{document, document.at(0), memory};
+    const auto validate = all.find_value("validate"), file = all.find_value("schema_file");
+    const bool validates = validate && validate->is_true();
+    std::set<std::string> keywords;
+    if (const auto inside = all.find_value("schema")) {
+        out.where = "/schema";
+        collect_unenforced_keywords(*inside, validates, keywords);
+    } else if (file && file->is_text()) {
+        out.where = "/schema_file";
+        const auto text = text_of_file(file->text());
+        if (text && from_file.read(*text).empty()) collect_unenforced_keywords({from_file, from_file.at(0), memory}, validates, keywords);
+    }
+    if (keywords.empty()) return out;
+    for (const std::string& keyword : keywords) out.text += (out.text.empty() ? "these keywords are not enforced: " : ", ") + keyword;
+    out.text += ". Messages that violate them are delivered";
+    const bool has_format = keywords.erase("format") != 0;
+    if (!keywords.empty()) out.text += "; set validate: true to enforce them";
+    if (has_format) out.text += ". format is never enforced; use pattern with validate: true instead";
+    return out;
 }
 
 result<std::unique_ptr<message_stage>> transform_factory::make(std::string_view config, side) const {

@@ -13,4 +13,7 @@ public:
     [[nodiscard]] result<std::unique_ptr<message_stage>> make(std::string_view config, side which) const override;
 };
 
+// A warning that lists the keywords of the configured schema that are not enforced. Its text is empty if there are none.
+[[nodiscard]] failure unenforced_schema_keywords(std::string_view transform_config);
+
 }  // namespace mqb::core

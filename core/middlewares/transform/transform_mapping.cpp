@@ -3,6 +3,7 @@
 #include "core/expressions/json_text.hpp"
 #include "core/middlewares/transform/transform_failure.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <optional>
 #include <utility>
@@ -37,13 +38,13 @@ std::optional<std::vector<std::string>> names_of(std::string_view key) {
 result<transform_mapping::field> transform_mapping::read_field(const json_view& what) {
     field out;
     const auto path = what.is_object() ? what.find("path") : std::optional<json_view>{what};
-    if (!path || !path->is_text()) return mistake("has no path");
+    if (!path || !path->is_text()) return mistake("needs a path");
     if (const auto standard = what.find("default")) out.standard = standard->json();
     const auto required = what.find("required");
     out.is_required = required && required->is_true();
     out.path = path->text();
     std::string_view rest = out.path;
-    const auto broken = [&](const std::string& why) { return mistake('"' + out.path + "\" is no path: " + why); };
+    const auto broken = [&](const std::string& why) { return mistake('"' + out.path + "\" is not a valid path: " + why); };
     if (rest == "$") return out;
     if (rest.starts_with("$."))
         rest.remove_prefix(2);
@@ -60,7 +61,8 @@ result<transform_mapping::field> transform_mapping::read_field(const json_view& 
             rest.remove_prefix(1);
             std::uint64_t index = 0;
             const auto [end, failed] = std::from_chars(rest.data(), rest.data() + rest.size(), index);
-            if (failed != std::errc{} || end == rest.data() + rest.size() || *end != ']') return broken("an index is a number in brackets");
+            if (failed != std::errc{} || end == rest.data() + rest.size() || *end != ']')
+                return broken("an index must be a number in brackets");
             out.steps.emplace_back(index);
             rest.remove_prefix(static_cast<std::size_t>(end - rest.data()) + 1);
         }
@@ -69,10 +71,10 @@ result<transform_mapping::field> transform_mapping::read_field(const json_view& 
         if (wants_name)
             rest.remove_prefix(1);
         else if (rest.front() != '[')
-            return broken("behind an index stands a dot, another index or nothing");
+            return broken("an index must be followed by a dot, another index or the end of the path");
         if (rest.empty()) return broken("a name is missing");
     }
-    if (out.steps.size() > deepest) return broken("it has more than " + std::to_string(deepest) + " steps");
+    if (out.steps.size() > deepest) return broken("it has more than " + std::to_string(deepest) + " segments");
     return out;
 }
 
@@ -83,17 +85,32 @@ result<transform_mapping> transform_mapping::read(const json_view& fields) {
         auto made = read_field(what);
         if (!made) return mistake("mapping: \"" + key + "\": " + made.error().text);
         const auto names = names_of(key);
-        if (!names || names->size() > deepest) return mistake("mapping: \"" + key + "\" is no key: names with dots between them are");
+        if (!names || names->size() > deepest) return mistake("mapping: \"" + key + "\" is not a valid key: use names separated by dots");
         branch* at = &top;
         for (const std::string& name : *names) {
-            if (at->field >= 0) return mistake("mapping: \"" + key + "\" stands inside another key, which is a value already");
+            if (at->field >= 0) return mistake("mapping: \"" + key + "\" is nested in another key that already has a value");
             at = &at->members[name];
         }
-        if (at->field >= 0 || !at->members.empty()) return mistake("mapping: \"" + key + "\" is an object already, because of another key");
+        if (at->field >= 0 || !at->members.empty())
+            return mistake("mapping: \"" + key + "\" is already an object, because another key is nested in it");
         at->field = static_cast<int>(out.fields_.size());
         out.fields_.push_back(std::move(*made));
     }
     out.prepare(top, out.top_);
+    return out;
+}
+
+std::vector<expressions::path> transform_mapping::fields() const {
+    std::vector<expressions::path> out;
+    for (const field& f : fields_) {
+        auto& steps = out.emplace_back().steps;
+        for (const step& s : f.steps) {
+            if (const auto* name = std::get_if<std::string>(&s))
+                steps.emplace_back(*name);
+            else
+                steps.emplace_back(static_cast<std::uint32_t>(std::min<std::uint64_t>(std::get<std::uint64_t>(s), UINT32_MAX)));
+        }
+    }
     return out;
 }
 
@@ -123,7 +140,7 @@ bool transform_mapping::write(const node& n, const json_document& from, expressi
             is_first = false;
         else
             to.back_to(before);
-        if (to.size() > longest) throw transform_failure("$", "content", "the mapped document is longer than 64 MiB");
+        if (to.size() > longest) throw transform_failure("$", "content", "the mapped document is larger than 64 MiB");
     }
     if (is_first) return false;
     to.append("}");
@@ -141,7 +158,7 @@ bool transform_mapping::write(const field& f, const json_document& from, express
     }
     if (place != 0 || f.steps.empty()) return to.append(from.json(place, memory)), true;
     if (!f.standard.empty()) return to.append(f.standard), true;
-    if (f.is_required) throw transform_failure(f.path, "missing_required", "the field is not there");
+    if (f.is_required) throw transform_failure(f.path, "missing_required", "the required field is missing");
     return false;
 }
 

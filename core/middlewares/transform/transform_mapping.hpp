@@ -1,6 +1,7 @@
 // transform_mapping: a new document made of fields of another one.
 #pragma once
 
+#include "core/expressions/code.hpp"
 #include "core/expressions/json_document.hpp"
 #include "core/middlewares/json_view.hpp"
 #include "core/middlewares/text_pieces.hpp"
@@ -25,6 +26,8 @@ public:
     // The document with the mapped fields alone, its keys sorted, behind `to`; the pieces stand in what it is made of. Throws
     // transform_failure.
     void write(const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;
+    // The source fields that the mapping reads.
+    [[nodiscard]] std::vector<expressions::path> fields() const;
 
 private:
     transform_mapping() = default;

@@ -27,7 +27,7 @@ constexpr std::size_t longest = 64u << 20;
 constexpr std::size_t most_kept = 1u << 20;
 
 void check_length(const std::string& made) {
-    if (made.size() > longest) throw transform_failure("$", "content", "the document would be longer than 64 MiB");
+    if (made.size() > longest) throw transform_failure("$", "content", "the document would be larger than 64 MiB");
 }
 
 std::string names_of(std::uint32_t types) {
@@ -45,7 +45,7 @@ std::string transform_schema::place::text() const {
 }
 
 result<std::unique_ptr<transform_schema>> transform_schema::read(const json_view& schema, options how) {
-    auto top = read_rule(schema, "schema");
+    auto top = read_rule(schema, "schema", how);
     if (!top) return top.error();
     auto out = std::make_unique<transform_schema>();
     out->top_ = std::move(*top);
@@ -65,23 +65,25 @@ result<std::uint32_t> transform_schema::read_types(const json_view& all, const s
     };
     const auto names = type->is_list() ? type->elements() : std::vector<json_view>{*type};
     if (names.empty() || !std::ranges::all_of(names, add))
-        return mistake(where + ".type", "has to be one of null, boolean, integer, number, string, array and object, or a list of them");
+        return mistake(where + ".type", "must be one of null, boolean, integer, number, string, array and object, or a list of them");
     const auto nullable = all.find("nullable");
     if (nullable && nullable->is_true()) types |= is_null;
     return types;
 }
 
-result<std::shared_ptr<const transform_schema::rule>> transform_schema::read_rule(const json_view& all, const std::string& where) {
+result<std::shared_ptr<const transform_schema::rule>> transform_schema::read_rule(const json_view& all, const std::string& where,
+                                                                                  options how) {
     if (all.is_true()) return std::shared_ptr<const rule>{};  // takes anything, as {} does
-    if (!all.is_object()) return mistake(where, "has to be a JSON object");
+    if (!all.is_object() && how.is_validated) return std::shared_ptr<const rule>{};
+    if (!all.is_object()) return mistake(where, "must be a JSON object; other forms of a schema need validate: true");
     auto out = std::make_shared<rule>();
     const auto types = read_types(all, where);
     if (!types) return types.error();
     out->types = *types;
     if (const auto properties = all.find("properties")) {
-        if (!properties->is_object()) return mistake(where + ".properties", "has to be a JSON object");
+        if (!properties->is_object()) return mistake(where + ".properties", "must be a JSON object");
         for (const auto& [name, what] : properties->members()) {
-            auto inner = read_rule(what, where + ".properties." + name);
+            auto inner = read_rule(what, where + ".properties." + name, how);
             if (!inner) return inner.error();
             const auto standard = what.find("default");
             out->properties.push_back({name, std::move(*inner), standard ? standard->json() : std::string{}, false});
@@ -89,37 +91,58 @@ result<std::shared_ptr<const transform_schema::rule>> transform_schema::read_rul
         }
     }
     if (const auto required = all.find("required")) {
-        if (!required->is_list()) return mistake(where + ".required", "has to be a list of names");
+        if (!required->is_list()) return mistake(where + ".required", "must be a list of names");
         for (const json_view& name : required->elements()) {
-            if (!name.is_text()) return mistake(where + ".required", "has to be a list of names");
+            if (!name.is_text()) return mistake(where + ".required", "must be a list of names");
             const std::string wanted = name.text();
             auto at = std::ranges::find(out->properties, wanted, &property::name);
             if (at == out->properties.end()) at = out->properties.insert(at, property{wanted, nullptr, {}, false});
             at->is_required = out->asks_for_all = true;
         }
     }
-    if (const auto items = all.find("items")) {
-        auto inner = read_rule(*items, where + ".items");
+    // Beside prefixItems, items applies only to the remaining elements.
+    if (const auto items = all.find("items"); items && !(how.is_validated && all.find("prefixItems"))) {
+        auto inner = read_rule(*items, where + ".items", how);
         if (!inner) return inner.error();
         out->items = std::move(*inner);
     }
     if (const auto choices = all.find("enum")) {
-        if (!choices->is_list() || choices->elements().empty()) return mistake(where + ".enum", "has to be a list of values");
+        if (!choices->is_list() || choices->elements().empty()) return mistake(where + ".enum", "must be a list of one or more values");
         out->choices_text = choices->json();
         for (const json_view& v : choices->elements()) {
             auto& made = out->choices.emplace_back(std::make_unique<choice>());
             made->text = v.json();
-            if (!made->document.read(made->text).empty()) return mistake(where + ".enum", "holds what cannot be read again");
+            if (!made->document.read(made->text).empty()) return mistake(where + ".enum", "contains a value that cannot be parsed");
         }
     }
     const auto media = all.find("contentMediaType");
     out->is_json = media && media->is_text() && media->text() == "application/json";
     if (const auto content = all.find("contentSchema")) {
-        auto inner = read_rule(*content, where + ".contentSchema");
+        auto inner = read_rule(*content, where + ".contentSchema", how);
         if (!inner) return inner.error();
         out->content = std::move(*inner);
     }
     return std::shared_ptr<const rule>{std::move(out)};
+}
+
+std::vector<expressions::path> transform_schema::fields() const {
+    std::vector<expressions::path> out;
+    expressions::path at;
+    if (top_) collect_fields(*top_, at, out);
+    return out;
+}
+
+void transform_schema::collect_fields(const rule& r, expressions::path& at, std::vector<expressions::path>& to) {
+    for (const property& p : r.properties) {
+        at.steps.emplace_back(p.name);
+        to.push_back(at);
+        if (p.what) collect_fields(*p.what, at, to);
+        at.steps.pop_back();
+    }
+    if (!r.items) return;
+    at.steps.emplace_back(std::uint32_t{0});
+    collect_fields(*r.items, at, to);
+    at.steps.pop_back();
 }
 
 bool transform_schema::write(const json_document& from, expressions::arena& memory, std::string& to) {
@@ -222,7 +245,7 @@ void transform_schema::put_object(const rule& r, std::uint32_t where, const plac
             has_changed_ = true;
             check_length(w.to);
         } else if (p.is_required) {
-            throw transform_failure(place{&at, p.name, 0, 0}.text(), "missing_required", "the field is not there");
+            throw transform_failure(place{&at, p.name, 0, 0}.text(), "missing_required", "the required field is missing");
         }
     }
 }
@@ -233,11 +256,12 @@ void transform_schema::put_content(const rule& r, const value& v, const place& a
     if (open_ == inner_.size()) inner_.push_back(std::make_unique<json_document>());
     json_document& document = *inner_[open_];
     if (const std::string_view wrong = document.read(text); !wrong.empty())
-        throw transform_failure(at.text(), "content", "the text is not structured JSON: " + std::string{wrong});
+        throw transform_failure(at.text(), "content", "the string is not structured JSON: " + std::string{wrong});
     const value whole = document.at(0);
     if ((whole.is_list() || whole.is_object()) && at.depth + document.depth(whole.at) > json_document::deepest)
-        throw transform_failure(at.text(), "content",
-                                "with the JSON in the text the document is nested deeper than " + std::to_string(json_document::deepest));
+        throw transform_failure(
+            at.text(), "content",
+            "with the JSON in this string, the document would be nested deeper than " + std::to_string(json_document::deepest));
     ++open_;
     static const rule anything;
     put_document(r.content ? *r.content : anything, document, at, w.memory, w.to);
@@ -248,12 +272,18 @@ void transform_schema::coerce(const rule& r, const value& v, const place& at, wr
     const auto is_wrong = [&](const char* how, const std::string& why) { return transform_failure(at.text(), how, why); };
     if (v.is_text() && v.text.size == 0 && how_.empty_is_null) {
         if ((r.types & is_null) == 0)
-            throw is_wrong("type_mismatch", "an empty text is null here (coerce_empty_as_null), where " + names_of(r.types) + " is wanted");
+            throw is_wrong("type_mismatch",
+                           "expected " + names_of(r.types) +
+                               ", but the value is empty and coerce_empty_as_null turns it into null; add nullable: true to the field");
         w.to += "null";
         return;
     }
     const auto name = [&] { return std::string{expressions::type_name(v.what)}; };
-    if (v.is_null() || !how_.coerces) throw is_wrong("type_mismatch", name() + " where " + names_of(r.types) + " is wanted");
+    if (v.is_text() && v.text.size == 0)
+        throw is_wrong(how_.coerces ? "coercion" : "type_mismatch",
+                       "expected " + names_of(r.types) + ", but the value is empty; to read it as null, set coerce_empty_as_null: true" +
+                           ((r.types & is_null) != 0 ? "" : " and add nullable: true to the field"));
+    if (v.is_null() || !how_.coerces) throw is_wrong("type_mismatch", "expected " + names_of(r.types) + ", found " + name());
     if (v.is_number() && (r.types & is_string) != 0) {
         w.to.append(1, '"').append(v.view()).append(1, '"');
         return;
@@ -262,7 +292,9 @@ void transform_schema::coerce(const rule& r, const value& v, const place& at, wr
     const bool is_done = v.is_text() && (((r.types & is_integer) != 0 && append_integer(w.to, text)) ||
                                          ((r.types & is_number) != 0 && append_number(w.to, text)) ||
                                          ((r.types & is_bool) != 0 && append_truth(w.to, text)));
-    if (!is_done) throw is_wrong("coercion", "this " + name() + " is no " + names_of(r.types));
+    if (is_done) return;
+    const char* const spellings = v.is_text() && (r.types & is_bool) != 0 ? "; the accepted spellings are true, false, 1 and 0" : "";
+    throw is_wrong("coercion", "cannot convert this " + name() + " to " + names_of(r.types) + spellings);
 }
 
 void transform_schema::check_choices(const rule& r, std::string_view written, const place& at, writing& w) {

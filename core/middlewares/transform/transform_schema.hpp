@@ -1,6 +1,7 @@
 // transform_schema: checks a document against a JSON Schema, coerces what is written another way, and adds defaults.
 #pragma once
 
+#include "core/expressions/code.hpp"
 #include "core/expressions/json_document.hpp"
 #include "core/middlewares/json_view.hpp"
 #include "core/result.hpp"
@@ -22,9 +23,13 @@ public:
         bool coerces = true;
         bool adds_defaults = true;
         bool empty_is_null = false;
+        bool is_validated = false;  // by the json_schema plugin, so forms that this class cannot apply are skipped, not refused
     };
     // The failure is one of the configuration, and names the place in the schema.
     [[nodiscard]] static result<std::unique_ptr<transform_schema>> read(const json_view& schema, options how);
+
+    // The fields that the schema names; an array is represented by its first element.
+    [[nodiscard]] std::vector<expressions::path> fields() const;
 
     // Gives back what a very long text needed.
     void shrink();
@@ -81,7 +86,8 @@ private:
         }
     };
 
-    [[nodiscard]] static result<std::shared_ptr<const rule>> read_rule(const json_view& schema, const std::string& where);
+    [[nodiscard]] static result<std::shared_ptr<const rule>> read_rule(const json_view& schema, const std::string& where, options how);
+    static void collect_fields(const rule& r, expressions::path& at, std::vector<expressions::path>& to);
     [[nodiscard]] static result<std::uint32_t> read_types(const json_view& all, const std::string& where);
     void put_document(const rule& r, const expressions::json_document& from, const place& at, expressions::arena& memory, std::string& to);
     void put(const rule& r, std::uint32_t where, const place& at, writing& w);

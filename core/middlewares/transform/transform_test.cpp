@@ -83,7 +83,7 @@ TEST_CASE("a mapped field that is not there is left out, has its default, or fai
         R"({"mapping": {"x": {"path": "b", "default": [1]}, "y": {"path": "a", "required": true}, "n": {"path": "c", "default": null}}})"};
     CHECK(t(R"({"a":1})") == R"({"n":null,"x":[1],"y":1})");
     CHECK(t(R"({"a":null,"b":false})") == R"({"n":null,"x":false,"y":null})");
-    CHECK(t("{}") == "failed at a [missing_required]: the field is not there");
+    CHECK(t("{}") == "failed at a [missing_required]: the required field is missing");
     trial none{R"({"mapping": {"a.b.c": "x", "a.d": "y"}})"};
     CHECK(none(R"({"x":1})") == R"({"a":{"b":{"c":1}}})");
     CHECK(none(R"({"y":1})") == R"({"a":{"d":1}})");
@@ -123,25 +123,26 @@ TEST_CASE("a schema coerces, exactly") {
     CHECK(t(R"({"id":"\u0035\n","d":""})") == R"({"id":5,"d":""})");
     for (const char* n : {R"("+-5")", R"("--5")", R"("+")", R"(".5")", R"("1.")"}) {
         CAPTURE(n);
-        CHECK(t(std::string{R"({"id":1,"n":)"} + n + '}').starts_with("failed at $.n [coercion]: this "));
+        CHECK(t(std::string{R"({"id":1,"n":)"} + n + '}').starts_with("failed at $.n [coercion]: cannot convert this "));
     }
     CHECK(t(R"({"id":1,"n":"2.00","d":""})") == R"({"id":1,"n":2.0,"d":""})");
     CHECK(t(R"({"id":1,"n":"1e400","d":""})") == R"({"id":1,"n":1e400,"d":""})");
     CHECK(t(R"({"id":1,"b":"false","s":1.50,"d":""})") == R"({"id":1,"b":false,"s":"1.50","d":""})");
-    for (const char* id : {R"("4.0")", R"("x")", "1.5", R"("")", R"("1 2")", R"("--1")", "true", "[1]"}) {
+    for (const char* id : {R"("4.0")", R"("x")", "1.5", R"("1 2")", R"("--1")", "true", "[1]"}) {
         CAPTURE(id);
-        CHECK(t(std::string{R"({"id":)"} + id + '}').starts_with("failed at $.id [coercion]: this "));
+        CHECK(t(std::string{R"({"id":)"} + id + '}').starts_with("failed at $.id [coercion]: cannot convert this "));
     }
+    CHECK(t(R"({"id":""})").starts_with("failed at $.id [coercion]: expected integer, but the value is empty; "));
     for (const char* b : {R"("yes")", R"("TRUE")", "1", R"(" true")"}) {
         CAPTURE(b);
-        CHECK(t(std::string{R"({"id":1,"b":)"} + b + '}').starts_with("failed at $.b [coercion]: this "));
+        CHECK(t(std::string{R"({"id":1,"b":)"} + b + '}').starts_with("failed at $.b [coercion]: cannot convert this "));
     }
     CHECK(t(R"({"id":1,"l":["1",2],"d":""})") == R"({"id":1,"l":[1,2],"d":""})");
-    CHECK(t(R"({"id":1,"l":["1","z"]})") == "failed at $.l[1] [coercion]: this string is no integer");
-    CHECK(t(R"({"id":1,"s":null})") == "failed at $.s [type_mismatch]: null where string is wanted");
-    CHECK(t(R"({"id":1,"s":true})") == "failed at $.s [coercion]: this bool is no string");
+    CHECK(t(R"({"id":1,"l":["1","z"]})") == "failed at $.l[1] [coercion]: cannot convert this string to integer");
+    CHECK(t(R"({"id":1,"s":null})") == "failed at $.s [type_mismatch]: expected string, found null");
+    CHECK(t(R"({"id":1,"s":true})") == "failed at $.s [coercion]: cannot convert this bool to string");
     CHECK(t(R"({"id":1,"u":null,"d":""})") == "same");
-    CHECK(t("[1]") == "failed at $ [coercion]: this array is no object");
+    CHECK(t("[1]") == "failed at $ [coercion]: cannot convert this array to object");
 }
 
 TEST_CASE("what a schema has nothing to say against goes on as it came, byte for byte") {
@@ -155,7 +156,7 @@ TEST_CASE("what a schema has nothing to say against goes on as it came, byte for
 
 TEST_CASE("required fields, defaults and choices of a schema") {
     trial t{with("")};
-    CHECK(t("{}") == "failed at $.id [missing_required]: the field is not there");
+    CHECK(t("{}") == "failed at $.id [missing_required]: the required field is missing");
     CHECK(t(R"({"id":1})") == R"({"id":1,"d":"x"})");
     CHECK(t(R"({"id":1,"e":"c"})") == R"(failed at $.e [enum]: value is not one of ["a", "b"])");
     CHECK(t(R"({"id":1,"e":"\u0061","d":""})") == "same");
@@ -174,21 +175,22 @@ TEST_CASE("required fields, defaults and choices of a schema") {
 TEST_CASE("JSON in a text takes its place, and has a schema of its own") {
     trial t{with("")};
     CHECK(t(R"({"id":1,"o":"{\"q\":\"7\"}","d":""})") == R"({"id":1,"o":{"q":7},"d":""})");
-    CHECK(t(R"({"id":1,"o":"{bad"})").starts_with("failed at $.o [content]: the text is not structured JSON: "));
-    CHECK(t(R"({"id":1,"o":"{\"q\":\"z\"}"})") == "failed at $.o.q [coercion]: this string is no integer");
+    CHECK(t(R"({"id":1,"o":"{bad"})").starts_with("failed at $.o [content]: the string is not structured JSON: "));
+    CHECK(t(R"({"id":1,"o":"{\"q\":\"z\"}"})") == "failed at $.o.q [coercion]: cannot convert this string to integer");
     const std::string deep = std::string(126, '[') + std::string(126, ']');
     trial inner{R"({"schema": {"properties": {"o": {"type": "string", "contentMediaType": "application/json"}}}})"};
     CHECK(inner(R"({"o":")" + deep + "\"}") == R"({"o":)" + deep + '}');
     CHECK(inner(R"({"o":"[[)" + deep + "]]\"}")
-              .starts_with("failed at $.o [content]: with the JSON in the text the document is nested deeper"));
+              .starts_with("failed at $.o [content]: with the JSON in this string, the document would be nested deeper"));
 }
 
 TEST_CASE("a schema that does not coerce, and empty texts that are null") {
     trial strict{with(R"(, "coerce": false)")};
-    CHECK(strict(R"({"id":"42"})") == "failed at $.id [type_mismatch]: string where integer is wanted");
+    CHECK(strict(R"({"id":"42"})") == "failed at $.id [type_mismatch]: expected integer, found string");
     trial empty{with(R"(, "coerce_empty_as_null": true)")};
     CHECK(empty(R"({"id":1,"n":""})") ==
-          "failed at $.n [type_mismatch]: an empty text is null here (coerce_empty_as_null), where number is wanted");
+          "failed at $.n [type_mismatch]: expected number, but the value is empty and coerce_empty_as_null turns it into null; add "
+          "nullable: true to the field");
     CHECK(empty(R"({"id":1,"s":"","d":""})") == "same");
     trial nullable{R"({"schema": {"properties": {"n": {"type": "number", "nullable": true}}}, "coerce_empty_as_null": true})"};
     CHECK(nullable(R"({"n":""})") == R"({"n":null})");
@@ -200,29 +202,32 @@ TEST_CASE("a message that cannot be transformed is refused, goes on with the rea
     CHECK(trial{with(R"(, "on_error": "drop")")}("{}").starts_with("discarded: failed at $.id"));
     trial t{with(R"(, "on_error": "pass_through")")};
     CHECK(t("{}") == "{}");
-    CHECK(t.note() == "transform failed at $.id [missing_required]: the field is not there");
+    CHECK(t.note() == "transform failed at $.id [missing_required]: the required field is missing");
     CHECK(t(R"({"id":"1","d":""})") == R"({"id":1,"d":""})");
     CHECK(t.note().empty());
 }
 
 TEST_CASE("mistakes in the configuration of a transform are told when it is loaded") {
-    CHECK(mistake_of(R"({"mapping": {"x": "a..b"}})").text == R"(mapping: "x": "a..b" is no path: a name is missing)");
-    CHECK(mistake_of(R"({"mapping": {"x": "a[b]"}})").text == R"(mapping: "x": "a[b]" is no path: an index is a number in brackets)");
-    CHECK(mistake_of(R"({"mapping": {"x": ""}})").text == R"(mapping: "x": "" is no path: it is empty)");
-    CHECK(mistake_of(R"({"mapping": {"a.": "x"}})").text == R"(mapping: "a." is no key: names with dots between them are)");
+    CHECK(mistake_of(R"({"mapping": {"x": "a..b"}})").text == R"(mapping: "x": "a..b" is not a valid path: a name is missing)");
+    CHECK(mistake_of(R"({"mapping": {"x": "a[b]"}})").text ==
+          R"(mapping: "x": "a[b]" is not a valid path: an index must be a number in brackets)");
+    CHECK(mistake_of(R"({"mapping": {"x": ""}})").text == R"(mapping: "x": "" is not a valid path: it is empty)");
+    CHECK(mistake_of(R"({"mapping": {"a.": "x"}})").text == R"(mapping: "a." is not a valid key: use names separated by dots)");
     CHECK(mistake_of(R"({"mapping": {"a": "x", "a.b": "y"}})").text ==
-          R"(mapping: "a.b" stands inside another key, which is a value already)");
-    CHECK(mistake_of(R"({"mapping": {"a.b": "x", "a": "y"}})").text == R"(mapping: "a" is an object already, because of another key)");
+          R"(mapping: "a.b" is nested in another key that already has a value)");
+    CHECK(mistake_of(R"({"mapping": {"a.b": "x", "a": "y"}})").text ==
+          R"(mapping: "a" is already an object, because another key is nested in it)");
     const failure why = mistake_of(R"_({"expression": "lenn(a)"})_");
     CHECK(why.text == R"(expression: there is no function "lenn" (did you mean "len"?))");
     CHECK(why.excerpt == "  lenn(a)\n  ^^^^");
     CHECK(mistake_of(R"({"schema": {"type": "strin"}})").text ==
-          "schema.type: has to be one of null, boolean, integer, number, string, array and object, or a list of them");
-    CHECK(mistake_of(R"({"schema": {"properties": {"a": {"items": 1}}}})").text == "schema.properties.a.items: has to be a JSON object");
-    CHECK(mistake_of(R"({"schema": {"enum": []}})").text == "schema.enum: has to be a list of values");
+          "schema.type: must be one of null, boolean, integer, number, string, array and object, or a list of them");
+    CHECK(mistake_of(R"({"schema": {"properties": {"a": {"items": 1}}}})").text ==
+          "schema.properties.a.items: must be a JSON object; other forms of a schema need validate: true");
+    CHECK(mistake_of(R"({"schema": {"enum": []}})").text == "schema.enum: must be a list of one or more values");
     CHECK(mistake_of(R"({"schema": {}, "schema_file": "x.json"})").text == "set either schema or schema_file, not both");
     CHECK(mistake_of(R"({"schema_file": "/nowhere/x.json"})").text == "schema_file: /nowhere/x.json: No such file or directory");
-    CHECK(mistake_of(R"({"schema_file": "/"})").text == "schema_file: /: is not a file");
+    CHECK(mistake_of(R"({"schema_file": "/"})").text == "schema_file: /: is not a regular file");
 }
 
 TEST_CASE("C094: numbers of the configuration are what is written there") {
@@ -253,7 +258,7 @@ TEST_CASE("a schema may stand in a file") {
     std::ofstream{file} << R"({"properties": {"a": {"type": "integer"}}})";
     CHECK(trial{R"({"schema_file": ")" + file + "\"}"}(R"({"a":"1"})") == R"({"a":1})");
     std::ofstream{file} << "{bad";
-    CHECK(mistake_of(R"({"schema_file": ")" + file + "\"}").text.starts_with("schema_file: " + file + ": is no JSON: "));
+    CHECK(mistake_of(R"({"schema_file": ")" + file + "\"}").text.starts_with("schema_file: " + file + ": is not valid JSON: "));
     std::filesystem::remove_all(folder);
 }
 
@@ -268,10 +273,10 @@ TEST_CASE("C097: what a transform judges is what it writes, also where a key rep
 TEST_CASE("what is made of a message is bounded") {
     trial t{R"({"mapping": {"a": "$", "b": "$", "c": "$", "d": "$", "e": "$"}})"};
     const std::string large = '"' + std::string(20u << 20, 'x') + '"';
-    CHECK(t(large) == "failed at $ [content]: the mapped document is longer than 64 MiB");
+    CHECK(t(large) == "failed at $ [content]: the mapped document is larger than 64 MiB");
     CHECK(t("1") == R"({"a":1,"b":1,"c":1,"d":1,"e":1})");
     trial defaults{R"({"schema": {"items": {"properties": {"a": {"default": ")" + std::string(4000, 'x') + R"("}}}}})"};
     std::string many = "[{}";
     for (int i = 1; i < 20'000; ++i) many += ",{}";
-    CHECK(defaults(many + ']') == "failed at $ [content]: the document would be longer than 64 MiB");
+    CHECK(defaults(many + ']') == "failed at $ [content]: the document would be larger than 64 MiB");
 }

@@ -1,0 +1,45 @@
+// The options of the json_schema middleware.
+#pragma once
+
+#include "validator.hpp"
+
+#include "payload/part_consumer.hpp"
+
+#include <mqb/sdk/option.hpp>
+
+#include <optional>
+#include <string>
+
+namespace mqb::json_schema {
+
+struct config {
+    sdk::json_value schema;
+    std::optional<std::string> schema_file;
+    bool decoded_content;
+    payload::on_error policy;
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(
+            option("schema", &config::schema)
+                .schema(R"("type":"object","additionalProperties":{})")
+                .doc("The JSON Schema that each payload must match."),
+            option("schema_file", &config::schema_file)
+                .doc("The path of a JSON file that contains the schema. It cannot be combined with `schema`."),
+            option("decoded_content", &config::decoded_content)
+                .by_default(false)
+                .doc("Whether `transform` has already replaced the strings that have `contentMediaType: application/json` with their "
+                     "content, which must then match `contentSchema`."),
+            option("on_error", &config::policy)
+                .by_default("reject")
+                .value("reject", payload::on_error::fail)
+                .value("drop", payload::on_error::drop)
+                .doc("Sets what happens to an invalid message. `reject` applies the route's error policy. `drop` discards and counts it."));
+    }
+
+    void check(std::uint32_t) const { (void)make_validator(); }
+    // Throws sdk::bad_config.
+    [[nodiscard]] validator make_validator() const;
+};
+
+}  // namespace mqb::json_schema

@@ -1,0 +1,86 @@
+#include "keywords.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+
+namespace mqb::json_schema {
+
+decimal decimal_of(const adapter& number) {
+    decimal out;
+    if (number.isInteger()) {
+        const std::int64_t value = number.getInteger();
+        out.digits = value < 0 ? 0 - static_cast<std::uint64_t>(value) : static_cast<std::uint64_t>(value);
+    } else {
+        std::array<char, 32> text{};  // d[.ddd]e±xx
+        const char* const end =
+            std::to_chars(text.data(), text.data() + text.size(), std::fabs(number.getDouble()), std::chars_format::scientific).ptr;
+        const char* at = text.data();
+        int count = 0;
+        for (; *at != 'e'; ++at) {
+            if (*at == '.') continue;
+            out.digits = out.digits * 10 + static_cast<std::uint64_t>(*at - '0');
+            ++count;
+        }
+        std::from_chars(at + (at[1] == '+' ? 2 : 1), end, out.exponent);
+        out.exponent -= count - 1;
+    }
+    if (out.digits == 0) return {};
+    for (; out.digits % 10 == 0; out.digits /= 10) ++out.exponent;
+    return out;
+}
+
+bool is_multiple(decimal value, decimal divisor) noexcept {
+    if (value.digits == 0) return true;
+    if (value.exponent < divisor.exponent) return false;
+    __extension__ using wide = unsigned __int128;
+    wide rest = value.digits % divisor.digits;
+    for (int i = divisor.exponent; i < value.exponent && rest != 0; ++i) rest = rest * 10 % divisor.digits;
+    return rest == 0;
+}
+
+std::size_t character_count(std::string_view text) noexcept {
+    return static_cast<std::size_t>(std::ranges::count_if(text, [](unsigned char c) { return (c & 0xc0) != 0x80; }));
+}
+
+// The members of an nlohmann object are sorted by key.
+void append_canonical(std::string& to, const adapter& value) {
+    const auto append_string = [&](const std::string& text) {
+        to.append(1, '"').append(std::to_string(text.size())).append(1, ':').append(text);
+    };
+    if (value.isString()) {
+        append_string(value.getString());
+    } else if (value.isNumber()) {
+        const decimal number = decimal_of(value);
+        to += (value.getNumber() < 0 ? '-' : '+') + std::to_string(number.digits) + 'e' + std::to_string(number.exponent);
+    } else if (value.isArray()) {
+        to += '[';
+        value.applyToArray([&](const adapter& element) { return append_canonical(to, element), true; });
+        to += ']';
+    } else if (value.isObject()) {
+        to += '{';
+        value.applyToObject(
+            [&](const std::string& key, const adapter& member) { return append_string(key), append_canonical(to, member), true; });
+        to += '}';
+    } else {
+        to += value.isNull() ? 'n' : value.getBool() ? 't' : 'f';
+    }
+}
+
+std::shared_ptr<const re2::RE2> compile_pattern(std::string_view pattern) {
+    std::string translated;  // ECMA-262 writes \uXXXX for RE2's \x{XXXX}
+    for (std::size_t i = 0; i < pattern.size(); ++i) {
+        const std::string_view rest = pattern.substr(i);
+        if (rest.starts_with("\\u") && rest.find_first_not_of("0123456789abcdefABCDEF", 2) >= 6 && rest.size() >= 6) {
+            translated.append("\\x{").append(rest.substr(2, 4)).append("}");
+            i += 5;
+        } else {
+            translated += rest.substr(0, rest.front() == '\\' ? 2 : 1);
+            if (rest.front() == '\\') ++i;
+        }
+    }
+    return std::make_shared<const re2::RE2>(translated, re2::RE2::Quiet);
+}
+
+}  // namespace mqb::json_schema

@@ -1,0 +1,37 @@
+// The value checks that replace Valijson's own where those are wrong or unbounded.
+#pragma once
+
+#include <re2/re2.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+// It needs <cstdint> and <string>, and does not include them.
+#include <valijson/internal/adapter.hpp>
+
+namespace mqb::json_schema {
+
+using adapter = valijson::adapters::Adapter;
+
+// A number without its sign, as digits × 10^exponent. The digits have no trailing zero. Of a double, its shortest form.
+struct decimal {
+    std::uint64_t digits = 0;
+    int exponent = 0;
+};
+[[nodiscard]] decimal decimal_of(const adapter& number);
+
+// Valijson accepts 4.5 as a multiple of 2, and rejects 19.99 as a multiple of 0.01. `divisor` is not zero.
+[[nodiscard]] bool is_multiple(decimal value, decimal divisor) noexcept;
+
+// Valijson stops counting at U+0000.
+[[nodiscard]] std::size_t character_count(std::string_view text) noexcept;
+
+// Appends a form that is equal for equal JSON values. Valijson compares every pair of elements for uniqueItems.
+void append_canonical(std::string& to, const adapter& value);
+
+// Valijson uses std::regex, which can take exponential time and overflow the stack. Check ok() of the result.
+[[nodiscard]] std::shared_ptr<const re2::RE2> compile_pattern(std::string_view pattern);
+
+}  // namespace mqb::json_schema

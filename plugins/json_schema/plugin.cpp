@@ -1,0 +1,8 @@
+// The json_schema middleware. Its options are in config.hpp.
+#include "consumer.hpp"
+#include "publisher.hpp"
+
+#include <mqb/sdk.hpp>
+
+MQB_PLUGIN("json_schema", "0.1.0", "Apache-2.0",
+           mqb::sdk::offer_middleware<"json_schema", mqb::json_schema::config, mqb::json_schema::consumer, mqb::json_schema::publisher>);

@@ -1,0 +1,56 @@
+#include "publisher.hpp"
+
+#include <utility>
+
+namespace mqb::json_schema {
+
+struct publisher::partial_send final : one_send {
+    std::vector<mqb_message> valid;
+    std::vector<std::uint32_t> index;  // of each valid message in the caller's batch
+    std::vector<mqb_outcome> outcomes;
+};
+
+std::unique_ptr<payload::publisher::one_send> publisher::make() const { return std::make_unique<partial_send>(); }
+
+void publisher::change(one_send& s) {
+    auto& part = static_cast<partial_send&>(s);
+    part.valid.clear();
+    part.index.clear();
+    for (std::uint32_t i = 0; i < s.given.size(); ++i) {
+        mqb_message m;
+        mqb_message_copy(&s.given.raw().messages, i, &m);
+        const auto error = m.payload.data ? validator_.find_error(sdk::view(m.payload)) : std::nullopt;
+        if (!error) {
+            part.valid.push_back(m);
+            part.index.push_back(i);
+        } else if (policy_ == payload::on_error::fail) {
+            s.given.refused(i, "json_schema: " + *error);
+        } else {
+            s.given.done(i);
+            s.given.outcome(i).number = MQB_DISCARDED;
+            if (!std::exchange(has_warned_, true))
+                host().log(MQB_LOG_WARNING, "json_schema: " + *error + "; the message is discarded, and further cases are only counted");
+        }
+    }
+    const auto count = static_cast<std::uint32_t>(part.valid.size());
+    part.outcomes.assign(count, mqb_outcome{});
+    mqb_send& raw = s.below.raw();
+    raw.messages = mqb_list_of(part.valid.data(), count, sizeof(mqb_message));
+    raw.outcomes = mqb_list_of(part.outcomes.data(), count, sizeof(mqb_outcome));
+    raw.answer = nullptr;
+    if (s.given.raw().answer)
+        raw.answer = [](mqb_send* below, std::uint32_t k, const mqb_message* response) {
+            auto& of = static_cast<partial_send&>(sdk::outgoing<mqb_send>::from(*below).owner<one_send>());
+            if (k < of.index.size()) of.given.answer(of.index[k], *response);
+        };
+}
+
+void publisher::report(one_send& s) const {
+    const auto& part = static_cast<const partial_send&>(s);
+    for (std::uint32_t k = 0; k < part.index.size(); ++k) {
+        s.given.outcome(part.index[k]) = part.outcomes[k];
+        if (const std::string& text = s.below.text(k); !text.empty()) s.given.explain(part.index[k], text);
+    }
+}
+
+}  // namespace mqb::json_schema

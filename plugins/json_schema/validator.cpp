@@ -1,0 +1,116 @@
+#include "validator.hpp"
+
+#include "compiled_schema.hpp"
+
+#include <valijson/validator.hpp>
+
+#include <algorithm>
+#include <cctype>
+
+namespace mqb::json_schema {
+
+namespace {
+
+using validation_error = valijson::ValidationResults::Error;
+
+constexpr std::size_t max_schema_depth = 640;
+constexpr std::uint64_t base_steps = 1'000'000;
+constexpr std::uint64_t steps_per_byte = 16;
+// Valijson keeps every error with its path, so the failing keyword is looked for only within these limits.
+constexpr std::uint64_t max_explained_steps = 20'000;
+constexpr std::uint64_t max_explained_path_bytes = 2u << 20;
+constexpr std::size_t max_error_part = 200;
+
+std::string shortened(std::string text) {
+    if (text.size() <= max_error_part) return text;
+    std::size_t end = max_error_part;
+    while ((static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
+    return text.substr(0, end) + "…";
+}
+
+// "$.items[0].id"
+std::string path_text(const std::vector<std::string>& path) {
+    std::string out = "$";
+    for (std::size_t i = 1; i < path.size(); ++i) {
+        const std::string name = path[i].substr(1, path[i].size() - 2);
+        out += name.find_first_not_of("0123456789") == std::string::npos ? path[i] : '.' + name;
+    }
+    return shortened(std::move(out));
+}
+
+// Valijson writes "Expected number less than 5.000000".
+std::string error_text(std::string text) {
+    if (text.starts_with("Expected number")) text.erase(text.find_last_not_of('0') + 1);
+    if (std::isupper(static_cast<unsigned char>(text.front())) == 0) return shortened(std::move(text));
+    if (text.ends_with('.')) text.pop_back();
+    text.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(text.front())));
+    return shortened(std::move(text));
+}
+
+// The first error is the innermost one. If it belongs to one of several alternatives, their summary is reported instead.
+std::string describe_first(const valijson::ValidationResults& errors) {
+    const validation_error* chosen = &*errors.begin();
+    for (const validation_error& error : errors) {
+        const bool is_summary = error.description.starts_with("Failed to validate against any ");
+        if (is_summary && std::ranges::mismatch(error.context, chosen->context).in1 == error.context.end()) chosen = &error;
+    }
+    return "failed at " + path_text(chosen->context) + ": " + error_text(chosen->description);
+}
+
+}  // namespace
+
+bool compiled_schema::run(std::size_t unit, std::size_t levels, const target& at, const adapter& value, const std::string* key) {
+    spend(1 + (value.isArray()    ? value.getArraySize()
+               : value.isObject() ? value.getObjectSize()
+               : value.isString() ? value.getString().size() / 16
+                                  : 0));
+    if ((depth += levels) > max_schema_depth) throw std::runtime_error("is nested too deeply to validate against this recursive schema");
+    valijson::ValidationResults errors;
+    // Every value comes from this adapter; the library's callbacks pass only its base class.
+    const auto& concrete = static_cast<const valijson::adapters::NlohmannJsonAdapter&>(value);
+    const bool is_valid = valijson::Validator{}.validate(units[unit], concrete, at.errors ? &errors : nullptr);
+    depth -= levels;
+    for (const validation_error& error : errors) {
+        spend(1);
+        std::vector<std::string> path = at.path;
+        if (key) path.push_back('[' + *key + ']');
+        path.insert(path.end(), error.context.begin() + 1, error.context.end());
+        if (at.errors) at.errors->pushError(path, error.description);
+    }
+    return is_valid;
+}
+
+validator::validator(const json& schema, bool decoded_content) {
+    if (schema == json::object()) return;
+    schema_ = std::make_unique<compiled_schema>();
+    compile_schema(schema, decoded_content, *schema_);
+}
+
+validator::~validator() = default;
+
+std::optional<std::string> validator::find_error(std::string_view payload) {
+    if (!schema_) return std::nullopt;
+    document parsed;
+    const auto validate = [&](std::uint64_t steps, valijson::ValidationResults* errors) {
+        const std::vector<std::string> top{"<root>"};
+        const valijson::adapters::NlohmannJsonAdapter root{parsed.root};
+        schema_->steps_left = steps;
+        schema_->depth = 0;
+        return schema_->run(0, 0, {root, top, errors}, root);
+    };
+    try {
+        parsed = read_document(payload);
+        if (validate(base_steps + steps_per_byte * payload.size(), nullptr)) return std::nullopt;
+    } catch (const std::runtime_error& error) { return std::string{"the payload "} + error.what(); }
+
+    valijson::ValidationResults errors;
+    try {
+        if (parsed.path_bytes <= max_explained_path_bytes && !validate(max_explained_steps, &errors) && errors.numErrors() != 0)
+            return describe_first(errors);
+    } catch (const std::runtime_error&) {
+        // The verdict is known; only the location is not.
+    }
+    return "the payload does not match the schema, and is too large to locate the error";
+}
+
+}  // namespace mqb::json_schema

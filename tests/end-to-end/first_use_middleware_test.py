@@ -1,0 +1,260 @@
+"""First use of filter, transform and templates: field names, empty cells, JSON templates and schema validation."""
+
+import json
+import pathlib
+
+import bridge
+
+SUITE = pathlib.Path("/usr/share/json-schema-test-suite/tests")
+JSON_TYPE = {"content-type": "application/json"}
+MINIMUM = {"properties": {"qty": {"type": "integer", "minimum": 0}}}
+
+
+class Case(bridge.Case):
+    def routes(self, routes):
+        self.write("r.yaml", json.dumps({"routes": routes}, ensure_ascii=False))
+
+    def route(self, middleware, side="input", source="raw", name="r"):
+        ends = {
+            "input": {"file": {"path": f"{name}.in", "format": source}},
+            "output": {"file": {"path": f"{name}.out", "format": "raw"}},
+        }
+        ends[side]["middlewares"] = [middleware]
+        return ends
+
+    def delivered(self, name="r"):
+        path = self.folder / f"{name}.out"
+        return path.read_text().split("\n")[:-1] if path.exists() else []
+
+    def drain(self, lines, middleware, **how):
+        """The delivered lines. Sets the log, the ledger and the errors of the dead letters."""
+        self.setUp()
+        self.write("r.in", "".join(line + "\n" for line in lines))
+        self.routes({"r": self.route(middleware, **how)})
+        running = self.start("run", "r.yaml", "--drain")
+        self.assertEqual(running.end(), 0, running.text)
+        self.log, self.ledger = running.text, running.ledgers()["r"]
+        self.assert_exact(self.ledger)
+        self.errors = (
+            [one["error"] for one in json.loads(self.bridge("dlq", "list", "--json").stdout)] if self.ledger["dead_lettered"] else []
+        )
+        return self.delivered()
+
+    def check(self, middleware, code=0):
+        self.routes({"r": {"input": {"memory": {"topic": "t"}, "middlewares": [middleware]}, "output": {"null": {}}}})
+        done = self.bridge("check", "r.yaml")
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done.stderr
+
+
+class Fields(Case):
+    def test_U10_transform_lists_the_spellings_of_a_boolean(self):
+        schema = {"properties": {"paid": {"type": "boolean"}}}
+        got = self.drain(["id,paid", "1,TRUE", "2,true"], {"transform": {"schema": schema}}, source="csv")
+        self.assertEqual(got, ['{"id":"2","paid":true}'])
+        self.assertIn(
+            "$.paid [coercion]: cannot convert this string to boolean; the accepted spellings are true, false, 1 and 0", self.errors[0]
+        )
+
+    def test_U12_a_name_in_another_case_is_logged_once(self):
+        rows = ["id,Qty"] + [f"{n},5" for n in range(3000)]
+        for middleware, first in (
+            ({"filter": "qty > 1"}, None),
+            ({"transform": {"schema": {"properties": {"qty": {"type": "integer"}}}}}, '{"id":"0","Qty":"5"}'),
+            ({"transform": {"schema": {"required": ["qty"]}, "on_error": "drop"}}, None),
+            ({"transform": {"mapping": {"id": "id", "n": "qty"}}}, '{"id":"0"}'),
+            ({"transform": {"expression": "{n: qty}"}}, '{"n":null}'),
+        ):
+            for side in ("input", "output"):
+                with self.subTest(middleware=middleware, side=side):
+                    got = self.drain(rows, middleware, side=side, source="csv")
+                    self.assertEqual((got[:1], len(got)), ([first], 3000) if first else ([], 0))
+                    self.assertEqual(self.log.count("the field `qty` is missing, and the message has `Qty`"), 1, self.log)
+
+    def test_U12_nested_and_non_ascii_names(self):
+        schema = {"properties": {"rows": {"items": {"properties": {"größe": {"type": "integer"}}}}}}
+        self.drain([r'{"rows":[{"GR\u00d6\u00dfe":"1"}]}'], {"transform": {"schema": schema}})
+        self.assertIn("the field `rows[0].größe` is missing, and the message has `rows[0].GRÖße`", self.log)
+
+    def test_U12_no_warning_if_the_field_is_present_or_simply_missing(self):
+        self.assertEqual(self.drain(['{"qty":2,"Qty":0}', '{"n":1}'], {"filter": "qty > 1"}), ['{"qty":2,"Qty":0}'])
+        self.assertNotIn("is missing", self.log)
+
+    def test_U13_an_empty_cell_names_the_options_that_accept_it(self):
+        transform = {"schema": {"properties": {"qty": {"type": "integer"}}}}
+        self.assertEqual(self.drain(["id,qty", "1,"], {"transform": transform}, source="csv"), [])
+        self.assertIn("the value is empty; to read it as null, set coerce_empty_as_null: true and add nullable: true", self.errors[0])
+        transform = {"schema": {"properties": {"qty": {"type": "integer", "nullable": True}}}, "coerce_empty_as_null": True}
+        self.assertEqual(self.drain(["id,qty", "1,"], {"transform": transform}, source="csv"), ['{"id":"1","qty":null}'])
+
+
+class Templates(Case):
+    def ask(self, static):
+        request = {"to": {"static": static}, "forward_to": {"file": {"path": "r.out", "format": "raw"}}}
+        self.routes({"r": {"input": {"file": {"path": "r.in", "format": "raw"}}, "output": {"request": request}}})
+
+    def test_U16_a_token_outside_quotes_is_one_json_value(self):
+        values = [("n/a", "n/a"), (None, None), ("5", 5), (1.5, 1.5), ("", ""), ('1, "x": 2', '1, "x": 2'), ({"a": [1]}, {"a": [1]})]
+        self.write("r.in", '{"name":"nut"}\n' + "".join(json.dumps({"name": 'a"b', "qty": given}) + "\n" for given, _ in values))
+        self.ask({"body": '{"name": "${payload:name}", "qty": ${payload:qty}}', "raw": True, "metadata": JSON_TYPE})
+        self.assertEqual(self.bridge("run", "r.yaml", "--drain").returncode, 0)
+        expected = [{"name": "nut", "qty": None}] + [{"name": 'a"b', "qty": value} for _, value in values]
+        self.assertEqual([json.loads(line) for line in self.delivered()], expected)
+
+    def test_U16_check_warns_about_a_json_body_without_a_content_type(self):
+        body = '{"name": "${payload:name}"}'
+        for static, warns in (
+            ({"body": body, "raw": True}, True),
+            (body, True),
+            ({"body": body, "raw": True, "metadata": JSON_TYPE}, False),
+            ({"body": body, "raw": True, "metadata": {"Content-Type": "text/plain"}}, False),
+            ({"body": '{"n": ${gen:counter}}', "raw": True}, False),
+            ({"body": "name: ${payload:name}", "raw": True}, False),
+        ):
+            with self.subTest(static):
+                self.ask(static)
+                done = self.bridge("check", "r.yaml")
+                self.assertEqual((done.returncode, "looks like JSON but has no content type" in done.stderr), (0, warns), done.stderr)
+
+
+class Validation(Case):
+    def test_U21_check_lists_the_keywords_that_are_not_enforced(self):
+        schema = {"title": "t", "properties": {"qty": {"minimum": 0}, "maximum": {"items": {"pattern": "a", "default": {"const": 1}}}}}
+        self.write("schema.json", json.dumps(schema))
+        for option in ({"schema": schema}, {"schema_file": "schema.json"}):
+            self.assertIn(
+                f"transform.{next(iter(option))}: these keywords are not enforced: minimum, pattern. "
+                "Messages that violate them are delivered; set validate: true to enforce them\n",
+                self.check({"transform": option}),
+            )
+            self.assertNotIn("enforced", self.check({"transform": option | {"validate": True}}))
+        self.assertNotIn("enforced", self.check({"transform": {"schema": {"type": "object", "additionalProperties": True}}}))
+        self.assertIn("not enforced: format. ", self.check({"transform": {"schema": {"format": "date", "minimum": 1}, "validate": True}}))
+
+    def test_U21_validate_enforces_the_schema_after_coercion(self):
+        rows, valid = ["qty", "3", "-5", "0"], ['{"qty":3}', '{"qty":0}']
+        for side in ("input", "output"):
+            with self.subTest(side):
+                transform = {"schema": MINIMUM, "validate": True}
+                self.assertEqual(self.drain(rows, {"transform": transform}, side=side, source="csv"), valid)
+                self.assertEqual(len(self.errors), 1)
+                self.assertTrue(
+                    self.errors[0].endswith("json_schema: failed at $.qty: expected number greater than or equal to 0"), self.errors
+                )
+                self.assertEqual(self.drain(rows, {"transform": transform | {"on_error": "drop"}}, side=side, source="csv"), valid)
+                self.assertEqual((self.ledger["discarded"], self.ledger["dead_lettered"]), (1, 0))
+
+    def test_U21_without_validate_the_message_is_delivered_with_a_warning(self):
+        self.assertEqual(self.drain(['{"qty":-5}'], {"transform": {"schema": MINIMUM}}), ['{"qty":-5}'])
+        self.assertEqual(self.log.count("not enforced: minimum"), 1, self.log)
+
+    def test_validate_agrees_with_the_extensions_of_transform(self):
+        content = {
+            "type": "string",
+            "nullable": True,
+            "contentMediaType": "application/json",
+            "contentSchema": MINIMUM | {"type": "object"},
+        }
+        schema = {"properties": {"o": content, "n": {"type": "integer", "nullable": True}, "no": False, "l": {"items": [{"const": 1}]}}}
+        lines = [r'{"o":"{\"qty\":\"1\"}"}', r'{"o":"{\"qty\":-1}"}', '{"o":null,"n":null,"l":[1,2]}', '{"no":1}', '{"l":[2]}']
+        self.assertEqual(self.drain(lines, {"transform": {"schema": schema, "validate": True}}), ['{"o":{"qty":1}}', lines[2]])
+
+    def test_values_that_the_library_alone_gets_wrong_and_later_drafts(self):
+        cases = [
+            ({"multipleOf": 0.01}, ["19.99", "1e300", '"0.001"'], ["19.999"]),
+            ({"multipleOf": 2}, ["4.0", "-8", "0"], ["4.5", "9007199254740993"]),
+            ({"type": "integer", "minimum": 0}, ["1.0", "18446744073709551615"], ["1.5", "-1"]),
+            ({"maxLength": 2}, ['"éé"'], [r'"a\u0000bc"']),
+            ({"pattern": "^(a+)+$"}, [json.dumps("a" * 200_000)], [json.dumps("a" * 200_000 + "b")]),
+            ({"pattern": r"^\u00e9"}, ['"é"'], ['"e"']),
+            ({"uniqueItems": True}, [json.dumps(list(range(50_000))), '[1,"1",-1]'], ["[10,1e1]", '[{"a":1,"b":2},{"b":2,"a":1}]']),
+            ({"format": "date"}, ["{}", '"x"'], []),
+            ({"prefixItems": [{"type": "string"}], "items": {"type": "null"}}, ['["a",null]'], ["[null]", '["a","b"]']),
+            ({"dependentRequired": {"a": ["b"]}, "dependentSchemas": {"c": False}}, ['{"a":1,"b":1}'], ['{"a":1}', '{"c":1}']),
+            ({"$ref": "#/$defs/n", "maximum": 5, "$defs": {"n": {"minimum": 1}}}, ["3"], ["0", "6"]),
+        ]
+        self.assert_verdicts(cases)
+
+    def assert_verdicts(self, cases):
+        """Runs one route for each (schema, valid lines, invalid lines)."""
+        routes = {}
+        for n, (schema, valid, invalid) in enumerate(cases):
+            self.write(f"r{n}.json", json.dumps(schema))
+            self.write(f"r{n}.in", "".join(line + "\n" for line in invalid + valid))
+            routes[f"r{n}"] = self.route({"json_schema": {"schema_file": f"r{n}.json", "on_error": "drop"}}, name=f"r{n}")
+        self.routes(routes)
+        done = self.bridge("run", "r.yaml", "--drain")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        for n, (schema, valid, _) in enumerate(cases):
+            with self.subTest(schema):
+                self.assertEqual(self.delivered(f"r{n}"), valid)
+
+    def test_the_json_schema_test_suite(self):
+        for draft in (4, 6, 7):
+            cases = []
+            for path in sorted((SUITE / f"draft{draft}").glob("*.json")):
+                for group in json.loads(path.read_text()):
+                    schema, text = group["schema"], json.dumps(group["schema"])
+                    if path.stem == "refRemote" or '"$ref": "http:' in text or '"$ref": "node"' in text:
+                        continue  # other documents are refused
+                    if isinstance(schema, dict):
+                        schema["$schema"] = f"http://json-schema.org/draft-0{draft}/schema#"
+                    lines = {ok: [json.dumps(one["data"]) for one in group["tests"] if one["valid"] == ok] for ok in (True, False)}
+                    cases.append((schema, lines[True], lines[False]))
+            self.assertGreater(len(cases), 70, "install the package json-schema-test-suite")
+            self.setUp()
+            self.assert_verdicts(cases)
+
+    def test_the_reason_names_the_field(self):
+        schema = {
+            "$defs": {"row": {"properties": {"id": {"anyOf": [{"type": "null"}, {"type": "integer"}]}}, "required": ["id"]}},
+            "properties": {"rows": {"items": {"$ref": "#/$defs/row"}}},
+            "additionalProperties": False,
+        }
+        self.drain(['{"rows":[{"id":1},{"id":"x"}]}', '{"rows":[{}]}', '{"extra":1}', "{secret"], {"json_schema": {"schema": schema}})
+        self.assertCountEqual(
+            [error.split("json_schema: ")[1] for error in self.errors],
+            [
+                "failed at $.rows[1].id: failed to validate against any schemas allowed by anyOf constraint",
+                "failed at $.rows[0]: missing required property 'id'",
+                "failed at $.extra: the schema allows no value here",
+                "the payload is not valid JSON at byte 2",
+            ],
+        )
+
+    def test_work_and_depth_are_bounded(self):
+        twice = {"items": {"allOf": [{"$ref": "#"}, {"$ref": "#"}]}}
+        deep = {"items": {"allOf": [{"allOf": [{"allOf": [{"allOf": [{"$ref": "#"}]}]}]}]}}
+        for schema, line, reason in (
+            (twice, "[" * 60 + "]" * 60, "needs too many steps"),
+            (deep, "[" * 128 + "]" * 128, "is nested too deeply"),
+            (deep, "[" * 100_000, "is nested deeper than 128 levels"),
+            (deep, "[" + "0," * 1_000_001 + "0]", "has more than 1000000 values"),
+        ):
+            with self.subTest(reason):
+                self.assertEqual(self.drain([line, "[[]]"], {"json_schema": {"schema": schema}}), ["[[]]"])
+                self.assertIn(reason, self.errors[0])
+
+    def test_check_refuses_what_cannot_be_enforced(self):
+        for schema, reason in (
+            ({"$ref": "other.json#/a"}, "#/$ref: refers to another document, which is never fetched"),
+            ({"$ref": "#/$defs/none"}, "#/$ref: must be a JSON pointer to a part of this schema"),
+            ({"allOf": [{"$ref": "#"}]}, "#: its $ref leads into a cycle"),
+            ({"items": {"$id": "inner", "$ref": "#"}}, "#/items/$ref: is inside a nested $id"),
+            ({"items": {"unevaluatedProperties": False}}, "#/items/unevaluatedProperties: this keyword is not supported"),
+            ({"pattern": "(?=a)"}, "#/pattern: is not a valid RE2 pattern"),
+            ({"multipleOf": 0}, "#/multipleOf: must be a number greater than 0"),
+            ({"minimum": "1"}, "#/minimum: must be a number"),
+            ({"$schema": "draft-03"}, "#/$schema: must name draft 4"),
+        ):
+            with self.subTest(schema):
+                said = self.check({"transform": {"schema": schema, "validate": True}}, code=2)
+                self.assertIn("r.input.middlewares[0].transform.schema: " + reason, said)
+        self.assertIn("validate: needs schema or schema_file", self.check({"transform": {"validate": True}}, code=2))
+        transform = {"schema": MINIMUM, "validate": True, "on_error": "pass_through"}
+        self.assertIn("validate: cannot be combined with on_error: pass_through", self.check({"transform": transform}, code=2))
+        self.assertEqual(self.check({"transform": {"schema_file": "none.json", "validate": True}}, code=2).count("none.json"), 1)
+
+
+if __name__ == "__main__":
+    bridge.main()
