@@ -149,7 +149,8 @@ class Strict(CliCase):
         self.assertEqual(self.copy("file:in?format=csv", "-?format=raw"), expected)
         self.assertEqual(self.copy("in?format=csv", "-", "--state-dir", "state"), expected)
         self.assertEqual(len(json.loads(self.succeed("dlq", "list", "--json").stdout)), 1)
-        self.assertEqual(self.copy("file:in?format=csv&csv.on_mismatch=warn", "null:"), (0, "", 0))
+        self.assertEqual(self.copy("file:in?format=csv&csv.on_mismatch=warn", "-?format=raw"),
+                         (0, '{"id":"1","name":"bolt","qty":" long"}\n' + expected[1], 0))
 
     def test_U06_a_key_without_a_column_is_counted(self):
         self.write("in", '{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3}\n')

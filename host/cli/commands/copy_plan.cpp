@@ -7,6 +7,7 @@
 #include "host/config/near_match.hpp"
 #include "host/config/variables.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace mqb::host {
@@ -167,6 +168,9 @@ planned_copy plan_copy(const copy_options& options) {
     return out;
 }
 
-bool is_to_standard_output(const core::endpoint_definition& target) { return target.config.find("\"/dev/stdout\"") != std::string::npos; }
+bool is_to_standard_output(const core::endpoint_definition& target) {
+    return target.config.find("\"/dev/stdout\"") != std::string::npos ||
+           std::ranges::any_of(target.nested, [](const core::nested_definition& one) { return is_to_standard_output(one.endpoint); });
+}
 
 }  // namespace mqb::host
