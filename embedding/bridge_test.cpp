@@ -285,7 +285,7 @@ TEST_CASE("the log tells what happens, without secrets, and a function that thro
             throw std::runtime_error("of the application");
         };
         bridge b = opened(std::move(options));
-        CHECK(b.run(route{"orders"}.input(texts("x", 1)))->state == core::route_state::completed);
+        CHECK(b.run(route{"orders"}.input(texts("x", 1)).output(endpoint{"null"}))->state == core::route_state::completed);
     }
     REQUIRE(lines.size() >= 2);
     CHECK(lines.front().starts_with("orders: static to null: "));
