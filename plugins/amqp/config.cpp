@@ -11,9 +11,9 @@ void check_parameters(const broker::url& server) {
         if (name == "heartbeat" || name == "frame_max" || name == "channel_max" || name == "connection_timeout")
             (void)number_in_url(server, name, 0);
         else if (name != "auth_mechanism")
-            throw sdk::bad_config("url: there is no parameter \"", name, '"');
+            throw sdk::bad_config("url: unknown parameter \"", name, '"');
         else if (value != "plain" && value != "external")
-            throw sdk::bad_config("url: auth_mechanism is plain or external");
+            throw sdk::bad_config("url: auth_mechanism must be plain or external");
     }
 }
 

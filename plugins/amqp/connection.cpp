@@ -1,5 +1,7 @@
 #include "connection.hpp"
 
+#include <mqb/sdk/broker/connect_error.hpp>
+
 #include <fcntl.h>
 #include <openssl/ssl.h>
 #include <sys/socket.h>
@@ -27,7 +29,7 @@ amqp_socket_t* connection::tls_socket(const std::string& host) {
     if (tls.ca_file && amqp_ssl_socket_set_cacert(made, tls.ca_file->c_str())) throw sdk::bad_config("tls.ca_file: holds no certificate");
     amqp_ssl_socket_set_key_passwd(made, tls.cert_password ? tls.cert_password->c_str() : "");
     if (tls.cert_file && amqp_ssl_socket_set_key(made, tls.cert_file->c_str(), tls.key_file->c_str()))
-        throw sdk::bad_config("tls: cert_file, key_file and cert_password do not fit together");
+        throw sdk::bad_config("tls: cert_file, key_file and cert_password do not match");
     return made;
 }
 
@@ -46,14 +48,17 @@ void connection::open_at(const broker::url& server) {
                                                                         : amqp_tcp_socket_new(get());
     if (!made) throw std::bad_alloc();
     const timeval timeout = interval_of(config_.connect_timeout_ms);
-    if (const int status = amqp_socket_open_noblock(made, server.host.c_str(), server.port, &timeout))
+    if (const int status = amqp_socket_open_noblock(made, server.host.c_str(), server.port, &timeout)) {
+        const bool lacks_reason = status == AMQP_STATUS_SOCKET_ERROR || status == AMQP_STATUS_SSL_CONNECTION_FAILED;
+        const auto reason = lacks_reason ? broker::connect_error(server.host, server.port) : std::nullopt;
         throw sdk::failure(status == AMQP_STATUS_SSL_PEER_VERIFY_FAILED ? sdk::status::bad_config : sdk::status::retry,
-                           sdk::join("cannot connect to ", address_, ": ", amqp_error_string2(status)));
+                           sdk::join("cannot connect to ", address_, ": ", reason.value_or(amqp_error_string2(status))));
+    }
     {
         std::lock_guard lock(mutex_);
         socket_ = ::fcntl(amqp_get_sockfd(get()), F_DUPFD_CLOEXEC, 0);
     }
-    if (socket_ < 0) throw sdk::retry_later("no descriptor is left");
+    if (socket_ < 0) throw sdk::retry_later("out of file descriptors");
     amqp_set_handshake_timeout(get(), &timeout);
     amqp_set_rpc_timeout(get(), &timeout);
     log_in(server);

@@ -78,10 +78,11 @@ bool connection::take_method(const amqp_method_t& method) {
             return false;
         }
         case AMQP_CONNECTION_BLOCKED_METHOD:
-            host_.reconnecting(sdk::join(address_, " takes nothing: ", view_of(as<amqp_connection_blocked_t>(method).reason)));
+            host_.reconnecting(sdk::join(address_, " blocks publishers: ", view_of(as<amqp_connection_blocked_t>(method).reason)));
             return is_blocked_ = true, false;
         case AMQP_CONNECTION_UNBLOCKED_METHOD: return host_.connected(), is_blocked_ = false;
-        case AMQP_BASIC_CANCEL_METHOD: throw sdk::disconnected(address_, ": the queue \"", config_.queue, "\" is gone");
+        case AMQP_BASIC_CANCEL_METHOD:
+            throw sdk::disconnected(address_, ": the queue \"", config_.queue, "\" was deleted or is unavailable");
         case AMQP_CONNECTION_CLOSE_METHOD: throw closed_by_broker(address_, as<amqp_connection_close_t>(method));
         case AMQP_CHANNEL_CLOSE_METHOD: {
             constexpr std::string_view before_limit = "max size ";
@@ -109,10 +110,10 @@ void connection::publish(std::string_view exchange, std::string_view key, bool i
                          const broker::addressing* address) {
     if (key.size() > 255) throw sdk::rejected("a routing key has at most 255 bytes");
     if (message.payload().size() > size_limit_)
-        throw sdk::rejected(message.payload().size(), " bytes are more than max_message_size of the broker, ", size_limit_);
+        throw sdk::rejected(message.payload().size(), " bytes exceed the broker's max_message_size (", size_limit_, ')');
     amqp_basic_properties_t& properties = writer_.of(message, address);
     if (amqp_encode_properties(AMQP_BASIC_CLASS, &properties, bytes_of(frame_)) < 0)
-        throw sdk::rejected("its headers are more than one frame takes, ", frame_.size(), " bytes");
+        throw sdk::rejected("its headers exceed the frame size of ", frame_.size(), " bytes");
     cork(true);
     require(
         amqp_basic_publish(get(), channel, bytes_of(exchange), bytes_of(key), is_mandatory, false, &properties, bytes_of(message.text())));

@@ -130,7 +130,7 @@ bool property_writer::set_property(const sdk::metadata_entry& entry) {
 }
 
 void property_writer::add_header(std::string_view name, const sdk::metadata_entry& entry) {
-    if (name.size() > longest_short_text) return left_out_.add(name, "a name in AMQP has at most 255 bytes");
+    if (name.size() > longest_short_text) return left_out_.add(name, "an AMQP header name has at most 255 bytes");
     if (name == "CC" || name == "BCC") return left_out_.add(name, "the broker would route the message to these queues once more");
     for (const amqp_table_entry_t& was : entries_of(original_)) {
         if (view_of(was.key) != name) continue;

@@ -105,7 +105,7 @@ void publisher::take_confirm(const incoming& confirm) {
         if (confirm.what == incoming::kind::ack)
             confirmed(at->second.number);
         else
-            put_off(at->second.number, sdk::join("the broker has not taken it (basic.nack): is the queue ",
+            put_off(at->second.number, sdk::join("the broker rejected the message (basic.nack): is the queue ",
                                                  config_.queue.empty() ? "" : "of " + broker::quoted(config_.queue) + ' ', "full?"));
     }
 }

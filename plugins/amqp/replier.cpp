@@ -42,7 +42,7 @@ std::string replier::send(std::span<const pending_reply> replies, std::vector<st
             if (!confirm) continue;
             unconfirmed.erase(confirm->is_multiple ? unconfirmed.begin() : unconfirmed.lower_bound(confirm->tag),
                               unconfirmed.upper_bound(confirm->tag));
-            if (confirm->what == incoming::kind::nack) refused.emplace_back("its queue has refused it (basic.nack)");
+            if (confirm->what == incoming::kind::nack) refused.emplace_back("its queue rejected it (basic.nack)");
         }
     } catch (const sdk::failure& failed) {
         connection_.close(false);

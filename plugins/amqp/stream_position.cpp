@@ -36,7 +36,8 @@ void stream_position::load() {
         saved_ = {is_stored_offset_ ? kind::offset : kind::time, *number, {*number, 0}};
     } else if (!words[0].empty()) {
         saved_.reset();
-        throw sdk::bad_config("the stream position in '", path_, "' is damaged: delete the file to begin at start");
+        throw sdk::bad_config("the stream position in '", path_,
+                              "' is damaged: delete the file to read from the position in the option start");
     }
 }
 

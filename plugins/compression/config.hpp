@@ -16,25 +16,25 @@ struct config {
     on_error policy = on_error::fail;
 
     static constexpr auto options() {
-        return sdk::options(sdk::option("algorithm", &config::algorithm)
-                                .by_default("zstd")
-                                .value("none", codec::compression::none)
-                                .value("gzip", codec::compression::gzip)
-                                .value("lz4", codec::compression::lz4)
-                                .value("zstd", codec::compression::zstd)
-                                .doc("The format of the payloads outside of the route; `none`: they pass as they are."),
-                            sdk::option("max_decompressed_bytes", &config::max_decompressed_bytes)
-                                .by_default(64 << 20)
-                                .size()
-                                .at_least(1)
-                                .doc("On an input: a payload of which more comes out is an error of that message."),
-                            sdk::option("on_error", &config::policy)
-                                .by_default("fail")
-                                .value("fail", on_error::fail)
-                                .value("drop", on_error::drop)
-                                .doc("On an input, what becomes of a payload that is damaged, too large or not compressed at all: `fail`, "
-                                     "it goes the way of "
-                                     "failures; `drop`, it is discarded and counted."));
+        return sdk::options(
+            sdk::option("algorithm", &config::algorithm)
+                .by_default("zstd")
+                .value("none", codec::compression::none)
+                .value("gzip", codec::compression::gzip)
+                .value("lz4", codec::compression::lz4)
+                .value("zstd", codec::compression::zstd)
+                .doc("The compression format. `none` leaves payloads unchanged."),
+            sdk::option("max_decompressed_bytes", &config::max_decompressed_bytes)
+                .by_default(64 << 20)
+                .size()
+                .at_least(1)
+                .doc("The maximum size of a payload after an input has decompressed it. A larger one is handled by `on_error`."),
+            sdk::option("on_error", &config::policy)
+                .by_default("fail")
+                .value("fail", on_error::fail)
+                .value("drop", on_error::drop)
+                .doc("What an input does with a payload that is corrupt, too large or not compressed. `fail` applies the route's error "
+                     "policy. `drop` discards and counts it."));
     }
 };
 

@@ -38,8 +38,8 @@ TEST_CASE("what cannot be decompressed is rejected with the reason, and the othe
     auto got = s.up().receive(10);
     CHECK(s.payloads(*got) == words{"good", "too"});
     REQUIRE(s.inner.settled.size() == 1);
-    CHECK(s.inner.settled[0].find("0j(compression: the payload is no zstd data, or damaged: ") == 0);
-    CHECK(s.inner.settled[0].find("2j(compression: more than 1000 bytes come out of the payload (max_decompressed_bytes))") !=
+    CHECK(s.inner.settled[0].find("0j(compression: the payload is not valid zstd data: ") == 0);
+    CHECK(s.inner.settled[0].find("2j(compression: the decompressed payload exceeds 1000 bytes (max_decompressed_bytes))") !=
           std::string::npos);
     CHECK(s.up().settle(got->raw().batch, {1}, MQB_REJECT) == std::vector<std::int32_t>{MQB_SETTLE_OK});
     CHECK(s.inner.settled[1] == "3j");

@@ -32,15 +32,13 @@ std::optional<payload::byte_block> unpacker::unpack(std::string_view packed, std
             packed.remove_prefix(step.taken);
             out.use(step.given);
             if (out.size() > most_)
-                return fail("more than " + std::to_string(most_) + " bytes come out of the payload (max_decompressed_bytes)");
+                return fail("the decompressed payload exceeds " + std::to_string(most_) + " bytes (max_decompressed_bytes)");
             if (step.ended) break;
-            if (step.taken == 0 && step.given == 0) return fail("the " + std::string{name_} + " data of the payload are cut off");
+            if (step.taken == 0 && step.given == 0) return fail("the " + std::string{name_} + " data of the payload is truncated");
         }
-    } catch (const codec::broken& damage) {
-        return fail("the payload is no " + std::string{name_} + " data, or damaged: " + damage.what());
-    }
+    } catch (const codec::broken& damage) { return fail("the payload is not valid " + std::string{name_} + " data: " + damage.what()); }
     if (!packed.empty())
-        return fail("there are " + std::to_string(packed.size()) + " bytes behind the " + std::string{name_} + " data of the payload");
+        return fail("there are " + std::to_string(packed.size()) + " bytes after the " + std::string{name_} + " data of the payload");
     out.trim();
     return out;
 }

@@ -51,7 +51,7 @@ TEST_CASE("C098: of 1 GiB of zeros comes no more than the limit, ten times, and 
         for (int i = 0; i < 10; ++i) {
             std::string why;
             CHECK_FALSE(one.unpack(bomb, why));
-            CHECK(why == "more than 1048576 bytes come out of the payload (max_decompressed_bytes)");
+            CHECK(why == "the decompressed payload exceeds 1048576 bytes (max_decompressed_bytes)");
         }
         std::string why;
         CHECK(one.unpack(packed(kind, "fine"), why)->text() == "fine");
@@ -97,7 +97,7 @@ TEST_CASE("C098: what is not compressed, or in another format, is an error, neve
             CHECK_FALSE(out.is_whole);
             CHECK_FALSE(out.why.empty());
         }
-        CHECK(unpack(kind, "").why == "the " + std::string{codec::name_of(kind)} + " data of the payload are cut off");
+        CHECK(unpack(kind, "").why == "the " + std::string{codec::name_of(kind)} + " data of the payload is truncated");
         for (const codec::compression other : all_formats)
             if (other != kind) CHECK_FALSE(unpack(kind, packed(other, "text")).is_whole);
     }
@@ -124,7 +124,7 @@ TEST_CASE("C098: what is cut off at any byte is an error, and so is a flipped bi
 TEST_CASE("bytes behind the end are an error") {
     for (const codec::compression kind : all_formats) {
         const auto out = unpack(kind, packed(kind, "text") + "more");
-        CHECK(out.why == "there are 4 bytes behind the " + std::string{codec::name_of(kind)} + " data of the payload");
+        CHECK(out.why == "there are 4 bytes after the " + std::string{codec::name_of(kind)} + " data of the payload");
         CHECK_FALSE(unpack(kind, packed(kind, "one") + packed(kind, "two")).is_whole);
     }
 }

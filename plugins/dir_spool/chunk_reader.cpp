@@ -72,8 +72,8 @@ sidecar chunk_reader::read_sidecar_of(const std::string& payload, int& error) {
     struct stat is {};
     if (!from || ::fstat(from.get(), &is) != 0) return error = errno, sidecar{};
     sidecar broken;
-    if (!S_ISREG(is.st_mode)) return broken.why_broken = "it is not a file", broken;
-    if (static_cast<std::uint64_t>(is.st_size) > longest_sidecar) return broken.why_broken = "it is too long", broken;
+    if (!S_ISREG(is.st_mode)) return broken.why_broken = "it is not a regular file", broken;
+    if (static_cast<std::uint64_t>(is.st_size) > longest_sidecar) return broken.why_broken = "it is larger than 128 MiB", broken;
     text_.resize(static_cast<std::size_t>(is.st_size));
     const std::int64_t size = read(from, text_.data(), text_.size());
     if (size < 0) return error = errno, sidecar{};

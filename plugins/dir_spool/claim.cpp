@@ -66,7 +66,7 @@ std::string claim::take_as(std::string_view role, const spool_directory& spool, 
         throw sdk::failure(may_pass ? sdk::status::retry : sdk::status::bad_config,
                            sdk::join("spool '", spool.path(), "': cannot write ", name_, ": ", std::generic_category().message(error)));
     }
-    std::string why = sdk::join("spool '", spool.path(), "' has a ", role, " already: ", holder_, " holds ", spool.path(), "/", name_);
+    std::string why = sdk::join("spool '", spool.path(), "' already has a ", role, ": ", holder_, " holds ", spool.path(), "/", name_);
     if (mode == claim_mode::exclusive) throw sdk::bad_config(why);
     return why;
 }

@@ -57,7 +57,7 @@ TEST_CASE("somebody else's claim is refused, told, or nothing, and one that cann
     CHECK_FALSE(first.held());
     CHECK(first.take_as("producer", dir.directory, claim_mode::exclusive) == "");
     CHECK(first.held());
-    const std::string told = "spool '" + dir.spool() + "' has a producer already: process " + own + " holds " + dir.spool() + "/PRODUCER";
+    const std::string told = "spool '" + dir.spool() + "' already has a producer: process " + own + " holds " + dir.spool() + "/PRODUCER";
     CHECK(second.take_as("producer", dir.directory, claim_mode::off) == "");
     CHECK(second.take_as("producer", dir.directory, claim_mode::warn) == told);
     const auto refused_by = [&](claim& one) {

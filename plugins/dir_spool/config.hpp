@@ -25,47 +25,49 @@ struct config {
                 .not_empty()
                 .uri_path()
                 .address("path")
-                .doc("The directory; made if it is not there."),
+                .doc("The spool directory, which is created if it does not exist."),
             sdk::option("naming_pattern", &config::naming_pattern)
                 .by_default("{seq:09}")
                 .publisher_only()
                 .uri_query()
-                .doc("The name of a chunk: begins with `{seq}` or `{seq:0N}`, behind which no digit may stand; `{timestamp}` "
-                     "(milliseconds) and `{message_id}` may follow."),
+                .doc("The pattern for chunk names. It begins with `{seq}` or `{seq:0N}`, which no digit may follow, and may also contain "
+                     "`{timestamp}` (milliseconds) and `{message_id}`."),
             sdk::option("shard_depth", &config::shard_depth)
                 .by_default(0)
                 .at_most(16)
                 .uri_query()
-                .doc("How many levels of directories are made of the first digits of the sequence. Both sides have to agree."),
+                .doc("The number of subdirectory levels, which are named by the leading digits of the sequence number. It must be the same "
+                     "on the input and the output."),
             sdk::option("shard_width", &config::shard_width)
                 .by_default(3)
                 .at_least(1)
                 .at_most(9)
                 .uri_query()
-                .doc("How many digits name one such directory. Both sides have to agree."),
+                .doc("The number of digits in the name of a shard directory. It must be the same on the input and the output."),
             sdk::option("payload_extension", &config::payload_extension)
                 .by_default("bin")
                 .uri_query()
-                .doc("What the name of a payload ends with; the dot may be left out."),
+                .doc("The extension of payload files. The dot is optional."),
             sdk::option("metadata_extension", &config::metadata_extension)
                 .by_default("json")
                 .uri_query()
-                .doc("What the name of a sidecar ends with; empty: there are none, and ids and metadata do not cross."),
+                .doc("The extension of sidecar files, which hold the id and the metadata. If it is empty, neither is stored."),
             sdk::option("atomic", &config::atomic)
                 .by_default(true)
                 .publisher_only()
                 .uri_query()
-                .doc("A chunk gets its name when it is whole. Without it a reader may see a part of one."),
+                .doc("Writes each chunk under a temporary name and renames it when it is complete. If false, an input may read a partial "
+                     "chunk."),
             sdk::option("fsync", &config::fsync)
                 .by_default("chunk")
                 .value("chunk", fsync_mode::chunk)
                 .value("off", fsync_mode::off)
                 .uri_query()
-                .doc("`chunk`: a message is delivered, or its acknowledgement recorded, when it is on the disk."),
+                .doc("`chunk` syncs writes and deletions to disk before they count as done. With `off` a power failure can lose messages."),
             sdk::option("done_file", &config::done_file)
                 .by_default("DONE")
                 .uri_query()
-                .doc("The marker that says that nothing more comes."),
+                .doc("The name of the marker file that signals the end of the data."),
             sdk::option("emit_done", &config::emit_done)
                 .by_default("never")
                 .value("never", done_mode::never)
@@ -73,46 +75,52 @@ struct config {
                 .value("end", done_mode::end)
                 .publisher_only()
                 .uri_query()
-                .doc("When the marker is written: `success`, when the route has come to the end of its input; `end`, also when it is "
-                     "stopped or fails."),
-            sdk::option("producer_file", &config::producer_file).by_default("PRODUCER").uri_query().doc("The claim of the producer."),
-            sdk::option("consumer_file", &config::consumer_file).by_default("CONSUMER").uri_query().doc("The claim of the consumer."),
+                .doc("When the output writes `done_file`. `success` writes it when the route's input ends, and `end` also when the route "
+                     "is stopped or fails."),
+            sdk::option("producer_file", &config::producer_file)
+                .by_default("PRODUCER")
+                .uri_query()
+                .doc("The name of the producer's lock file."),
+            sdk::option("consumer_file", &config::consumer_file)
+                .by_default("CONSUMER")
+                .uri_query()
+                .doc("The name of the consumer's lock file."),
             sdk::option("claim", &config::claim)
                 .by_default("exclusive")
                 .value("exclusive", claim_mode::exclusive)
                 .value("warn", claim_mode::warn)
                 .value("off", claim_mode::off)
                 .uri_query()
-                .doc("What happens to a second producer or consumer: refused, warned, or nothing."),
+                .doc("Whether a second producer or consumer on the spool is refused, causes a warning, or is allowed."),
             sdk::option("drain_on_read", &config::drain_on_read)
                 .by_default(true)
                 .consumer_only()
                 .uri_query()
-                .doc("Acknowledged chunks are deleted. Without it nothing is, and every start reads everything once."),
+                .doc("Deletes acknowledged chunks. If false, they are kept and every run reads all of them again."),
             sdk::option("stop_on_done", &config::stop_on_done)
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("The input ends when the spool is empty and the marker is there."),
+                .doc("Ends the input when the spool is empty and `done_file` exists."),
             sdk::option("poll_interval_ms", &config::poll_interval_ms)
                 .by_default(100)
                 .at_least(1)
                 .at_most(3'600'000)
                 .consumer_only()
                 .uri_query()
-                .doc("How often an empty spool is looked at."),
+                .doc("How often an empty spool is polled."),
             sdk::option("max_record_bytes", &config::max_record_bytes)
                 .by_default(100 << 20)
                 .size()
                 .at_least(1)
                 .consumer_only()
                 .uri_query()
-                .doc("A longer chunk is an error of that chunk."),
+                .doc("The maximum payload size. A larger chunk is handled by the route's `on_error` and kept with the suffix `.refused`."),
             sdk::option("source_metadata", &config::source_metadata)
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("Adds `mqb.src.spool_path` and `mqb.src.spool_chunk`."));
+                .doc("Adds the metadata `mqb.src.spool_path` and `mqb.src.spool_chunk`."));
     }
     // Throws what a schema cannot say.
     void check(std::uint32_t side) const;

@@ -84,8 +84,8 @@ bool consumer::look(bool drains) {
     if (!found.has_more) backlog_.end_listing();
     listed_until_ = found.has_more && !config_.drain_on_read ? found.payloads.back() : std::string{};
     if (found.has_strange_directories && !std::exchange(warned_of_directories_, true))
-        host().warn(sdk::join("spool '", config_.path, "' has directories in which a reader with shard_depth ", config_.shard_depth,
-                              " and shard_width ", config_.shard_width, " does not look"));
+        host().warn(sdk::join("spool '", config_.path, "' has directories that do not match shard_depth ", config_.shard_depth,
+                              " and shard_width ", config_.shard_width, "; chunks in them are not read"));
     const bool is_empty = found.payloads.empty() && !goes_on;
     backlog_.refill(std::move(found.payloads));
     // A listing that takes long is not made over and over: at most a tenth of the time goes into looking.
@@ -130,10 +130,10 @@ bool consumer::add(const sdk::receive_call& call, sdk::open_batch<given>& batch,
     std::string refused;
     if (!is_whole)
         refused = sdk::join("spool '", config_.path, "': chunk ", payload, " has ", chunk.size, " bytes, more than max_record_bytes (",
-                            config_.max_record_bytes, "); here are its first ", size, ", and it stays in the spool, with .",
-                            refused_extension, " behind its name");
+                            config_.max_record_bytes, "); this message holds the first ", size,
+                            " bytes, and the chunk is kept in the spool with the suffix .", refused_extension);
     else if (!says.why_broken.empty())
-        refused = sdk::join("spool '", config_.path, "': the sidecar of chunk ", payload, " is broken: ", says.why_broken);
+        refused = sdk::join("spool '", config_.path, "': the sidecar of chunk ", payload, " is malformed: ", says.why_broken);
     const auto bytes = static_cast<std::size_t>(read);
     auto message = batch->add_part(batch->keep(bytes), bytes);
     if (!refused.empty()) {

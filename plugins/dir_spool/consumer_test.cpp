@@ -190,10 +190,11 @@ TEST_CASE("a chunk with a broken sidecar is refused with its name and its bytes,
     auto call = r.get();
     REQUIRE(call->size() == 3);
     CHECK(call->payload(1) == "2");
-    CHECK(metadata_of(call->message(1)) == "mqb.error=spool '" + dir.spool() +
-                                               "': the sidecar of chunk 2.bin is broken: it is not JSON: a value was expected at byte 14;"
-                                               "mqb.src.spool_path=" +
-                                               dir.spool() + ";mqb.src.spool_chunk=2;");
+    CHECK(metadata_of(call->message(1)) ==
+          "mqb.error=spool '" + dir.spool() +
+              "': the sidecar of chunk 2.bin is malformed: it is not JSON: a value was expected at byte 14;"
+              "mqb.src.spool_path=" +
+              dir.spool() + ";mqb.src.spool_chunk=2;");
     CHECK(r.counted("records_refused") == 1);
     r.settle_all(*call);
     r.free_batch(*call);
@@ -211,10 +212,11 @@ TEST_CASE("a chunk beyond max_record_bytes is refused with its beginning, and th
     CHECK(call->payload(0) == "12345");
     CHECK(metadata_of(call->message(0)) == "");
     CHECK(call->payload(1) == "12345");
-    CHECK(metadata_of(call->message(1))
-              .starts_with("mqb.error=spool '" + dir.spool() +
-                           "': chunk 2.bin has 6 bytes, more than max_record_bytes (5); here are its first 5, and it "
-                           "stays in the spool, with .refused behind its name;"));
+    CHECK(
+        metadata_of(call->message(1))
+            .starts_with("mqb.error=spool '" + dir.spool() +
+                         "': chunk 2.bin has 6 bytes, more than max_record_bytes (5); this message holds the first 5 bytes, and the chunk "
+                         "is kept in the spool with the suffix .refused;"));
     r.settle_all(*call);
     r.free_batch(*call);
     CHECK(dir.chunks() == texts{"2.bin.refused", "2.json.refused"});
@@ -323,10 +325,10 @@ TEST_CASE("a second consumer is refused, warned, or nothing") {
     const scratch dir;
     reader first(dir.config());
     mqb::sdk::testing::consumer second(endpoint(), dir.config());
-    CHECK(refused(second, status::bad_config) == "spool '" + dir.spool() + "' has a consumer already: process " +
+    CHECK(refused(second, status::bad_config) == "spool '" + dir.spool() + "' already has a consumer: process " +
                                                      std::to_string(::getpid()) + " holds " + dir.spool() + "/CONSUMER");
     reader warned(dir.config(R"("claim":"warn")")), off(dir.config(R"("claim":"off")"));
-    CHECK(warned.host.count_lines(MQB_LOG_WARNING, "has a consumer already") == 1);
+    CHECK(warned.host.count_lines(MQB_LOG_WARNING, "already has a consumer") == 1);
     CHECK(off.host.count_lines(MQB_LOG_WARNING, "") == 0);
     producer beside(dir.config());
     CHECK(beside.put({"x"}) == results{MQB_DONE});
@@ -341,7 +343,7 @@ TEST_CASE("directories in which nobody looks are told once") {
     CHECK(r.drain().empty());
     CHECK(std::ranges::count_if(r.host.events(), [](const auto& e) {
               return e.kind == MQB_WARN &&
-                     e.text.find("in which a reader with shard_depth 0 and shard_width 3 does not look") != std::string::npos;
+                     e.text.find("do not match shard_depth 0 and shard_width 3; chunks in them are not read") != std::string::npos;
           }) == 1);
 }
 

@@ -112,7 +112,7 @@ TEST_CASE("a spool that was made is not used before the directory above it is sy
         {
             const failing_calls failing(2, error);
             CHECK(refused(p, error == EIO ? status::retry : status::bad_config)
-                      .starts_with("cannot synchronise '" + dir.folder + "', in which '" + dir.spool() + "' was made: "));
+                      .starts_with("cannot synchronise '" + dir.folder + "', in which '" + dir.spool() + "' was created: "));
             CHECK(failing.seen() == synced);
         }
         CHECK_FALSE(fs::exists(dir.spool()));

@@ -40,19 +40,20 @@ naming::part naming::read_placeholder(std::string_view inside) {
         if (error == std::errc{} && end == number.data() + number.size() && digits >= 1 && digits <= most_digits)
             return {part_kind::sequence, {}, digits};
     }
-    throw sdk::bad_config("naming_pattern: {", inside, "} is none of {seq}, {seq:0N} with N from 1 to 20, {timestamp} and {message_id}");
+    throw sdk::bad_config("naming_pattern: {", inside,
+                          "} is unknown; use {seq}, {seq:0N} with N from 1 to 20, {timestamp} or {message_id}");
 }
 
 naming::naming(std::string_view pattern, shards of) : shards_(of) {
     if (pattern.find_first_of(std::string_view("/\0", 2)) != std::string_view::npos)
-        throw sdk::bad_config("naming_pattern: a name has no \"/\"; shard_depth makes directories");
+        throw sdk::bad_config("naming_pattern: must not contain \"/\"; use shard_depth for subdirectories");
     for (std::string_view rest = pattern; !rest.empty();) {
         const std::size_t brace = rest.find_first_of("{}");
         if (brace > 0) parts_.push_back({part_kind::text, std::string(rest.substr(0, brace)), 0});
         if (brace == std::string_view::npos) break;
         const std::size_t end = rest.find('}', brace);
         if (rest[brace] == '}' || end == std::string_view::npos)
-            throw sdk::bad_config("naming_pattern: a brace of \"", pattern, "\" has no other one");
+            throw sdk::bad_config("naming_pattern: \"", pattern, "\" has an unmatched brace");
         parts_.push_back(read_placeholder(rest.substr(brace + 1, end - brace - 1)));
         rest.remove_prefix(end + 1);
     }
@@ -61,12 +62,12 @@ naming::naming(std::string_view pattern, shards of) : shards_(of) {
 
 void naming::check_start() const {
     if (parts_.empty() || parts_.front().kind != part_kind::sequence)
-        throw sdk::bad_config("naming_pattern: has to begin with {seq} or {seq:0N}, by which chunks are ordered");
+        throw sdk::bad_config("naming_pattern: must begin with {seq} or {seq:0N}, which determines the order of chunks");
     if (parts_.size() > 1 && (parts_[1].kind != part_kind::text || is_digit(parts_[1].text.front())))
-        throw sdk::bad_config("naming_pattern: behind the sequence at its beginning something has to stand that is no digit");
+        throw sdk::bad_config("naming_pattern: the leading sequence number must be followed by a character that is not a digit");
     if (shards_.depth > 0 && parts_.front().digits <= shards_.digits())
         throw sdk::bad_config("naming_pattern: shard_depth ", shards_.depth, " and shard_width ", shards_.width, " take ", shards_.digits(),
-                              " digits of the sequence, so it has to begin with {seq:0N} of more than that");
+                              " digits of the sequence number, so the pattern must begin with {seq:0N} with a larger N");
 }
 
 std::string naming::path_of(std::uint64_t sequence, std::uint64_t milliseconds, const std::uint8_t* id) const {

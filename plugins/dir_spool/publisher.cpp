@@ -46,11 +46,12 @@ void publisher::find_sequence() {
     const survey found = look_over(spool_, files_, naming_, {config_.shard_depth, config_.shard_width}, clears);
     if (found.error != 0) throw sdk::retry_later("cannot read spool '", config_.path, "': ", reason(found.error));
     if (found.unfinished + found.without_payload > 0)
-        host().warning("spool '", config_.path, "': removed what a producer or consumer that died had left: ", found.unfinished,
+        host().warning("spool '", config_.path, "': removed files left by a crashed producer or consumer: ", found.unfinished,
                        " unfinished files, ", found.without_payload, " sidecars without a payload");
     is_used_up_ = found.highest == UINT64_MAX;
     if (is_used_up_)
-        throw sdk::bad_config("spool '", config_.path, "' has a chunk with the number ", UINT64_MAX, ", behind which there is none");
+        throw sdk::bad_config("spool '", config_.path, "' has a chunk with the number ", UINT64_MAX,
+                              ", which is the highest possible; no further chunk can be written");
     // Never back: what a reader deletes at this moment is not to be mistaken for what comes next.
     next_ = std::max(next_, found.highest ? *found.highest + 1 : 0);
 }
@@ -131,7 +132,7 @@ int publisher::stage(const mqb_message& message) {
         chunk = naming_.path_of(++next_, milliseconds, message.id);
     if (next_ > naming_.last_in_order() && !std::exchange(warned_of_order_, true))
         host().warn(sdk::join("spool '", config_.path, "': number ", next_, " has more digits than naming_pattern ", config_.naming_pattern,
-                              " gives it, so that chunks are no longer read in the order in which they are written"));
+                              " allows, so chunks are no longer read in the order in which they were written"));
     sidecar_.clear();
     if (files_.has_sidecars()) append_sidecar(message, sidecar_);
     const int error = writer_.stage(chunk, sdk::view(message.payload), sidecar_);

@@ -76,7 +76,8 @@ TEST_CASE("a spool whose numbers are used up is refused") {
     const scratch dir;
     dir.write("18446744073709551615.bin", "");
     mqb::sdk::testing::publisher p(endpoint(), dir.config());
-    CHECK(refused(p, status::bad_config).find("has a chunk with the number 18446744073709551615, behind which there is none") !=
+    CHECK(refused(p, status::bad_config)
+              .find("has a chunk with the number 18446744073709551615, which is the highest possible; no further chunk can be written") !=
           std::string::npos);
     fs::remove(dir / "18446744073709551615.bin");
     dir.write("18446744073709551613.bin", "");
@@ -110,7 +111,7 @@ TEST_CASE("opening removes what a dead producer left, and says how much") {
     {
         producer p(dir.config());
         CHECK(dir.chunks() == texts{"000000000.bin", "000000000.json"});
-        CHECK(p.host.count_lines(MQB_LOG_WARNING, "had left: 2 unfinished files, 1 sidecars without a payload") == 1);
+        CHECK(p.host.count_lines(MQB_LOG_WARNING, "crashed producer or consumer: 2 unfinished files, 1 sidecars without a payload") == 1);
         p.put({"next"});
         CHECK(dir.has("000000003.bin"));
     }
@@ -122,7 +123,7 @@ TEST_CASE("opening removes what a dead producer left, and says how much") {
         CHECK(dir.has("PRODUCER") == (std::string_view(mode) == "warn"));
         CHECK(dir.has("000000007.bin.tmp"));
         CHECK(dir.has("000000007.json"));
-        CHECK(p.host.count_lines(MQB_LOG_WARNING, "had left") == 0);
+        CHECK(p.host.count_lines(MQB_LOG_WARNING, "crashed producer or consumer") == 0);
         p.put({"x"});
         CHECK(dir.has("000000008.bin"));
         for (const char* end : {".bin", ".json"}) fs::remove(dir / (std::string("000000008") + end));
@@ -205,10 +206,10 @@ TEST_CASE("a second producer is refused, warned, or nothing") {
     const scratch dir;
     producer first(dir.config());
     mqb::sdk::testing::publisher second(endpoint(), dir.config());
-    CHECK(refused(second, status::bad_config) == "spool '" + dir.spool() + "' has a producer already: process " +
+    CHECK(refused(second, status::bad_config) == "spool '" + dir.spool() + "' already has a producer: process " +
                                                      std::to_string(::getpid()) + " holds " + dir.spool() + "/PRODUCER");
     producer warned(dir.config(R"("claim":"warn")")), off(dir.config(R"("claim":"off")")), renamed(dir.config(R"("producer_file":"P2")"));
-    CHECK(warned.host.count_lines(MQB_LOG_WARNING, "has a producer already") == 1);
+    CHECK(warned.host.count_lines(MQB_LOG_WARNING, "already has a producer") == 1);
     CHECK(off.host.count_lines(MQB_LOG_WARNING, "") == 0);
     // However they interleave, no chunk replaces another.
     for (int i = 0; i < 5; ++i)

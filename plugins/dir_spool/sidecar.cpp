@@ -21,15 +21,15 @@ std::optional<sdk::message_id> id_of(const sdk::json_value& from) {
 
 // An answer is what is wrong.
 std::string_view read_metadata(const sdk::json_value& from, sdk::metadata_block& to) {
-    if (!from.is(sdk::json_kind::object)) return "its `metadata` is not an object of texts";
+    if (!from.is(sdk::json_kind::object)) return "its `metadata` is not an object of strings";
     std::size_t entries = 0;
     for (const sdk::json_member& one : from.members) {
-        if (!one.value.is(sdk::json_kind::text)) return "its `metadata` is not an object of texts";
+        if (!one.value.is(sdk::json_kind::text)) return "its `metadata` is not an object of strings";
         if (one.name.starts_with(source_prefix)) continue;
         if (one.name.empty() || one.name.size() > UINT16_MAX || one.name.find('\0') != std::string::npos)
             return "a key of its `metadata` is empty, too long or has a zero byte";
         if (++entries > MQB_META_MAX_ENTRIES || to.buffer().size + one.name.size() + one.value.text.size() + 8 > MQB_META_MAX_SIZE)
-            return "its `metadata` is more than a message may have";
+            return "its `metadata` exceeds the limit for a message";
         to.text(one.name, one.value.text);
     }
     return {};
@@ -55,7 +55,7 @@ sidecar read_sidecar(std::string_view json) {
         if (!whole.is(sdk::json_kind::object)) return read.why_broken = "it is not an object", read;
         if (const sdk::json_value* id = whole.find("message_id")) {
             read.id = id_of(*id);
-            if (!read.id) return read.why_broken = "its `message_id` is none", read;
+            if (!read.id) return read.why_broken = "its `message_id` is not valid", read;
         }
         if (const sdk::json_value* metadata = whole.find("metadata")) read.why_broken = read_metadata(*metadata, read.metadata);
     } catch (const sdk::json_error& wrong) { read.why_broken = sdk::join("it is not JSON: ", wrong.what()); }

@@ -90,12 +90,12 @@ TEST_CASE("a sidecar that is none says why") {
     CHECK(why(R"({"metadata":{"a":"1","a":"2"}})").find("already there") != std::string::npos);
     CHECK(why("[]") == "it is not an object");
     for (const char* id : {"-1", "1.5", "true", "null", "[]", R"({"$oid":"xyz"})", R"({"$oid":"1","x":1})", R"({"a":"1"})"})
-        CHECK(why(std::string(R"({"message_id":)") + id + "}") == "its `message_id` is none");
+        CHECK(why(std::string(R"({"message_id":)") + id + "}") == "its `message_id` is not valid");
     for (const char* metadata : {"[]", "null", "1", R"({"k":1})", R"({"k":null})", R"({"k":{}})"})
-        CHECK(why(std::string(R"({"metadata":)") + metadata + "}") == "its `metadata` is not an object of texts");
+        CHECK(why(std::string(R"({"metadata":)") + metadata + "}") == "its `metadata` is not an object of strings");
     for (const char* key : {R"("")", R"("a\u0000b")"})
         CHECK(why(std::string(R"({"metadata":{)") + key + R"(:"v"}})") == "a key of its `metadata` is empty, too long or has a zero byte");
     std::string many = R"({"metadata":{)";
     for (int i = 0; i <= 4096; ++i) many += (i ? ",\"" : "\"") + std::to_string(i) + R"(":"")";
-    CHECK(why(many + "}}") == "its `metadata` is more than a message may have");
+    CHECK(why(many + "}}") == "its `metadata` exceeds the limit for a message");
 }

@@ -29,7 +29,7 @@ sdk::failure cannot_synchronise(const fs::path& directory, const fs::path& in, i
     const bool may_pass = error != EACCES && error != EPERM;
     return sdk::failure(may_pass ? sdk::status::retry : sdk::status::bad_config,
                         sdk::join("cannot synchronise '", in.empty() ? "." : in.native(), "', in which '", directory.native(),
-                                  "' was made: ", std::generic_category().message(error), "; fsync: off does without"));
+                                  "' was created: ", std::generic_category().message(error), "; set fsync: off to skip this step"));
 }
 
 // The innermost directories that are missing are made one by one: each is an entry of a parent that has to be synchronised. One that is

@@ -90,7 +90,7 @@ struct producer : sdk::testing::publisher {
         for (const std::string& one : payloads) messages.push_back(numbered(one, static_cast<std::uint8_t>(messages.size() + 1)));
         auto call = send(messages);
         // What is started while the end of a failed send is being told still counts as behind it.
-        while ((why = call->text()) == "behind messages that were not sent") call = send(messages);
+        while ((why = call->text()) == "not sent because an earlier message must be retried first") call = send(messages);
         last = call->wait();
         results all;
         for (const mqb_outcome& one : call->outcomes) all.push_back(one.result);

@@ -7,7 +7,8 @@ void config::check(std::uint32_t) const {
     for (const std::string& name : authenticate_metadata) {
         if (name.empty()) throw sdk::bad_config("authenticate_metadata: a key is empty");
         if (name.starts_with("mqb.src."))
-            throw sdk::bad_config("authenticate_metadata: \"", name, "\" is a position at the source of one hop, which is never passed on");
+            throw sdk::bad_config("authenticate_metadata: \"", name,
+                                  "\" is source metadata, which is never sent and cannot be authenticated");
     }
 }
 

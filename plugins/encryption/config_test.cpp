@@ -47,17 +47,17 @@ TEST_CASE("a key is all that has to be said, and what does not open fails") {
 }
 
 TEST_CASE("what is wrong is said without a key") {
-    const std::string short_key = "c2VjcmV0IHNlY3JldCBzZWNyZXQ=", base64 = "base64 of exactly 32 bytes was expected";
+    const std::string short_key = "c2VjcmV0IHNlY3JldCBzZWNyZXQ=", base64 = "must be exactly 32 bytes in base64";
     for (const std::uint32_t side : {MQB_SIDE_CONSUMER, MQB_SIDE_PUBLISHER}) {
         CHECK(refused(with_key(short_key), side) == "key: " + base64);
         CHECK(refused(with_key(key_a, R"(,"decrypt_keys":{"old":")" + short_key + "\"}"), side) == "decrypt_keys: " + base64);
         CHECK(refused(with_key(key_a, R"(,"decrypt_keys":{"":")" + std::string(key_b) + "\"}"), side) ==
-              "decrypt_keys: a name of 1 to 255 bytes was expected");
+              "decrypt_keys: a key id must have 1 to 255 bytes");
         CHECK(refused(with_key(key_a, R"(,"key_id":")" + std::string(256, 'k') + "\""), side) ==
-              "key_id: a name of 1 to 255 bytes was expected");
+              "key_id: a key id must have 1 to 255 bytes");
         CHECK(refused(with_key(key_a, R"(,"authenticate_metadata":["a",""])"), side) == "authenticate_metadata: a key is empty");
         CHECK(refused(with_key(key_a, R"(,"authenticate_metadata":["mqb.src.offset"])"), side) ==
-              "authenticate_metadata: \"mqb.src.offset\" is a position at the source of one hop, which is never passed on");
+              "authenticate_metadata: \"mqb.src.offset\" is source metadata, which is never sent and cannot be authenticated");
     }
 }
 

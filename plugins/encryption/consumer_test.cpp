@@ -54,9 +54,10 @@ TEST_CASE("what does not open is rejected with the reason, and no key in it; the
         {"plain", sealed("other", key_b), good, forged, good.substr(0, good.size() - 1), sealed("x", key_a, "\1\0\3old"s), "", good}};
     auto got = s.up().receive(10);
     CHECK(s.payloads(*got) == words{"good", "good"});
-    const std::string closed = "encryption: the envelope does not open: it is damaged or forged, or the key \"default\" is another one";
+    const std::string closed =
+        "encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key \"default\" is wrong";
     CHECK(s.inner.settled == words{"0j(encryption: the envelope has the unknown version 112) 1j(" + closed + ") 3j(" + closed + ") 4j(" +
-                                   closed + ") 5j(encryption: there is no key \"old\") 6j(encryption: the envelope is cut short)"});
+                                   closed + ") 5j(encryption: there is no key \"old\") 6j(encryption: the envelope is truncated)"});
     s.up().settle(got->raw().batch, {0, 1});
     CHECK(s.inner.settled.back() == "2 7");
     s.up().free_batch(*got);
@@ -81,8 +82,10 @@ TEST_CASE("metadata that are bound have to be the same, in text form; others may
         {of_tenant(good, "acme"), of_tenant(good, "evil"), good, of_tenant(sealed("of before"), "acme"), of_tenant(more, "acme")}};
     auto got = s.up().receive(10);
     CHECK(s.payloads(*got) == words{"good", "more"});
-    const std::string closed = "encryption: the envelope does not open: it is damaged or forged, or the key \"default\" is another one";
-    CHECK(s.inner.settled == words{"1j(" + closed + ") 2j(" + closed + ") 3j(encryption: the envelope has no metadata bound to it)"});
+    const std::string closed =
+        "encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key \"default\" is wrong";
+    CHECK(s.inner.settled == words{"1j(" + closed + ") 2j(" + closed +
+                                   ") 3j(encryption: the envelope was encrypted without authenticate_metadata, which is set here)"});
     s.up().free_batch(*got);
 }
 
@@ -91,6 +94,6 @@ TEST_CASE("what has metadata bound to it does not open without the list, and sta
     s.inner.batches = {{envelope_of(key_a, xchacha, bound_head, "good", "\0\0\0\1k\0"s), sealed("next")}};
     auto got = s.up().receive(10);
     CHECK(s.payloads(*got) == words{"next"});
-    CHECK(s.inner.settled == words{"0j(encryption: the envelope has metadata bound to it, which are not here)"});
+    CHECK(s.inner.settled == words{"0j(encryption: the envelope was encrypted with authenticate_metadata, which is not set here)"});
     s.up().free_batch(*got);
 }

@@ -12,7 +12,7 @@ namespace {
 
 void check_name(std::string_view field, const std::optional<std::string>& name) {
     if (name && !is_object_name(*name))
-        throw sdk::bad_config(field, ": \"", *name, "\" is no name in IBM MQ: 1 to 48 of A-Z a-z 0-9 . _ / %");
+        throw sdk::bad_config(field, ": \"", *name, "\" is not a valid IBM MQ name: 1 to 48 of A-Z a-z 0-9 . _ / %");
 }
 
 void check_length(std::string_view field, const std::optional<std::string>& text, std::size_t most) {
@@ -20,14 +20,16 @@ void check_length(std::string_view field, const std::optional<std::string>& text
 }
 
 void check_connection(const config& of) {
-    if (!of.url.empty() + of.ccdt_url.has_value() + of.bindings != 1) throw sdk::bad_config("needs one of url, ccdt_url and bindings");
-    if (of.url.empty() != of.channel.empty()) throw sdk::bad_config("url and channel go together");
-    if (of.url.find_first_of("@/") != std::string::npos) throw sdk::bad_config("url: is host(port), without scheme and credentials");
+    if (!of.url.empty() + of.ccdt_url.has_value() + of.bindings != 1)
+        throw sdk::bad_config("needs exactly one of url, ccdt_url and bindings");
+    if (of.url.empty() != of.channel.empty()) throw sdk::bad_config("url and channel must be set together");
+    if (of.url.find_first_of("@/") != std::string::npos) throw sdk::bad_config("url: must be host(port), without a scheme or credentials");
     if (of.password && !of.username) throw sdk::bad_config("password: needs username");
     const channel_tls& tls = of.security;
-    if (of.bindings && tls.is_on()) throw sdk::bad_config("tls: bindings have no channel");
+    if (of.bindings && tls.is_on()) throw sdk::bad_config("tls: cannot be combined with bindings, which use no channel");
     if (of.ccdt_url && (tls.required || tls.cipher_spec || tls.peer_name))
-        throw sdk::bad_config("tls: required, cipher_spec and peer_name are said by the channel table");
+        throw sdk::bad_config(
+            "tls: required, cipher_spec and peer_name cannot be set with ccdt_url, because the channel table defines them");
     check_length("url", of.connection_name(), sizeof(MQCD::ConnectionName));
     check_length("channel", of.channel, sizeof(MQCD::ChannelName));
     check_length("queue_manager", of.queue_manager, sizeof(MQCD::QMgrName));
@@ -55,7 +57,8 @@ int config::report_options() const {
         {"pan", MQRO_PAN}, {"nan", MQRO_NAN}};
     int all = 0;
     for (const std::string& word : report) {
-        if (!known.contains(word)) throw sdk::bad_config("report: \"", word, "\" is none of coa, cod, expiration, exception, pan and nan");
+        if (!known.contains(word))
+            throw sdk::bad_config("report: \"", word, "\" is unknown; use coa, cod, expiration, exception, pan or nan");
         all |= known.at(word);
     }
     return all;
@@ -69,13 +72,13 @@ void config::check(std::uint32_t side) const {
     check_name("reply_queue", reply_queue);
     check_name("reply_queue_manager", reply_queue_manager);
     check_length("format", format, sizeof(MQMD::Format));
-    if (topic && queue.is_set()) throw sdk::bad_config("topic: not together with queue");
+    if (topic && queue.is_set()) throw sdk::bad_config("topic: cannot be combined with queue");
     if (subscription && !topic) throw sdk::bad_config("subscription: needs topic");
-    if (browse && topic) throw sdk::bad_config("browse: is for queues");
+    if (browse && topic) throw sdk::bad_config("browse: cannot be combined with topic");
     if (report_options() != 0 && !reply_queue && !request_reply) throw sdk::bad_config("report: needs reply_queue");
     if (reply_queue && *reply_queue == queue)
-        throw sdk::bad_config("reply_queue: each question would be its own answer: name another queue");
-    if (request_reply && topic) throw sdk::bad_config("request_reply: needs a queue: each subscriber of a topic sees other ids");
+        throw sdk::bad_config("reply_queue: must differ from queue, or each request would be its own response");
+    if (request_reply && topic) throw sdk::bad_config("request_reply: needs a queue: each subscriber of a topic sees different ids");
     if (ccsid && !converter().convert("", ccsid_utf8, *ccsid))
         throw sdk::bad_config("ccsid: this system does not know the code page ", *ccsid);
 }

@@ -98,7 +98,7 @@ struct config : broker::settings {
                        .size()
                        .at_least(1)
                        .at_most(100 << 20)
-                       .doc("A larger message is dead-lettered."),
+                       .doc("The maximum size of a message. A larger one is dead-lettered."),
                    option("wait_timeout_ms", &config::wait_timeout_ms)
                        .by_default(1000)
                        .at_least(1)

@@ -57,7 +57,7 @@ connection::connection(sdk::host_ref host, const config& with) : config_(with), 
     fill(manager, with.queue_manager);
     const completion done = call_mqi(mqi_.connect, manager, &options, &handle_);
     const std::string doing =
-        sdk::join("MQCONNX ", with.queue_manager, with.url.empty() ? "" : " at " + with.connection_name() + " by " + with.channel);
+        sdk::join("MQCONNX ", with.queue_manager, with.url.empty() ? "" : " at " + with.connection_name() + " through " + with.channel);
     require(done, doing);
     if (done.reason == MQRC_SSL_ALREADY_INITIALIZED) host.warning(failure_of(doing, done.reason).what());
 }

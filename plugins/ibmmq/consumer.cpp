@@ -41,7 +41,8 @@ void consumer::open_attributes(std::string_view name) {
     const completion done = connection_->open(queue, MQOO_INQUIRE, attributes_.emplace());
     if (done.reason != MQRC_NOT_AUTHORIZED) return require(done, sdk::join("MQOPEN queue ", name));
     attributes_.reset();
-    host().warning("without +inq for the queue ", name, " there is no lag and no backout queue; disable_status_inq: true does not ask");
+    host().warning("without +inq for the queue ", name,
+                   " there is no lag and no backout queue; set disable_status_inq: true to skip the inquiry");
 }
 
 void consumer::close() noexcept {
@@ -112,7 +113,7 @@ void consumer::add(sdk::batch& to, std::vector<receipt>& receipts, const MQGMO& 
         if (why.empty()) return;
         broken = sdk::join("it was backed out ", backouts, " times, and ", why);
     } else if (std::ssize(got_.data) > config_.max_message_size) {
-        broken = sdk::join(got_.data.size(), " bytes are more than max_message_size, ", config_.max_message_size);
+        broken = sdk::join(got_.data.size(), " bytes exceed max_message_size (", config_.max_message_size, ')');
     }
     receipts.push_back(backout_queue_ ? receipt{got_.descriptor, got_.properties, std::string(got_.data)}
                                       : receipt{got_.descriptor, {}, {}});
@@ -144,7 +145,7 @@ std::string consumer::move_to_backout_queue(const wire_message& message) {
     if (done.has_failed()) return failure_of("MQPUT1 queue " + *backout_queue_, done.reason).what();
     host().count("moved_to_backout_queue", 1);
     if (!std::exchange(has_moved_, true))
-        host().warn("a message is moved to the backout queue " + *backout_queue_ + "; others will only be counted");
+        host().warn("a message is moved to the backout queue " + *backout_queue_ + "; further ones are only counted");
     return {};
 }
 
@@ -176,7 +177,7 @@ void consumer::reply(const receipt& of, sdk::message_view, sdk::message_view ans
 }
 
 void consumer::send_back(const MQMD& question, wire_message& answer, const MQPMO& options) {
-    if (text_in(question.ReplyToQ).empty()) throw sdk::rejected("its question has no ReplyToQ");
+    if (text_in(question.ReplyToQ).empty()) throw sdk::rejected("its request has no ReplyToQ");
     const MQOD to = queue_named(text_in(question.ReplyToQ), text_in(question.ReplyToQMgr));
     completion done = connection_->put_one(to, answer, options);
     if (done.reason == MQRC_PERSISTENT_NOT_ALLOWED)

@@ -34,12 +34,12 @@ struct search {
             tried += (tried.empty() ? "" : ", ") +
                      (why.starts_with(file) && why.ends_with("No such file or directory") ? file : file + " (" + why + ')');
         }
-        missing = "the client library of IBM MQ is missing: install it, and set MQ_INSTALLATION_PATH or MQB_IBMMQ_LIBRARY; tried " + tried;
+        missing = "the IBM MQ client library is missing: install it, and set MQ_INSTALLATION_PATH or MQB_IBMMQ_LIBRARY; tried " + tried;
     }
     void bind(void* handle, const std::string& file) {
         const auto one = [&]<class Function>(Function*& slot, const char* name) {
             slot = reinterpret_cast<Function*>(::dlsym(handle, name));
-            if (!slot && missing.empty()) missing = sdk::join(file, " is no client library of IBM MQ 7 or later: it lacks ", name);
+            if (!slot && missing.empty()) missing = sdk::join(file, " is not a client library of IBM MQ 7 or later: it lacks ", name);
         };
         one(found.connect, "MQCONNX");
         one(found.disconnect, "MQDISC");

@@ -63,7 +63,7 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
     if (config_.segmentation) to.MsgFlags |= MQMF_SEGMENTATION_ALLOWED;
     convert_text();
     if (std::ssize(made_.data) > config_.max_message_size)
-        throw sdk::rejected(made_.data.size(), " bytes are more than max_message_size, ", config_.max_message_size);
+        throw sdk::rejected(made_.data.size(), " bytes exceed max_message_size (", config_.max_message_size, ')');
     if (question) answer_to(*question, MQMT_REPLY, to);
     return made_;
 }
@@ -113,14 +113,14 @@ void message_writer::take_own(const sdk::metadata_entry& entry) {
     if (key == keys::application) fits = fill(to.PutApplName, text);
     if (key == keys::identity) fits = fill(to.ApplIdentityData, text);
     if (key.starts_with(folder_prefix) && config_.properties) made_.properties.push_back(property_of(key, entry));
-    if (!fits) throw sdk::rejected("its field does not take the value of the metadata ", key);
+    if (!fits) throw sdk::rejected("the MQMD field cannot hold the value of the metadata ", key);
 }
 
 void message_writer::convert_text() {
     MQMD& to = made_.descriptor;
     if (!config_.ccsid || to.CodedCharSetId != ccsid_utf8 || text_in(to.Format) != "MQSTR") return;
     const auto text = converter_.convert(made_.data, ccsid_utf8, *config_.ccsid);
-    if (!text) throw sdk::rejected("it is no UTF-8, or has a character that the code page ", *config_.ccsid, " lacks");
+    if (!text) throw sdk::rejected("it is not valid UTF-8, or has a character that the code page ", *config_.ccsid, " lacks");
     made_.data = *text;
     to.CodedCharSetId = *config_.ccsid;
     to.Encoding = MQENC_NATIVE;

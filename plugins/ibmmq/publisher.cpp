@@ -127,7 +127,7 @@ bool publisher::take_answer(std::string_view correlation, bool waits) {
     if (const MQLONG feedback = answer.descriptor.Feedback; answer.descriptor.MsgType == MQMT_REPORT) {
         if (feedback == MQFB_NAN) refused(found->second, "the responder has rejected it (MQFB_NAN)");
         if (feedback != MQFB_COA && feedback != MQFB_COD && feedback != MQFB_PAN)
-            put_off(found->second, sdk::join("a report has come in the place of its answer, with the feedback ", feedback));
+            put_off(found->second, sdk::join("a report arrived instead of its response, with the feedback ", feedback));
         return true;
     }
     try {

@@ -37,7 +37,7 @@ void user_exit::pass(const char* (*exit)(void*, MQMD*, Options*, mqb_ibmmq_body*
     mqb_ibmmq_body body{message.data.data(), message.data.size()};
     if (const char* why = exit(self_, &descriptor, &options, &body)) throw sdk::rejected("exit ", name_, ": ", why);
     if (body.size > (body.data ? std::size_t{largest_message} : 0))
-        throw sdk::rejected("exit ", name_, ": has made a body that is none, of ", body.size, " bytes");
+        throw sdk::rejected("exit ", name_, ": returned an invalid body of ", body.size, " bytes");
     descriptor.Version = message.descriptor.Version;
     message.descriptor = descriptor;
     message.data = {body.data, body.size};

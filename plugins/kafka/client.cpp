@@ -120,7 +120,7 @@ client::~client() {
         }
         thread.detach();
     } catch (const std::exception&) {}
-    host_.warning("the client does not end, and is left behind");
+    host_.warning("the librdkafka client did not shut down and is abandoned");
 }
 
 void release_queue(rd_kafka_queue_t* one) noexcept {
@@ -158,7 +158,7 @@ void client::reach() {
     for (broker::pace waited; rd_kafka_controllerid(get(), 100) < 0;) {
         while (next_event()) {}
         if (waited.is_due(std::chrono::milliseconds(config_.connect_timeout_ms)))
-            throw sdk::retry_later("no broker of ", config_.url, " answers", last_error_.empty() ? "" : ": ", last_error_);
+            throw sdk::retry_later("cannot reach any broker of ", config_.url, last_error_.empty() ? "" : ": ", last_error_);
     }
     is_reached_ = true;
 }
@@ -208,7 +208,7 @@ void client::note(rd_kafka_event_t* error) {
         case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
         case RD_KAFKA_RESP_ERR_INVALID_SESSION_TIMEOUT: throw sdk::bad_config(text);
         case RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL:
-            throw sdk::bad_config(text, ": give partition.assignment.strategy of the other members in consumer_options");
+            throw sdk::bad_config(text, ": set partition.assignment.strategy in consumer_options to that of the other group members");
         case RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART: return set_trouble(text);
         default: return host_.warning(text);
     }

@@ -9,7 +9,7 @@ namespace mqb::kafka {
 namespace {
 
 void check_name(std::string_view field, std::string_view name) {
-    if (!is_topic_name(name)) throw sdk::bad_config(field, ": \"", name, "\" is no name of a topic: 1 to 249 of a-z A-Z 0-9 . _ -");
+    if (!is_topic_name(name)) throw sdk::bad_config(field, ": \"", name, "\" is not a valid topic name: 1 to 249 of a-z A-Z 0-9 . _ -");
 }
 
 void check_properties(std::string_view field, const properties& all) {
@@ -18,10 +18,10 @@ void check_properties(std::string_view field, const properties& all) {
         {"enable.auto.commit", "false"}, {"enable.partition.eof", "true"}, {"delivery.report.only.error", "false"}};
     const configuration trial(rd_kafka_conf_new());
     for (const auto& pair : all) {
-        if (pair.size() != 2) throw sdk::bad_config(field, ": each entry is [name, value]");
+        if (pair.size() != 2) throw sdk::bad_config(field, ": each entry must be [name, value]");
         if (const auto found = fixed.find(pair[0]); found != fixed.end() && found->second != pair[1])
-            throw sdk::bad_config(field, ": ", pair[0], " has to stay ", found->second);
-        if (pair[0] == "group.id") throw sdk::bad_config(field, ": say group_id instead of group.id");
+            throw sdk::bad_config(field, ": ", pair[0], " must be ", found->second);
+        if (pair[0] == "group.id") throw sdk::bad_config(field, ": set group_id instead of group.id");
         if (pair[0] == "transactional.id") throw sdk::bad_config(field, ": transactional.id: transactions are not supported");
         if (const std::string why = set_property(trial, pair[0], pair[1]); !why.empty()) throw sdk::bad_config(field, ": ", why);
     }
@@ -52,8 +52,8 @@ std::vector<std::string> config::topics(std::string_view route) const {
 
 void config::check(std::uint32_t side) const {
     check_shared();
-    if (url.find('@') != url.npos) throw sdk::bad_config("url: takes no credentials: say username and password");
-    if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password go together");
+    if (url.find('@') != url.npos) throw sdk::bad_config("url: must not contain credentials; set username and password");
+    if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password must be set together");
     const auto all = topics("route");
     broker::check_name_field("topic", topic, side);
     if (side == MQB_SIDE_PUBLISHER && (all.size() > 1 || topic.starts_with('^'))) throw sdk::bad_config("topic: an output takes one name");

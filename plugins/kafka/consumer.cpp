@@ -13,9 +13,9 @@ consumer::consumer(const sdk::context& made, config with)
       names_source_(config_.source_metadata || sdk::environment_asks_for_source()) {
     config_.warn_of_risks(host(), config_.url, false);
     if (drains_ && !config_.group_id && !config_.start)
-        host().warning("without a group_id reading begins at the end, where a drain is over: name a group, or set start");
+        host().warning("without group_id the consumer starts at the latest offset, so --drain reads nothing; set group_id or start");
     for (const std::string& topic : topics_)
-        if (drains_ && topic.starts_with('^')) throw sdk::bad_config("topic: a pattern has no end to drain to: name the topics");
+        if (drains_ && topic.starts_with('^')) throw sdk::bad_config("topic: a pattern cannot be drained; list the topics by name");
 }
 
 sdk::promises consumer::promise(const config& with) {
@@ -56,7 +56,7 @@ void consumer::close() noexcept {
     fetched_.clear();
     try {
         if (commits_) leave();
-    } catch (const std::exception& failed) { host().warning("the group was not left in order: ", failed.what()); }
+    } catch (const std::exception& failed) { host().warning("could not leave the consumer group cleanly: ", failed.what()); }
     // Before 2.3 librdkafka aborts where a consumer is destroyed that has joined and was never assigned anything.
     if (has_joined_ && !was_assigned_ && rd_kafka_version() < 0x02030000) client_->leave_behind();
     revocation_.reset();
@@ -76,7 +76,8 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     if (const partition_list rewound = partitions_.take_rewound()) {
         require(rd_kafka_seek_partitions(client_->get(), rewound.get(), config_.connect_timeout_ms));
         for (int i = 0; i < rewound->cnt; ++i)
-            if (rewound->elems[i].err) throw sdk::disconnected("cannot read again: ", rd_kafka_err2str(rewound->elems[i].err));
+            if (rewound->elems[i].err)
+                throw sdk::disconnected("cannot seek back to redeliver records: ", rd_kafka_err2str(rewound->elems[i].err));
     }
     if (is_at_commit_limit()) return;
     queued_ = std::max(queued_, rd_kafka_queue_length(records_.get()));
@@ -182,7 +183,7 @@ void consumer::give_back(const receipt& of) {
 
 void consumer::reply(const receipt&, sdk::message_view question, sdk::message_view answer) {
     const std::string name = broker::reply_address(question);
-    if (!is_topic_name(name)) throw sdk::rejected("its reply_to is no name of a topic");
+    if (!is_topic_name(name)) throw sdk::rejected("its reply_to is not a valid topic name");
     if (!replies_)
         replies_.emplace(host(), config_, RD_KAFKA_PRODUCER,
                          properties{{"linger.ms", "1"},
@@ -195,7 +196,8 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
     const auto address = broker::addressing::of_answer_to(question);
     rd_kafka_resp_err_t error = writer_.produce(*replies_, topic.get(), answer, &address, ++last_reply_);
     if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL) {
-        if (!await_replies(config_.connect_timeout_ms)) throw sdk::disconnected("the brokers take no replies");
+        if (!await_replies(config_.connect_timeout_ms))
+            throw sdk::disconnected("the brokers did not confirm earlier replies within connect_timeout_ms");
         error = writer_.produce(*replies_, topic.get(), answer, &address, ++last_reply_);
     }
     if (error) throw sdk::rejected("topic \"", name, "\": ", rd_kafka_err2str(error));

@@ -32,7 +32,7 @@ void consumer::join() {
     const partition_list wanted(rd_kafka_topic_partition_list_new(1));
     for (const std::string& topic : topics_) rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
     if (const auto error = rd_kafka_subscribe(client_->get(), wanted.get()))
-        throw sdk::bad_config("topic: a name stands there twice, or a pattern is none: ", rd_kafka_err2str(error));
+        throw sdk::bad_config("topic: a name is listed twice, or a pattern is invalid: ", rd_kafka_err2str(error));
     has_joined_ = true;
 }
 
@@ -138,7 +138,7 @@ void consumer::await_commit(int timeout_ms) {
     is_committing_ = false;
     if (const auto error = rd_kafka_event_error(answer.get()))
         return host().log(error == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS ? MQB_LOG_DEBUG : MQB_LOG_WARNING,
-                          "a commit has failed: ", rd_kafka_err2str(error));
+                          "an offset commit failed: ", rd_kafka_err2str(error));
     committed_count_ = committing_count_;
     if (const auto* offsets = rd_kafka_event_topic_partition_list(answer.get())) partitions_.set_committed(*offsets);
 }
@@ -148,7 +148,7 @@ void consumer::commit_now() {
     await_commit(parting_ms);
     if (!is_committing_ && await_replies(parting_ms)) start_commit(), await_commit(parting_ms);
     if (config_.group_id && partitions_.uncommitted())
-        host().warning("the last offsets are not committed: what was delivered since comes again");
+        host().warning("the last offsets were not committed: records after the previous commit will be redelivered");
 }
 
 bool consumer::await_replies(int timeout_ms) {

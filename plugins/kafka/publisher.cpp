@@ -197,7 +197,7 @@ std::string publisher::why(const rd_kafka_topic_t* of, rd_kafka_resp_err_t error
     const std::string text = sdk::join("topic \"", rd_kafka_topic_name(of), "\": ", rd_kafka_err2str(error));
     if (error != RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) return text;
     const int limit = std::min(size_limit_, std::stoi(producer_->property("message.max.bytes")));
-    return sdk::join(text, ": ", size, " bytes, beside key and headers; the limit is ", limit, " or less");
+    return sdk::join(text, ": ", size, " bytes without key and headers; the limit is ", limit, " or less");
 }
 
 }  // namespace mqb::kafka

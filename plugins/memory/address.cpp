@@ -36,14 +36,14 @@ address address::of(std::string_view topic) {
         if (rest.find("..") != std::string_view::npos || rest.find('/') != std::string_view::npos ||
             rest.find('\0') != std::string_view::npos)
             throw sdk::bad_config("topic: \"", topic,
-                                  "\": a socket name has no \"/\" and no \"..\"; a path is written as ipc:///run/my.sock");
+                                  "\": a socket name must not contain \"/\" or \"..\"; write a path as ipc:///run/my.sock");
         return {kind::named_socket, std::string(rest)};
     }
     if (take(rest, "pipe://")) throw sdk::bad_config("topic: \"", topic, "\": pipe:// is for Windows only; use ipc://");
     take(rest, "memory://");
     if (rest.empty()) throw sdk::bad_config("topic: the name is empty");
     if (rest.find("://") != std::string_view::npos)
-        throw sdk::bad_config("topic: \"", topic, "\" is none of name, memory://name, ipc://name, ipc:///path and unix:///path");
+        throw sdk::bad_config("topic: \"", topic, "\" is not valid; use name, memory://name, ipc://name, ipc:///path or unix:///path");
     return {kind::channel, std::string(rest)};
 }
 

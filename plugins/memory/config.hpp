@@ -27,22 +27,23 @@ struct config {
                 .not_empty()
                 .uri_path()
                 .address("name")
-                .doc("`name` or `memory://name`: a channel of this process. `ipc://name`, `ipc:///path` or `unix:///path`: a socket."),
+                .doc("An in-process channel, as `name` or `memory://name`, or a Unix socket, as `ipc://name`, `ipc:///path` or "
+                     "`unix:///path`."),
             option("capacity", &config::capacity)
                 .by_default(100)
                 .at_least(1)
                 .uri_query()
-                .doc("Batches that wait in the channel before a sender waits. Whoever connects first decides."),
+                .doc("How many batches the channel holds before outputs wait. The first endpoint to connect sets it."),
             option("capacity_bytes", &config::capacity_bytes)
                 .by_default("64 MiB")
                 .size()
                 .at_least(1)
-                .doc("Bytes that wait in the channel before a sender waits. Whoever connects first decides."),
+                .doc("How many bytes the channel holds before outputs wait. The first endpoint to connect sets it."),
             option("ack", &config::ack)
                 .by_default(false)
                 .uri_query()
-                .doc("On an output: a message is delivered when the reader has settled it. On an input from a socket: a sender that does "
-                     "not ask for that is warned of."),
+                .doc("On an output, a message counts as delivered only when the reading route has settled it. On a socket input, logs a "
+                     "warning for a sender that does not set `ack`."),
             option("frame_timeout_ms", &config::frame_timeout_ms)
                 .by_default(30000)
                 .at_least(1)
@@ -52,19 +53,20 @@ struct config {
             option("request_reply", &config::request_reply)
                 .by_default(false)
                 .publisher_only()
-                .doc("Wait for the answer of the reader. Not through a socket."),
+                .doc("Sends each message as a request and waits for the response of the reading route. It is not supported on a socket."),
             option("request_timeout_ms", &config::request_timeout_ms)
                 .by_default(30000)
                 .at_least(1)
                 .publisher_only()
-                .doc("How long a request waits; then it is tried again."),
+                .doc("How long a request waits for its response before it is retried."),
             option("subscribe_mode", &config::subscribe_mode)
                 .by_default(false)
                 .uri_query()
-                .doc("Every consumer gets everything, not one of them. The same at all endpoints of a name; not through a socket."),
+                .doc("Delivers every message to every input instead of to one. It must be the same on all endpoints of a topic, and is not "
+                     "supported on a socket."),
             option("enable_nack", &config::enable_nack)
                 .consumer_only()
-                .doc("Accepted for files of others: a message that is given back always comes again."));
+                .doc("Accepted for compatibility with mq-bridge and has no effect. A nacked message is always redelivered."));
     }
 
     // Throws bad_config for what does not go together.

@@ -57,10 +57,10 @@ TEST_CASE("a socket is named by its name or by its whole path") {
 TEST_CASE("what names nothing is refused, and why") {
     CHECK(text_of_failure(R"({"topic":"unix://my.sock"})").find("the path has to be absolute") != std::string::npos);
     CHECK(text_of_failure(R"({"topic":"ipc://"})") == "topic: the name is empty");
-    CHECK(text_of_failure(R"({"topic":"ipc://../x"})").find("no \"/\" and no \"..\"") != std::string::npos);
-    CHECK(text_of_failure(R"({"topic":"ipc://a/b"})").find("no \"/\"") != std::string::npos);
+    CHECK(text_of_failure(R"({"topic":"ipc://../x"})").find("must not contain \"/\" or \"..\"") != std::string::npos);
+    CHECK(text_of_failure(R"({"topic":"ipc://a/b"})").find("must not contain \"/\"") != std::string::npos);
     CHECK(text_of_failure(R"({"topic":"pipe://x"})").find("Windows") != std::string::npos);
-    CHECK(text_of_failure(R"({"topic":"kafka://a"})").find("is none of name, memory://name, ipc://name") != std::string::npos);
+    CHECK(text_of_failure(R"({"topic":"kafka://a"})").find("is not valid; use name, memory://name, ipc://name") != std::string::npos);
     CHECK(text_of_failure(R"({"topic":"memory://"})") == "topic: the name is empty");
     CHECK(text_of_failure("{}") == "topic: required");
 }
@@ -73,11 +73,11 @@ TEST_CASE("C071: a path that no socket can have is refused with the limit") {
 }
 
 TEST_CASE("what a socket cannot do is refused") {
-    CHECK(text_of_failure(R"({"topic":"ipc://a","request_reply":true})").find("request_reply: a socket carries no answers") == 0);
-    CHECK(text_of_failure(R"({"topic":"ipc://a","subscribe_mode":true})").find("subscribe_mode: not through a socket") == 0);
-    CHECK(text_of_failure(R"({"topic":"a","request_reply":true,"ack":true})").find("ack: says nothing beside request_reply") == 0);
+    CHECK(text_of_failure(R"({"topic":"ipc://a","request_reply":true})").find("request_reply: is not supported on a socket") == 0);
+    CHECK(text_of_failure(R"({"topic":"ipc://a","subscribe_mode":true})").find("subscribe_mode: is not supported on a socket") == 0);
+    CHECK(text_of_failure(R"({"topic":"a","request_reply":true,"ack":true})").find("ack: cannot be combined with request_reply") == 0);
     CHECK(text_of_failure(R"({"topic":"ipc://a","ack":true})") == "");
     CHECK(text_of_failure(R"({"topic":"a","subscribe_mode":true,"ack":true})") == "");
     CHECK(text_of_failure(R"({"topic":"a","subscribe_mode":true,"request_reply":true})") ==
-          "request_reply: many subscribers have no one answer; leave one of the two out");
+          "request_reply: cannot be combined with subscribe_mode; remove one of them");
 }

@@ -71,7 +71,7 @@ void capture::open(const client& with) {
     client_ = &with;
     const bool follows = config_.reading() != mode::snapshot;
     if (const document about = with.read({{"isMaster", 1}}); follows && !about["setName"].exists() && about["msg"].bytes() != "isdbgrid")
-        throw sdk::bad_config("capturing changes needs a replica set: say consume: snapshot or consume: delete");
+        throw sdk::bad_config("capturing changes needs a replica set: set consume: snapshot or consume: delete");
     if (follows && !filter_.is_empty()) read_collation();
     if (config_.cursor_id) store_.emplace(config_, with);
     if (settled_.is_empty() && store_) settled_ = store_->load();
@@ -81,7 +81,7 @@ void capture::open(const client& with) {
         is_saved_ = config_.reading() != mode::capture_new;  // a snapshot that has not begun may as well begin later
     }
     if (settled_["token"].exists() != follows)
-        throw sdk::bad_config("cursor_id: its position is of another mode of consume: name another one");
+        throw sdk::bad_config("cursor_id: the stored position belongs to another consume mode: use another cursor_id");
     rewind();
     flush();
 }
@@ -152,7 +152,7 @@ bool capture::read_change() {
         const std::string_view operation = event["operationType"].bytes();
         if (operation == "invalidate") {
             host_.warn(config_.name() +
-                       " was dropped or renamed: no message tells of its documents; what is written there from now on is captured");
+                       " was dropped or renamed: no delete events are delivered for its documents; later writes to that name are captured");
             changes_.reset();
             continue;
         }
@@ -186,11 +186,12 @@ void capture::describe(std::string_view operation, value id) {
 void capture::lose_history(const server_error& why) {
     if (config_.on_history_lost == lost_history::fail)
         throw sdk::bad_config("the changes of ", config_.name(),
-                              " since its position are lost: name another cursor_id to begin anew, or say ",
+                              " since the stored position are lost: use another cursor_id to start over, or set ",
                               "on_history_lost: start_from_now; ", why.what());
     changes_.reset();
     read_ = position_now();
-    broker::report_gap(host_, sdk::join("there is a gap in the changes of ", config_.name(), ", which go on from now: ", why.what()));
+    broker::report_gap(
+        host_, sdk::join("there is a gap in the changes of ", config_.name(), "; capturing continues from the current time: ", why.what()));
     settle_gap();
 }
 

@@ -16,14 +16,14 @@ checkpoint::place checkpoint::place_of(const config& with) {
             if (text.starts_with("mongodb")) out = {collection_url::read(text), {}};
         } catch (const sdk::failure& why) { throw sdk::bad_config("checkpoint_store: ", why.what()); }
         if (out.collection.empty())
-            throw sdk::bad_config("checkpoint_store: is the name of a collection, file:///path or mongodb://host/database/collection");
+            throw sdk::bad_config("checkpoint_store: must be a collection name, file:///path or mongodb://host/database/collection");
     } else if (with.checkpoint_store && (text.find('/', 1) != text.npos || text.ends_with(".json"))) {
         return {{}, text};
     } else {
         out.collection = text.substr(text.starts_with('/'));
     }
     if (with.cursor_id && (!is_collection_name(out.collection) || (out.url.empty() && out.collection == with.collection)))
-        throw sdk::bad_config("checkpoint_store: \"", out.collection, "\" is no name of another collection");
+        throw sdk::bad_config("checkpoint_store: \"", out.collection, "\" is not a valid collection name, or is the collection being read");
     return out;
 }
 

@@ -1,5 +1,9 @@
 #include "client.hpp"
 
+#include <mqb/sdk/broker/connect_error.hpp>
+
+#include <charconv>
+
 namespace mqb::mongodb {
 
 namespace {
@@ -17,6 +21,19 @@ sdk::status class_of(int code) {
     return std::ranges::count(of_configuration, code) != 0 ? sdk::status::bad_config : sdk::status::rejected;
 }
 
+// The system's error, in parentheses, for the first server that libmongoc reports as unreachable without a reason.
+std::string connect_error_in(std::string_view text) {
+    constexpr std::string_view marker = "Failed to connect to target host: ";
+    if (text.find(marker) == text.npos) return {};
+    text.remove_prefix(text.find(marker) + marker.size());
+    const bool is_v6 = text.starts_with('[');
+    const std::size_t colon = text.find(':', is_v6 ? text.find(']') : 0);
+    std::uint16_t port = 0;
+    if (colon == text.npos || std::from_chars(text.data() + colon + 1, text.data() + text.size(), port).ec != std::errc{}) return {};
+    const auto reason = broker::connect_error(std::string(is_v6 ? text.substr(1, colon - 2) : text.substr(0, colon)), port);
+    return reason ? " (" + *reason + ')' : "";
+}
+
 }  // namespace
 
 server_error::server_error(int number, std::string_view text)
@@ -27,7 +44,7 @@ void fail(const bson_error_t& error) {
     if (error.domain == MONGOC_ERROR_SERVER) throw server_error(static_cast<int>(error.code), text);
     if (error.domain == MONGOC_ERROR_BSON) throw sdk::rejected(text);
     if (error.domain == MONGOC_ERROR_SERVER_SELECTION && text.find("certificate") == text.npos)
-        throw sdk::disconnected("no primary: ", text);
+        throw sdk::disconnected("no primary: ", text, connect_error_in(text));
     const bool is_final = error.domain == MONGOC_ERROR_SERVER_SELECTION || text.starts_with("Authentication failed") ||
                           (error.domain == MONGOC_ERROR_PROTOCOL && error.code == MONGOC_ERROR_PROTOCOL_BAD_WIRE_VERSION);
     throw sdk::failure(is_final ? sdk::status::bad_config : sdk::status::disconnected, std::string(text));

@@ -17,8 +17,9 @@ void config::check(std::uint32_t side) const {
     if (request_reply && collection.has_tokens()) throw sdk::bad_config("collection: cannot be a template with request_reply");
     if (tls.key_file && !tls.cert_file) throw sdk::bad_config("tls: key_file needs cert_file");
     if (database.size() > 63 || database.find_first_of("/\\. \"$") != database.npos)
-        throw sdk::bad_config("database: a name has at most 63 bytes, and none of / \\ . \" $ and blank");
-    if (!collection.empty() && !is_collection_name(collection)) throw sdk::bad_config("collection: \"", collection, "\" is no name of one");
+        throw sdk::bad_config("database: a name has at most 63 bytes, and no space or any of / \\ . \" $");
+    if (!collection.empty() && !is_collection_name(collection))
+        throw sdk::bad_config("collection: \"", collection, "\" is not a valid collection name");
     if (side == MQB_SIDE_CONSUMER) {
         const document filter = filter_of(*this);
         if (reading() == mode::capture_new || reading() == mode::capture_all) (void)filter_of_changes(filter);
@@ -26,10 +27,10 @@ void config::check(std::uint32_t side) const {
         checkpoint::check(*this);
     }
     if (is_set(find) + is_set(aggregate_query) + request_reply + report_outcome > 1)
-        throw sdk::bad_config("only one of find, aggregate_query, request_reply and report_outcome can answer");
+        throw sdk::bad_config("only one of find, aggregate_query, request_reply and report_outcome can be set");
     if (is_set(update) && !is_set(find)) throw sdk::bad_config("update: needs find");
     if (request_reply && is_set(id_field))
-        throw sdk::bad_config("id_field: not with request_reply, where each try is a document of its own");
+        throw sdk::bad_config("id_field: cannot be combined with request_reply, which stores each attempt as a separate document");
 }
 
 config config::in_route(const sdk::context& made) const {

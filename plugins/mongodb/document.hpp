@@ -100,7 +100,7 @@ public:
     // One that does not exist is left out. Throws rejected.
     document& add(std::string_view key, value one) {
         if (one.exists() && !bson_append_value(get(), key.data(), static_cast<int>(key.size()), &one.raw()))
-            throw sdk::rejected("BSON cannot hold it");
+            throw sdk::rejected("it cannot be stored as BSON");
         return *this;
     }
     void push(value one) { add(std::to_string(pushed_++), one); }

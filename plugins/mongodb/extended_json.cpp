@@ -10,7 +10,7 @@ namespace {
 constexpr int deepest = 256;  // the server stops at 200
 
 void append_text(std::string& to, std::string_view text) {
-    if (!sdk::is_utf8(text)) throw sdk::rejected("a text in it is no UTF-8");
+    if (!sdk::is_utf8(text)) throw sdk::rejected("it contains a string that is not valid UTF-8");
     sdk::append_json_text(to, text);
 }
 
@@ -20,7 +20,7 @@ void append_by_libbson(std::string& to, value one, bool is_canonical) {
     const broker::owned<char, bson_free> text(
         (is_canonical ? bson_as_canonical_extended_json : bson_as_relaxed_extended_json)(document{{"v", one}}.get(), &size));
     if (!text || size <= before.size() + behind.size() || !sdk::is_utf8({text.get(), size}))
-        throw sdk::rejected("a text in it is no UTF-8");
+        throw sdk::rejected("it contains a string that is not valid UTF-8");
     to.append(text.get() + before.size(), size - before.size() - behind.size());
 }
 
@@ -28,7 +28,7 @@ void append_by_libbson(std::string& to, value one, bool is_canonical) {
 void append_value(std::string& to, value one, json_style style, int depth) {
     const bool is_canonical = style == json_style::canonical;
     const auto& is = one.raw().value;
-    if (depth > deepest) throw sdk::rejected("it is nested more than ", deepest, " deep");
+    if (depth > deepest) throw sdk::rejected("it is nested more than ", deepest, " levels deep");
     if (one.has_members()) {
         const bool is_array = one.is(BSON_TYPE_ARRAY);
         const std::size_t first = (to += is_array ? '[' : '{').size();

@@ -117,11 +117,11 @@ void add_object(document& to, std::string_view key, simdjson::dom::object from, 
             one.exists())
             return (void)to.add(key, one);
     } catch (const simdjson::simdjson_error&) {
-        throw sdk::rejected("it is no Extended JSON: the ", first, " at \"", key.substr(0, 80), "\" is none");
+        throw sdk::rejected("it is not valid Extended JSON: the ", first, " at \"", key.substr(0, 80), "\" is malformed");
     }
     document inner;
     for (const auto member : from) {
-        if (member.key.find('\0') != member.key.npos) throw sdk::rejected("BSON takes no U+0000 in a key");
+        if (member.key.find('\0') != member.key.npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
         add_element(inner, member.key, member.value, depth + 1);
     }
     if (first != "$code" || from.size() != 2 || !inner["$code"].is(BSON_TYPE_UTF8) || !inner["$scope"].is(BSON_TYPE_DOCUMENT))
@@ -132,7 +132,7 @@ void add_object(document& to, std::string_view key, simdjson::dom::object from, 
 
 void add_element(document& to, std::string_view key, element from, int depth) {
     constexpr int deepest_stored = 180;  // the server refuses a whole command for more than 200
-    if (depth > deepest_stored) throw sdk::rejected("it is nested more than ", deepest_stored, " deep");
+    if (depth > deepest_stored) throw sdk::rejected("it is nested more than ", deepest_stored, " levels deep");
     using type = simdjson::dom::element_type;
     switch (from.type()) {
         case type::OBJECT: return add_object(to, key, from, depth);
@@ -160,13 +160,14 @@ parsed_json::parsed_json(std::string_view text) {
     simdjson::dom::parser parser;
     element root;
     if (const auto error = parser.parse(text.empty() ? "" : text.data(), text.size()).get(root))
-        throw sdk::rejected("it is no Extended JSON: ", error == simdjson::NUMBER_ERROR ? "a number is none, or has more than 64 bits"
-                                                                                        : simdjson::error_message(error));
+        throw sdk::rejected("it is not valid Extended JSON: ", error == simdjson::NUMBER_ERROR
+                                                                   ? "a number is malformed or has more than 64 bits"
+                                                                   : simdjson::error_message(error));
     add_element(around_, "v", root, 0);
 }
 
 value parsed_json::object() const {
-    if (!get().is(BSON_TYPE_DOCUMENT)) throw sdk::rejected("it is no JSON object");
+    if (!get().is(BSON_TYPE_DOCUMENT)) throw sdk::rejected("it is not a JSON object");
     return get();
 }
 

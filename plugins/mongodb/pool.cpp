@@ -32,11 +32,11 @@ uri parse_uri(const std::string& url) {
     // Its own texts repeat parts of the URL.
     if (!made)
         throw sdk::bad_config(
-            "url: is no connection string, as mongodb://host:27017/?replicaSet=name; in a password, @ : / % are written %40 "
+            "url: is not a valid connection string, such as mongodb://host:27017/?replicaSet=name; in a password, @ : / % are written %40 "
             "%3A %2F %25");
     if (has_complained) throw sdk::bad_config("url: has an option that libmongoc ", mongoc_get_version(), " does not know");
     if (!mongoc_write_concern_is_acknowledged(mongoc_uri_get_write_concern(made.get())))
-        throw sdk::bad_config("url: with w=0 nobody would know what is written");
+        throw sdk::bad_config("url: w=0 is not supported, because writes would not be acknowledged");
     return made;
 }
 
@@ -122,7 +122,7 @@ void pool::set_tls(mongoc_uri_t* in, const broker::tls_settings& tls) {
     if (tls.key_file) both << std::ifstream(*tls.key_file).rdbuf();
     certificate_.reset(::fdopen(::memfd_create("certificate", MFD_CLOEXEC), "w"));
     if (!certificate_ || std::fputs(both.str().c_str(), certificate_.get()) < 0 || std::fflush(certificate_.get()) != 0)
-        throw sdk::retry_later("no descriptor is left");
+        throw sdk::retry_later("out of file descriptors");
     mongoc_uri_set_option_as_utf8(in, MONGOC_URI_TLSCERTIFICATEKEYFILE, sdk::join("/proc/self/fd/", ::fileno(certificate_.get())).c_str());
     mongoc_uri_set_option_as_utf8(in, MONGOC_URI_TLSCERTIFICATEKEYFILEPASSWORD, tls.cert_password.value_or("").c_str());
 }

@@ -13,7 +13,7 @@ constexpr std::int64_t life_of_replies = 3600;  // seconds: who has asked may be
 parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json_value& number, sdk::message_view message) try {
     std::string text;
     if (!host.render({number.as_integer<std::uint32_t>()}, message.raw(), text))
-        throw sdk::rejected("the message has not what the template asks for");
+        throw sdk::rejected("the message lacks a value that the template needs");
     return parsed_json(text);
 } catch (const sdk::failure& why) { throw sdk::rejected(field, ": ", why.what()); }
 
@@ -177,7 +177,7 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
     const std::string& collection = collection_of(message);
     if (config::is_set(config_.aggregate_query)) {
         const parsed_json stages = rendered(host(), "aggregate_query", config_.aggregate_query, message);
-        if (!stages.get().is(BSON_TYPE_ARRAY)) throw sdk::rejected("aggregate_query: it is no array of stages");
+        if (!stages.get().is(BSON_TYPE_ARRAY)) throw sdk::rejected("aggregate_query: it is not an array of stages");
         return answer(cursor(mongoc_collection_aggregate(server().collection(collection).get(), MONGOC_QUERY_NONE,
                                                          document{{"pipeline", stages.get()}}.get(), nullptr, nullptr))
                           .next());

@@ -72,9 +72,9 @@ void tell_of(const sdk::store_entry& entry, value found) {
 
 collection_url store_config::place() const {
     collection_url out = collection_url::read(url);
-    if (out.database.empty()) throw sdk::bad_config("url: names no database: mongodb://HOST/DATABASE[/COLLECTION] is wanted");
+    if (out.database.empty()) throw sdk::bad_config("url: names no database: use mongodb://HOST/DATABASE[/COLLECTION]");
     if (out.collection.empty()) out.collection = table;
-    if (!is_collection_name(out.collection)) throw sdk::bad_config("url: \"", out.collection, "\" is no name of a collection");
+    if (!is_collection_name(out.collection)) throw sdk::bad_config("url: \"", out.collection, "\" is not a valid collection name");
     return out;
 }
 
@@ -91,7 +91,7 @@ void store::connect() {
 }
 
 void store::apply(sdk::apply_call& call) {
-    if (!server_) throw sdk::disconnected("is not connected");
+    if (!server_) throw sdk::disconnected("the store is not connected");
     version_ = static_cast<std::int64_t>(random_() >> 1 | 1);
     entry_list changes, to_read;
     std::size_t bytes = 0;
@@ -164,7 +164,8 @@ void store::read(const entry_list& all) {
         const auto at = open.find(one["_id"].bytes());
         const auto version = static_cast<std::uint64_t>(one["version"].number());
         if (at == open.end() || version == 0)
-            throw sdk::bad_config(place_.collection, " has documents or a collation of another program: name a collection of its own");
+            throw sdk::bad_config(place_.collection,
+                                  " has documents or a collation of another program: give the store a collection of its own");
         const sdk::store_entry entry = open.extract(at).mapped();
         bool was_ours = one["version"].number() == version_;
         one["before"].each([&](std::string_view, value earlier) { was_ours |= earlier.number() == version_; });

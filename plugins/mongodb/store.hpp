@@ -15,7 +15,9 @@ struct store_config : broker::settings {
     static constexpr auto options() {
         return sdk::options(
                    sdk::option("url", &store_config::url).required().uri_driver().doc("`mongodb://HOST/DATABASE[/COLLECTION][?…]`"),
-                   sdk::option("table", &store_config::table).by_default("mqb_store").doc("The collection, where the URL names none.")) +
+                   sdk::option("table", &store_config::table)
+                       .by_default("mqb_store")
+                       .doc("The collection to use if the URL does not name one.")) +
                login_options() + connection_options();
     }
     // Both throw bad_config.

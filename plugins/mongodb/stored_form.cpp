@@ -20,7 +20,7 @@ bool is_wrapped(value stored) {
 }
 
 void require_size(std::size_t bytes, std::size_t limit) {
-    if (bytes > limit) throw sdk::rejected(bytes, " bytes are more than a document takes, ", largest_document);
+    if (bytes > limit) throw sdk::rejected(bytes, " bytes exceed the document limit of ", largest_document);
 }
 
 }  // namespace
@@ -54,7 +54,8 @@ value document_writer::of(sdk::message_view message, const broker::addressing* a
 
 void document_writer::add_id(sdk::message_view message, const std::optional<parsed_json>& parsed) {
     if (const auto number = config_.id_field.as_integer<std::uint32_t>()) {
-        if (!host_.render({number}, message.raw(), text_)) throw sdk::rejected("id_field: the message has not what the template asks for");
+        if (!host_.render({number}, message.raw(), text_))
+            throw sdk::rejected("id_field: the message lacks a value that the template needs");
         whole_.add("_id", text_);
     } else if (config::is_set(config_.id_field)) {
         const value id = parsed->object()[config_.id_field.text.c_str()];

@@ -42,7 +42,7 @@ const std::string& client_id::claim() {
         const auto [other, is_new] = all.owners.try_emplace({server_, text_}, owner_);
         is_claimed_ = is_new;
         if (!is_new && !may_change_)
-            throw sdk::bad_config("client_id: \"", text_, "\" is that of ", other->second, " and of ", owner_, ": give each its own");
+            throw sdk::bad_config("client_id: \"", text_, "\" is used by both ", other->second, " and ", owner_, ": give each its own");
         if (!is_new) text_ = sdk::join(wanted, '-', next);
     }
     return text_;

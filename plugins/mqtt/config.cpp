@@ -21,7 +21,7 @@ std::vector<broker::url> config::servers() const {
     const broker::scheme schemes[] = {{"mqtt", port}, {"tcp", port}, {"mqtts", 8883, true}, {"ssl", 8883, true}};
     std::vector<broker::url> all = broker::parse_servers(url, schemes);
     for (broker::url& said : all) {
-        if (!said.parameters.empty()) throw sdk::bad_config("url: there is no parameter \"", said.parameters.begin()->first, '"');
+        if (!said.parameters.empty()) throw sdk::bad_config("url: unknown parameter \"", said.parameters.begin()->first, '"');
         // The client tries only the first address of a name, and brokers seldom listen at ::1.
         if (said.host == "localhost" && !said.has_tls && !tls.is_on()) said.host = "127.0.0.1";
     }
@@ -34,17 +34,17 @@ void config::check(std::uint32_t side) const {
     broker::check_name_field("topic", topic, side);
     for (const std::string& name : topic.names()) {
         if (side == MQB_SIDE_PUBLISHER && !is_topic(name))
-            throw sdk::bad_config("topic: \"", name, "\" is none to publish to: it has no +, no # and no control characters");
+            throw sdk::bad_config("topic: \"", name, "\" is not valid for publishing: it must not contain +, # or control characters");
         if (!is_text(name) || mosquitto_sub_topic_check(name.c_str()) != MOSQ_ERR_SUCCESS)
-            throw sdk::bad_config("topic: \"", name, "\" is no filter: + is a whole level, # the whole last one");
+            throw sdk::bad_config("topic: \"", name, "\" is not a valid filter: + must be a whole level, and # the whole last level");
     }
     if (!envelope && !is_v5() && message_id_header == broker::id_policy::always)
         throw sdk::bad_config("message_id_header: with protocol: v3 the id needs the envelope");
     if (reply_topic && (!is_topic(*reply_topic) || *reply_topic == topic))
-        throw sdk::bad_config("reply_topic: has to be another topic, without wildcards");
+        throw sdk::bad_config("reply_topic: must differ from topic and have no wildcards");
     if (client_id && !is_text(*client_id)) throw sdk::bad_config("client_id: has control characters");
     if (!is_v5() && (request_reply || ignore_stored)) throw sdk::bad_config("request_reply and ignore_stored need protocol: v5");
-    if (psk.has_value() != psk_identity.has_value()) throw sdk::bad_config("psk and psk_identity go together");
+    if (psk.has_value() != psk_identity.has_value()) throw sdk::bad_config("psk and psk_identity must be set together");
 }
 
 config config::in_route(const sdk::context& made) const {

@@ -95,7 +95,7 @@ bool consumer::is_drained() {
 void consumer::reply(const receipt&, sdk::message_view question, sdk::message_view answer) {
     const std::string topic = broker::reply_address(question);
     // Under $ a broker takes orders, which a sender must not give in our name.
-    if (!is_topic(topic) || topic.starts_with('$')) throw sdk::rejected("its reply_to is no topic for answers");
+    if (!is_topic(topic) || topic.starts_with('$')) throw sdk::rejected("its reply_to is not a valid response topic");
     const auto address = broker::addressing::of_answer_to(question);
     reply_session().publish(topic, 1, false, answer, &address);
     if (replies_) ++unconfirmed_replies_;

@@ -68,7 +68,7 @@ void write_properties(sdk::message_view from, const broker::addressing* address,
     const auto add = [&](std::string_view name, const std::string& value) {
         if (!is_text(name) || (!value.empty() && !is_text(value)) ||
             mosquitto_property_add_string_pair(&to.first, MQTT_PROP_USER_PROPERTY, std::string(name).c_str(), value.c_str()))
-            left_out.add(name, "a property of MQTT has at most 65535 bytes and no control characters");
+            left_out.add(name, "an MQTT property has at most 65535 bytes and no control characters");
         else
             to.size += 5 + name.size() + value.size();
     };

@@ -36,7 +36,8 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const auto flag = config_.retain == retention::as_received ? message.metadata().get(retain_key) : std::nullopt;
     const bool retains = config_.retain == retention::always || (flag && broker::flag_of(*flag) == true);
     const int packet = session_->publish(topic, config_.qos, retains, message, address ? &*address : nullptr);
-    if (!unconfirmed_.emplace(packet, number).second) throw sdk::disconnected("the broker has left a message unconfirmed for 65535 others");
+    if (!unconfirmed_.emplace(packet, number).second)
+        throw sdk::disconnected("the broker has not confirmed a message after 65535 later ones");
     is_alone_ = to_send_alone_ != 0;
     to_send_alone_ -= is_alone_;
     return true;
@@ -87,7 +88,7 @@ void publisher::take_confirmation(broker::ticket number, int reason) {
     switch (reason) {
         case MQTT_RC_NO_MATCHING_SUBSCRIBERS:
             if (config_.request_reply) return put_off(number, why);
-            if (!std::exchange(has_told_of_nobody_, true)) host().warn(why + ": the broker keeps only what is retained");
+            if (!std::exchange(has_told_of_nobody_, true)) host().warn(why + ": the broker keeps only retained messages");
             return confirmed(number);
         case MQTT_RC_NOT_AUTHORIZED:
         case MQTT_RC_TOPIC_NAME_INVALID:

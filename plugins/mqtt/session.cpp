@@ -1,5 +1,6 @@
 #include "session.hpp"
 
+#include <mqb/sdk/broker/connect_error.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 #include <fcntl.h>
@@ -22,7 +23,7 @@ sdk::failure refusal(const std::string& address, int code) {
                           code == MQTT_RC_QUOTA_EXCEEDED || code == MQTT_RC_CONNECTION_RATE_EXCEEDED || code == MQTT_RC_UNSPECIFIED;
     return {may_pass ? sdk::status::retry : sdk::status::bad_config,
             sdk::join(address, ": ", code < 128 ? mosquitto_connack_string(code) : mosquitto_reason_string(code),
-                      code == MQTT_RC_UNSUPPORTED_PROTOCOL_VERSION ? "; say protocol: v3" : "")};
+                      code == MQTT_RC_UNSUPPORTED_PROTOCOL_VERSION ? "; set protocol: v3" : "")};
 }
 
 // Many small packets as few segments, for as long as it lives.
@@ -44,7 +45,7 @@ session::session(const config& with, const broker::url& server, const std::strin
     : config_(with.for_server(server)), server_(server), address_(server.address()), id_(id), left_out_(left_out) {
     [[maybe_unused]] static const int once = mosquitto_lib_init();
     handle_.reset(mosquitto_new(id.c_str(), with.clean_session, this));
-    if (!handle_) throw sdk::retry_later("no client: ", std::generic_category().message(errno));
+    if (!handle_) throw sdk::retry_later("cannot create a client: ", std::generic_category().message(errno));
     mosquitto_threaded_set(get(), true);
     mosquitto_int_option(get(), MOSQ_OPT_PROTOCOL_VERSION, with.is_v5() ? MQTT_PROTOCOL_V5 : MQTT_PROTOCOL_V311);
     mosquitto_int_option(get(), MOSQ_OPT_RECEIVE_MAXIMUM, with.window());
@@ -98,7 +99,7 @@ void session::set_callbacks() {
         if (code >= 128)
             on(raw, [&](session& self) {
                 const sdk::failure why =
-                    sdk::disconnected(self.address_, " has sent \"", self.id_, "\" away: ", mosquitto_reason_string(code));
+                    sdk::disconnected(self.address_, " disconnected the client \"", self.id_, "\": ", mosquitto_reason_string(code));
                 if (code == MQTT_RC_PACKET_TOO_LARGE) throw protocol_error(why);
                 throw why;
             });
@@ -107,7 +108,7 @@ void session::set_callbacks() {
         on(raw, [&](session& self) {
             for (const int qos : std::span(granted, static_cast<std::size_t>(count))) {
                 if (qos >= 128) throw sdk::bad_config(self.address_, " refuses the subscription: ", mosquitto_reason_string(qos));
-                if (qos == 0 && self.config_.qos != 0) throw sdk::bad_config(self.address_, " grants only QoS 0: say qos: 0");
+                if (qos == 0 && self.config_.qos != 0) throw sdk::bad_config(self.address_, " grants only QoS 0: set qos: 0");
             }
             self.is_subscribed_ = true;
         });
@@ -132,9 +133,9 @@ void session::set_access() {
         return static_cast<int>(self.config_.tls.cert_password.value_or("").copy(to, static_cast<std::size_t>(room)));
     };
     if (mosquitto_username_pw_set(get(), or_null(config_.username), or_null(config_.password)))
-        throw sdk::bad_config("username: is missing, or no text");
+        throw sdk::bad_config("username: is missing or not valid UTF-8");
     if (config_.psk && mosquitto_tls_psk_set(get(), config_.psk->c_str(), config_.psk_identity->c_str(), nullptr))
-        throw sdk::bad_config("psk: is not hex");
+        throw sdk::bad_config("psk: must be hexadecimal");
     const broker::tls_settings& tls = config_.tls;
     if (config_.psk || !tls.is_on()) return;
     config_.check_files();
@@ -146,8 +147,12 @@ void session::set_access() {
 
 void session::wait_until(const std::function<bool()>& holds, const std::function<bool()>& is_stopping) {
     for (broker::pace waited; !holds();) {
-        if (is_stopping() || waited.is_due(std::chrono::milliseconds(config_.connect_timeout_ms)))
-            throw sdk::retry_later(address_, " does not answer");
+        if (is_stopping() || waited.is_due(std::chrono::milliseconds(config_.connect_timeout_ms))) {
+            // With TLS, libmosquitto does not report a failed TCP connection.
+            if (const auto reason = is_connected_ || is_stopping() ? std::nullopt : broker::connect_error(server_.host, server_.port))
+                throw sdk::retry_later("cannot connect to ", address_, ": ", *reason);
+            throw sdk::retry_later(address_, " does not respond");
+        }
         write();
         pollfd ready = watched(true, false);
         if (!read()) ::poll(&ready, 1, 10);
@@ -160,7 +165,7 @@ void session::require(int error) {
     if (thrown_) std::rethrow_exception(thrown_);
     if (error == MOSQ_ERR_SUCCESS) return;
     const std::string why = error == MOSQ_ERR_ERRNO       ? std::generic_category().message(of_system)
-                            : error == MOSQ_ERR_KEEPALIVE ? "no answer to a ping"
+                            : error == MOSQ_ERR_KEEPALIVE ? "no response to a ping"
                                                           : mosquitto_strerror(error);
     // The session would deliver the same message after every reconnect.
     if (is_connected_ && error == MOSQ_ERR_MALFORMED_UTF8)
@@ -244,7 +249,7 @@ int session::publish(const std::string& topic, int qos, bool retains, sdk::messa
         omit_metadata(message, left_out_);
     const std::string_view payload = envelope.empty() ? message.text() : envelope;
     if (payload.size() > config_.max_message_bytes)
-        throw sdk::rejected(payload.size(), " bytes are more than max_message_bytes, ", config_.max_message_bytes);
+        throw sdk::rejected(payload.size(), " bytes exceed max_message_bytes (", config_.max_message_bytes, ')');
     if (const std::size_t size = packet_size(topic.size(), qos, properties.size, payload.size());
         packet_limit_ != 0 && size > packet_limit_)
         throw sdk::rejected("a payload of ", payload.size(), " bytes makes a packet of ", size, " bytes; the broker's limit is ",
@@ -253,8 +258,8 @@ int session::publish(const std::string& topic, int qos, bool retains, sdk::messa
     const int error = mosquitto_publish_v5(get(), &packet, topic.c_str(), static_cast<int>(payload.size()), payload.data(), qos, retains,
                                            properties.first);
     if (error == MOSQ_ERR_OVERSIZE_PACKET)
-        throw sdk::rejected(payload.size(), " bytes and the properties are more than a packet of the broker, ", packet_limit_);
-    if (error == MOSQ_ERR_QOS_NOT_SUPPORTED) throw sdk::bad_config(address_, " does not take qos: ", qos);
+        throw sdk::rejected(payload.size(), " bytes and the properties exceed the broker's packet limit of ", packet_limit_);
+    if (error == MOSQ_ERR_QOS_NOT_SUPPORTED) throw sdk::bad_config(address_, " does not support qos: ", qos);
     require(error);
     return packet;
 }

@@ -10,7 +10,7 @@ constexpr broker::scheme schemes[] = {{"nats", 4222}, {"tls", 4222, true}};
 
 void check_name(std::string_view field, const std::optional<std::string>& name) {
     if (name && (!is_subject(*name, false) || name->find_first_of(".*>/\\") != name->npos))
-        throw sdk::bad_config(field, ": \"", *name, "\" is no name: it has no blanks and none of . * > / \\");
+        throw sdk::bad_config(field, ": \"", *name, "\" is not a valid name: it must not contain spaces or any of . * > / \\");
 }
 
 }  // namespace
@@ -53,7 +53,7 @@ std::vector<broker::url> config::servers() const {
     std::vector<broker::url> all;
     for (const std::string& one : broker::split(url, ',')) {
         const broker::url& server = all.emplace_back(one, schemes);
-        if (!server.parameters.empty()) throw sdk::bad_config("url: there is no parameter \"", server.parameters.begin()->first, '"');
+        if (!server.parameters.empty()) throw sdk::bad_config("url: unknown parameter \"", server.parameters.begin()->first, '"');
     }
     return all;
 }
@@ -66,8 +66,8 @@ void config::check(std::uint32_t side) const {
     const std::vector<std::string> subjects = subject.names();
     for (auto one = subjects.begin(); one != subjects.end(); ++one) {
         if (!is_subject(*one, reads))
-            throw sdk::bad_config("subject: \"", *one, "\" is none: words with dots between them, without blanks",
-                                  reads ? ", > only at the end" : " and wildcards");
+            throw sdk::bad_config("subject: \"", *one, "\" is not a valid subject: use tokens separated by dots, without spaces",
+                                  reads ? ", > only at the end" : " or wildcards");
         for (auto other = subjects.begin(); other != one; ++other)
             if (overlap(*one, *other)) throw sdk::bad_config("subject: \"", *other, "\" and \"", *one, "\" overlap");
     }
@@ -78,10 +78,11 @@ void config::check(std::uint32_t side) const {
         throw sdk::bad_config("tls_handshake_first: needs nats.c 3.9 or later, and this plugin was built with " NATS_VERSION_STRING);
     check_name("stream", stream);
     check_name("durable", durable);
-    if (reads && !stream && !no_jetstream) throw sdk::bad_config("stream: an input needs one, or no_jetstream: true");
-    if (durable && (subscriber_mode || no_jetstream)) throw sdk::bad_config("durable: not with subscriber_mode or no_jetstream");
-    if (nkey.has_value() != nkey_seed_file.has_value()) throw sdk::bad_config("nkey and nkey_seed_file go together");
-    if (tls.cert_password) throw sdk::bad_config("tls.cert_password: the client of NATS takes only keys that are not encrypted");
+    if (reads && !stream && !no_jetstream) throw sdk::bad_config("stream: is required on an input, unless no_jetstream is true");
+    if (durable && (subscriber_mode || no_jetstream))
+        throw sdk::bad_config("durable: cannot be combined with subscriber_mode or no_jetstream");
+    if (nkey.has_value() != nkey_seed_file.has_value()) throw sdk::bad_config("nkey and nkey_seed_file must be set together");
+    if (tls.cert_password) throw sdk::bad_config("tls.cert_password: the NATS client does not support encrypted keys");
 }
 
 config config::in_route(const sdk::context& made) const {

@@ -138,9 +138,9 @@ void connection::publish(const char* subject, std::string_view body, const char*
 void connection::publish(const message& one) {
     const natsStatus status = natsConnection_PublishMsg(get(), one.get());
     if (status == NATS_MAX_PAYLOAD)
-        throw sdk::rejected(natsMsg_GetDataLength(one.get()), " bytes and the headers are more than max_payload of the server, ",
+        throw sdk::rejected(natsMsg_GetDataLength(one.get()), " bytes and the headers exceed the server's max_payload of ",
                             natsConnection_GetMaxPayload(get()));
-    if (status == NATS_NO_SERVER_SUPPORT) throw sdk::bad_config(servers_, " takes no headers: that needs NATS 2.2");
+    if (status == NATS_NO_SERVER_SUPPORT) throw sdk::bad_config(servers_, " does not support headers, which need NATS 2.2");
     require(status);
 }
 

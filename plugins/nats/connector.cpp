@@ -1,5 +1,7 @@
 #include "connector.hpp"
 
+#include <mqb/sdk/broker/connect_error.hpp>
+
 #include <future>
 
 namespace mqb::nats {
@@ -123,6 +125,7 @@ connection_handle connector::connect_to(const config& with, const broker::url& s
     }
     thread.join();
     attempt ended = result.get();
+    if (ended.status == NATS_NO_SERVER) ended.why = broker::connect_error(server.host, server.port).value_or(ended.why);
     if (ended.status != NATS_OK) throw failure_of(ended, with, address_);
     return std::move(ended.made);
 }

@@ -55,7 +55,7 @@ void consumer::report_limits(const stream_info& stream) {
     });
     if (stream.is_in_memory) guarantee_.weakened(sdk::join("the stream \"", *config_.stream, "\" is stored in memory"));
     if (consumer_.max_deliver > 0) guarantee_.weakened(sdk::join(name, " gives a message up after ", consumer_.max_deliver, " deliveries"));
-    if (consumer_.has_backoff) host().warn(name + ": its backoff overrules ack_wait; deadlines are extended in time");
+    if (consumer_.has_backoff) host().warn(name + ": its backoff overrides ack_wait; deadlines are extended in time");
     if (consumer_.filters.empty() && !wants_all) host().warn(name + " has no filter, so subject has no effect");
     const std::int64_t missed = stream.first_sequence - 1 - std::max(consumer_.delivered_sequence, gap_reported_to_);
     if (consumer_.is_new || !stream.has_limits_retention || missed <= 0) return;
@@ -125,7 +125,7 @@ void consumer::collect_pulled() {
         const bool was_in_vain = std::exchange(awaited_, 0) == asked_;
         const std::string_view status = header_of(one, "Status"), text = header_of(one, "Description");
         if (was_in_vain && text.ends_with("Exceeds MaxBytes"))
-            throw sdk::disconnected("consumer \"", consumer_.name, "\": the next message is larger than its max_bytes: raise that");
+            throw sdk::disconnected("consumer \"", consumer_.name, "\": the next message is larger than its max_bytes: raise that limit");
         const bool is_end_of_pull = status == "408" || status == "404" || text.ends_with("Exceeds MaxBytes") || text == "Batch Completed";
         if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_.name, "\": ", status, ' ', text);
     }
@@ -204,7 +204,7 @@ bool consumer::record(const receipt& of, const sdk::settle_entry& entry) {
 void consumer::reply(const receipt&, sdk::message_view question, sdk::message_view answer) {
     const std::string subject = broker::reply_address(question);
     // Under $ the server takes orders, which a sender must not give in our name.
-    if (!is_subject(subject, false) || subject.starts_with('$')) throw sdk::rejected("its reply_to is no subject for answers");
+    if (!is_subject(subject, false) || subject.starts_with('$')) throw sdk::rejected("its reply_to is not a valid reply subject");
     const message made = write_message(answer, subject, nullptr, config_, left_out_);
     natsMsgHeader_Delete(made.get(), broker::keys::reply_to.data());
     if (const auto id = broker::addressing::of_answer_to(question).correlation_id)

@@ -107,7 +107,7 @@ json_value jetstream::request(const std::string& operation, const std::string& b
     if (status == NATS_OK)
         return sdk::parse_json({natsMsg_GetData(made), static_cast<std::size_t>(natsMsg_GetDataLength(made))}, {.values = 1 << 20});
     const std::string why =
-        status == NATS_NO_RESPONDERS ? "the server has no JetStream: turn it on, or say no_jetstream: true" : reason(status);
+        status == NATS_NO_RESPONDERS ? "JetStream is not enabled on the server: enable it, or set no_jetstream: true" : reason(status);
     on_.check();
     throw sdk::disconnected("stream \"", *config_.stream, "\": ", why);
 } catch (const sdk::json_error& failed) { throw sdk::disconnected("JetStream's response is not JSON: ", failed.what()); }

@@ -17,8 +17,8 @@ using text_list = broker::owned<const char*, std::free>;
 // Empty: it can be a header.
 std::string_view why_no_header(std::string_view name, std::string_view value) {
     if (name.empty() || std::ranges::any_of(name, [](unsigned char c) { return c <= ' ' || c > '~' || c == ':'; }))
-        return "a name in NATS is ASCII without blanks and colons";
-    if (value.find_first_of(std::string_view("\r\n\0", 3)) != value.npos) return "a value in NATS is one line";
+        return "a NATS header name must be ASCII without spaces or colons";
+    if (value.find_first_of(std::string_view("\r\n\0", 3)) != value.npos) return "a NATS header value must be a single line";
     // Orders to the stream which it comes from: here they would refuse it, or remove others.
     return name.starts_with("Nats-Expected-") || name == "Nats-Rollup" ? "it was meant for another stream" : "";
 }
@@ -61,7 +61,7 @@ void read_message(const message& from, broker::arrival& to, broker::omissions& l
 
 message write_message(sdk::message_view from, const std::string& subject, const char* reply, const config& with,
                       broker::omissions& left_out) {
-    if (from.payload().size() > INT_MAX / 2) throw sdk::rejected(from.payload().size(), " bytes are more than any server takes");
+    if (from.payload().size() > INT_MAX / 2) throw sdk::rejected(from.payload().size(), " bytes exceed the limit of any NATS server");
     natsMsg* made = nullptr;
     if (natsMsg_Create(&made, subject.c_str(), reply, from.text().data(), static_cast<int>(from.text().size())) != NATS_OK)
         throw std::bad_alloc();

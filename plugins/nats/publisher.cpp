@@ -55,7 +55,7 @@ const std::string& publisher::subject_of(sdk::message_view from) {
 std::string publisher::subject_text(broker::ticket number) try {
     const auto from = message_of(number);
     return broker::quoted(from ? subjects_.of(*from) : config_.subject);
-} catch (const sdk::failure&) { return "of the template"; }
+} catch (const sdk::failure&) { return "from the template"; }
 
 void publisher::close() noexcept {
     replies_.clear();
@@ -88,8 +88,8 @@ void publisher::serve() {
         const auto number = ticket_of(natsMsg_GetSubject(reply.get()) + inbox_prefix.size());
         if (!number) continue;
         if (natsMsg_IsNoResponders(reply.get())) {
-            put_off(*number,
-                    sdk::join(config_.request_reply ? "nobody answers" : "no stream takes", " the subject ", subject_text(*number)));
+            put_off(*number, sdk::join(config_.request_reply ? "no responder listens on" : "no stream stores", " the subject ",
+                                       subject_text(*number)));
         } else if (config_.request_reply) {
             broker::arrival answer;
             read_message(reply, answer, left_out_);

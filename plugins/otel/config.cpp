@@ -37,7 +37,7 @@ std::map<std::string, std::string> pairs_of(const std::string& text, std::string
     for (std::string one; std::getline(all, one, ',');) {
         const std::size_t sign = one.find('=');
         if (sign == one.npos || decoded(one).find_first_of("\r\n") != one.npos)
-            throw sdk::bad_config(name, ": NAME=VALUE,NAME=VALUE is wanted");
+            throw sdk::bad_config(name, ": must have the form NAME=VALUE,NAME=VALUE");
         out[decoded(one.substr(0, sign))] = decoded(one.substr(sign + 1));
     }
     return out;
@@ -53,10 +53,10 @@ destination config::where() const {
     if (!endpoint) out.url = text_or(std::getenv("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"), out.url);
     if (out.url.empty()) return out;
     if (!out.url.starts_with("http://") && !out.url.starts_with("https://"))
-        throw sdk::bad_config("endpoint: begins with http:// or https://");
+        throw sdk::bad_config("endpoint: must begin with http:// or https://");
     if (!endpoint && exporter_setting("PROTOCOL") == "grpc")
         throw sdk::bad_config(
-            "OTEL_EXPORTER_OTLP_PROTOCOL is grpc, and spans go by http/protobuf: name that port of the collector as endpoint");
+            "OTEL_EXPORTER_OTLP_PROTOCOL is grpc, but only http/protobuf is supported: set endpoint to the collector's HTTP port");
     out.ca_file = ca_file.value_or(exporter_setting("CERTIFICATE"));
     out.headers = pairs_of(headers.value_or(exporter_setting("HEADERS")), "headers");
     out.resource = pairs_of(text_or(std::getenv("OTEL_RESOURCE_ATTRIBUTES")), "OTEL_RESOURCE_ATTRIBUTES");
@@ -71,7 +71,7 @@ double config::ratio() const {
     if (!sampler.ends_with("traceidratio")) return sampler.ends_with("always_off") ? 0 : 1;
     double out = -1;
     std::from_chars(text.data(), text.data() + text.size(), out);
-    if (!(out >= 0 && out <= 1)) throw sdk::bad_config("OTEL_TRACES_SAMPLER_ARG: a number from 0 to 1 is wanted");
+    if (!(out >= 0 && out <= 1)) throw sdk::bad_config("OTEL_TRACES_SAMPLER_ARG: must be a number from 0 to 1");
     return out;
 }
 

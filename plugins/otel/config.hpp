@@ -21,18 +21,20 @@ struct config {
 
     static constexpr auto options() {
         using sdk::option;
-        return sdk::options(option("endpoint", &config::endpoint)
-                                .not_empty()
-                                .doc("The collector, as `http://HOST:4318`. Without one, here or in the environment, nothing is traced."),
-                            option("service_name", &config::service_name).not_empty().doc("Unset: `mqbridge`."),
-                            option("headers", &config::headers).secret().doc("For the collector: `NAME=VALUE,…`."),
-                            option("ca_file", &config::ca_file)
-                                .not_empty()
-                                .doc("PEM of who has signed its certificate. Unset: those that the system trusts."),
-                            option("sample_ratio", &config::sample_ratio)
-                                .at_least(0)
-                                .at_most(1)
-                                .doc("Of the traces that begin here; others are sampled as their parent. Unset: 1."));
+        return sdk::options(
+            option("endpoint", &config::endpoint)
+                .not_empty()
+                .doc("The collector's URL, such as `http://HOST:4318`. If neither this option nor the environment sets one, nothing is "
+                     "traced."),
+            option("service_name", &config::service_name).not_empty().doc("The service name of the spans. The default is `mqbridge`."),
+            option("headers", &config::headers).secret().doc("HTTP headers to send to the collector, as `NAME=VALUE,…`."),
+            option("ca_file", &config::ca_file)
+                .not_empty()
+                .doc("The PEM file of the authorities that verify the collector's certificate. The default is the system's."),
+            option("sample_ratio", &config::sample_ratio)
+                .at_least(0)
+                .at_most(1)
+                .doc("The fraction of new traces that is sampled; the default is 1. A span with a parent follows the parent's decision."));
     }
 
     // All throw bad_config.

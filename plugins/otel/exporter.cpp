@@ -45,7 +45,7 @@ std::shared_ptr<exporter> exporter::of(const destination& where) {
 exporter::exporter(destination where) : where_(std::move(where)) {
     client_.reset(curl_easy_init());
     headers_.reset(curl_slist_append(nullptr, "Content-Type: application/x-protobuf"));
-    if (!client_ || !headers_) throw sdk::retry_later("libcurl cannot be set up");
+    if (!client_ || !headers_) throw sdk::retry_later("cannot initialise libcurl");
     for (const auto& [name, text] : where_.headers) curl_slist_append(headers_.get(), (name + ": " + text).c_str());
     CURL* const raw = client_.get();
     curl_easy_setopt(raw, CURLOPT_URL, where_.url.c_str());
@@ -88,7 +88,7 @@ void exporter::flush() {
     hurries_ = true;
     changed_.notify_all();
     if (!changed_.wait_for(lock, 2s, [this] { return is_failing_ || (waiting_.empty() && !is_posting_); }))
-        is_failing_ = true, trouble_.why = "the collector does not answer";
+        is_failing_ = true, trouble_.why = "the collector does not respond";
     hurries_ = false;
 }
 
@@ -127,7 +127,7 @@ exporter::refusal exporter::post(const std::string& spans) {
     curl_easy_getinfo(client_.get(), CURLINFO_RESPONSE_CODE, &code);
     return code / 100 == 2
                ? refusal{}
-               : refusal{sdk::join("the collector answers with the status ", code), code == 429 || (code >= 502 && code <= 504)};
+               : refusal{sdk::join("the collector responded with HTTP status ", code), code == 429 || (code >= 502 && code <= 504)};
 }
 
 }  // namespace mqb::otel

@@ -24,14 +24,17 @@ struct pack_config {
                 .by_default("mqb")
                 .value("mqb", form::mqb)
                 .value("benthos_binary", form::benthos_binary)
-                .doc("The form of the payload; `benthos_binary` has neither ids nor metadata."),
-            sdk::option("max_messages", &pack_config::max_messages).by_default(1000).at_least(1).doc("So many messages in one at most."),
+                .doc("The format of a packed payload. `benthos_binary` carries neither ids nor metadata."),
+            sdk::option("max_messages", &pack_config::max_messages)
+                .by_default(1000)
+                .at_least(1)
+                .doc("The maximum number of messages in a pack."),
             sdk::option("max_bytes", &pack_config::max_bytes)
                 .by_default(4 << 20)
                 .size()
                 .at_least(1)
-                .doc("So many bytes of messages in one at most; a message that is larger goes alone."),
-            sdk::option("drop_message_id", &pack_config::drop_message_id).by_default(false).doc("Leaves the ids of the messages out."));
+                .doc("The maximum total size of the messages in a pack. A larger message is packed alone."),
+            sdk::option("drop_message_id", &pack_config::drop_message_id).by_default(false).doc("Omits the message ids from the pack."));
     }
 };
 
@@ -41,21 +44,20 @@ struct unpack_config {
     on_error policy = on_error::fail;
 
     static constexpr auto options() {
-        return sdk::options(
-            sdk::option("format", &unpack_config::format)
-                .by_default("mqb")
-                .value("mqb", form::mqb)
-                .value("benthos_binary", form::benthos_binary)
-                .doc("The form of the payload."),
-            sdk::option("max_messages", &unpack_config::max_messages)
-                .at_least(1)
-                .doc("A payload of more messages is an error of the message that it is of."),
-            sdk::option("on_error", &unpack_config::policy)
-                .by_default("fail")
-                .value("fail", on_error::fail)
-                .value("drop", on_error::drop)
-                .doc("What becomes of a payload that holds no messages of this form, or is damaged: `fail`, it goes the way "
-                     "of failures; `drop`, it is discarded and counted."));
+        return sdk::options(sdk::option("format", &unpack_config::format)
+                                .by_default("mqb")
+                                .value("mqb", form::mqb)
+                                .value("benthos_binary", form::benthos_binary)
+                                .doc("The format of a packed payload."),
+                            sdk::option("max_messages", &unpack_config::max_messages)
+                                .at_least(1)
+                                .doc("The maximum number of messages in a pack. A pack with more is handled by `on_error`."),
+                            sdk::option("on_error", &unpack_config::policy)
+                                .by_default("fail")
+                                .value("fail", on_error::fail)
+                                .value("drop", on_error::drop)
+                                .doc("What happens to a payload that is not a valid pack. `fail` applies the route's error policy. `drop` "
+                                     "discards and counts it."));
     }
 };
 

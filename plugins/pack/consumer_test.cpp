@@ -175,7 +175,7 @@ TEST_CASE("what holds no messages of this form is rejected with the reason, or d
             CHECK(s.inner.settled == words{"0(discarded) 2(discarded) 3(discarded) 4(filtered)"});
         else
             CHECK(s.inner.settled ==
-                  words{"0j(unpack: the payload holds no messages packed as mqb) 2j(unpack: the payload is null, and holds "
+                  words{"0j(unpack: the payload is not a pack in the mqb format) 2j(unpack: the payload is null, and holds "
                         "no messages) 3j(unpack: the payload holds 3 messages, more than 2 (max_messages)) 4(filtered)"});
         s.up().settle_all(*got);
         CHECK(s.inner.settled.back() == "1");

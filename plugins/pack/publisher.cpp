@@ -9,7 +9,7 @@ namespace mqb::packing {
 namespace {
 
 constexpr std::size_t longest_head = 8 + 10;  // in front of the first record
-constexpr const char* too_much = "pack: the message has more metadata, or a longer payload, than the form can hold";
+constexpr const char* too_much = "pack: the message has more metadata, or a longer payload, than the format can hold";
 
 constexpr std::uint64_t size_of_number(std::uint64_t number) noexcept {
     std::uint64_t size = 1;

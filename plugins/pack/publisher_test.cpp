@@ -166,7 +166,7 @@ TEST_CASE("a message with more metadata than can be read again is refused alone,
     much.metadata = metadata.buffer();
     auto sent = s.above->send({testing::message_of("a"), much, testing::message_of("b")});
     CHECK(results(*sent) == std::vector<std::int32_t>{MQB_DONE, MQB_REFUSED, MQB_DONE});
-    CHECK(sent->text(1) == "pack: the message has more metadata, or a longer payload, than the form can hold");
+    CHECK(sent->text(1) == "pack: the message has more metadata, or a longer payload, than the format can hold");
     CHECK(s.packed() == words{"0: a b"});
     s.inner.answers_sends = false;
     auto failed = s.above->start_send({testing::message_of("c")});

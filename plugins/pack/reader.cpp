@@ -12,8 +12,8 @@ namespace {
 struct malformed : std::runtime_error {
     using runtime_error::runtime_error;
 };
-constexpr const char* cut = "the packed messages of the payload are cut off";
-constexpr const char* too_many = "a message has more metadata than one may have";
+constexpr const char* cut = "the packed messages of the payload are truncated";
+constexpr const char* too_many = "a message exceeds the metadata limit";
 
 std::string_view take(std::string_view& from, std::uint64_t size) {
     if (size > from.size()) throw malformed(cut);
@@ -51,8 +51,8 @@ entry take_entry(std::string_view& from) {
 // As a message may have it.
 void check(const entry& one) {
     if (one.key.empty() || one.key.size() > UINT16_MAX || one.key.find('\0') != std::string_view::npos)
-        throw malformed("a key of metadata is empty, too long or has a zero byte");
-    if (!sdk::is_utf8(one.key) || !sdk::is_utf8(one.value)) throw malformed("metadata are no UTF-8");
+        throw malformed("a metadata key is empty, too long or has a zero byte");
+    if (!sdk::is_utf8(one.key) || !sdk::is_utf8(one.value)) throw malformed("the metadata is not valid UTF-8");
 }
 
 void skip_entries(std::string_view& from, std::uint64_t count) {
@@ -87,7 +87,7 @@ void member::add_metadata(sdk::metadata_block& to) const {
 }
 
 void reader::begin_mqb() {
-    if (rest_.substr(0, magic.size()) != magic.substr(0, rest_.size())) throw malformed("the payload holds no messages packed as mqb");
+    if (rest_.substr(0, magic.size()) != magic.substr(0, rest_.size())) throw malformed("the payload is not a pack in the mqb format");
     take(rest_, magic.size());
     if (const unsigned found = take_byte(rest_); found != version)
         throw malformed(sdk::join("the packed messages have the unknown version ", found));
@@ -110,7 +110,7 @@ void reader::begin(std::uint64_t most) {
     else
         left_ = take_u32(rest_);
     if (left_ > rest_.size() / smallest())
-        throw malformed(sdk::join("the payload announces ", left_, " messages, for which it has no room"));
+        throw malformed(sdk::join("the payload announces ", left_, " messages, but is too short to hold them"));
     if (left_ > most) throw malformed(sdk::join("the payload holds ", left_, " messages, more than ", most, " (max_messages)"));
 }
 
@@ -127,7 +127,7 @@ std::string reader::open(form format, std::string_view payload, std::uint64_t mo
             skip_entries(metadata, one.entries);
         }
         if (!ahead.rest_.empty())
-            throw malformed(sdk::join("there are ", ahead.rest_.size(), " bytes behind the packed messages of the payload"));
+            throw malformed(sdk::join("there are ", ahead.rest_.size(), " bytes after the packed messages of the payload"));
     } catch (const malformed& wrong) {
         left_ = 0;
         return wrong.what();

@@ -36,7 +36,7 @@ std::vector<std::string> texts(std::string_view bytes, form format = form::mqb) 
 const std::string observed = from_hex(
     "4d514231 01 00 0300 02 57809a00112233445566778899aa8901 07 7b2276223a317d 02 04 70617274 01 61 05 6f72646572 02 6f31 "
     "00000000000000000000000000000001 00 00");
-constexpr const char* cut = "the packed messages of the payload are cut off";
+constexpr const char* cut = "the packed messages of the payload are truncated";
 
 }  // namespace
 
@@ -73,15 +73,15 @@ TEST_CASE("benthos_binary is counts and lengths of 32 bits") {
     CHECK(texts(from_hex("00000003 00000007") + "{\"v\":1}" + from_hex("00000000 00000004") + "text", form::benthos_binary) ==
           std::vector<std::string>{"{\"v\":1}", "", "text"});
     CHECK(why(u32(0xffffffff) + std::string(100, 0), form::benthos_binary) ==
-          "the payload announces 4294967295 messages, for which it has no room");
+          "the payload announces 4294967295 messages, but is too short to hold them");
     CHECK(why(u32(1) + u32(5) + "text", form::benthos_binary) == cut);
-    CHECK(why(u32(1) + u32(4) + "texts", form::benthos_binary) == "there are 1 bytes behind the packed messages of the payload");
+    CHECK(why(u32(1) + u32(4) + "texts", form::benthos_binary) == "there are 1 bytes after the packed messages of the payload");
     CHECK(why("", form::benthos_binary) == cut);
 }
 
 TEST_CASE("what is no pack, or of another kind, is said to be that") {
-    CHECK(why("plain text") == "the payload holds no messages packed as mqb");
-    CHECK(why(u32(0), form::mqb) == "the payload holds no messages packed as mqb");
+    CHECK(why("plain text") == "the payload is not a pack in the mqb format");
+    CHECK(why(u32(0), form::mqb) == "the payload is not a pack in the mqb format");
     CHECK(why("") == cut);
     CHECK(why("MQB") == cut);
     CHECK(why("MQB1\2\0\0\0\0"s) == "the packed messages have the unknown version 2");
@@ -95,19 +95,19 @@ TEST_CASE("a payload that is cut at any byte, or goes on, is an error") {
         INFO("cut at ", size);
         CHECK_FALSE(why(std::string_view{observed}.substr(0, size)).empty());
     }
-    CHECK(why(observed + "x") == "there are 1 bytes behind the packed messages of the payload");
+    CHECK(why(observed + "x") == "there are 1 bytes after the packed messages of the payload");
 }
 
 TEST_CASE("numbers that are too large are refused before anything is made of them") {
     const std::string head = "MQB1\1\0\0\0"s, metadata = "MQB1\1\0\1\0"s, large = std::string(8, '\x80') + '\x10';  // 2^60
-    CHECK(why(head + large + "x") == "the payload announces 1152921504606846976 messages, for which it has no room");
+    CHECK(why(head + large + "x") == "the payload announces 1152921504606846976 messages, but is too short to hold them");
     CHECK(why(head + '\1' + large + "x") == cut);
-    CHECK(why(metadata + "\1\0"s + large + "x") == "a message has more metadata than one may have");
+    CHECK(why(metadata + "\1\0"s + large + "x") == "a message exceeds the metadata limit");
     CHECK(why(metadata + "\1\0\1"s + large + "x") == cut);
     CHECK(why(metadata + "\1\0\1\1k"s + large + "x") == cut);
     const std::string longest = std::string(9, '\xff') + '\1', too_long = std::string(9, '\xff') + '\2',
                       eleven = std::string(10, '\x80') + '\0';
-    CHECK(why(head + longest) == "the payload announces 18446744073709551615 messages, for which it has no room");
+    CHECK(why(head + longest) == "the payload announces 18446744073709551615 messages, but is too short to hold them");
     CHECK(why(head + too_long) == "a number in the payload has more than 64 bits");
     CHECK(why(head + eleven) == "a number in the payload has more than 64 bits");
     CHECK(why(head + '\1' + eleven) == "a number in the payload has more than 64 bits");
@@ -120,15 +120,15 @@ TEST_CASE("max_messages is the largest number that passes") {
 
 TEST_CASE("metadata that no message may have are an error") {
     const std::string head = "MQB1\1\0\1\0\1\0"s;
-    CHECK(why(head + "\1\0\1v"s) == "a key of metadata is empty, too long or has a zero byte");
-    CHECK(why(head + "\1\3a\0b\1v"s) == "a key of metadata is empty, too long or has a zero byte");
-    CHECK(why(head + "\1\1\xff\1v"s) == "metadata are no UTF-8");
-    CHECK(why(head + "\1\1k\1\xff"s) == "metadata are no UTF-8");
-    CHECK(why(head + "\1\x80\x80\4"s + std::string(65536, 'k') + "\1v") == "a key of metadata is empty, too long or has a zero byte");
+    CHECK(why(head + "\1\0\1v"s) == "a metadata key is empty, too long or has a zero byte");
+    CHECK(why(head + "\1\3a\0b\1v"s) == "a metadata key is empty, too long or has a zero byte");
+    CHECK(why(head + "\1\1\xff\1v"s) == "the metadata is not valid UTF-8");
+    CHECK(why(head + "\1\1k\1\xff"s) == "the metadata is not valid UTF-8");
+    CHECK(why(head + "\1\x80\x80\4"s + std::string(65536, 'k') + "\1v") == "a metadata key is empty, too long or has a zero byte");
     std::string many;
     for (int i = 0; i < 4096; ++i) many += "\1k\0"s;
     CHECK(why(head + "\x80\x20" + many).empty());
-    CHECK(why(head + "\x81\x20" + many + "\1k\0"s) == "a message has more metadata than one may have");
+    CHECK(why(head + "\x81\x20" + many + "\1k\0"s) == "a message exceeds the metadata limit");
 }
 
 TEST_CASE("positions of another hop are left out, and a tombstone is null again") {

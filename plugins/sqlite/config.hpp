@@ -18,23 +18,24 @@ struct config {
                 .not_empty()
                 .uri_path()
                 .exclusive_path()
-                .doc("A folder; with `sqlite://` a file. It is made if it is missing."),
-            option("table", &config::table).doc("Who names the same one has the same keys. Unset: one for each route and purpose."),
+                .doc("The directory of the store, or its file with `sqlite://`. It is created if it does not exist."),
+            option("table", &config::table)
+                .doc("The table name. Middlewares that use the same table share its keys. By default each route and purpose has its own."),
             option("durable", &config::durable)
                 .by_default(false)
-                .doc("Each write waits for the disk: it survives a power failure, not only a crash."),
+                .doc("Syncs each write to disk, so that it survives a power failure as well as a crash."),
             option("max_bytes", &config::max_bytes)
                 .size()
                 .by_default(std::uint64_t{16} << 30)
                 .at_least(65536)
-                .doc("Of the file. When it is full its routes wait."),
+                .doc("The maximum size of the database file. When it is full, the routes that use it wait."),
             option("cache_bytes", &config::cache_bytes)
                 .size()
                 .by_default(32 << 20)
                 .at_least(65536)
                 .at_most(1e12)
-                .doc("Of its pages in memory."),
-            option("mode", &config::mode).value("rwc").value("rw").doc("Accepted for files of others."));
+                .doc("The size of the page cache in memory."),
+            option("mode", &config::mode).value("rwc").value("rw").doc("Accepted for compatibility with mq-bridge and has no effect."));
     }
 };
 

@@ -18,7 +18,7 @@ void refuse_network(const std::filesystem::path& folder) {
     for (const auto& [type, name] : known)
         if (static_cast<std::uint32_t>(about.f_type) == type)
             throw sdk::bad_config('\'', folder.string(), "' is on a network file system (", name,
-                                  "), where a store gets damaged: use a local disk, or a store that has a server");
+                                  "), which can corrupt a store: use a local disk, or a server-based store");
 }
 
 }  // namespace
@@ -28,7 +28,7 @@ connection::connection(const std::filesystem::path& file) : name_('\'' + file.st
     std::filesystem::create_directories(file.parent_path(), failed);
     if (failed)
         throw sdk::failure(failed == std::errc::no_space_on_device ? sdk::status::retry : sdk::status::bad_config,
-                           sdk::join(name_, ": its folder cannot be made: ", failed.message()));
+                           sdk::join(name_, ": cannot create its directory: ", failed.message()));
     refuse_network(file.parent_path());
     if (const int made = ::open(file.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0600); made >= 0) ::close(made);
     sqlite3* raw = nullptr;
@@ -44,14 +44,14 @@ void connection::fail(int code) const {
     switch (code == SQLITE_CANTOPEN && cause == ENOSPC ? SQLITE_FULL : code) {
         case SQLITE_BUSY:
         case SQLITE_PROTOCOL:
-            throw sdk::retry_later(name_, " is locked by another process (a folder is of one host at a time, sqlite://FILE of one writer)");
-        case SQLITE_FULL: throw store_full(sdk::status::retry, name_ + " is full: make room on its disk, or raise max_bytes");
+            throw sdk::retry_later(
+                name_, " is locked by another process (a directory allows one mqbridge process at a time, and sqlite://FILE one writer)");
+        case SQLITE_FULL: throw store_full(sdk::status::retry, name_ + " is full: free space on its disk, or raise max_bytes");
         case SQLITE_NOMEM:
         case SQLITE_IOERR: throw sdk::retry_later(name_, ": ", said, ": ", std::generic_category().message(cause));
         case SQLITE_CORRUPT:
         case SQLITE_NOTADB:
-            throw sdk::bad_config(name_, " is damaged (", said,
-                                  "): put a backup in its place, or move it away to begin with an empty store");
+            throw sdk::bad_config(name_, " is damaged (", said, "): restore a backup, or move the file away to start with an empty store");
         case SQLITE_CANTOPEN: throw sdk::bad_config(name_, " cannot be opened: ", std::generic_category().message(cause));
         default: throw sdk::bad_config(name_, " cannot be used as a store: ", said);
     }

@@ -17,7 +17,7 @@ public:
         prefix_ = file_->prefix_of(config_.table, host());
     }
     void apply(sdk::apply_call& call) {
-        if (prefix_.empty()) throw sdk::disconnected("is not open");
+        if (prefix_.empty()) throw sdk::disconnected("the store is not open");
         file_->apply(prefix_, call, host());
     }
     void idle() {

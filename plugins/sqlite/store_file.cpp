@@ -29,7 +29,7 @@ std::shared_ptr<store_file> store_file::open(const std::filesystem::path& file, 
     const config& first = found->config_;
     if (found->is_alone_ != is_alone || first.durable != with.durable || first.max_bytes != with.max_bytes ||
         first.cache_bytes != with.cache_bytes)
-        throw sdk::bad_config(found->file_.name(), " is named twice, with different options: only table may differ");
+        throw sdk::bad_config(found->file_.name(), " is configured twice with different options: only table may differ");
     return found;
 }
 

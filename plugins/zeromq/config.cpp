@@ -11,7 +11,7 @@ namespace {
 void check_keys(const curve_keys& all) {
     const auto check = [](std::string_view field, const std::string& key) {
         if (key_bytes(key).empty())
-            throw sdk::bad_config("curve.", field, ": a key is 40 characters of Z85; in a route file $ is written $$");
+            throw sdk::bad_config("curve.", field, ": a key must be 40 characters of Z85; in a route file, write $ as $$");
     };
     check("secret_key", all.secret_key);
     if (all.server_key) check("server_key", *all.server_key);
@@ -46,23 +46,24 @@ std::vector<std::string> config::addresses() const {
 void config::check(std::uint32_t side) const {
     const bool reads = side == MQB_SIDE_CONSUMER;
     for (const std::string& address : addresses()) {
-        if (address.starts_with("inproc://")) throw sdk::bad_config("url: within one process, use the endpoint memory");
+        if (address.starts_with("inproc://"))
+            throw sdk::bad_config("url: inproc:// is not supported; use the memory endpoint within one process");
         if (address.find('?') != url.npos) throw sdk::bad_config("url: takes no parameters");
         if (address.starts_with("tcp://") && address.find('@') != url.npos)
-            throw sdk::bad_config("url: takes no credentials: say username and password");
+            throw sdk::bad_config("url: must not contain credentials; set username and password");
     }
     if (topic) broker::check_name_field("topic", *topic, side);
     if (reads && (is(pattern::push) || is(pattern::pub) || is(pattern::req)))
-        throw sdk::bad_config("socket_type: an input is pull, sub, rep, dealer or router");
+        throw sdk::bad_config("socket_type: an input must be pull, sub, rep, dealer or router");
     if (!reads && (is(pattern::pull) || is(pattern::sub) || is(pattern::rep)))
-        throw sdk::bad_config("socket_type: an output is push, pub, req, dealer or router");
+        throw sdk::bad_config("socket_type: an output must be push, pub, req, dealer or router");
     if (ack && !is(reads ? pattern::router : pattern::dealer))
         throw sdk::bad_config("ack: needs socket_type: ", reads ? "router" : "dealer");
     if (!reads && !is(pattern::pub) && (on_full == when_full::drop || wait_for_subscribers != 0))
         throw sdk::bad_config("on_full and wait_for_subscribers need socket_type: pub");
-    if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password go together");
+    if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password must be set together");
     if (username && (username->empty() || password->empty())) throw sdk::bad_config("username and password cannot be empty");
-    if (username && curve) throw sdk::bad_config("curve: not together with username");
+    if (username && curve) throw sdk::bad_config("curve: cannot be combined with username");
     for (const auto* text : {&username, &password, &routing_id})
         if (*text && (*text)->size() > 255) throw sdk::bad_config("username, password and routing_id have at most 255 bytes");
     if (curve) check_keys(*curve);

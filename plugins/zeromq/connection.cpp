@@ -52,7 +52,7 @@ connection::epoll::~epoll() { ::close(descriptor); }
 
 void connection::epoll::add(const socket& one) const {
     epoll_event wanted{EPOLLIN, {}};
-    if (::epoll_ctl(descriptor, EPOLL_CTL_ADD, one.number(ZMQ_FD), &wanted) != 0) throw sdk::disconnected("no descriptor is left");
+    if (::epoll_ctl(descriptor, EPOLL_CTL_ADD, one.number(ZMQ_FD), &wanted) != 0) throw sdk::disconnected("out of file descriptors");
 }
 
 connection::connection(sdk::host_ref host, const config& with) : host_(host), config_(with), context_(zmq_ctx_new()) {
@@ -79,14 +79,14 @@ connection::connection(sdk::host_ref host, const config& with) : host_(host), co
     all_.add(monitor_.emplace(context_.get(), ZMQ_PAIR));
     const int events = failed_handshakes | ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED;
     if (zmq_socket_monitor(data_->get(), monitor_address, events) != 0 || zmq_connect(monitor_->get(), monitor_address) != 0)
-        throw sdk::disconnected("no monitor: ", zmq_strerror(errno));
+        throw sdk::disconnected("cannot monitor the socket: ", zmq_strerror(errno));
     for (const std::string& address : with.addresses()) {
         const bool is_in_use = with.bind && has_listener(address);
         if (!is_in_use && (with.bind ? zmq_bind : zmq_connect)(data_->get(), address.c_str()) == 0) continue;
         const int error = is_in_use ? EADDRINUSE : errno;
         throw sdk::failure(error == EADDRINUSE || error == EADDRNOTAVAIL ? sdk::status::retry : sdk::status::bad_config,
                            sdk::join("cannot ", with.bind ? "bind " : "connect to ", address, ": ", zmq_strerror(error),
-                                     error == ENODEV ? "; it takes an address, an interface or *, and no name" : ""));
+                                     error == ENODEV ? "; use an IP address, an interface or *, not a host name" : ""));
     }
 }
 
@@ -97,7 +97,7 @@ connection::~connection() {
     broker::pace waited;
     data_.reset(), monitor_.reset(), logins_.reset(), context_.reset();
     if (linger != 0 && waited.is_due(std::chrono::milliseconds(linger - 1)))
-        host_.warning(config_.url, ": what a peer has not taken within linger_ms, ", linger, ", is lost");
+        host_.warning(config_.url, ": messages that were not sent within linger_ms (", linger, ") are lost");
 }
 
 void connection::secure() {
@@ -106,7 +106,8 @@ void connection::secure() {
         data_->set(config_.curve ? ZMQ_CURVE_SERVER : ZMQ_PLAIN_SERVER, 1);
         data_->set(ZMQ_ZAP_DOMAIN, "mqbridge");
         all_.add(logins_.emplace(context_.get(), ZMQ_REP));
-        if (zmq_bind(logins_->get(), zap_address) != 0) throw sdk::disconnected("no handler of logins: ", zmq_strerror(errno));
+        if (zmq_bind(logins_->get(), zap_address) != 0)
+            throw sdk::disconnected("cannot start the authentication handler: ", zmq_strerror(errno));
     } else if (config_.curve) {
         char own[41] = {};
         zmq_curve_public(own, config_.curve->secret_key.c_str());
@@ -144,16 +145,16 @@ bool connection::serve() {
 }
 
 void connection::note(int event) {
-    const char* const why = event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH ? ": the login is refused"
-                            : event & failed_handshakes ? ": the handshake has failed: do socket_type, curve and username fit at both ends?"
-                            : event == ZMQ_EVENT_DISCONNECTED
-                                ? ": the peer has gone, is of another pattern, or has exceeded max_message_size"
-                                : ": nobody listens";
+    const char* const why =
+        event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH ? ": the login is refused"
+        : event & failed_handshakes              ? ": the handshake failed; check that socket_type, curve and username match at both ends"
+        : event == ZMQ_EVENT_DISCONNECTED        ? ": the peer disconnected, has an incompatible socket type, or exceeded max_message_size"
+                                                 : ": connection refused or host unreachable";
     if (config_.bind) {
         if (event == ZMQ_EVENT_DISCONNECTED) host_.count("peers_gone", 1);
         if (!(event & failed_handshakes)) return;
         host_.count("peers_refused", 1);
-        if (!std::exchange(has_warned_, true)) host_.warn(sdk::join("a peer of ", config_.url, why, " (others will only be counted)"));
+        if (!std::exchange(has_warned_, true)) host_.warn(sdk::join("a peer of ", config_.url, why, " (further ones are only counted)"));
         return;
     }
     if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) throw sdk::bad_config(config_.url, why);
@@ -167,7 +168,8 @@ void connection::note(int event) {
 
 void connection::require_peer() {
     for (broker::pace waited; !config_.bind && !has_peer_; serve()) {
-        if (waited.is_due(std::chrono::seconds(2))) throw sdk::disconnected(trouble_.empty() ? config_.url + " does not answer" : trouble_);
+        if (waited.is_due(std::chrono::seconds(2)))
+            throw sdk::disconnected(trouble_.empty() ? config_.url + " does not respond" : trouble_);
         (void)is_ready(0);
         pollfd all = watched();
         ::poll(&all, 1, 100);

@@ -54,8 +54,8 @@ void consumer::begin_message() {
     if (config_.is(pattern::sub) && config_.format != framing::multipart && body.size() > 1) body = body.subspan(1);
     if (!frames_.is_cut()) return reader_.begin(config_.format, body);
     reader_.begin_broken(body.first(std::min<std::size_t>(body.size(), 1)),
-                         sdk::join("the first frame of a message of ", frames_.bytes(), " bytes: max_message_size is ",
-                                   config_.max_message_size, ", in at most ", frames::most, " frames"));
+                         sdk::join("a message of ", frames_.bytes(), " bytes exceeds max_message_size (", config_.max_message_size, ") or ",
+                                   frames::most, " frames; only its first frame is kept"));
 }
 
 // A socket has no end: a pause stands for it.
@@ -70,7 +70,8 @@ void consumer::reply(const receipt& of, sdk::message_view, sdk::message_view ans
     if (config_.is(pattern::rep)) return append_item(of->answers, answer);
     address(*of);
     writer_.add(config_.format, answer);
-    if (connection_->data().send(writer_.all()) != socket::outcome::sent) throw sdk::rejected("who has asked is gone, or reads nothing");
+    if (connection_->data().send(writer_.all()) != socket::outcome::sent)
+        throw sdk::rejected("the requester has disconnected or is not reading");
 }
 
 void consumer::give_back(const receipt& of) {
@@ -84,7 +85,7 @@ void consumer::settle_one(const receipt& of) {
     address(*of);
     writer_.add(config_.ack ? std::string(of->has_failed ? nack_word : ack_word) : '[' + of->answers + ']');
     if (connection_->data().send(writer_.all()) != socket::outcome::sent && !config_.ack)
-        drop_reply("who has asked is gone, or reads nothing");
+        drop_reply("the requester has disconnected or is not reading");
 }
 
 }  // namespace mqb::zeromq

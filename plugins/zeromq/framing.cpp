@@ -93,7 +93,7 @@ void frame_writer::add(framing format, sdk::message_view message) {
     for (std::size_t i = 0; parts && std::cmp_less(i + 1, broker::number_of(*parts).value_or(0)); ++i) {
         const auto text = message.metadata().get(part_key(i, true)), bytes = message.metadata().get(part_key(i, false));
         if (!text && !(bytes && broker::decode_base64(bytes->value(), kept_.emplace_back())))
-            throw sdk::rejected("its metadata lack ", part_key(i, true));
+            throw sdk::rejected("the message lacks the metadata ", part_key(i, true));
         views_.push_back(text ? text->value() : kept_.back());
     }
     views_.push_back(message.text());

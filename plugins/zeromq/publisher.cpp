@@ -33,7 +33,7 @@ void publisher::write(broker::ticket number, sdk::message_view message) {
     writer_.add(config_.format, message);
     std::size_t bytes = 0;
     for (const std::string_view frame : writer_.all()) bytes += frame.size();
-    if (bytes > config_.max_message_size) throw sdk::rejected(bytes, " bytes are more than max_message_size, ", config_.max_message_size);
+    if (bytes > config_.max_message_size) throw sdk::rejected(bytes, " bytes exceed max_message_size (", config_.max_message_size, ')');
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
@@ -42,7 +42,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     write(number, message);
     switch (connection_->data().send(writer_.all())) {
         case socket::outcome::sent: config_.is_answered() ? unanswered_.push_back(number) : confirmed(number); break;
-        case socket::outcome::unroutable: put_off(number, sdk::join("no peer has its ", routing_id_key)); break;
+        case socket::outcome::unroutable: put_off(number, sdk::join("no connected peer matches the message's ", routing_id_key)); break;
         case socket::outcome::full:
             if (config_.on_full == when_full::wait) return waits_for_room_ = true, false;
             ++dropped_;
@@ -66,7 +66,7 @@ void publisher::serve() {
     }
     // Which of them that peer had, the socket does not tell.
     for (; !unanswered_.empty() && (has_lost_peer || !message_of(unanswered_.front())); unanswered_.pop_front())
-        uncertain(unanswered_.front(), "a peer has gone before it has answered");
+        uncertain(unanswered_.front(), "a peer disconnected before it responded");
 }
 
 // A byte that says whether it begins or ends, then the prefix.
@@ -79,8 +79,8 @@ void publisher::take_answer() {
     const frame_views all = frames_.all();
     const auto number = all.size() >= 2 ? ticket_of(all[0]) : std::nullopt;
     if (!number) return;
-    if (frames_.is_cut()) return refused(*number, sdk::join("its answer of ", frames_.bytes(), " bytes exceeds max_message_size"));
-    if (config_.ack) return all.back() == ack_word ? answered_with_nothing(*number) : put_off(*number, "the peer has not taken it");
+    if (frames_.is_cut()) return refused(*number, sdk::join("its response of ", frames_.bytes(), " bytes exceeds max_message_size"));
+    if (config_.ack) return all.back() == ack_word ? answered_with_nothing(*number) : put_off(*number, "the peer responded with NACK");
     reader_.begin(all.size() > 3 ? framing::multipart : framing::json, all.subspan(2));
     if (!reader_.next()) return answered_with_nothing(*number);
     do answered(*number, reader_.head, reader_.payload);

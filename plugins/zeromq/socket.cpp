@@ -10,13 +10,13 @@ void frames::clear() noexcept {
 }
 
 socket::socket(void* context, int type) : handle_(zmq_socket(context, type)) {
-    if (!handle_) throw sdk::disconnected("no socket: ", zmq_strerror(errno));
+    if (!handle_) throw sdk::disconnected("cannot create a socket: ", zmq_strerror(errno));
     set(ZMQ_LINGER, 0);
 }
 
 void socket::set(int option, std::string_view value) {
     if (zmq_setsockopt(get(), option, value.data(), value.size()) != 0)
-        throw sdk::bad_config("libzmq refuses its option ", option, ": ", zmq_strerror(errno));
+        throw sdk::bad_config("libzmq rejects the socket option ", option, ": ", zmq_strerror(errno));
 }
 
 int socket::number(int option) const noexcept {

@@ -126,7 +126,7 @@ class Amqp(contract.Contract, routes.Case):
         rows = [("a", {"priority": "999", "amqp.expiration": "soon", "CC": "x"}), ("x" * 2000001, {}), ("h", {"h": "x" * 140000}), ("b", {})]
         self.append(json.dumps({"message_id": n + 1, "payload": payload, "metadata": metadata}) for n, (payload, metadata) in enumerate(rows))
         running = self.drain(file("in", format="text"), self.server.output(self.name))
-        self.assertRegex("|".join(sorted(letter["error"] for letter in self.dead_letters(running))), r"^2000001 bytes.*2000000\|its headers are more[^|]*$")
+        self.assertRegex("|".join(sorted(letter["error"] for letter in self.dead_letters(running))), r"^2000001 bytes.*2000000\|its headers exceed[^|]*$")
         self.assert_all(self.received(self.server.input(self.name)), ["a", "b"], most_repeats=1)
 
     def test_a_broker_without_disk_holds_the_route_up_and_no_stop(self):
@@ -258,7 +258,7 @@ class Amqp(contract.Contract, routes.Case):
         self.assert_sizes_around(2000000, *self.prepare(), overhead=0)
 
     def test_bad_input(self):
-        self.assert_refused([("input", {"url": "amqp://a?hartbeat=1"}, 'no parameter "hartbeat"'), ("output", {"queue": "q" * 256}, "255 bytes")])
+        self.assert_refused([("input", {"url": "amqp://a?hartbeat=1"}, 'unknown parameter "hartbeat"'), ("output", {"queue": "q" * 256}, "255 bytes")])
         for fields, text in (({"exchange": "none"}, "no exchange 'none'"), ({"url": self.server.url() + "/none"}, "vhost none not found")):
             done = self.check({"static": "x"}, self.server.output(self.name, **fields), "--connect")
             self.assertIn(text, done.stdout + done.stderr)

@@ -184,8 +184,8 @@ class Contract(Queues, bridging.Maintenance):
         stranger = tls | {"ca_file": f"{server.folder}/stranger.pem"}
         quoted = urllib.parse.quote(servers.PASSWORD, safe="")
         rows = [({}, None), ({"tls": stranger | {"accept_invalid_certs": True}}, None),
-                ({"tls": locked}, None if self.takes_locked_keys else "not encrypted"),
-                ({"url": server.url(f"ada:{quoted}@localhost"), "username": None, "password": None}, "no credentials" if server.type == "kafka" else None),
+                ({"tls": locked}, None if self.takes_locked_keys else "does not support encrypted keys"),
+                ({"url": server.url(f"ada:{quoted}@localhost"), "username": None, "password": None}, "must not contain credentials" if server.type == "kafka" else None),
                 ({"password": servers.PASSWORD + "x"}, "(?i)authentication|authoriz"),
                 ({"tls": stranger}, "(?i)verif|certificate"),
                 ({"tls": tls | {"ca_file": None}}, "(?i)verif|certificate"),

@@ -123,7 +123,7 @@ class Delivery(contract.Queues, Case):
         self.assertTrue(list(map(payload_of, self.received(self.server.input(self.name, max_message_size="10 MiB"), "normal"))) == bodies)
         self.put(*bodies)
         self.assertEqual(([one["error"] for one in self.dead_letters(self.drain(self.source, file("out")))], len(self.lines())),
-                         (["5242880 bytes are more than max_message_size, 4194304"], 3))
+                         (["5242880 bytes exceed max_message_size (4194304)"], 3))
 
     def test_C058_the_queue_manager_ends_at_any_moment_and_no_connection_is_left(self):
         self.program.close()
@@ -170,7 +170,7 @@ class Delivery(contract.Queues, Case):
         for topic in ("prices/a", "other", "prices/b"):
             self.send([topic], self.server.output(self.name, queue=None, topic=topic))
         self.assertEqual((self.received(durable), self.received(passing)), (["prices/a", "prices/b"], []))
-        self.assertIn("of another topic", self.drain(self.server.input(self.name, queue=None, topic="x", subscription="kept"), None, code=1).text)
+        self.assertIn("belongs to another topic", self.drain(self.server.input(self.name, queue=None, topic="x", subscription="kept"), None, code=1).text)
 
     def test_M09_browsing_finds_a_message_that_arrives_before_its_cursor(self):
         self.put("low", priority=0)
@@ -320,7 +320,7 @@ class Connecting(Case):
         with mock.patch.dict(os.environ, MQB_IBMMQ_LIBRARY="libm.so.6"):
             self.assertIn("lacks MQCONNX", listed()["why"])
         with mock.patch.dict(os.environ, MQB_IBMMQ_LIBRARY="/nowhere/libmqic_r.so"):
-            self.assertRegex("{state}: {why}".format(**listed()), "incomplete: the client library of IBM MQ is missing.*/nowhere/libmqic_r.so")
+            self.assertRegex("{state}: {why}".format(**listed()), "incomplete: the IBM MQ client library is missing.*/nowhere/libmqic_r.so")
             running = self.host("--drain", r=route(self.source, None), other=route(self.append(numbers(3)), file("out")))
             self.assertEqual((running.end(), self.lines(), "is missing" in running.ledgers()["r"]["cause"]), (1, numbers(3), True))
         (self.folder / "lib64").symlink_to(bridge.BUILD / "tests/mqi")
@@ -329,8 +329,8 @@ class Connecting(Case):
             self.assertEqual(self.received(self.source), numbers(3), done.stderr)
 
     def test_bad_input(self):
-        self.assert_refused([("input", {"queue": "a-b"}, '"a-b" is no name in IBM MQ'), ("input", {"channel": "c" * 21}, "at most 20"), ("input", {"bindings": True}, "needs one of"),
-                             ("output", {"report": ["coa"]}, "needs reply_queue"), ("output", {"ccsid": 9}, "code page 9"), ("input", {"topic": "t"}, "not together")])
+        self.assert_refused([("input", {"queue": "a-b"}, '"a-b" is not a valid IBM MQ name'), ("input", {"channel": "c" * 21}, "at most 20"), ("input", {"bindings": True}, "needs exactly one of"),
+                             ("output", {"report": ["coa"]}, "needs reply_queue"), ("output", {"ccsid": 9}, "code page 9"), ("input", {"topic": "t"}, "cannot be combined")])
 
 
 if __name__ == "__main__":

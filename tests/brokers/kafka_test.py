@@ -340,9 +340,9 @@ class Kafka(contract.Contract, routes.Case):
         self.assert_sizes_around(2000, self.server.input(self.name), target, overhead=200)
 
     def test_bad_input(self):
-        self.assert_refused([("output", {"topic": "a b"}, '"a b" is no name of a topic'), ("output", {"topic": "a,b"}, "an output takes one name"),
+        self.assert_refused([("output", {"topic": "a b"}, '"a b" is not a valid topic name'), ("output", {"topic": "a,b"}, "an output takes one name"),
                              ("input", {"consumer_options": [["fetch.min.byte", "1"]]}, "fetch.min.byte"),
-                             ("input", {"consumer_options": [["enable.auto.commit", "true"]]}, "has to stay false")])
+                             ("input", {"consumer_options": [["enable.auto.commit", "true"]]}, "must be false")])
         self.assertIn(f'topic "{self.name}" does not exist', self.drain(self.server.input(self.name), None, code=1).text)
 
 

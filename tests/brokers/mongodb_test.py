@@ -200,10 +200,10 @@ class MongoDb(contract.Contract, routes.Case):
                  '{"a":{"$regularExpression":{}}}', "[1]", "{", '{"a":1},"b":2', '{"a":1}}{"b":2', '{"_id":[1]}', '{"a":{"$date":"soon"}}', '{"a\\u0000":1}', '{"a":' * 999 + "1" + "}" * 999, json.dumps({"x": "x" * (16 << 20)})]
         self.append(['{"_id":1}', *wrong, '{"_id":3}'])
         errors = [one["error"] for one in self.dead_letters(self.drain(file("in", max_record_bytes="32 MiB"), self.raw()))]
-        self.assertEqual((len(errors), sum("a document takes, 16777216" in one for one in errors)), (len(wrong), 1), errors)
+        self.assertEqual((len(errors), sum("the document limit of 16777216" in one for one in errors)), (len(wrong), 1), errors)
         self.own.insert_one(RawBSONDocument(struct.pack("<i5si3si3s", 23, b"\x10_id", 2, b"\2t", 2, b"\xff")))
         (letter,) = self.dead_letters(self.drain(self.server.input(self.name), file("out")))
-        self.assertEqual((self.lines(), "no UTF-8" in letter["error"]), (['{"_id":1}', '{"_id":3}'], True))
+        self.assertEqual((self.lines(), "not valid UTF-8" in letter["error"]), (['{"_id":1}', '{"_id":3}'], True))
 
     def test_permissions_certificates_as_logins_and_a_server_without_changes(self):
         server = self.enterContext(servers.MongoDb(is_secure=True))
@@ -247,9 +247,9 @@ class MongoDb(contract.Contract, routes.Case):
         self.assertNotIn("timestamp", plain)
 
     def test_bad_input(self):
-        self.assert_refused([("input", {"url": "http://a"}, "no connection string"), ("output", {"url": "mongodb://a/?w=0"}, "w=0"), ("input", {"url": "mongodb://a/?tsl=true"}, "does not know"),
-                             ("input", {"receive_query": "{a"}, "receive_query: it is no Extended JSON"), ("output", {"collection": "a$"}, "is no name"),
-                             ("input", {"cursor_id": "c", "checkpoint_store": "s3://a/b/c"}, "checkpoint_store: is"), ("output", {"update": "{}"}, "needs find")])
+        self.assert_refused([("input", {"url": "http://a"}, "not a valid connection string"), ("output", {"url": "mongodb://a/?w=0"}, "w=0"), ("input", {"url": "mongodb://a/?tsl=true"}, "does not know"),
+                             ("input", {"receive_query": "{a"}, "receive_query: it is not valid Extended JSON"), ("output", {"collection": "a$"}, "is not a valid collection name"),
+                             ("input", {"cursor_id": "c", "checkpoint_store": "s3://a/b/c"}, "checkpoint_store: must be"), ("output", {"update": "{}"}, "needs find")])
         self.assertIn("unknown operator", self.drain(self.server.input(self.name, receive_query='{"a": {"$no": 1}}'), None, code=1).text)
 
 

@@ -72,7 +72,7 @@ class Mqtt(contract.Contract, routes.Case):
     def test_C037_client_ids(self):
         same = route(self.server.input(self.name), None)
         running = self.host(a=same, b=same)
-        self.assertTrue(running.wait_for(f'client_id: "{self.name}" is that of (a.input and of b|b.input and of a).input'))
+        self.assertTrue(running.wait_for(f'client_id: "{self.name}" is used by both (a.input and b|b.input and a).input'))
         running.close()
         own = route(self.server.input(self.name, client_id=None), file("out"))
         running = self.until_state(self.until_state(self.host(one=own, two=own | {"output": file("two")}), name="one"), name="two")
@@ -258,7 +258,7 @@ class Mqtt(contract.Contract, routes.Case):
         self.assertEqual((len(swallowed), client.got[0].payload), (1, b"the reply"))
 
     def test_bad_input(self):
-        self.assert_refused([("output", {"topic": "a/+"}, "is none to publish to"), ("input", {"topic": "a/#/b"}, "is no filter"),
+        self.assert_refused([("output", {"topic": "a/+"}, "is not valid for publishing"), ("input", {"topic": "a/#/b"}, "is not a valid filter"),
                              ("output", {"protocol": "v3", "request_reply": True}, "need protocol: v5"), ("input", {"url": "mqtt://a:b"}, "the port is no number")])
 
 

@@ -53,7 +53,7 @@ class Nats(contract.Contract, routes.Case):
         config = {"durable_name": "d", "ack_policy": "explicit", "backoff": [2 * 10**9, 5 * 10**9], "max_deliver": 9}
         self.request(f"$JS.API.CONSUMER.DURABLE.CREATE.{self.name}.d", json.dumps({"stream_name": self.name, "config": config}))
         running = self.drain(source, self.scripted({"delay_ms": 20000 if LONG else 4000}))
-        self.assertIn("its backoff overrules ack_wait", running.text)
+        self.assertIn("its backoff overrides ack_wait", running.text)
         self.assertEqual(([payload for _, payload in self.sends()], self.consumer()["delivered"]["consumer_seq"]), (numbers(5), 5))
 
     def test_C021_attempts_are_spaced_and_hold_nobody_up(self):
@@ -242,12 +242,12 @@ class Nats(contract.Contract, routes.Case):
         self.assert_sizes_around(2000, *self.prepare(server=server), overhead=120)
 
     def test_bad_input(self):
-        self.assert_refused([("output", {"subject": "a.*"}, '"a.*" is none'), ("input", {"subject": "a b"}, '"a b" is none'),
-                             ("input", {"stream": None}, "an input needs one"), ("input", {"url": "http://a"}, "nats:// tls://")])
+        self.assert_refused([("output", {"subject": "a.*"}, '"a.*" is not a valid subject'), ("input", {"subject": "a b"}, '"a b" is not a valid subject'),
+                             ("input", {"stream": None}, "is required on an input"), ("input", {"url": "http://a"}, "nats:// tls://")])
         self.prepare()
         self.assertIn(f'"other" is not in the stream "{self.name}"', self.drain(self.server.input(self.name, subject="other"), None, code=1).text)
         running = self.send(["x"], self.server.output(self.name, subject="other", stream=None), max_deliveries=1)
-        self.assertIn('no stream takes the subject "other"', self.dead_letters(running)[0]["error"])
+        self.assertIn('no stream stores the subject "other"', self.dead_letters(running)[0]["error"])
 
 
 if __name__ == "__main__":

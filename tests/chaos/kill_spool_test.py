@@ -187,7 +187,7 @@ class KillSpool(bridge.Case):
         second = bridge.Running(self.folder, ["run", "empty.yaml", "--state-dir", "state-second"], summary=False)
         self.addCleanup(second.close)
         self.assertEqual(second.end(), 1)
-        self.assertIn(f"has a consumer already: process {reader.process.pid} holds", second.text)
+        self.assertIn(f"already has a consumer: process {reader.process.pid} holds", second.text)
         reader.process.send_signal(signal.SIGCONT)
         self.assertEqual(reader.end(), 0, reader.text)
         self.check(0)

@@ -66,7 +66,7 @@ class Compression(dead_letters.Letters):
         counts = self.unpack(f"algorithm: gzip, max_decompressed_bytes: {LIMIT}")
         self.assertEqual(counts, {"delivered": 2, "dead_lettered": 10})
         self.assertEqual(self.out(), [b"first", b"last"])
-        self.assertEqual({letter["error"] for letter in self.dlq("list")}, {f"compression: more than {LIMIT} bytes come out of the payload (max_decompressed_bytes)"})
+        self.assertEqual({letter["error"] for letter in self.dlq("list")}, {f"compression: the decompressed payload exceeds {LIMIT} bytes (max_decompressed_bytes)"})
         if "MQB_SANITIZED" not in os.environ:
             # In kB. Beside the limit: the program itself, and ten payloads of 1 MB with their dead letters.
             self.assertLess(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss, max(plain, 0) + (2 * LIMIT + (96 << 20)) // 1024)
@@ -80,9 +80,9 @@ class Compression(dead_letters.Letters):
         # One layer is taken off.
         self.assertEqual(gzip.decompress((self.folder / "out.txt").read_bytes().split(b"\na text")[0]), b"inside")
         errors = [letter["error"] for letter in self.dlq("list")]
-        self.assertRegex(errors[0], "^compression: the payload is no gzip data, or damaged: ")
-        self.assertEqual(errors[1:], ["compression: the gzip data of the payload are cut off", "compression: the gzip data of the payload are cut off",
-                                      "compression: there are 4 bytes behind the gzip data of the payload", "compression: the gzip data of the payload are cut off"])
+        self.assertRegex(errors[0], "^compression: the payload is not valid gzip data: ")
+        self.assertEqual(errors[1:], ["compression: the gzip data of the payload is truncated", "compression: the gzip data of the payload is truncated",
+                                      "compression: there are 4 bytes after the gzip data of the payload", "compression: the gzip data of the payload is truncated"])
 
     def test_C098_a_frame_that_announces_4_GiB(self):
         self.spool([b"\x28\xb5\x2f\xfd\xe0\x00\x00\x00\x00\x01\x00\x00\x00\x29\x00\x00hello", bytes.fromhex("28b52ffd045831000068656c6c6f0a5388bd91")])
@@ -93,7 +93,7 @@ class Compression(dead_letters.Letters):
         self.spool([b"plain", gzip.compress(b"good"), b"plain too"])
         self.assertEqual(self.unpack("algorithm: gzip, on_error: drop"), {"delivered": 1, "discarded": 2})
         self.assertEqual(self.out(), [b"good"])
-        self.assertEqual(self.said.count("the message is discarded, and others will only be counted"), 1)
+        self.assertEqual(self.said.count("the message is discarded, and further ones are only counted"), 1)
 
     def test_wrong_settings_and_places(self):
         rows = [("output", "compression: {algorithm: rar}", '7:34: r.output.middlewares[0].compression.algorithm: "rar" is not known here; known are none, gzip, lz4 or zstd'),

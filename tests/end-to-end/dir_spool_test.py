@@ -186,7 +186,7 @@ class Claims(Case):
                 self.write("two.yaml", text)
                 second = self.start("run", "two.yaml", "--state-dir", "two")
                 self.assertEqual(second.end(), 1)
-                self.assertIn(f"spool 'spool' has a {role} already: process {pid} holds spool/{claim}", second.text)
+                self.assertIn(f"spool 'spool' already has a {role}: process {pid} holds spool/{claim}", second.text)
                 first.process.kill()
                 first.end()
                 self.assertTrue((self.spool / claim).exists())
@@ -202,9 +202,9 @@ class Claims(Case):
         first = self.started(fill % ("", "exclusive"), "PRODUCER", "one")
         self.until(lambda: len(self.payloads()) == 1)
         warned = self.run_routes(fill % ("exit_on_empty: true,", "warn"))
-        self.assertIn("has a producer already: process", warned.text)
+        self.assertIn("already has a producer: process", warned.text)
         off = self.run_routes(fill % ("exit_on_empty: true,", "'off'"))
-        self.assertNotIn("has a producer already", off.text)
+        self.assertNotIn("already has a producer", off.text)
         self.assertEqual(len(self.payloads()), 3)
         self.assertEqual((self.spool / "PRODUCER").read_text(), f"{first.process.pid}\n")
         first.process.terminate()
@@ -224,7 +224,7 @@ class Refused(Case):
         self.assertEqual(self.lines(), ["0", "3"])
         self.assertEqual(self.files(), ["2.bin.refused"])
         shown = self.bridge("dlq", "list", "--json").stdout
-        self.assertIn("the sidecar of chunk 1.bin is broken: it is not JSON", shown)
+        self.assertIn("the sidecar of chunk 1.bin is malformed: it is not JSON", shown)
         self.assertIn("chunk 2.bin has 101 bytes, more than max_record_bytes (100)", shown)
 
     def test_null_and_empty_payloads_are_told_apart_by_the_mark(self):

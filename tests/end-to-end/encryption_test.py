@@ -8,7 +8,7 @@ import dead_letters
 KEY = base64.b64encode(bytes(range(32))).decode()
 OTHER_KEY = base64.b64encode(b"a secret of the other tenant ...").decode()
 ROWS = [f'{{"n":{i},"text":"a plain text {i}"}}' for i in range(50)]
-CLOSED = 'encryption: the envelope does not open: it is damaged or forged, or the key "default" is another one'
+CLOSED = 'encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key "default" is wrong'
 
 
 class Encryption(dead_letters.Letters):
@@ -77,12 +77,12 @@ class Encryption(dead_letters.Letters):
         self.assertEqual(self.open(), {"delivered": 2, "dead_lettered": 4})
         self.assertEqual(self.out(), ROWS[4:6])
         self.assertEqual([letter["error"] for letter in self.dlq("list")],
-                         [CLOSED, "encryption: the envelope is cut short", "encryption: the envelope has the unknown version 112", 'encryption: there is no key "another"'])
+                         [CLOSED, "encryption: the envelope is truncated", "encryption: the envelope has the unknown version 112", 'encryption: there is no key "another"'])
 
     def test_on_error_drop_discards_counts_and_tells_once(self):
         self.seal()
         self.assertEqual(self.open(f"key: {OTHER_KEY}, on_error: drop"), {"discarded": len(ROWS)})
-        self.assertEqual(self.said.count("the message is discarded, and others will only be counted"), 1)
+        self.assertEqual(self.said.count("the message is discarded, and further ones are only counted"), 1)
 
     def test_metadata_that_are_authenticated(self):
         options = f"key: {KEY}, authenticate_metadata: [mq_bridge.original_format]"
@@ -101,7 +101,7 @@ class Encryption(dead_letters.Letters):
     def test_without_the_list_nothing_opens_and_nothing_is_lost(self):
         self.seal(f"key: {KEY}, authenticate_metadata: [mq_bridge.original_format]", ROWS[:3])
         self.assertEqual(self.open(), {"dead_lettered": 3})
-        self.assertEqual({letter["error"] for letter in self.dlq("list")}, {"encryption: the envelope has metadata bound to it, which are not here"})
+        self.assertEqual({letter["error"] for letter in self.dlq("list")}, {"encryption: the envelope was encrypted with authenticate_metadata, which is not set here"})
 
     def test_a_dlq_above_gets_the_payload_as_it_was(self):
         self.lines([b"one", b"two"])
@@ -115,7 +115,7 @@ class Encryption(dead_letters.Letters):
 
     def test_keys_are_never_shown(self):
         secret = base64.b64encode(b"no 32 bytes, but secret").decode()
-        for key, said in ((secret, "decrypt_keys: base64 of exactly 32 bytes was expected"), (OTHER_KEY, None)):
+        for key, said in ((secret, "decrypt_keys: must be exactly 32 bytes in base64"), (OTHER_KEY, None)):
             self.lines([b"one"])
             entry = f"[encryption: {{key: {KEY}, decrypt_keys: {{old: {key}}}}}]"
             self.write("routes.yaml", f"orders:\n  exit_on_empty: true\n  input: {{file: {{path: orders.txt, format: raw}}, middlewares: {entry}}}\n"
@@ -133,8 +133,8 @@ class Encryption(dead_letters.Letters):
     def test_wrong_settings(self):
         rows = [("encryption: {}", "r.output.middlewares[0].encryption.key: missing"),
                 (f"encryption: {{key: {KEY}, cipher: des}}", '"des" is not known here; known are xchacha20poly1305 or aes256gcm'),
-                ("encryption: {key: c2VjcmV0}", "key: base64 of exactly 32 bytes was expected"),
-                (f"encryption: {{key: {KEY}, authenticate_metadata: [mqb.src.offset]}}", "is a position at the source of one hop, which is never passed on")]
+                ("encryption: {key: c2VjcmV0}", "key: must be exactly 32 bytes in base64"),
+                (f"encryption: {{key: {KEY}, authenticate_metadata: [mqb.src.offset]}}", "is source metadata, which is never sent and cannot be authenticated")]
         for what, said in rows:
             with self.subTest(what):
                 self.write("routes.yaml", f"r:\n  input:\n    file: {{path: a.txt}}\n  output:\n    file: {{path: b.txt}}\n    middlewares:\n      - {what}\n")

@@ -33,7 +33,7 @@ class Users(ipc.Case):
         self.path.parent.chmod(0o777)
         running = self.run_routes("r.yaml", self.reader(), "state")
         self.assertEqual(running.end(), 1)
-        self.assertRegex(running.text, r"open: everybody may replace files in it: chmod o-w")
+        self.assertRegex(running.text, r"open: any user can replace files in it: chmod o-w")
 
     @unittest.skipIf(os.geteuid() != 0, "needs root, to be two users")
     def test_a_listener_of_another_user_gets_nothing(self):
@@ -70,7 +70,7 @@ class Users(ipc.Case):
         self.until_listening()
         peer = self.connect()  # root may
         self.assertEqual(peer.recv(1), b"")
-        self.assertTrue(running.wait_for(rf"process \d+ of user 0 is sent away: only user {NOBODY} may write here"))
+        self.assertTrue(running.wait_for(rf"process \d+ of user 0 is refused: only user {NOBODY} may write here"))
         running.process.terminate()
         self.assertEqual(running.end(), 0, running.text)
 
@@ -157,7 +157,7 @@ class Blocked(ipc.Case):
     def test_a_writer_without_a_reader_fails_when_it_has_waited_long_enough(self):
         running = self.run_routes("w.yaml", self.writer(b"1\n", more="  startup_timeout_ms: 300\n  exit_on_empty: true\n"), "state")
         self.assertEqual(running.end(), 1)
-        self.assertRegex(running.text, r"nobody listens at .*s\.sock \(No such file or directory\): start the consumer")
+        self.assertRegex(running.text, r"no consumer is listening at .*s\.sock \(No such file or directory\): start the consumer")
         self.assertEqual(running.ledgers()["writer"]["state"], "failed")
 
 
@@ -179,7 +179,7 @@ class Subscribers(ipc.Case):
         self.write("r.yaml", "a:\n  input: {memory: {topic: t, subscribe_mode: true}}\n  output: null\n"
                    "b:\n  input: {memory: {topic: t}}\n  output: null\n")
         running = self.start("run", "r.yaml")
-        self.assertTrue(running.wait_for('topic: "t" is used with and without subscribe_mode: it has to be the same at all endpoints of a name'))
+        self.assertTrue(running.wait_for('topic: "t" is used with and without subscribe_mode; the setting must be the same on all endpoints of a topic'))
         running.process.terminate()
         self.assertEqual(running.end(), 1)
         self.assertEqual(sorted(one["state"] for one in running.ledgers().values()), ["failed", "stopped"])

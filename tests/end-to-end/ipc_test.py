@@ -158,7 +158,7 @@ class Frames(ipc.Case):
             self.assertEqual(peer.recv(1), b"", body)
         self.connect().sendall(frame(message(UUID, b"fine")))
         self.until(lambda: self.lines() == [b"fine"])
-        self.assertTrue(running.wait_for(r"process \d+: frame 1 of it is bad: "))
+        self.assertTrue(running.wait_for(r"process \d+: frame 1 is malformed: "))
         running.process.terminate()
         self.assertEqual(running.end(), 0, running.text)
 
@@ -213,13 +213,13 @@ class Dying(ipc.Case):
         peer.settimeout(bridge.PATIENCE)
         self.assertEqual(self.take(peer), HELLO)
         peer.close()
-        self.assertTrue(writer.wait_for("without an answer to the request for confirmations: it is none of ours"))
+        self.assertTrue(writer.wait_for("without responding to the request for confirmations: it was stopped, or it is not mqbridge"))
         writer.process.terminate()
         writer.end()
 
     def test_a_writer_without_a_reader_waits_for_one(self):
         waiting = self.run_routes("w.yaml", self.writer(b"1\n"), "state")
-        self.assertTrue(waiting.wait_for(r"nobody listens at .*s.sock \(No such file or directory\): start the consumer"))
+        self.assertTrue(waiting.wait_for(r"no consumer is listening at .*s.sock \(No such file or directory\): start the consumer"))
         reader = self.run_routes("r.yaml", self.reader(), "state2")
         self.until(lambda: self.lines() == [b"1"])
         for one in (waiting, reader):

@@ -88,7 +88,7 @@ void channel_sink::end(waiting_send& one, std::string_view text) {
     channel_->serve_waiting();
 }
 
-std::string channel_sink::late() const { return sdk::join("no answer within request_timeout_ms (", config_.request_timeout_ms, ")"); }
+std::string channel_sink::late() const { return sdk::join("no response within request_timeout_ms (", config_.request_timeout_ms, ")"); }
 
 void channel_sink::cancel(std::uint64_t operation) {
     std::shared_ptr<waiting_send> found;

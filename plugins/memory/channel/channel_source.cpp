@@ -27,9 +27,10 @@ struct lost_answer {
     std::string_view name, text, all;
 };
 constexpr lost_answer lost_answers[] = {
-    {"answers_late", "an answer came when its request had been given up on, and is dropped", " answers came too late"},
-    {"answers_repeated", "a request was answered again, and the second answer is dropped", " answers were repeated"},
-    {"answers_unwanted", "an answer is dropped: its sender has no \"request_reply: true\"", " answers had nobody who wanted them"},
+    {"answers_late", "a response arrived after its request had timed out or been cancelled, and is dropped", " responses arrived too late"},
+    {"answers_repeated", "a request got a second response, which is dropped", " responses were duplicates"},
+    {"answers_unwanted", "a response is dropped because the sending output does not set \"request_reply: true\"",
+     " responses were not requested"},
 };
 
 }  // namespace
@@ -150,7 +151,7 @@ void channel_source::count(answer_fate what) {
     const lost_answer& kind = lost_answers[static_cast<std::size_t>(what) - 1];
     host().count(kind.name, 1);
     if (lost_answers_[static_cast<std::size_t>(what) - 1]++ == 0)
-        host().warn(sdk::join("topic \"", config_.where().name, "\": ", kind.text, "; others will only be counted"));
+        host().warn(sdk::join("topic \"", config_.where().name, "\": ", kind.text, "; further ones are only counted"));
 }
 
 void channel_source::nack(delivery& batch, const sdk::settle_entry& entry) {

@@ -31,11 +31,11 @@ struct names {
         if (messages == 0) return;
         host.warning(
             "topic \"", topic, "\": ", messages, messages == 1 ? " message is" : " messages are",
-            " left in it, and nothing has it open now: a route of this process that opens it later reads them, else they are lost");
+            " left unread, and no route has the topic open; unread messages are lost unless a route of this process opens it later");
     }
     static sdk::failure conflict(const std::string& name) {
         return sdk::bad_config("topic: \"", name,
-                               "\" is used with and without subscribe_mode: it has to be the same at all endpoints of a name");
+                               "\" is used with and without subscribe_mode; the setting must be the same on all endpoints of a topic");
     }
 };
 

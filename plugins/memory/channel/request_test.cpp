@@ -95,13 +95,13 @@ TEST_CASE("100 callers that ask at once: each gets its own answer or its time is
         testing::sending& call = *calls[static_cast<std::size_t>(std::stoi(read->payload(i)))];
         CHECK(call.wait() == sdk::status::done);
         CHECK(call.outcomes[0].result == MQB_UNCERTAIN);
-        CHECK(call.text(0) == "no answer within request_timeout_ms (3000)");
+        CHECK(call.text(0) == "no response within request_timeout_ms (3000)");
         if (is_late(i)) CHECK(s.answer(*read, i, "too late") == MQB_SETTLE_OK);
         CHECK(call.answers.empty());
     }
     CHECK(s.counted("answers_late") == 10);
-    CHECK(s.warnings("given up on") == 1);
-    CHECK(s.warnings("answered again") == 1);
+    CHECK(s.warnings("had timed out or been cancelled") == 1);
+    CHECK(s.warnings("a second response") == 1);
     s.reader.free_batch(*read);
 }
 
@@ -167,7 +167,7 @@ TEST_CASE("an answer to somebody who asked nothing is dropped, told once and cou
     CHECK(s.answer(*read, 0, "thanks") == MQB_SETTLE_OK);
     CHECK(s.answer(*read, 1, "thanks") == MQB_SETTLE_OK);
     CHECK(s.counted("answers_unwanted") == 2);
-    CHECK(s.warnings("its sender has no \"request_reply: true\"") == 1);
+    CHECK(s.warnings("the sending output does not set \"request_reply: true\"") == 1);
     s.reader.free_batch(*read);
     connected_publisher confirmed(R"({"topic":"t-asking-4","ack":true})");
     auto call = confirmed.start_send(messages({"c"}));

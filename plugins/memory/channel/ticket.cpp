@@ -69,7 +69,7 @@ void ticket::all_acknowledged(std::uint32_t first, std::uint32_t count) {
 void ticket::buried(std::uint32_t index) {
     std::lock_guard lock(mutex_);
     if (asks_ && !is_over_ && left_[index] == 1 && !is_answered_[index])
-        call_->refused(index, "the route that was asked has refused it: see its dead letters");
+        call_->refused(index, "the responding route rejected the request; see its dead letters");
 }
 
 answer_fate ticket::answered(std::uint32_t index, const mqb_message& asked, const mqb_message& reply) {

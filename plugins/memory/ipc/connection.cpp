@@ -156,7 +156,7 @@ bool connection::read(channel& to) {
     }
     if (got == 0) {
         if (begin_ == end_ || is_shut_) return false;  // shut: its publisher knows that the rest was not taken
-        return fail(sdk::join("it ended within a frame, ", end_ - begin_, " bytes of which are dropped"));
+        return fail(sdk::join("it disconnected in the middle of a frame; ", end_ - begin_, " bytes are dropped"));
     }
     if (static_cast<std::size_t>(got) == room && next_capacity_ < usual_capacity) next_capacity_ *= 2;
     end_ += static_cast<std::size_t>(got);
@@ -199,7 +199,7 @@ bool connection::take_frame(channel& to, const std::uint8_t* body, std::uint32_t
     ++frames_;
     parcel* const one = size ? reader_.read(*block_, body, size) : nullptr;
     if (!one) {
-        if (size && !reader_.error().empty()) return fail(sdk::join("frame ", frames_, " of it is bad: ", reader_.error()));
+        if (size && !reader_.error().empty()) return fail(sdk::join("frame ", frames_, " is malformed: ", reader_.error()));
         if (confirms_) confirmations_->add(number_, frames_);
         return true;
     }

@@ -16,12 +16,12 @@ parcel* frame_reader::read(block& in, const std::uint8_t* body, std::size_t size
     metadata_.clear();
     pack_reader from(body, size);
     std::uint32_t count = 0;
-    if (!from.array(count)) return fail("it is no array of messages"), nullptr;
-    if (count > most_messages) return error_ = sdk::join("it has ", count, " messages; at most ", most_messages), nullptr;
+    if (!from.array(count)) return fail("it is not an array of messages"), nullptr;
+    if (count > most_messages) return error_ = sdk::join("it has ", count, " messages; the limit is ", most_messages), nullptr;
     // A message has at least three bytes, so the claim is believed only as far as the frame could hold it.
-    if (count > from.left() / 3) return fail("it ends before its messages do"), nullptr;
+    if (count > from.left() / 3) return fail("it is truncated"), nullptr;
     if (count == 0) {
-        if (!from.is_at_end()) fail("there is something behind its messages");
+        if (!from.is_at_end()) fail("it has extra bytes after its messages");
         return nullptr;
     }
     in.retain();
@@ -33,7 +33,7 @@ parcel* frame_reader::read(block& in, const std::uint8_t* body, std::size_t size
         error_ = sdk::join("message ", i + 1, " of ", count, " ", error_);
         return made->release(), nullptr;
     }
-    if (!from.is_at_end()) return fail("there is something behind its messages"), made->release(), nullptr;
+    if (!from.is_at_end()) return fail("it has extra bytes after its messages"), made->release(), nullptr;
     made->set_payload_bytes(payload_bytes);
     if (metadata_.empty()) return made;
     block* kept;
@@ -55,7 +55,7 @@ parcel* frame_reader::read(block& in, const std::uint8_t* body, std::size_t size
 
 bool frame_reader::read_message(pack_reader& from, mqb_message& to, std::uint64_t& payload_bytes) {
     std::uint32_t parts = 0;
-    if (!from.array(parts) || parts < 2 || parts > 3) return fail("is no array of id, payload and metadata");
+    if (!from.array(parts) || parts < 2 || parts > 3) return fail("is not an array of id, payload and metadata");
     to = mqb_message{};
     to.delivery_count = 1;
     std::string_view id, payload;
@@ -80,17 +80,17 @@ bool frame_reader::read_message(pack_reader& from, mqb_message& to, std::uint64_
 
 bool frame_reader::read_metadata(pack_reader& from, mqb_message& to) {
     std::uint32_t entries = 0;
-    if (!from.map(entries)) return fail("has no map of metadata");
-    if (entries > most_entries) return error_ = sdk::join("has ", entries, " metadata entries; at most ", most_entries), false;
+    if (!from.map(entries)) return fail("has no metadata map");
+    if (entries > most_entries) return error_ = sdk::join("has ", entries, " metadata entries; the limit is ", most_entries), false;
     const std::size_t begin = metadata_.size();
     for (std::uint32_t i = 0; i < entries; ++i) {
         std::string_view key, value;
-        if (!from.text(key) || !from.bytes(value)) return fail("has metadata that are not texts");
+        if (!from.text(key) || !from.bytes(value)) return fail("has metadata that is not a map of strings");
         if (key.starts_with("mqb.src.")) continue;  // the position at the source of the hop before
         put_entry(key, value);
     }
     const std::size_t size = metadata_.size() - begin;
-    if (size > MQB_META_MAX_SIZE) return error_ = sdk::join("has ", size, " bytes of metadata; at most ", MQB_META_MAX_SIZE), false;
+    if (size > MQB_META_MAX_SIZE) return error_ = sdk::join("has ", size, " bytes of metadata; the limit is ", MQB_META_MAX_SIZE), false;
     if (size == 0) return true;
     to.metadata = {reinterpret_cast<const std::uint8_t*>(begin), size, nullptr};
     return true;

@@ -47,11 +47,11 @@ TEST_CASE("a message has as many metadata as a host takes, and a frame with more
     while (mqb_meta_next(&most.got->message(0).metadata, &at, &entry) == 1) ++entries;
     CHECK(entries == 4096);
     CHECK_FALSE(more.got);
-    CHECK(more.reader.error() == "message 1 of 1 has 4097 metadata entries; at most 4096");
+    CHECK(more.reader.error() == "message 1 of 1 has 4097 metadata entries; the limit is 4096");
     const std::uint32_t half = (8 << 20) - 16;
     const reading largest(body_of(2, half)), larger(body_of(2, half + 1));
     REQUIRE(largest.got);
     CHECK(largest.got->message(0).metadata.size == MQB_META_MAX_SIZE);
     CHECK_FALSE(larger.got);
-    CHECK(larger.reader.error() == "message 1 of 1 has 16777218 bytes of metadata; at most 16777216");
+    CHECK(larger.reader.error() == "message 1 of 1 has 16777218 bytes of metadata; the limit is 16777216");
 }

@@ -90,9 +90,9 @@ private:
             most += entries_.size();
         }
         if (most > longest_frame - 2 * longest_head)
-            return refuse(index, sdk::join("a message of ", most, " bytes: a frame has at most ", longest_frame));
+            return refuse(index, sdk::join("a message of ", most, " bytes exceeds the frame limit of ", longest_frame));
         if (has_entries && entries_.all.size() > most_entries)
-            return refuse(index, sdk::join(entries_.all.size(), " metadata entries: a message has at most ", most_entries));
+            return refuse(index, sdk::join(entries_.all.size(), " metadata entries exceed the limit of ", most_entries));
         if (is_open_ && (to_.bytes.size() - begin_ + most > longest_frame || count_ == most_messages)) end_frame(index);
         if (!is_open_) begin_frame(index);
         std::uint8_t* const from = to_.bytes.prepare(most);

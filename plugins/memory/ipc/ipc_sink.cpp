@@ -135,7 +135,7 @@ void ipc_sink::serve(std::uint32_t events, answers& out) {
 std::string ipc_sink::why_gone(int error) const {
     std::string why = path_ + ": the reader " + (error == 0 ? "has closed the connection" : "is gone: " + error_text(error));
     if (config_.ack && !has_greeted_back_)
-        why += " without an answer to the request for confirmations: it is none of ours, or it was stopped";
+        why += " without responding to the request for confirmations: it was stopped, or it is not mqbridge";
     return why;
 }
 
@@ -150,14 +150,14 @@ void ipc_sink::read_confirmations(answers& out) {
             box_.finish(out);
             return fail(why_gone(0), out);
         }
-        if (!config_.ack) return fail(path_ + ": the reader sends, though nobody has asked it to", out);
+        if (!config_.ack) return fail(path_ + ": the reader sent unexpected data", out);
         input_.append(some, static_cast<std::size_t>(got));
         ++progress_;
         std::size_t at = 0;
         while (input_.size() - at >= length_size) {
             const auto* from = reinterpret_cast<const std::uint8_t*>(input_.data()) + at;
             const std::uint32_t size = get_length(from);
-            if (size > longest_confirmation) return fail(path_ + ": the reader sends what is no confirmation", out);
+            if (size > longest_confirmation) return fail(path_ + ": the reader sent data that is not a confirmation", out);
             if (input_.size() - at - length_size < size) break;
             if (std::string_view(reinterpret_cast<const char*>(from) + length_size, size) == hello)
                 has_greeted_back_ = true;
@@ -214,10 +214,11 @@ void ipc_sink::stalled(bool on_time) {
     } else if (!has_warned_ && host_.now() - stall_since_ >= stall_ns) {
         has_warned_ = true;
         if (config_.ack && !has_greeted_back_)
-            host_.warning("socket ", path_,
-                          ": 5 s without an answer to the request for confirmations: the reader is busy, or none of ours; still waiting");
+            host_.warning(
+                "socket ", path_,
+                ": 5 s without a response to the request for confirmations: the reader is busy, or it is not mqbridge; still waiting");
         else if (config_.ack && !box_.has_unwritten())
-            host_.warning("socket ", path_, ": 5 s without a confirmation: the reader has not settled what it has; still waiting");
+            host_.warning("socket ", path_, ": 5 s without a confirmation: the reader has not settled its messages; still waiting");
         else
             host_.warning("socket ", path_, ": a send has been blocked for 5 s: the reader does not read; still waiting");
     }

@@ -122,7 +122,7 @@ void listener::accept_all() {
         } else if (errno == EAGAIN || errno == EINVAL) {  // the latter: it is shut
             return;
         } else if (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS) {
-            host_.warning("socket ", path_, ": a publisher has to wait: ", error_text(errno));
+            host_.warning("socket ", path_, ": cannot accept a publisher yet: ", error_text(errno));
             control(inner_.get(), EPOLL_CTL_DEL, socket_.fd(), 0, 0);
             accepts_again_at_ = host_.now() + pause_ns;
             return;
@@ -133,11 +133,11 @@ void listener::accept_all() {
 void listener::accept_one(sdk::unique_fd socket) {
     const peer other = peer_of(socket.get());
     if (other.user != ::geteuid())
-        return host_.warning("socket ", path_, ": process ", other.pid, " of user ", other.user, " is sent away: only user ", ::geteuid(),
+        return host_.warning("socket ", path_, ": process ", other.pid, " of user ", other.user, " is refused: only user ", ::geteuid(),
                              " may write here");
     if (connections_.size() >= most_connections)
-        return host_.warning("socket ", path_, ": process ", other.pid, " is sent away: ", most_connections,
-                             " publishers are connected already");
+        return host_.warning("socket ", path_, ": process ", other.pid, " is refused: ", most_connections,
+                             " publishers are already connected");
     const std::uint64_t number = ++last_number_;
     auto made = std::make_unique<connection>(std::move(socket), number, confirmations_, unfinished_);
     control(inner_.get(), EPOLL_CTL_ADD, made->fd(), EPOLLIN, number);
@@ -158,13 +158,13 @@ void listener::serve(connection& one, std::uint32_t events) {
     if (one.left_out() && !has_left_out_) {
         has_left_out_ = true;
         host_.warn(
-            sdk::join("socket ", path_, ": metadata with an empty key, one longer than 65535 bytes or one that is not UTF-8 are left out"));
+            sdk::join("socket ", path_, ": metadata entries are omitted if their key is empty, longer than 65535 bytes or not UTF-8"));
     }
     // To send it away would lose what it has written: it counts that as delivered.
     if (wants_confirmed_ && one.is_unconfirmed() && !std::exchange(has_unconfirmed_, true))
         host_.warn(
             sdk::join("socket ", path_, ": process ", one.other().pid,
-                      " does not ask for confirmations: what it sends can be lost when this process ends; set `ack: true` there too"));
+                      " does not ask for confirmations: its messages can be lost when this process ends; set `ack: true` there too"));
     if (!goes_on) return close(one);
     watch(one);
 }

@@ -28,14 +28,14 @@ std::optional<std::string> trouble_with(const std::string& folder, bool makes) {
     struct stat found {};
     if (::lstat(folder.c_str(), &found) != 0) {
         if (errno != ENOENT) return error_text(errno);
-        if (!is_writable(folder_of(folder))) return "cannot be made: " + error_text(errno);
+        if (!is_writable(folder_of(folder))) return "cannot be created: " + error_text(errno);
         if (!makes) return {};
-        if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) return "cannot be made: " + error_text(errno);
+        if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) return "cannot be created: " + error_text(errno);
         if (::lstat(folder.c_str(), &found) != 0) return error_text(errno);
     }
     if (!S_ISDIR(found.st_mode)) return "is not a directory";
     if (found.st_uid != ::geteuid()) return sdk::join("belongs to user ", found.st_uid, ", not to ", ::geteuid());
-    if (found.st_mode & 022) return "others may write in it: chmod 0700";
+    if (found.st_mode & 022) return "is writable by other users: chmod 0700";
     if (!is_writable(folder)) return error_text(errno);
     return {};
 }
@@ -44,7 +44,7 @@ void make_folders(const std::string& folder) {
     struct stat found {};
     if (folder.empty() || ::stat(folder.c_str(), &found) == 0) return;
     make_folders(folder_of(folder));
-    if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) throw sdk::bad_config("cannot make ", folder, ": ", error_text(errno));
+    if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) throw sdk::bad_config("cannot create ", folder, ": ", error_text(errno));
 }
 
 // Of an explicit path: root's folders and those that all share, like /tmp, will do; one where anybody may replace files will not.
@@ -55,7 +55,7 @@ void check_folder(const std::string& folder) {
     if (found.st_uid != 0 && found.st_uid != ::geteuid())
         throw sdk::bad_config(folder, " belongs to user ", found.st_uid, ", neither to root nor to ", ::geteuid());
     if ((found.st_mode & S_IWOTH) && !(found.st_mode & S_ISVTX))
-        throw sdk::bad_config(folder, ": everybody may replace files in it: chmod o-w, or give it the sticky bit");
+        throw sdk::bad_config(folder, ": any user can replace files in it: chmod o-w, or give it the sticky bit");
 }
 
 sockaddr_un name_of(const std::string& path) {
@@ -69,7 +69,7 @@ sockaddr_un name_of(const std::string& path) {
 
 sdk::unique_fd make_socket() {
     sdk::unique_fd made(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    if (!made) throw sdk::retry_later("no socket: ", error_text(errno));
+    if (!made) throw sdk::retry_later("cannot create a socket: ", error_text(errno));
     return made;
 }
 
@@ -82,7 +82,7 @@ std::string_view kind_of(mode_t mode) {
     if (S_ISREG(mode)) return "a regular file";
     if (S_ISDIR(mode)) return "a directory";
     if (S_ISLNK(mode)) return "a symbolic link";
-    return "no socket";
+    return "a special file";
 }
 
 }  // namespace
@@ -112,7 +112,7 @@ std::string socket_path(const address& of, bool makes, const std::vector<std::st
         if (!trouble) return folder + "/" + of.name + ".sock";
         all += (all.empty() ? "" : "; ") + folder + " " + *trouble;
     }
-    throw sdk::bad_config("no folder for the socket \"", of.name, "\": ", all);
+    throw sdk::bad_config("no usable directory for the socket \"", of.name, "\": ", all);
 }
 
 listening_socket::listening_socket(const std::string& path) : path_(path), lock_path_(path + ".lock") {
@@ -139,7 +139,7 @@ void listening_socket::lock() {
         struct stat ours {
         }, listed{};
         if (::fstat(lock_.get(), &ours) != 0) throw sdk::retry_later(lock_path_, ": ", error_text(errno));
-        if (!S_ISREG(ours.st_mode) || ours.st_size != 0) throw sdk::bad_config(lock_path_, " is not a lock of ours: move it away");
+        if (!S_ISREG(ours.st_mode) || ours.st_size != 0) throw sdk::bad_config(lock_path_, " is not an mqbridge lock file: move it away");
         if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0) throw sdk::retry_later(path_, " is in use: another consumer listens there");
         // Whoever had it may have removed the file between the two calls.
         if (::lstat(lock_path_.c_str(), &listed) == 0 && listed.st_ino == ours.st_ino && listed.st_dev == ours.st_dev) return;
@@ -177,7 +177,7 @@ sdk::unique_fd connect_to(const std::string& path) {
     sdk::unique_fd made = make_socket();
     if (const int error = try_connect(made.get(), path)) {
         if (error == ENOENT || error == ECONNREFUSED)
-            throw sdk::retry_later("nobody listens at ", path, " (", error_text(error), "): start the consumer");
+            throw sdk::retry_later("no consumer is listening at ", path, " (", error_text(error), "): start the consumer");
         throw sdk::retry_later("cannot connect to ", path, ": ", error_text(error));
     }
     // Some frames more than by default: a writer that is not held up by each hiccup of the reader wakes nobody. The kernel cuts it to its limit.

@@ -76,8 +76,9 @@ TEST_CASE("a folder that others may write in, or that is none, is passed over, a
         FAIL("it found one");
     } catch (const mqb::sdk::failure& thrown) {
         CHECK(thrown.answer == mqb::sdk::status::bad_config);
-        CHECK(thrown.what() == "no folder for the socket \"orders\": " + (scratch / "open others may write in it: chmod 0700; ") +
-                                   (scratch / "file is not a directory; ") + (scratch / "link is not a directory"));
+        CHECK(thrown.what() ==
+              "no usable directory for the socket \"orders\": " + (scratch / "open is writable by other users: chmod 0700; ") +
+                  (scratch / "file is not a directory; ") + (scratch / "link is not a directory"));
     }
 }
 

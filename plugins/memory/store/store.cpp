@@ -17,7 +17,7 @@ public:
         std::lock_guard lock(mutex);
         key_table& found = all.try_emplace(with.table, with).first->second;
         if (found.config_.max_keys != with.max_keys || found.config_.max_bytes != with.max_bytes)
-            throw sdk::bad_config("the table \"", with.table, "\" is named twice, with different bounds");
+            throw sdk::bad_config("the table \"", with.table, "\" is configured twice with different limits");
         return found;
     }
 
@@ -120,7 +120,7 @@ void store::apply(sdk::apply_call& call) {
     if (forgotten == 0) return;
     host().count("store.forgotten", forgotten);
     if (!std::exchange(has_warned_, true))
-        host().warn("is full, and forgets its oldest keys before their time: raise max_keys or max_bytes");
+        host().warn("is full and evicts its oldest keys before they expire: raise max_keys or max_bytes");
 }
 
 }  // namespace mqb::memory

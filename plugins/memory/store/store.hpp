@@ -14,12 +14,16 @@ struct store_config {
         return sdk::options(
             option("table", &store_config::table)
                 .uri_path()
-                .doc("Who names the same one has the same keys. Unset: one for each route and purpose."),
+                .doc("The table name. Middlewares that use the same table share its keys. By default each route and purpose has its own."),
             option("max_keys", &store_config::max_keys)
                 .by_default(1'000'000)
                 .at_least(1)
-                .doc("Beyond it, the keys that were written first are forgotten."),
-            option("max_bytes", &store_config::max_bytes).size().by_default(256 << 20).at_least(1024).doc("The same in bytes of memory."));
+                .doc("The maximum number of keys. Beyond it, the oldest keys are evicted."),
+            option("max_bytes", &store_config::max_bytes)
+                .size()
+                .by_default(256 << 20)
+                .at_least(1024)
+                .doc("The maximum memory use in bytes. Beyond it, the oldest keys are evicted."));
     }
 };
 

@@ -22,27 +22,29 @@ struct stream_config {
                 .required()
                 .not_empty()
                 .uri_path()
-                .doc("The name of the buffer in this process. Not one of `memory`."),
+                .doc("The name of the in-process buffer. It is independent of `memory` topics with the same name."),
             option("correlation_id", &stream_config::correlation_id)
                 .uri_query()
-                .doc("On an input, required: the partition that is read. Of an output each message names its own."),
+                .doc("The partition that an input reads; an input requires it. An output uses the metadata `correlation_id` of each "
+                     "message."),
             option("capacity", &stream_config::capacity)
                 .by_default(100)
                 .at_least(1)
                 .uri_query()
-                .doc("Messages that wait in one partition before a sender waits. Of this and what follows whoever connects first decides."),
+                .doc("How many messages a partition holds before outputs wait. The first endpoint to connect sets all limits of the "
+                     "buffer."),
             option("capacity_bytes", &stream_config::capacity_bytes)
                 .by_default("1 MiB")
                 .size()
                 .at_least(1)
-                .doc("Bytes that wait in one partition before a sender waits; a larger message waits until the partition is empty."),
+                .doc("How many bytes a partition holds before outputs wait. A larger message waits until the partition is empty."),
             option("max_partitions", &stream_config::max_partitions)
                 .by_default(1000)
                 .at_least(1)
-                .doc("Partitions at a time. A message for one more comes back and is tried again."),
+                .doc("The maximum number of partitions. A message for a further one is retried."),
             option("idle_ttl_secs", &stream_config::idle_ttl_secs)
                 .by_default(3600)
-                .doc("After so many seconds without a reader what a partition holds is dropped, with a warning; 0: never."));
+                .doc("After this many seconds without an input, the messages of a partition are dropped with a warning. 0 keeps them."));
     }
 
     // Throws bad_config for what does not go together.

@@ -56,7 +56,7 @@ stream::limits limits_of(const stream_config& with) {
 
 stream_sink::stream_sink(const sdk::host_ref& host, const stream_config& with) : host_(host), config_(with) {
     if (config_.correlation_id)
-        host_.warning("correlation_id: says nothing at an output: each message goes to the partition that its own metadata names");
+        host_.warning("correlation_id: is ignored on an output: the metadata of each message selects its partition");
 }
 
 stream_sink::~stream_sink() {
@@ -87,12 +87,11 @@ sdk::status stream_sink::send(sdk::send_call& call) {
         }
         turned_away[i] = true;
         if (id.empty())
-            call.refused(i, "has no correlation_id in its metadata, which says what partition it belongs to");
+            call.refused(i, "has no correlation_id in its metadata, which is needed to select its partition");
         else if (id.size() > longest_correlation_id)
-            call.refused(i, sdk::join("its correlation_id has ", id.size(), " bytes; at most ", longest_correlation_id));
+            call.refused(i, sdk::join("its correlation_id has ", id.size(), " bytes; the limit is ", longest_correlation_id));
         else
-            call.again(i,
-                       sdk::join("there are max_partitions (", stream_->most().partitions, ") partitions that hold something or are read"));
+            call.again(i, sdk::join("all max_partitions (", stream_->most().partitions, ") partitions are in use"));
     }
     const auto enters = std::make_shared<partition_send>(call, std::move(turned_away), static_cast<std::uint32_t>(parts.size()));
     const waiting mine{enters, held.queues()};

@@ -89,8 +89,8 @@ TEST_CASE("a message without a correlation_id is refused for good, and the other
     topic_writer to("s-refused");
     auto sent = to.send(letters{{"a", "1"}, {"", "2"}, {std::string(1025, 'x'), "3"}, {"a", "4"}}.all);
     CHECK(outcomes_of(*sent) == "drrd");
-    CHECK(sent->text(1) == "has no correlation_id in its metadata, which says what partition it belongs to");
-    CHECK(sent->text(2) == "its correlation_id has 1025 bytes; at most 1024");
+    CHECK(sent->text(1) == "has no correlation_id in its metadata, which is needed to select its partition");
+    CHECK(sent->text(2) == "its correlation_id has 1025 bytes; the limit is 1024");
     CHECK(outcomes_of(*to.send(letters{{"", "x"}}.all)) == "r");
     sdk::metadata_block number;
     auto typed = letters{{"", "5"}};
@@ -209,7 +209,7 @@ TEST_CASE("there are so many partitions at most: a message for one more comes ba
     CHECK(outcomes_of(*to.send(letters{{"a", "1"}, {"b", "2"}}.all)) == "dd");
     auto third = to.send(letters{{"c", "3"}, {"a", "4"}}.all);
     CHECK(outcomes_of(*third) == "ad");
-    CHECK(third->text(0) == "there are max_partitions (2) partitions that hold something or are read");
+    CHECK(third->text(0) == "all max_partitions (2) partitions are in use");
     {
         partition_reader b("s-many", "b", two);
         CHECK(b.take() == "2");
@@ -269,13 +269,14 @@ TEST_CASE("settings that do not go together are refused or told") {
         } catch (const std::exception& wrong) { return std::string(wrong.what()); }
         return std::string();
     };
-    CHECK(mistake(R"({"topic":"t"})").find("correlation_id: required at an input: it says which partition is read") != std::string::npos);
-    CHECK(mistake(R"({"topic":"t","correlation_id":""})").find("correlation_id: required") != std::string::npos);
-    CHECK(mistake(R"({"topic":"t","correlation_id":")" + std::string(1025, 'x') + "\"}").find("has 1025 bytes; at most 1024") !=
+    CHECK(mistake(R"({"topic":"t"})").find("correlation_id: is required on an input, where it selects the partition to read") !=
+          std::string::npos);
+    CHECK(mistake(R"({"topic":"t","correlation_id":""})").find("correlation_id: is required") != std::string::npos);
+    CHECK(mistake(R"({"topic":"t","correlation_id":")" + std::string(1025, 'x') + "\"}").find("has 1025 bytes; the limit is 1024") !=
           std::string::npos);
     CHECK(mistake(R"({"topic":"t","correlation_id":"a"})").empty());
     topic_writer with_id("s-id", R"("correlation_id":"a")");
-    CHECK(with_id.host.count_lines(MQB_LOG_WARNING, "correlation_id: says nothing at an output") == 1);
+    CHECK(with_id.host.count_lines(MQB_LOG_WARNING, "correlation_id: is ignored on an output") == 1);
     CHECK(outcomes_of(*with_id.send(letters{{"b", "1"}}.all)) == "d");
     CHECK(partition_reader("s-id", "b").take() == "1");
     const mqb_promises in = host::promises_of(stream_buffer(), MQB_SIDE_CONSUMER, R"({"topic":"t","correlation_id":"a"})", with_id.host);

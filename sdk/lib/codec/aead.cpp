@@ -30,11 +30,11 @@ struct aead::aes {
     explicit aes(const secret_key& key) {
         if (!context) throw std::bad_alloc();
         if (::EVP_CipherInit_ex(context.get(), ::EVP_aes_256_gcm(), nullptr, key.data(), nullptr, 1) != 1)
-            throw std::runtime_error("OpenSSL offers no AES-256-GCM");
+            throw std::runtime_error("OpenSSL does not provide AES-256-GCM");
     }
 
     static void check(int answer) {
-        if (answer != 1) throw std::runtime_error("OpenSSL fails at AES-256-GCM");
+        if (answer != 1) throw std::runtime_error("an AES-256-GCM operation failed in OpenSSL");
     }
     void begin(std::string_view nonce, std::string_view associated, bool sealing) {
         check(::EVP_CipherInit_ex(context.get(), nullptr, nullptr, nullptr, bytes_of(nonce), sealing ? 1 : 0));
@@ -69,7 +69,7 @@ void aead::seal(std::string_view nonce, std::string_view associated, std::span<c
     if (aes_) {
         aes_->begin(nonce, associated, true);
         aes_->update({text.data(), text.size()}, bytes_of(text.data()));
-        if (!aes_->finish()) throw std::runtime_error("OpenSSL fails at AES-256-GCM");
+        if (!aes_->finish()) throw std::runtime_error("an AES-256-GCM operation failed in OpenSSL");
         aes_->control(EVP_CTRL_AEAD_GET_TAG, tag);
     } else {
         ::crypto_aead_xchacha20poly1305_ietf_encrypt_detached(

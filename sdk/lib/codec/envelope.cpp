@@ -12,7 +12,7 @@ unsigned byte_at(std::string_view bytes, std::size_t at) noexcept { return stati
 }  // namespace
 
 envelope parse_envelope(std::string_view bytes) {
-    constexpr const char* cut = "the envelope is cut short";
+    constexpr const char* cut = "the envelope is truncated";
     if (bytes.size() < 3) throw broken(cut);
     envelope found;
     found.version = static_cast<std::uint8_t>(byte_at(bytes, 0));

@@ -88,9 +88,9 @@ TEST_CASE("what is wrong is said, and no key with it") {
     opener none, other;
     CHECK(refused(none, bytes) == "there is no key \"k1\"");
     other.add("k1", key_of(8));
-    CHECK(refused(other, bytes) == "the envelope does not open: it is damaged or forged, or the key \"k1\" is another one");
-    CHECK(refused(none, "") == "the envelope is cut short");
-    CHECK(refused(none, bytes.substr(0, 20)) == "the envelope is cut short");
+    CHECK(refused(other, bytes) == "the envelope cannot be decrypted: it is corrupt or was modified, or the key \"k1\" is wrong");
+    CHECK(refused(none, "") == "the envelope is truncated");
+    CHECK(refused(none, bytes.substr(0, 20)) == "the envelope is truncated");
     CHECK(refused(none, "\x03" + bytes.substr(1)) == "the envelope has the unknown version 3");
     CHECK(refused(none, "\x01\x02" + bytes.substr(2)) == "the envelope has the unknown cipher 2");
     std::string odd = bytes;
@@ -109,12 +109,13 @@ TEST_CASE("metadata that are bound have to be the same, and there") {
         CHECK(opened(opens, bytes, "a=1") == "text");
         CHECK_THROWS_AS(opened(opens, bytes, "a=2"), broken);
         CHECK_THROWS_AS(opened(opens, bytes, ""), broken);
-        CHECK(refused(opens, bytes) == "the envelope has metadata bound to it, which are not here");
+        CHECK(refused(opens, bytes) == "the envelope was encrypted with authenticate_metadata, which is not set here");
         std::string as_plain = bytes;
         as_plain[0] = 1;
         CHECK_THROWS_AS(opened(opens, as_plain, "a=1"), broken);
         CHECK_THROWS_AS(opened(opens, as_plain), broken);
-        CHECK(refused(opens, sealed(seals, "text"), "a=1") == "the envelope has no metadata bound to it");
+        CHECK(refused(opens, sealed(seals, "text"), "a=1") ==
+              "the envelope was encrypted without authenticate_metadata, which is set here");
     }
 }
 

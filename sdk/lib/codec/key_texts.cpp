@@ -7,13 +7,13 @@ namespace {
 
 std::string mistake_of_id(std::string_view where, std::string_view id) {
     if (id.empty() || id.size() > longest_key_id)
-        return std::string(where) + ": a name of 1 to " + std::to_string(longest_key_id) + " bytes was expected";
-    if (static_cast<unsigned char>(id.front()) < 0x20) return std::string(where) + ": a name begins with no control character";
+        return std::string(where) + ": a key id must have 1 to " + std::to_string(longest_key_id) + " bytes";
+    if (static_cast<unsigned char>(id.front()) < 0x20) return std::string(where) + ": a key id must not begin with a control character";
     return {};
 }
 
 std::string mistake_of_key(std::string_view where, std::string_view key) {
-    return key_from_base64(key) ? std::string{} : std::string(where) + ": base64 of exactly 32 bytes was expected";
+    return key_from_base64(key) ? std::string{} : std::string(where) + ": must be exactly 32 bytes in base64";
 }
 
 }  // namespace

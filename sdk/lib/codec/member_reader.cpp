@@ -15,7 +15,7 @@ bool member_reader::begins(std::string_view from) {
     } else if (where_ == place::start) {
         const compression other = compression_of_bytes(from);
         throw broken("does not begin with a " + std::string(name_of(kind_)) + " magic header" +
-                     (other == compression::none ? "" : " but with one of " + std::string(name_of(other))));
+                     (other == compression::none ? "" : " but with that of " + std::string(name_of(other))));
     } else {
         where_ = place::garbage;
     }

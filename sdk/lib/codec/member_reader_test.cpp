@@ -135,8 +135,8 @@ TEST_CASE("a damaged member is told once, after what is in front of it, and noth
 TEST_CASE("other bytes than a member at the beginning are named") {
     const reading plain = read(compression::gzip, "plain text\n");
     CHECK(plain.problem == "does not begin with a gzip magic header");
-    CHECK(read(compression::zstd, hello(compression::gzip)).problem == "does not begin with a zstd magic header but with one of gzip");
-    CHECK(read(compression::lz4, hello(compression::zstd)).problem == "does not begin with a lz4 magic header but with one of zstd");
+    CHECK(read(compression::zstd, hello(compression::gzip)).problem == "does not begin with a zstd magic header but with that of gzip");
+    CHECK(read(compression::lz4, hello(compression::zstd)).problem == "does not begin with a lz4 magic header but with that of zstd");
     CHECK(read(compression::gzip, std::string(20, '\0')).problem == "does not begin with a gzip magic header");
 }
 

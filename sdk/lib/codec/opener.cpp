@@ -18,16 +18,16 @@ std::size_t opener::open(std::string_view bytes, char* to, std::optional<std::st
     }
     std::string associated;
     if (sealed.version == bound_version) {
-        if (!bound) throw broken("the envelope has metadata bound to it, which are not here");
+        if (!bound) throw broken("the envelope was encrypted with authenticate_metadata, which is not set here");
         associated.append(sealed.head);
     } else if (bound) {
-        throw broken("the envelope has no metadata bound to it");
+        throw broken("the envelope was encrypted without authenticate_metadata, which is set here");
     }
     if (bound) associated.append(*bound);
     auto& with = sealed.cipher == cipher::aes256gcm ? found->second.aes : found->second.xchacha;
     if (!with) with.emplace(sealed.cipher, found->second.key);
     if (!with->open(sealed.nonce, associated, sealed.ciphertext, sealed.tag.data(), to))
-        throw broken("the envelope does not open: it is damaged or forged, or the key \"" + found->first + "\" is another one");
+        throw broken("the envelope cannot be decrypted: it is corrupt or was modified, or the key \"" + found->first + "\" is wrong");
     return sealed.ciphertext.size();
 }
 

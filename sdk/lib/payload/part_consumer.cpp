@@ -29,7 +29,7 @@ std::unique_ptr<source_batch> part_consumer::open(void* batch, const mqb_list& m
 left_out part_consumer::refused(std::uint32_t index, std::string_view why) const {
     std::string reason = sdk::join(name_, ": ", why);
     if (policy_ == on_error::fail) return {index, MQB_REJECT, std::move(reason), {}};
-    return {index, MQB_ACK, "discarded", reason + "; the message is discarded, and others will only be counted"};
+    return {index, MQB_ACK, "discarded", reason + "; the message is discarded, and further ones are only counted"};
 }
 
 status part_consumer::receive(sdk::receive_call& call) {

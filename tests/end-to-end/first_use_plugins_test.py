@@ -1,0 +1,52 @@
+"""First use of the broker plugins: familiar option names, and the reason that is reported when a broker is not listening."""
+import json
+import socket
+
+import bridge
+
+
+class Brokers(bridge.Case):
+    def require(self, plugin):
+        if not (bridge.PLUGINS / f"libmqb_{plugin}.so").exists():
+            self.skipTest(f"the {plugin} plugin is not built")
+
+    def assert_reason(self, plugin, url, reason="Connection refused", **options):
+        """Runs a route whose output connects to a port that is bound but not listening."""
+        self.require(plugin)
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            address = f"127.0.0.1:{closed.getsockname()[1]}"
+            route = {"input": {"static": "x"}, "output": {plugin: {"url": url.format(address), **options}}}
+            running = self.start("run", self.write("r.json", json.dumps({"r": route})))
+            self.assertTrue(running.wait_for(f"{address}.*{reason}"), running.text)
+            running.close()
+
+    def test_U26_amqp_accepts_routing_key(self):
+        self.require("amqp")
+        self.write("r.yaml", 'r: {input: {memory: {topic: t}}, output: {amqp: {url: "amqp://127.0.0.1", exchange: e, routing_key: a.b}}}\n')
+        done = self.bridge("check", "r.yaml")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+
+    def test_U36_amqp_reports_a_refused_connection(self):
+        self.assert_reason("amqp", "amqp://{}")
+        self.assert_reason("amqp", "amqps://{}")
+
+    def test_U36_kafka_reports_a_refused_connection(self):
+        self.assert_reason("kafka", "{}", connect_timeout_ms=500)
+
+    def test_U36_mongodb_reports_a_refused_connection(self):
+        self.assert_reason("mongodb", "mongodb://{}", "[Cc]onnection refused", database="d", connect_timeout_ms=500)
+
+    def test_U36_mqtt_reports_a_refused_connection(self):
+        self.assert_reason("mqtt", "mqtt://{}")
+        self.assert_reason("mqtt", "mqtts://{}", connect_timeout_ms=500)
+
+    def test_U36_nats_reports_a_refused_connection(self):
+        self.assert_reason("nats", "nats://{}", no_jetstream=True)
+
+    def test_U36_zeromq_reports_a_refused_connection(self):
+        self.assert_reason("zeromq", "tcp://{}", "connection refused or host unreachable")
+
+
+if __name__ == "__main__":
+    bridge.main()
