@@ -26,7 +26,8 @@ std::string quirk_hint(case_id id, const failure& failed, const stage& state) {
 
     const auto suggestions = std::to_array<quirk_suggestion>({
         {nothing_arrived && !q.consumer_first, R"("consumer_first": true)", "messages reach only consumers that are already connected"},
-        {nothing_arrived, R"("round_trip": false)", "the consumer cannot receive what the publisher sends"},
+        {nothing_arrived && id != case_id::round_trip_large && id != case_id::round_trip_null, R"("round_trip": false)",
+         "the consumer cannot receive what the publisher sends"},
         {id == case_id::round_trip && q.keeps_binary, R"("keeps_binary": false)", "payloads cannot contain arbitrary bytes"},
         {id == case_id::round_trip && q.keeps_id && mentions("the id of"), R"("keeps_id": false)", "the message id is not transmitted"},
         {id == case_id::round_trip_null && q.keeps_null, R"("keeps_null": false)", "null payloads are not preserved"},

@@ -110,6 +110,9 @@ void stage::feed(const std::vector<letter>& letters, bool beside) {
     if (!letters.empty()) feeder_->flush();
     for (const letter& l : letters) fed.push_back(l.payload.value_or(""));
 }
+void stage::check_feeder() {
+    if (beside_) beside_->check();
+}
 void stage::close_feeder() {
     if (beside_)
         beside_->close_when_done();
@@ -175,7 +178,7 @@ void stage::require_exactly_fed(const std::vector<batch>& batches, const rule& r
 }
 
 void stage::finish() {
-    if (beside_) beside_->check();
+    check_feeder();
     beside_.reset();
     for (auto it = consumers_.rbegin(); it != consumers_.rend(); ++it) (*it)->close();
     for (auto it = publishers_.rbegin(); it != publishers_.rend(); ++it) (*it)->close();

@@ -39,6 +39,8 @@ public:
     std::string common_metadata() const;  // that every letter has
     // Frees the publisher through which the kit feeds the source; where its sends wait for the consumer, when they have been settled.
     void close_feeder();
+    // Fails the case if a send in the background has failed.
+    void check_feeder();
 
     // How conformance.json says that this is provoked; skips with the line to write when it does not.
     const provocation& how_to(const std::string& what) const;

@@ -107,8 +107,7 @@ class UdpEndpoint(bridge.Case):
     def failure_without(self, quirk, case, *options):
         settings = json.loads((self.project / "conformance.json").read_text())
         del settings["quirks"][quirk]
-        if quirk == "consumer_first":
-            settings["quirks"]["patience_ms"] = 1000  # the case waits this long for messages that never arrive
+        settings["quirks"]["patience_ms"] = 1500  # a case waits this long for messages that never arrive
         self.write("conformance.json", json.dumps(settings))
         done = self.bridge("conformance", self.library, "--config", "conformance.json", "--case", case, *options)
         self.assertEqual(done.returncode, 1, done.stdout)

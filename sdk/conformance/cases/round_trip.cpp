@@ -23,6 +23,7 @@ std::vector<received> sent_and_received(stage& s, const std::vector<letter>& let
         c->settle_all(b);
         c->free_batch(b);
     }
+    s.check_feeder();  // a refused send explains a missing message
     require(out.size() == letters.size(), rules::receive,
             std::to_string(out.size()) + " of " + std::to_string(letters.size()) + " messages arrived");
     return out;
