@@ -100,7 +100,7 @@ class UdpEndpoint(bridge.Case):
     def follow(cls, step):
         script = block(f"step: {step}").replace(GUIDE_PORT, str(cls.port))
         done = subprocess.run(["bash", "-e", "-c", script], cwd=cls.project, env=cls.environment, capture_output=True, text=True,
-                              timeout=500)
+                              timeout=500, check=False)
         assert done.returncode == 0, f"{script}\n{done.stdout}\n{done.stderr}"
         return done.stdout
 
