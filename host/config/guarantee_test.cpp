@@ -39,9 +39,7 @@ TEST_CASE("the guarantee names the link that weakens it") {
     CHECK(text("r: {input: {queue: {}}, output: {sink: {}}}") == "effectively once, not ordered (output.sink does not preserve order)");
     CHECK(text("r: {input: {queue: {}, middlewares: [{shuffle: {}}, {shuffle: {}}]}, output: {sink: {}}}") ==
           "at least once (input.middlewares[1].shuffle gives redelivered messages a new id, so duplicates cannot be detected), not ordered "
-          "(output.sink does not "
-          "keep the "
-          "order)");
+          "(output.sink does not preserve order)");
     CHECK(text("r: {input: {wire: {}}, output: {file: {path: y}, middlewares: [{again: {}}, {shuffle: {}}]}}") ==
           "at most once (input.wire does not acknowledge messages), not ordered (output.middlewares[1].shuffle does not preserve order)");
     CHECK(text("r: {input: {wire: {}}, output: {spread: []}}") ==
@@ -71,9 +69,8 @@ TEST_CASE("with concurrency the order is kept only where the workers cannot pass
 
 TEST_CASE("a guarantee that is not met is refused with the link that is in the way") {
     CHECK(complaints("r:\n  required_delivery: effectively_once\n  input: {file: {path: x}}\n  output: {sink: {}}\n") ==
-          lines{"f.yaml:2:3: r.required_delivery: requires effectively_once, but the route is at least once: input.file gives a message "
-                "that comes "
-                "again another id"});
+          lines{"f.yaml:2:3: r.required_delivery: requires effectively_once, but the route is at least once: input.file gives redelivered "
+                "messages a new id, so duplicates cannot be detected"});
     CHECK(complaints("r:\n  required_delivery: effectively_once\n  input: {queue: {}}\n  output: {sink: {}}\n").empty());
     CHECK(complaints("r:\n  required_delivery: at_most_once\n  input: {wire: {}}\n").empty());
     CHECK(complaints("r:\n  require: [at_least_once]\n  input: {wire: {}}\n") ==

@@ -111,7 +111,7 @@ TEST_CASE("mistakes in nested endpoints are told like those of others") {
 }
 
 TEST_CASE("where dead letters go, and what a middleware puts aside, an empty endpoint is a mistake and null: {} is not") {
-    const std::string text = "is empty, so messages sent there would be discarded; name an endpoint, or write \"null: {}\" to discard";
+    const std::string text = "is empty, so messages sent there would be discarded; name an endpoint, or write \"null: {}\" to discard them";
     for (const std::string empty : {"", "null", "~", "{}", "'null'"}) {
         CAPTURE(empty);
         CHECK(complaints("r:\n  input: {queue: {}}\n  output: {sink: {}}\n  dead_letters:\n    endpoint: " + empty + "\n") ==

@@ -48,7 +48,7 @@ TEST_CASE("the exported form has its routes under config, unless that is a route
     const planned route = plan("config: {input: {file: {path: x}}}");
     CHECK(route.lines.empty());
     CHECK(route.routes.at(0).definition.name == "config");
-    CHECK(complaints("config: {log: {levl: x}}") == lines{"f.yaml:1:16: config.log.levl: unknown key; expected level and format"});
+    CHECK(complaints("config: {log: {levl: x}}") == lines{"f.yaml:1:16: config.log.levl: unknown key; expected level or format"});
 }
 
 TEST_CASE("every route option reaches the definition") {
@@ -184,7 +184,7 @@ TEST_CASE("what is wrong in a route") {
           lines{"f.yaml:2:1: s: this file has a \"routes\" key, so every route must be under it"});
     CHECK(complaints("batch_siz: 5\ninput: {file: {path: x}}\n") ==
           lines{"f.yaml:1:1: batch_siz: unknown key (did you mean \"batch_size\"?)"});
-    CHECK(complaints("- 1\n") == lines{"f.yaml:1:1: expected a JSON object of routes"});
+    CHECK(complaints("- 1\n") == lines{"f.yaml:1:1: a route file must be a map of routes"});
     CHECK(complaints("consumers: []\n") ==
           lines{"f.yaml:1:1: consumers: is not supported; write the entries as routes, each with an input and an output"});
     CHECK(complaints("history: {}\n") ==
@@ -365,7 +365,7 @@ TEST_CASE("wrong types in every place are one clear error each") {
     CHECK(complaints("r: {dead_letters: {endpoint: 5}, input: {file: {path: x}}}") ==
           lines{"f.yaml:1:30: r.dead_letters.endpoint: an endpoint must be a map such as \"TYPE: {…}\", or null"});
     CHECK(complaints("5").size() == 1);
-    CHECK(complaints("\"\"") == lines{"f.yaml:1:1: expected a JSON object of routes"});
+    CHECK(complaints("\"\"") == lines{"f.yaml:1:1: a route file must be a map of routes"});
 }
 
 TEST_CASE("middlewares may be numbered") {
@@ -382,4 +382,12 @@ TEST_CASE("every error of a file is told at once, in the order of the file") {
     CHECK(found.size() == 6);
     CHECK(found.front().starts_with("f.yaml:2:15: a.batch_size: "));
     CHECK(found.back().starts_with("f.yaml:6:3: b.inptu: "));
+}
+
+TEST_CASE("U24: an omitted output is warned of, unless it is spelled out or a handler takes the messages") {
+    const auto out = plan(
+        "a: {input: {queue: {}}}\nb: {input: {queue: {}}, output: }\nc: {input: {queue: {}}, output: null}\n"
+        "d: {input: {queue: {}}, handler: {name: work}}\n");
+    CHECK(out.omitted_outputs == lines{"a.output", "b.output"});
+    CHECK(out.lines == lines{});
 }

@@ -24,6 +24,7 @@ namespace mqb::config::fakes {
 struct planned {
     std::vector<planned_route> routes;
     std::vector<std::string> lines;
+    std::vector<std::string> omitted_outputs;  // paths; this warning is kept out of `lines`, so that a test may leave the output out
     std::vector<std::string> secrets;
     route_set set;
 };
@@ -34,7 +35,12 @@ inline planned plan(const std::vector<std::pair<std::string, std::string>>& text
     const known_types types = fakes::make_types();
     out.set = read_route_texts(texts, from, found, out.secrets);
     out.routes = plan_routes(out.set, types, found, out.secrets);
-    for (const finding& f : found.sorted()) out.lines.push_back(f.line());
+    for (const finding& f : found.sorted()) {
+        if (f.how == severity::warning && f.text.starts_with("is missing or empty, so all messages"))
+            out.omitted_outputs.push_back(f.path);
+        else
+            out.lines.push_back(f.line());
+    }
     return out;
 }
 

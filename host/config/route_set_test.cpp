@@ -88,10 +88,10 @@ TEST_CASE("what cannot be read is told, and the rest is read") {
     d.write("a.yaml", route("a"));
     d.write("b.toml", "x = 1");
     d.write("c.yaml", std::string{"a: \0b", 5});
-    d.write("d.yaml", "a:\n  b: \xc3\x28\n");
+    d.write("d.yaml", "a:\n  b: \xc3\xa9\xc3\x28\n");
     d.write("e.yaml", std::string{"\xff\xfe"
-                                  "a\0",
-                                  4});
+                                  "a",
+                                  3});
     d.write("f.json", "{\"a\": ");
     d.write("g.yaml", "");
     d.write("h.yaml", "\xef\xbb\xbf" + route("h"));
@@ -105,8 +105,8 @@ TEST_CASE("what cannot be read is told, and the rest is read") {
     CHECK(found[0] == "DIR/none: contains no *.yaml, *.yml or *.json file");
     CHECK(found[1] == "DIR/b.toml: TOML is not supported; use YAML or JSON");
     CHECK(found[2] == "DIR/c.yaml:1:4: is not a text file: it contains the control byte 0x00");
-    CHECK(found[3] == "DIR/d.yaml:2:6: is not UTF-8");
-    CHECK(found[4] == "DIR/e.yaml:1:1: is UTF-16: write UTF-8");
+    CHECK(found[3] == "DIR/d.yaml:2:8: is not UTF-8; save the whole file as UTF-8");
+    CHECK(found[4] == "DIR/e.yaml: starts as UTF-16LE but is not valid in that encoding; save the file as UTF-8");
     CHECK(found[5].starts_with("DIR/f.json:1:7: JSON: "));
     CHECK(found[6] == "DIR/g.yaml:1:1: warning: the file is empty and defines no routes");
     CHECK(found[7].starts_with("DIR/i.yaml:2:1: "));
@@ -117,8 +117,8 @@ TEST_CASE("a file of 1 GiB is refused by its size, an endless one after a bound"
     const scratch_directory d;
     const std::string file = d.write("a.yaml", "");
     fs::resize_file(file, std::uintmax_t{1} << 30);
-    CHECK(read({file}, d.path).found == lines{"DIR/a.yaml: larger than 16 MiB"});
-    CHECK(read({"/dev/zero"}, d.path).found == lines{"/dev/zero: larger than 16 MiB"});
+    CHECK(read({file}, d.path).found == lines{"DIR/a.yaml: is larger than 16 MiB"});
+    CHECK(read({"/dev/zero"}, d.path).found == lines{"/dev/zero: is larger than 16 MiB"});
 }
 
 TEST_CASE("the last of several files that says a setting wins, plugins add up") {

@@ -174,7 +174,7 @@ TEST_CASE("a broken schema is told as such") {
     CHECK_FALSE(read_schema(R"({"properties":[]})").has_value());
     CHECK_FALSE(read_schema(R"({"minimum":"a"})").has_value());
     CHECK(read_schema("").has_value());
-    CHECK(read_schema(R"({"type":"string"})").value()->type_text() == "text");
+    CHECK(read_schema(R"({"type":"string"})").value()->type_text() == "string");
 }
 
 TEST_CASE("U26: a map is read as a list of pairs, in the order of the file") {

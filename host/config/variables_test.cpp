@@ -106,7 +106,7 @@ TEST_CASE("what is meant as a variable and is none is told") {
     CHECK(user("'$A $1 $'") == R"({"user":"$A $1 $"})");
 }
 
-TEST_CASE("a number may come from a variable is not valid here; expected a number, a structure never") {
+TEST_CASE("a number may come from a variable where a number is wanted, a structure never") {
     const planned out = plan("r: {batch_size: '${N}', input: {login: {port: '${P}'}}}", {{"N", "7"}, {"P", "80"}});
     CHECK(out.lines.empty());
     CHECK(out.routes.at(0).definition.batch_size == 7);
