@@ -243,7 +243,7 @@ TEST_CASE("at an output an answer sets the cookies of later requests, whether th
     CHECK(ask(all, *by, {{"n", "2"}}, {{"set-cookie", "bad"}, {"x", "y"}}, &caller) == "n=2,cookie=sid=7");
     CHECK(caller.answers_of == std::vector<std::string>{"0set-cookie=bad,x=y"});
     CHECK(all.log.all ==
-          std::vector<std::string>{"r output cookie_jar: a set-cookie value is ignored: it does not begin with a name=value of "
+          std::vector<std::string>{"r output cookie_jar: a set-cookie value is ignored: it does not begin with a name=value pair of "
                                    "at most 4096 bytes; further cases are not logged"});
     CHECK(ask(all, *by, {}, {{"set-cookie", "sid=8; Max-Age=0"}}) == "cookie=sid=7");
     CHECK(ask(all, *by, {{"n", "3"}}, {}) == "n=3");
