@@ -87,7 +87,7 @@ TEST_CASE("a sidecar that is none says why") {
     CHECK(why("").starts_with("it is not JSON: "));
     CHECK(why(R"({"message_id":"1",)").starts_with("it is not JSON: "));
     CHECK(why("{\"a\":\"\xff\"}") == "it is not JSON: not UTF-8 at byte 6");
-    CHECK(why(R"({"metadata":{"a":"1","a":"2"}})").find("already there") != std::string::npos);
+    CHECK(why(R"({"metadata":{"a":"1","a":"2"}})").find("duplicate key") != std::string::npos);
     CHECK(why("[]") == "it is not an object");
     for (const char* id : {"-1", "1.5", "true", "null", "[]", R"({"$oid":"xyz"})", R"({"$oid":"1","x":1})", R"({"a":"1"})"})
         CHECK(why(std::string(R"({"message_id":)") + id + "}") == "its `message_id` is not valid");
