@@ -177,7 +177,7 @@ TEST_CASE("an endpoint that is opened is checked like that of a route, and has a
     CHECK(wrong.error().text.find("orders.output.memory.topc: ") != std::string::npos);
     CHECK(b.open_consumer(endpoint{"memry", "{}"}).error().text.find("no plugin offers the endpoint \"memry\"; did you mean memory?") !=
           std::string::npos);
-    CHECK(b.open_consumer(endpoint{"null"}).error().text.find("cannot stand at an input") != std::string::npos);
+    CHECK(b.open_consumer(endpoint{"null"}).error().text.find("cannot be used on an input") != std::string::npos);
     const publisher first = got(b.open_publisher(channel("publisher_name"), options));
     CHECK(b.open_publisher(channel("publisher_name"), options).error().text.starts_with("\"orders\" is already running"));
     const publisher second = got(b.open_publisher(channel("publisher_name")));

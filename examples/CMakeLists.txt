@@ -22,7 +22,7 @@ if(TARGET plugin_file)
 endif()
 if(TARGET plugin_memory)
     mqb_add_example(embed-direct embed_direct
-        "sent\nsent\nsent\norder 2 came again\norder: order 4\ncommitted\nit is closed\n")
+        "sent\nsent\nsent\norder 2 came again\norder: order 4\ncommitted\nthe endpoint is closed\n")
 endif()
 mqb_add_example(embed-endpoint embed_endpoint "order 1\norder 2\norder 3\nbilling completed: delivered 3, left 0\n")
 

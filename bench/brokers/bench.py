@@ -134,7 +134,8 @@ class Bench:
             subject = {"subject": f"{name}.{suffix}"} if server.type == "nats" else {}
             return lambda: self.write(f"{name}_{suffix}", **more, **subject)
 
-        self.compare(f"file -> {server.type}, 100 destinations", mqbridge=write("${payload:to}"), fixed=write("all"))
+        self.compare(f"file -> {server.type}, 100 destinations", mqbridge=write("${payload:to}"), fixed=write("all"),
+                     floor=server.type == "kafka" and (lambda: self.loop("spread", name)))
 
     def memory(self):
         """Of the first ten seconds at each backlog."""

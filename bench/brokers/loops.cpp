@@ -1,10 +1,12 @@
 // floor_loop WORK WHERE NAME COUNT: bare loops over messages of 199 bytes, in batches of 512.
 //   insert URL COLLECTION   libmongoc, documents as the format `normal` has them
+//   spread URL TOPIC        librdkafka, to the topics TOPIC_0 to TOPIC_99 in turn, idempotent and compressed like the plugin
 //   push|pull URL -         libzmq
 //   put|get - QUEUE         the MQI, under syncpoint
 #include "plugins/ibmmq/field.hpp"
 #include "tests/mqi/calls.hpp"
 
+#include <librdkafka/rdkafka.h>
 #include <mongoc/mongoc.h>
 #include <zmq.h>
 
@@ -36,6 +38,24 @@ bool insert(const char* url, const char* name, long count) {
         mongoc_bulk_operation_destroy(bulk);
     }
     return true;
+}
+
+bool spread(const char* url, const std::string& name, long count) {
+    rd_kafka_conf_t* const settings = rd_kafka_conf_new();
+    for (const auto& [key, value] : {std::pair{"bootstrap.servers", url}, {"enable.idempotence", "true"}, {"compression.type", "lz4"}})
+        rd_kafka_conf_set(settings, key, value, nullptr, 0);
+    static long confirmed = 0;
+    rd_kafka_conf_set_dr_msg_cb(settings, [](rd_kafka_t*, const rd_kafka_message_t* record, void*) { confirmed += record->err ? 0 : 1; });
+    rd_kafka_t* const producer = rd_kafka_new(RD_KAFKA_PRODUCER, settings, nullptr, 0);
+    rd_kafka_topic_t* topics[100];
+    for (int n = 0; n < 100; ++n) topics[n] = rd_kafka_topic_new(producer, (name + '_' + std::to_string(n)).c_str(), nullptr);
+    for (long n = 0; n < count; ++n) {
+        while (rd_kafka_produce(topics[n % 100], RD_KAFKA_PARTITION_UA, RD_KAFKA_MSG_F_COPY, payload, sizeof payload, nullptr, 0,
+                                nullptr) != 0)
+            rd_kafka_poll(producer, 1);
+        if (n % batch == 0) rd_kafka_poll(producer, 0);
+    }
+    return rd_kafka_flush(producer, 60'000) == RD_KAFKA_RESP_ERR_NO_ERROR && confirmed == count;
 }
 
 bool through_socket(bool pushes, const char* url, long count) {
@@ -71,6 +91,7 @@ int main(int count, char** words) {
     if (count != 5) return 2;
     const std::string_view work = words[1];
     const long messages = std::atol(words[4]);
+    if (work == "spread") return !spread(words[2], words[3], messages);
     if (work == "insert") return !insert(words[2], words[3], messages);
     return work == "push" || work == "pull" ? !through_socket(work == "push", words[2], messages)
                                             : !through_queue(work == "put", words[3], messages);

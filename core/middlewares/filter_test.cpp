@@ -72,7 +72,7 @@ TEST_CASE("a filter lets through what its expression holds of") {
 
 TEST_CASE("a message of which the expression has no answer fails, or is discarded on purpose") {
     filtered_output fails{R"("amount > 100")"};
-    CHECK(fails.send("text") == "r filter: the payload is not structured JSON: it is no JSON");
+    CHECK(fails.send("text") == "r filter: the payload is not structured JSON: syntax error");
     CHECK(fails.send(R"({"amount":"abc"})").starts_with("r filter: "));
     CHECK(fails.send(R"({"amount":101})") == "d");
     filtered_output drops{R"({"expression": "amount > 100", "on_error": "drop"})"};
@@ -83,7 +83,7 @@ TEST_CASE("a message of which the expression has no answer fails, or is discarde
 TEST_CASE("the mistake of an expression is one of the configuration, with its place") {
     const failure why = mistake_of(R"("amount >")");
     CHECK(why.what == status::bad_config);
-    CHECK(why.text == "the expression ends where a value is missing");
+    CHECK(why.text == "expected a value, but the expression ends");
     CHECK(why.excerpt == "  amount >\n          ^");
     CHECK(mistake_of(R"({"expression": "a = 1"})").what == status::bad_config);
 }

@@ -229,5 +229,5 @@ TEST_CASE("retry and dlq are there without a plugin, and a route's dlq has the e
     CHECK(made.chain.middlewares.front()->close(c) == status::ok);
     CHECK(s.diary.log == texts{"letters close"});
     s.definition.output.middlewares[1].nested.clear();
-    CHECK(s.run(make_output(s.parts())).why->text == "output.middlewares[1]: has no endpoint");
+    CHECK(s.run(make_output(s.parts())).why->text == "output.middlewares[1]: needs an endpoint");
 }

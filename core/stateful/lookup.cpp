@@ -42,7 +42,7 @@ std::string_view lookup_factory::schema() const noexcept {
     static const std::string entry = R"(
     "from": {"x-mqb-endpoint": "publisher", "description": "The endpoint to query. It must return responses."},
     "into": {"type": "string", "description": "The payload field that receives the response, as a dotted path. `$` replaces the whole payload."},
-    "payload": {"type": "string", "x-mqb-template": true, "description": "A template for the request payload. If unset, the request has the payload and metadata of the message."},
+    "payload": {"type": "string", "x-mqb-template": true, "description": "A template for the request payload; if it is a JSON object, values are inserted as JSON. If unset, the request has the payload and metadata of the message."},
     "metadata": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "Metadata to set on the request. Each value is a template."},
     "cache_ttl_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "How long a response is cached for identical requests, in milliseconds. Lookups that find nothing are not cached."})";
     static const std::string all = R"({

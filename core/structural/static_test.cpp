@@ -180,7 +180,7 @@ TEST_CASE("an answer that would be too long refuses its message alone") {
     c.all[1].payload = bytes_of("small");
     CHECK(one.side->send(c) == status::ok);
     CHECK(c.results[0].sent() == send_result::refused);
-    CHECK(c.explanation(0) == "static: body: the text is longer than 64 MiB");
+    CHECK(c.explanation(0) == "static: body: the rendered text is longer than 64 MiB");
     CHECK(c.results[1].delivered());
     CHECK(c.texts == std::vector<std::string>{"smallsmall"});
 }
@@ -240,7 +240,7 @@ TEST_CASE("the mistake of a template is one of the configuration, what is no tok
     const auto why = static_factory{}.promise(R"("n=${gen:count}")", consumer_side);
     REQUIRE_FALSE(why.has_value());
     CHECK(why.error().what == status::bad_config);
-    CHECK(why.error().text == "body: unknown selector: ${gen:…} knows uuid, now, timestamp, counter and random(a,b)");
+    CHECK(why.error().text == "body: unknown selector: ${gen:…} supports uuid, now, timestamp, counter and random(a,b)");
     CHECK(why.error().excerpt == "  n=${gen:count}\n          ^^^^^");
     made<publisher> text(R"({"body":"$${payload:x} ${other:x} $x","raw":true})");
     answered_send c(1);

@@ -212,8 +212,9 @@ void renderer::put(task& t, const template_part& part, std::string_view text, bo
     if (!is_plain && is_json_value(t.code, part)) return put_json_value(t, text);
     if (t.code.is_path) {
         if (text.empty()) return t.lacks(lack::file_name, "the value is empty");
-        if (text.find_first_of(std::string_view{"/\0", 2}) != std::string_view::npos)
-            return t.lacks(lack::file_name, "the value contains / or U+0000");
+        if (text.find('/') != std::string_view::npos) return t.lacks(lack::file_name, "the value contains a /");
+        if (std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }))
+            return t.lacks(lack::file_name, "the value contains a control character");
         if (t.name_part == task::no_part) t.name_part = t.part;
     }
     if (t.code.is_destination) {

@@ -46,12 +46,12 @@ TEST_CASE("the whole payload") {
 
 TEST_CASE("a payload that is no JSON has no fields") {
     CHECK(trial{"text"}("<${payload:a}${payload:b}>") ==
-          "<> (${payload:a} has no value: the payload is not structured JSON: it is no JSON)");
+          "<> (${payload:a} has no value: the payload is not structured JSON: syntax error)");
     CHECK(trial{""}("${payload:}") == " (${payload:} has no value: the payload is not structured JSON: it is empty)");
     CHECK(trial{}("${payload:a}") == " (${payload:a} has no value: the message has no payload)");
     const std::string deep = std::string(129, '[') + std::string(129, ']');
     CHECK(trial{deep}("${payload:0}") ==
-          " (${payload:0} has no value: the payload is not structured JSON: its nesting is deeper than 128)");
+          " (${payload:0} has no value: the payload is not structured JSON: it is nested deeper than 128 levels)");
 }
 
 TEST_CASE("where a key repeats the last one counts, on the way and in what is written") {
@@ -198,7 +198,7 @@ TEST_CASE("in a path a value is a part of one name") {
     CHECK(path(".${payload:a}") == ".DE");
     CHECK(path("${payload:dots}${payload:a}/x") == "..DE/x");
     for (const char* source : {"out/${payload:slash}", "${payload:deep}", "${payload:zero}", "${payload:o}", "x${payload:o.k}"})
-        CHECK(path(source).ends_with(" cannot be used in a file path: the value contains / or U+0000)"));
+        CHECK(path(source).find(" cannot be used in a file path: the value contains a ") != std::string::npos);
     CHECK(path("out/${payload:empty}.jsonl") == "out/.jsonl (${payload:empty} cannot be used in a file path: the value is empty)");
     CHECK(path("out/${payload:none}.jsonl") == "out/.jsonl (${payload:none} has no value)");
     for (const char* source :

@@ -34,8 +34,7 @@ void add_copy(CLI::App& app, command_actions& to) {
         .add_option("--state-dir", into->state_dir,
                     "Store dead letters and endpoint state here; without it, an undeliverable message stops the copy")
         ->type_name("DIR");
-    command.add_flag("--strict", into->strict,
-                     "Dead-letter CSV rows that do not match the columns, and exit with code 3 if any message was dead-lettered");
+    command.add_flag("--strict", into->strict, "Exit with code 3 if any message was dead-lettered or any CSV row lost cells");
     command.add_flag("--quiet", into->quiet, "Do not show progress on a terminal");
     add_log_options(command, into->log_level, into->log_format);
     to.push_back({&command, [into] { return copy(*into); }});

@@ -1,5 +1,6 @@
 # config: reads, checks and plans route files. Knows core and the keys of the contract.
 add_library(mqb_config STATIC
+    content_warnings.cpp
     cycles.cpp
     document.cpp
     dotenv.cpp
@@ -24,6 +25,7 @@ add_library(mqb_config STATIC
     route_sources.cpp
     scalar.cpp
     schema.cpp
+    schema_validator.cpp
     secret_file.cpp
     settings.cpp
     store_shape.cpp

@@ -3,6 +3,7 @@
 #include "core/call.hpp"
 #include "core/handlers/handler_stage.hpp"
 #include "core/route/route_chain.hpp"
+#include "host/config/content_warnings.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/option_warnings.hpp"
 #include "host/config/removed_fields.hpp"
@@ -339,6 +340,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         out_.is_complete = false;
         return out;
     }
+    warn_of_content(what, out, to_);
     if (what.config) warn_of_options(*what.config, **schema, where, accepts_loss_, to_);
     if ((*schema)->rereads_secrets && !secret_files.empty()) out.insert(1, R"("x-mqb-secret-files":{)" + secret_files + "},");
     return out;

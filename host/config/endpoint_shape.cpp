@@ -1,6 +1,7 @@
 #include "host/config/endpoint_shape.hpp"
 
 #include "host/config/near_match.hpp"
+#include "host/config/schema_validator.hpp"
 
 #include <array>
 #include <map>
@@ -69,6 +70,7 @@ void read_middlewares(const entry& list, endpoint_shape& out, findings& to) {
         }
         out.middlewares.back().place = item_path;
     }
+    add_schema_validators(out.middlewares);
 }
 
 void too_many_types(const entry& first, const entry& other, const endpoint_shape& out, findings& to) {

@@ -144,11 +144,11 @@ TEST_CASE("what is wrong inside a configuration is told at its place, all of it,
     };
     CHECK(told("r:\n  input: {queue: {}}\n  output:\n    switch:\n      when:\n        - {if: 'a >', to: {file: {path: x, formt: raw}}}\n"
                "        - to: null\n          if: 'b('\n") ==
-          lines{"f.yaml:6:12: r.output.switch.when[0].if: the expression ends where a value is missing\n  a >\n     ^",
+          lines{"f.yaml:6:12: r.output.switch.when[0].if: expected a value, but the expression ends\n  a >\n     ^",
                 "f.yaml:6:44: r.output.switch.when[0].to.file.formt: unknown key (did you mean \"format\"?)",
                 "f.yaml:8:11: r.output.switch.when[1].if: there is no function \"b\"\n  b(\n  ^"});
     CHECK(told("r: {input: {queue: {}}, output: {switch: {cases: {a: null}}}}") ==
-          lines{"f.yaml:1:43: r.output.switch.cases: cases need the metadata_key that they are values of"});
+          lines{"f.yaml:1:43: r.output.switch.cases: requires metadata_key, which names the metadata value to look up"});
 }
 
 TEST_CASE("answers that nobody gets are told where they are made, and refused where nobody could") {

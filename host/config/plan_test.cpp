@@ -298,7 +298,7 @@ TEST_CASE("an order that is no key and an input that cannot reject are refused")
     CHECK(complaints("r:\n  order_by: x\n  input: {file: {path: x}}\n") ==
           lines{"f.yaml:2:13: r.order_by: is the same for all messages; use ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}"});
     CHECK(complaints("r:\n  order_by: '${payload:a|up}'\n  input: {file: {path: x}}\n") ==
-          lines{"f.yaml:2:13: r.order_by: unknown filter: known are raw and base64\n  ${payload:a|up}\n              ^^"});
+          lines{"f.yaml:2:13: r.order_by: unknown filter: the filters are raw and base64\n  ${payload:a|up}\n              ^^"});
     CHECK(complaints("r:\n  on_error: reject\n  input: {file: {path: x}}\n") ==
           lines{"f.yaml:2:13: r.on_error: reject needs an input that can reject messages permanently; input.file cannot"});
     CHECK(complaints("r:\n  on_error: ignore\n  input: {file: {path: x}}\n") ==

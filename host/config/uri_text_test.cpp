@@ -61,7 +61,7 @@ TEST_CASE("each mistake is named") {
     CHECK(complaint("").find("is empty") != std::string::npos);
     CHECK(complaint("a/b").find("\"a/b\" has no scheme") != std::string::npos);
     CHECK(complaint("a b:c").find("the scheme \"a b\"") != std::string::npos);
-    CHECK(complaint("-:/a").find("the scheme \"-\" is none") != std::string::npos);  // it is no standard stream
+    CHECK(complaint("-:/a").find("the scheme \"-\" is not valid") != std::string::npos);  // it is no standard stream
     CHECK(complaint("a:b?c").find("parameter \"c\" has no value") != std::string::npos);
     CHECK(complaint("a:b?=c").find("parameter \"=c\" has no name") != std::string::npos);
     CHECK(complaint("a:b|").find("the middleware \"\"") != std::string::npos);

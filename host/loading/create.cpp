@@ -50,8 +50,8 @@ core::result<void> creation::prepare() {
     c.concurrency = context_.concurrency;
     c.batch_messages = context_.batch_messages;
     c.byte_budget = context_.byte_budget;
-    c.route = text_of(context_.route);
-    c.path = text_of(context_.path);
+    c.route = text_of(context_.plugin_route.empty() ? context_.route : context_.plugin_route);
+    c.path = text_of(context_.plugin_path.empty() ? context_.path : context_.plugin_path);
     c.instance = text_of(context_.instance);
     c.directory = text_of(context_.directory);
     c.children = mqb_list_of(children_.data(), static_cast<std::uint32_t>(children_.size()), sizeof(mqb_child));

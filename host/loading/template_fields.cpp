@@ -74,7 +74,11 @@ core::status render(const templates_list& all, std::uint32_t number, const core:
     thread_local workplace here;
     if (here.text.capacity() > most_kept) here.text = {};
     here.text.clear();
-    if (!here.by.append(here.text, all[number], m).is_whole()) return core::status::rejected;
+    if (const auto result = here.by.append(here.text, all[number], m); !result.is_whole()) {
+        const std::string why = core::templates::why_not(all[number], result);
+        if (why.size() < room.size()) size = why.copy(room.data(), why.size());
+        return core::status::rejected;
+    }
     size = here.text.size();
     if (size > room.size()) return core::status::retry;
     std::ranges::copy(here.text, room.begin());

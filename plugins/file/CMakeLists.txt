@@ -11,7 +11,8 @@ add_library(file_parts OBJECT
     input/file_start.cpp input/followed_path.cpp input/input_file.cpp input/intake.cpp input/matched_files.cpp input/path_pattern.cpp
     input/rotation.cpp output/output_claim.cpp output/output_file.cpp output/part_directory.cpp output/part_sender.cpp
     output/periodic_sync.cpp output/publisher.cpp output/rolled_files.cpp output/rolling.cpp output/source_position.cpp output/target.cpp
-    output/target_files.cpp small_file.cpp utf8.cpp)
+    output/target_files.cpp small_file.cpp utf8.cpp
+    formats/csv/csv_layout.cpp formats/json/json_array_splitter.cpp formats/text_decoder.cpp input/csv_intake.cpp input/json_intake.cpp)
 target_link_libraries(file_parts PUBLIC mqb::sdk mqb::codec Boost::json)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 
 #include <mqb/plugin.h>
 
 #include "formats/json/json_delimiter.hpp"
 #include "input/path_pattern.hpp"
 #include "output/rolling_period.hpp"
+#include "small_file.hpp"
 
 namespace mqb::file {
 namespace {
@@ -26,7 +28,7 @@ void check_packing(const config& c, std::uint32_t side) {
     if (c.encryption) c.encryption->check();
     if (side != MQB_SIDE_CONSUMER || c.packed().is_plain() || (c.mode == read_mode::consume && !c.remove)) return;
     throw sdk::bad_config(c.encryption ? "encryption" : "compression",
-                          ": such an input is read with `mode: consume` and without `delete` only");
+                          ": a compressed or encrypted input requires `mode: consume` without `delete`");
 }
 
 // The group's name becomes part of a file's name.
@@ -39,11 +41,10 @@ void check_group(const config& c) {
 
 void check_csv(const config& c, std::uint32_t side) {
     const bool is_input = side == MQB_SIDE_CONSUMER;
-    if (c.csv.separator != "auto" && !csv_byte(c.csv.separator))
-        throw sdk::bad_config("csv.separator: one ASCII character, a name, 0xNN or auto was expected, not \"", c.csv.separator, '"');
+    if (c.csv.separator && c.csv.separator != "auto" && !csv_byte(*c.csv.separator))
+        throw sdk::bad_config("csv.separator: one ASCII character, a name, 0xNN or auto was expected, not \"", *c.csv.separator, '"');
     if (c.csv.quote != "none" && !csv_byte(c.csv.quote))
         throw sdk::bad_config("csv.quote: one ASCII character, 0xNN or none was expected, not \"", c.csv.quote, '"');
-    if (is_input && c.csv.on_mismatch == "fail") throw sdk::bad_config("csv.on_mismatch: `fail` is for outputs");
     for (const auto& [name, type] : c.csv.types)
         if (!c.csv.columns.empty() && std::find(c.csv.columns.begin(), c.csv.columns.end(), name) == c.csv.columns.end())
             throw sdk::bad_config("csv.types: '", name, "' is not among the `columns`");
@@ -52,31 +53,49 @@ void check_csv(const config& c, std::uint32_t side) {
 
 void check_rolling(const config& c) {
     if (c.rolling.every && !duration_of(*c.rolling.every))
-        throw sdk::bad_config("rolling.every: a number and one of s, m, h, d was expected, as 1h, not \"", *c.rolling.every, '"');
-    if (c.rolling.keep > 0 && !c.rolls()) throw sdk::bad_config("rolling.keep: says nothing without `max_bytes` or `every`");
-    if (c.rolls() && c.path == standard_output) throw sdk::bad_config("rolling: /dev/stdout has no other file to go on with");
+        throw sdk::bad_config("rolling.every: a number and one of s, m, h, d was expected, such as 1h, not \"", *c.rolling.every, '"');
+    if (c.rolling.keep > 0 && !c.rolls()) throw sdk::bad_config("rolling.keep: has no effect without `max_bytes` or `every`");
+    if (c.rolls() && c.path == standard_output) throw sdk::bad_config("rolling: /dev/stdout cannot be rolled");
 }
 
 void check_parts(const config& c) {
     if (c.idempotency && c.name_by != "auto" && *c.idempotency != (c.name_by == "source_position"))
-        throw sdk::bad_config("idempotency: is old for `name_by`, and says something else");
+        throw sdk::bad_config("idempotency: is a deprecated form of `name_by` and contradicts it; remove it");
     if (!c.is_parts()) return;
-    if (!c.packed().is_plain()) throw sdk::bad_config("name_by: parts are neither compressed nor encrypted");
-    if (c.path == standard_output) throw sdk::bad_config("name_by: /dev/stdout has no names");
-    if (c.rolls()) throw sdk::bad_config("rolling: says nothing with `name_by: source_position`, where each batch has files of its own");
+    if (!c.packed().is_plain()) throw sdk::bad_config("name_by: parts cannot be compressed or encrypted");
+    if (c.path == standard_output) throw sdk::bad_config("name_by: /dev/stdout cannot be a directory of parts");
+    if (c.rolls())
+        throw sdk::bad_config("rolling: cannot be combined with `name_by: source_position`, which writes each batch to new files");
 }
 
 void check_delete(const config& c) {
-    if (is_pattern(c.path)) throw sdk::bad_config("delete: it is for one file, not for all that match '", c.path, "'");
-    if (c.path == standard_input) throw sdk::bad_config("delete: nothing can be deleted of /dev/stdin");
+    if (is_pattern(c.path)) throw sdk::bad_config("delete: requires a single file, not the pattern '", c.path, "'");
+    if (c.path == standard_input) throw sdk::bad_config("delete: records cannot be deleted from /dev/stdin");
     if (c.is_group()) throw sdk::bad_config("delete: a group saves its position; records are deleted with `mode: consume` or `subscribe`");
-    if (c.mode == read_mode::subscribe && c.format == record_format::csv)
-        throw sdk::bad_config("delete: with `mode: subscribe` it is not for `format: csv`");
+    if (c.mode == read_mode::subscribe && is_table(c.format))
+        throw sdk::bad_config("delete: cannot be combined with `mode: subscribe` for CSV files");
+}
+
+// An array has a beginning and an end, so it cannot be entered in the middle or continued in another file.
+void check_array(const config& c, std::uint32_t side) {
+    const auto refuse = [](bool is_set, std::string_view option) {
+        if (is_set) throw sdk::bad_config(option, ": cannot be combined with `format: json_array`; use `format: jsonl`");
+    };
+    refuse(c.delimiter_byte() != '\n', "delimiter");
+    if (side == MQB_SIDE_CONSUMER) {
+        refuse(c.mode == read_mode::subscribe, "mode: subscribe");
+        refuse(c.read_from_tail, "read_from_tail");
+        refuse(c.remove, "delete");
+    } else {
+        refuse(c.rolls(), "rolling");
+        refuse(c.is_parts(), "name_by");
+        refuse(!c.packed().is_plain(), c.encryption ? "encryption" : "compression");
+    }
 }
 
 void check_tokens(const config& c, std::uint32_t side) {
-    if (side == MQB_SIDE_CONSUMER) throw sdk::bad_config("path: an input is no template: there is no message whose values it could have");
-    if (c.is_parts()) throw sdk::bad_config("name_by: parts have one directory; its path is no template");
+    if (side == MQB_SIDE_CONSUMER) throw sdk::bad_config("path: the path of an input cannot be a template");
+    if (c.is_parts()) throw sdk::bad_config("name_by: the path of a directory of parts cannot be a template");
 }
 
 }  // namespace
@@ -89,11 +108,12 @@ config with_stream(config chosen, std::uint32_t side) {
 void config::check(std::uint32_t side) const {
     if (path == "-") return with_stream(*this, side).check(side);
     if (path.has_tokens()) check_tokens(*this, side);
-    const auto byte = byte_of(delimiter);
-    if (!byte) throw sdk::bad_config("delimiter: one byte, or 0xNN, was expected, not \"", delimiter, '"');
-    if (format != record_format::raw && format != record_format::csv && is_json_syntax(*byte))
-        throw sdk::bad_config("delimiter: \"", delimiter, "\" may be part of a JSON record itself");
-    if (format == record_format::csv) check_csv(*this, side);
+    const auto byte = byte_of(delimiter.value_or("\n"));
+    if (!byte) throw sdk::bad_config("delimiter: one byte, or 0xNN, was expected, not \"", *delimiter, '"');
+    if (format != record_format::raw && !is_table(format) && is_json_syntax(*byte))
+        throw sdk::bad_config("delimiter: \"", *delimiter, "\" may be part of a JSON record itself");
+    if (is_table(format)) check_csv(*this, side);
+    if (format == record_format::json_array) check_array(*this, side);
     check_packing(*this, side);
     if (side == MQB_SIDE_CONSUMER && is_group()) check_group(*this);
     if (side == MQB_SIDE_PUBLISHER) {
@@ -102,7 +122,7 @@ void config::check(std::uint32_t side) const {
     }
     if (side == MQB_SIDE_CONSUMER && remove) check_delete(*this);
     if (path == standard_input && side == MQB_SIDE_CONSUMER && mode == read_mode::subscribe)
-        throw sdk::bad_config("path: /dev/stdin has no end to begin at; `mode: consume` reads it");
+        throw sdk::bad_config("path: /dev/stdin cannot be read from its end; `mode: consume` reads it");
     if (path == standard_input && side == MQB_SIDE_PUBLISHER) throw sdk::bad_config("path: /dev/stdin cannot be written");
     const std::string_view folder(path.data(), path.ends_with('/') && is_parts() ? path.size() - 1 : path.size());
     if (side == MQB_SIDE_PUBLISHER && is_pattern(folder))
@@ -110,7 +130,7 @@ void config::check(std::uint32_t side) const {
     if (path == standard_output && side == MQB_SIDE_CONSUMER) throw sdk::bad_config("path: /dev/stdout cannot be read");
 }
 
-char config::delimiter_byte() const { return byte_of(delimiter).value_or('\n'); }
+char config::delimiter_byte() const { return delimiter ? byte_of(*delimiter).value_or('\n') : '\n'; }
 
 packing config::packed() const {
     packing how{codec::compression::none, encryption.has_value()};
@@ -122,18 +142,48 @@ packing config::packed() const {
 
 csv_dialect config::dialect() const {
     csv_dialect chosen;
-    chosen.separator = csv.separator == "auto" ? std::nullopt : csv_byte(csv.separator);
+    chosen.separator = csv_byte(csv.separator.value_or(format == record_format::tsv ? "tab" : ","));  // none for `auto`
     chosen.quote = csv.quote == "none" ? std::nullopt : csv_byte(csv.quote);
     chosen.delimiter = delimiter_byte();
     chosen.header = csv.header;
     chosen.columns = csv.columns;
     chosen.types = csv.types;
+    chosen.trim = csv.trim;
+    chosen.drop_empty = csv.drop_empty;
+    chosen.refuse_mismatch = csv.on_mismatch == "fail";
+    chosen.assume_windows = !encoding;
+    chosen.decimal_mark = csv.decimal_mark == "," ? ',' : '.';
+    chosen.null_values = csv.null_values;
+    chosen.escape_formulas = csv.escape_formulas;
     return chosen;
 }
 
 bool config::has_csv_settings() const {
-    return csv.separator != "," || csv.quote != "\"" || !csv.header || !csv.columns.empty() || !csv.types.empty() ||
+    return csv.separator.value_or(",") != "," || csv.trim || csv.drop_empty || csv.skip_rows || !csv.null_values.empty() ||
+           csv.decimal_mark == "," || csv.quote != "\"" || !csv.header || !csv.columns.empty() || !csv.types.empty() ||
            csv.nested != "flatten" || csv.on_mismatch != "warn";
+}
+
+// Runs of `copy` share one instance directory, so the name there includes the path.
+std::string config::position_file(bool of_pattern) const {
+    const std::string name = sdk::join('.', *group_id, of_pattern ? ".offsets" : ".offset");
+    if (checkpoint_directory.empty()) return of_pattern ? sdk::join(pattern_folder(path), '/', name) : sdk::join(path, name);
+    return sdk::join(checkpoint_directory, '/', checksum(std::filesystem::absolute(path.c_str()).lexically_normal().string()), name);
+}
+
+std::vector<std::string> config::warnings(std::uint32_t side) const {
+    std::vector<std::string> all;
+    if (has_csv_settings() && !is_table(format)) all.emplace_back("the block `csv` is ignored without `format: csv` or `format: tsv`");
+    if (is_table(format) && csv.types.empty() && (csv.decimal_mark == "," || !csv.null_values.empty()))
+        all.emplace_back("`csv.decimal_mark` and `csv.null_values` are ignored without `csv.types`");
+    if (!is_group() && (group_id || read_from_tail || checkpoints_in_state))
+        all.emplace_back("`group_id`, `read_from_tail` and `position_in_state_dir` are ignored without `mode: group_subscribe`");
+    std::string extension = path.substr(path.size() - std::min<std::size_t>(path.size(), 4));
+    std::ranges::transform(extension, extension.begin(), [](char letter) { return static_cast<char>(letter | 0x20); });
+    if (format == record_format::normal && (extension == ".csv" || extension == ".tsv"))
+        all.push_back(sdk::join(side == MQB_SIDE_CONSUMER ? "rows are not parsed" : "envelopes are written instead of rows",
+                                " with the default format; set `format: ", extension.substr(1), "` for a ", extension, " file"));
+    return all;
 }
 
 }  // namespace mqb::file

@@ -7,6 +7,7 @@
 #include "formats/csv/csv_dialect.hpp"
 #include "formats/packing.hpp"
 #include "formats/record_format.hpp"
+#include "formats/text_decoder.hpp"
 
 namespace mqb::file {
 
@@ -15,25 +16,30 @@ enum class fsync_mode { by_input, off, batch, periodic };
 
 // The block `csv`.
 struct csv_config {
-    std::string separator, quote, nested, on_mismatch;
-    bool header = true;
-    std::vector<std::string> columns;
+    std::optional<std::string> separator;
+    std::string quote, nested, on_mismatch, decimal_mark;
+    bool header = true, trim = false, drop_empty = false;
+    std::optional<bool> escape_formulas;
+    std::optional<std::uint64_t> skip_rows;
+    std::vector<std::string> columns, null_values;
     std::map<std::string, csv_type> types;
 
     static constexpr auto options() {
         return sdk::options(
             sdk::option("separator", &csv_config::separator)
-                .by_default(",")
-                .doc("One ASCII character, `tab`, `space`, `comma`, `semicolon`, `pipe`, `0xNN`, or on an input `auto`: the most "
-                     "frequent of comma, semicolon, tab and pipe in the first record."),
-            sdk::option("quote", &csv_config::quote).by_default("\"").doc("One character, or `none`; doubled inside a quoted field."),
+                .doc("The field separator: one ASCII character, `tab`, `space`, `comma`, `semicolon`, `pipe` or `0xNN`. If unset, it is a "
+                     "comma (a tab for `tsv`), "
+                     "unless an input detects another one. On an input, `auto` takes the most frequent candidate in the header."),
+            sdk::option("quote", &csv_config::quote)
+                .by_default("\"")
+                .doc("The quote character, or `none`. It is doubled inside a quoted field."),
             sdk::option("header", &csv_config::header)
                 .by_default(true)
-                .doc("The first record of a file names the columns; if not, an input needs `columns`."),
+                .doc("Whether the first row names the columns. An input without a header needs `columns`."),
             sdk::option("columns", &csv_config::columns)
                 .by_default_json("[]")
-                .doc("Input: names instead of those in the header. Output: those of the header that the file has; else exactly these, "
-                     "in this order; else those of the first record."),
+                .doc("On an input, names that replace those in the header. On an output, the columns of a new file; the default is the "
+                     "keys of the first record."),
             sdk::option("types", &csv_config::types)
                 .by_default_json("{}")
                 .value("string", csv_type::text)
@@ -41,22 +47,45 @@ struct csv_config {
                 .value("number", csv_type::number)
                 .value("boolean", csv_type::boolean)
                 .consumer_only()
-                .doc("By the name of a column, what its cells are: `string`, `integer`, `number` or `boolean`. A cell that is something "
-                     "else is "
-                     "an error of its record; an empty one is null. Columns without a type are strings."),
+                .doc("The type of each named column: `string` (the default), `integer`, `number` or `boolean`. An empty typed cell is "
+                     "null, and an invalid one rejects its row."),
+            sdk::option("decimal_mark", &csv_config::decimal_mark)
+                .by_default(".")
+                .value(".")
+                .value(",")
+                .consumer_only()
+                .doc("The decimal mark in `integer` and `number` columns."),
+            sdk::option("null_values", &csv_config::null_values)
+                .by_default_json("[]")
+                .consumer_only()
+                .doc("Cell values that mean null in `integer`, `number` and `boolean` columns, such as `n/a`."),
+            sdk::option("skip_rows", &csv_config::skip_rows)
+                .consumer_only()
+                .doc("The number of lines above the header. If unset, title lines and Excel's `sep=` line are detected and skipped."),
+            sdk::option("trim", &csv_config::trim)
+                .by_default(false)
+                .consumer_only()
+                .doc("Removes spaces and tabs around column names and cells, outside quotes."),
+            sdk::option("drop_empty", &csv_config::drop_empty)
+                .by_default(false)
+                .consumer_only()
+                .doc("Drops rows that contain only separators, and columns that have no name."),
             sdk::option("nested", &csv_config::nested)
                 .by_default("flatten")
                 .value("flatten")
                 .value("json")
                 .publisher_only()
-                .doc("An object in a record: `flatten` into columns `parent.child`, or as `json` in one cell."),
+                .doc("How a nested object is written: `flatten` makes columns named `parent.child`, and `json` puts it in one cell."),
+            sdk::option("escape_formulas", &csv_config::escape_formulas)
+                .publisher_only()
+                .doc("Puts `'` before strings and column names that a spreadsheet would evaluate as formulas. If unset, the first one "
+                     "gives a warning."),
             sdk::option("on_mismatch", &csv_config::on_mismatch)
                 .by_default("warn")
                 .value("warn")
                 .value("fail")
-                .publisher_only()
-                .doc("A record whose keys are not the columns: `warn` once, or `fail` that record; the same of a file with another "
-                     "header."));
+                .doc("What happens to a row whose fields or keys do not match the columns: `warn` delivers it without the extra cells, and "
+                     "`fail` rejects it."));
     }
 };
 
@@ -71,17 +100,21 @@ struct rolling_config {
             sdk::option("max_bytes", &rolling_config::max_bytes)
                 .size()
                 .at_least(1)
-                .doc("A file does not become larger: the record that has no room in it begins the next one."),
+                .doc("The maximum size of a file. The record that would exceed it starts the next file."),
             sdk::option("every", &rolling_config::every)
-                .doc("A time, as `1h`, with the unit `s`, `m`, `h` or `d`: the first record of the next such period in UTC begins the next "
-                     "file."),
-            sdk::option("keep", &rolling_config::keep).by_default(0).doc("So many older files are kept, the oldest are removed; 0: all."));
+                .doc(
+                    "A period such as `1h`, with the unit `s`, `m`, `h` or `d`. The first record of each period in UTC starts a new file."),
+            sdk::option("keep", &rolling_config::keep)
+                .by_default(0)
+                .doc("The number of rolled files to keep; the oldest are deleted. 0 keeps all."));
     }
 };
 
 struct config {
     sdk::path_template path;  // with tokens: of the file that each message names
-    std::string delimiter, compression, name_by;
+    std::string compression, name_by;
+    std::optional<std::string> delimiter;
+    std::optional<text_encoding> encoding;
     record_format format = record_format::normal;
     read_mode mode = read_mode::consume;
     fsync_mode fsync = fsync_mode::off;
@@ -91,7 +124,8 @@ struct config {
     std::optional<encryption_config> encryption;
     std::optional<bool> idempotency;
     std::optional<std::uint64_t> max_message_bytes;
-    bool remove = false, read_from_tail = false, source_metadata = false;
+    bool remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false;
+    std::string checkpoint_directory;  // not an option: the consumer sets it
     std::uint64_t fsync_interval_ms = 1000, max_record_bytes = 0, max_open_files = 64;
 
     static constexpr auto options() {
@@ -103,9 +137,8 @@ struct config {
                 .uri_path()
                 .exclusive_path()
                 .address("path")
-                .doc("The file; of an input also all that match `*`, `?` or `[…]`, or, with a `/` at its end, all of a folder; of an "
-                     "output also a template, such as `out/${metadata:country}.jsonl` (README.md). `-`, `/dev/stdin` and `/dev/stdout` "
-                     "are the standard streams; other devices and FIFOs are refused."),
+                .doc("The file. An input also accepts a pattern with `*`, `?` or `[…]`, or a directory that ends in `/`. An output also "
+                     "accepts a template, such as `out/${metadata:country}.jsonl`. `-` is standard input or output."),
             sdk::option("format", &config::format)
                 .by_default("normal")
                 .value("normal", normal)
@@ -117,8 +150,12 @@ struct config {
                 .value("raw", raw)
                 .value("payload", raw)
                 .value("csv", csv)
+                .value("tsv", tsv)
+                .value("jsonl", jsonl)
+                .value("json_array", json_array)
                 .uri_query()
-                .doc("How a record is written (README.md)."),
+                .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per line), or "
+                     "an envelope with id and metadata (`normal`, `json`, `text`)."),
             sdk::option("mode", &config::mode)
                 .by_default("consume")
                 .value("consume", read_mode::consume)
@@ -127,22 +164,37 @@ struct config {
                 .warns(R"([{"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
                 .consumer_only()
                 .uri_query()
-                .doc("`consume`: from the first byte on every start. `subscribe`: from its end on. `group_subscribe`: from where the group "
-                     "was (README.md)."),
-            sdk::option("delimiter", &config::delimiter).by_default("\n").uri_query().doc("What ends a record: one byte, or `0xNN`."),
-            sdk::option("csv", &config::csv).doc("The dialect of `format: csv`."),
+                .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and `group_subscribe` "
+                     "at the saved position of `group_id`."),
+            sdk::option("delimiter", &config::delimiter)
+                .uri_query()
+                .doc("The byte that ends a record: one character or `0xNN`. If unset, it is a line feed, and inputs other than `raw` also "
+                     "detect CR line endings."),
+            sdk::option("encoding", &config::encoding)
+                .value("utf-8", text_encoding::utf8)
+                .value("windows-1252", text_encoding::windows_1252)
+                .value("latin-1", text_encoding::latin1)
+                .value("iso-8859-1", text_encoding::latin1)
+                .value("utf-16", text_encoding::utf16)
+                .value("utf-16le", text_encoding::utf16le)
+                .value("utf-16be", text_encoding::utf16be)
+                .consumer_only()
+                .uri_query()
+                .doc("The encoding of a file without a byte order mark. If unset, it is UTF-8, and CSV cells that are not valid UTF-8 are "
+                     "read as Windows-1252."),
+            sdk::option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`."),
             sdk::option("max_record_bytes", &config::max_record_bytes)
                 .by_default(100 << 20)
                 .size()
                 .at_least(1)
                 .consumer_only()
                 .uri_query()
-                .doc("A longer record is an error of that record."),
+                .doc("The maximum size of a record. A longer one is rejected, and reading continues after it."),
             sdk::option("max_message_bytes", &config::max_message_bytes)
                 .size()
                 .publisher_only()
                 .uri_query()
-                .doc("A message with a longer payload is refused. Unset: none is."),
+                .doc("The maximum size of a payload; a longer one is rejected. If unset, there is no limit."),
             sdk::option("fsync", &config::fsync)
                 .by_default("auto")
                 .value("auto", fsync_mode::by_input)
@@ -151,44 +203,49 @@ struct config {
                 .value("periodic", fsync_mode::periodic)
                 .publisher_only()
                 .uri_query()
-                .doc("When a message is done. `off`: when the system has it. `batch`: when it is on the disk. `periodic`: as `off`, and it "
-                     "is on the disk within fsync_interval_ms. `auto`: `periodic` where the input keeps its position, else `off`."),
+                .doc("When data is flushed to disk. `off` leaves it to the kernel, `batch` flushes before acknowledging, and `periodic` "
+                     "flushes within `fsync_interval_ms`. `auto` is `periodic` if the input keeps its position, and otherwise `off`."),
             sdk::option("fsync_interval_ms", &config::fsync_interval_ms)
                 .by_default(1000)
                 .at_least(1)
                 .publisher_only()
                 .uri_query()
-                .doc("Of `periodic`."),
+                .doc("The longest time that written data stays unflushed with `fsync: periodic`."),
             sdk::option("max_open_files", &config::max_open_files)
                 .by_default(64)
                 .at_least(1)
                 .at_most(100000)
                 .publisher_only()
                 .uri_query()
-                .doc(
-                    "Of a `path` that is a template: so many files are open; the one that was not written for the longest time is closed."),
+                .doc("The maximum number of open files for a templated `path`. The least recently written one is closed first."),
             sdk::option("rolling", &config::rolling)
                 .publisher_only()
-                .doc("Leaves the file for a new one, and gives it a name with the time (README.md)."),
+                .doc("Starts a new file by size or time, and renames the previous one with a timestamp."),
             sdk::option("delete", &config::remove)
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("With `consume` and `subscribe`: what is acknowledged is removed from the file (README.md)."),
+                .doc("Removes acknowledged records from the file. It requires the mode `consume` or `subscribe`."),
             sdk::option("group_id", &config::group_id)
                 .consumer_only()
                 .uri_query()
-                .doc("Of `group_subscribe`: names the file that holds its position."),
+                .doc("The name under which `mode: group_subscribe` saves its position."),
+            sdk::option("position_in_state_dir", &config::checkpoints_in_state)
+                .by_default(false)
+                .consumer_only()
+                .uri_query()
+                .doc("Saves the position of a group in the state directory instead of beside the file, which may then be in a read-only "
+                     "directory."),
             sdk::option("read_from_tail", &config::read_from_tail)
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("Of `group_subscribe`: without a stored position it starts at the end."),
+                .doc("Makes a group that has no saved position start at the end of the file."),
             sdk::option("source_metadata", &config::source_metadata)
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("Each message says in its metadata where it is from: `mqb.src.file_path`, `mqb.src.file_record` (README.md)."),
+                .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message."),
             sdk::option("compression", &config::compression)
                 .by_default("none")
                 .value("none")
@@ -198,10 +255,8 @@ struct config {
                 .value("auto")
                 .uri_query()
                 .by_default_in_uri("auto")
-                .doc("One self-contained member for each batch (README.md). `auto`: by the end of the path, `.gz`, `.lz4` or `.zst`, also "
-                     "in "
-                     "front of `.enc`; else none."),
-            sdk::option("encryption", &config::encryption).doc("Each batch is sealed, after it was compressed (README.md)."),
+                .doc("The compression of the file. `auto` chooses it by the extension `.gz`, `.lz4` or `.zst`, which `.enc` may follow."),
+            sdk::option("encryption", &config::encryption).doc("Encrypts each batch after compressing it."),
             sdk::option("name_by", &config::name_by)
                 .by_default("auto")
                 .value("auto")
@@ -209,14 +264,13 @@ struct config {
                 .value("source_position")
                 .publisher_only()
                 .uri_query()
-                .doc("`source_position`: `path` is a directory of files that are called after the positions of what they hold, and a "
-                     "message that "
-                     "one of them has is not written again (README.md)."),
+                .doc("With `source_position`, `path` is a directory of files named by the source positions that they contain, and "
+                     "redelivered messages are not written again."),
             sdk::option("idempotency", &config::idempotency)
                 .publisher_only()
                 .deprecated()
                 .uri_query()
-                .doc("Old for `name_by: source_position`."));
+                .doc("Deprecated; use `name_by: source_position`."));
     }
     // Throws what a schema cannot say.
     void check(std::uint32_t side) const;
@@ -225,6 +279,11 @@ struct config {
     char delimiter_byte() const;
     csv_dialect dialect() const;
     bool has_csv_settings() const;
+    bool detects_line_ends() const noexcept { return !delimiter && format != record_format::raw; }
+    // The file that holds the position of a group, or its journal for a pattern.
+    std::string position_file(bool of_pattern = false) const;
+    // Options that have no effect, and likely mistakes.
+    std::vector<std::string> warnings(std::uint32_t side) const;
     bool rolls() const { return rolling.max_bytes || rolling.every; }
     packing packed() const;
     bool is_parts() const { return name_by == "source_position" || idempotency.value_or(false); }

@@ -67,7 +67,7 @@ TEST_CASE("the csv block becomes a dialect") {
     CHECK(!read(R"({"path":"a","format":"csv","csv":{"separator":"auto","quote":"none"}})").dialect().separator);
     CHECK(!read(R"({"path":"a","format":"csv","csv":{"quote":"none"}})").dialect().quote);
     CHECK(refused(R"({"path":"a","format":"csv","csv":{"quote":"''"}})").starts_with("csv.quote: "));
-    CHECK(refused(R"({"path":"a","format":"csv","csv":{"on_mismatch":"fail"}})") == "csv.on_mismatch: `fail` is for outputs");
+    CHECK(refused(R"({"path":"a","format":"csv","csv":{"on_mismatch":"fail"}})") == "");
     CHECK(refused(R"({"path":"a","format":"csv","csv":{"columns":["x","x"]}})") == "csv: `columns` repeats 'x'");
     const config typed = read(R"({"path":"a","format":"csv","csv":{"columns":["x","y"],"types":{"y":"number","x":"string"}}})");
     CHECK(typed.dialect().types == std::map<std::string, csv_type>{{"x", csv_type::text}, {"y", csv_type::number}});
@@ -99,10 +99,10 @@ TEST_CASE("rolling needs to know when") {
     };
     CHECK(why("") == "");
     CHECK(why(R"("max_bytes":"10M","every":"1d","keep":7)") == "");
-    CHECK(why(R"("every":"hourly")") == "rolling.every: a number and one of s, m, h, d was expected, as 1h, not \"hourly\"");
-    CHECK(why(R"("keep":7)") == "rolling.keep: says nothing without `max_bytes` or `every`");
+    CHECK(why(R"("every":"hourly")") == "rolling.every: a number and one of s, m, h, d was expected, such as 1h, not \"hourly\"");
+    CHECK(why(R"("keep":7)") == "rolling.keep: has no effect without `max_bytes` or `every`");
     CHECK(why(R"("max_bytes":0)") != "");
-    CHECK(why(R"("max_bytes":1)", "/dev/stdout") == "rolling: /dev/stdout has no other file to go on with");
+    CHECK(why(R"("max_bytes":1)", "/dev/stdout") == "rolling: /dev/stdout cannot be rolled");
 }
 
 TEST_CASE("parts are asked for by two names, which must agree") {
@@ -116,14 +116,16 @@ TEST_CASE("parts are asked for by two names, which must agree") {
     const auto why = [](const std::string& more, const std::string& path = "a") {
         return refused(R"({"path":")" + path + R"(",)" + more + "}", MQB_SIDE_PUBLISHER);
     };
-    CHECK(why(R"("name_by":"source_position","idempotency":false)") == "idempotency: is old for `name_by`, and says something else");
-    CHECK(why(R"("name_by":"write_time","idempotency":true)") == "idempotency: is old for `name_by`, and says something else");
-    CHECK(why(R"("name_by":"source_position","compression":"gzip")") == "name_by: parts are neither compressed nor encrypted");
+    CHECK(why(R"("name_by":"source_position","idempotency":false)") ==
+          "idempotency: is a deprecated form of `name_by` and contradicts it; remove it");
+    CHECK(why(R"("name_by":"write_time","idempotency":true)") ==
+          "idempotency: is a deprecated form of `name_by` and contradicts it; remove it");
+    CHECK(why(R"("name_by":"source_position","compression":"gzip")") == "name_by: parts cannot be compressed or encrypted");
     CHECK(why(R"("idempotency":true,"encryption":{"key":"AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="})") ==
-          "name_by: parts are neither compressed nor encrypted");
+          "name_by: parts cannot be compressed or encrypted");
     CHECK(why(R"("name_by":"source_position")", "parts/") == "");
-    CHECK(why(R"("name_by":"source_position")", "-") == "name_by: /dev/stdout has no names");
-    CHECK(why(R"("name_by":"source_position","rolling":{"max_bytes":1})").starts_with("rolling: says nothing with "));
+    CHECK(why(R"("name_by":"source_position")", "-") == "name_by: /dev/stdout cannot be a directory of parts");
+    CHECK(why(R"("name_by":"source_position","rolling":{"max_bytes":1})").starts_with("rolling: cannot be combined with "));
 }
 
 TEST_CASE("standard input is read, standard output written") {

@@ -37,22 +37,23 @@ TEST_CASE("the block needs a key and has defaults for the rest") {
 
 TEST_CASE("what is wrong with a key is said without the key") {
     const std::string good = key_a, short_key = "c2VjcmV0IHNlY3JldCBzZWNyZXQ=";
-    CHECK(refused(R"({"key":")" + short_key + "\"}") == "encryption.key: base64 of exactly 32 bytes was expected");
-    CHECK(refused(R"({"key":""})") == "encryption.key: base64 of exactly 32 bytes was expected");
+    CHECK(refused(R"({"key":")" + short_key + "\"}") == "encryption.key: must be exactly 32 bytes in base64");
+    CHECK(refused(R"({"key":""})") == "encryption.key: must be exactly 32 bytes in base64");
     CHECK(refused(R"({"key":")" + good + R"(","decrypt_keys":{"old":")" + short_key + "\"}}") ==
-          "encryption.decrypt_keys: base64 of exactly 32 bytes was expected");
+          "encryption.decrypt_keys: must be exactly 32 bytes in base64");
     CHECK(refused(R"({"key":")" + good + R"(","key_id":""})") == "encryption/key_id: too short");
     CHECK(refused(R"({"key":")" + good + R"(","key_id":")" + std::string(256, 'k') + "\"}") ==
-          "encryption.key_id: a name of 1 to 255 bytes was expected");
-    CHECK(refused(R"({"key":")" + good + R"(","key_id":"\u0001"})") == "encryption.key_id: a name begins with no control character");
-    CHECK(refused(R"({"key":")" + good + R"(","cipher":"aes128gcm"})") == "encryption/cipher: \"aes128gcm\" is not one of its values");
+          "encryption.key_id: a key id must have 1 to 255 bytes");
+    CHECK(refused(R"({"key":")" + good + R"(","key_id":"\u0001"})") ==
+          "encryption.key_id: a key id must not begin with a control character");
+    CHECK(refused(R"({"key":")" + good + R"(","cipher":"aes128gcm"})") == "encryption/cipher: \"aes128gcm\" is not an allowed value");
     CHECK(refused(R"({"key":")" + good + R"(","on_error":"drop"})") == "encryption/on_error: unknown key");
     CHECK(refused(R"({"key":")" + good + R"(","authenticate_metadata":["a"]})") == "encryption/authenticate_metadata: unknown key");
 }
 
 TEST_CASE("a packed input is read from its beginning only") {
     const std::string block = R"({"key":")" + std::string(key_a) + "\"}";
-    const std::string only = ": such an input is read with `mode: consume` and without `delete` only";
+    const std::string only = ": a compressed or encrypted input requires `mode: consume` without `delete`";
     CHECK(refused(block, MQB_SIDE_CONSUMER, R"(,"mode":"group_subscribe","group_id":"g")") == "encryption" + only);
     CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"mode":"group_subscribe","group_id":"g","compression":"gzip")") == "compression" + only);
     CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"mode":"group_subscribe","group_id":"g","compression":"auto")") == "");

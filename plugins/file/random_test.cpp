@@ -28,7 +28,7 @@ std::string text_of(chance& r, std::initializer_list<std::string_view> parts, st
 
 // What a cell is as a value of a type, by patterns.
 std::optional<std::string> slow_value(const std::string& cell, csv_type type) {
-    static const std::regex whole("\\+?(-?)0*([0-9]+)"), number("\\+?(-?(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][-+]?[0-9]+)?)");
+    static const std::regex whole("\\+?(-?)0*([0-9]+)(?:\\.0+)?"), number("\\+?(-?(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][-+]?[0-9]+)?)");
     const std::size_t first = cell.find_first_not_of(' ');
     if (first == std::string::npos) return "null";
     const std::string inside = cell.substr(first, cell.find_last_not_of(' ') - first + 1);
@@ -70,10 +70,11 @@ std::vector<std::string> slow_rows(const csv_dialect& dialect, std::string_view 
     open = false;
     while (!text.empty()) {
         std::size_t end = 0;
-        bool quoted = false, start = true;
+        bool quoted = false, start = true, spans_lines = false, is_merged = false;
         for (; end < text.size() && (quoted || text[end] != dialect.delimiter); ++end) {
             const char c = text[end];
             if (quoted) {
+                spans_lines = spans_lines || (c == '\n' && c == dialect.delimiter);
                 if (c != dialect.quote) continue;
                 if (end + 1 < text.size() && text[end + 1] == dialect.quote) {
                     ++end;
@@ -82,6 +83,10 @@ std::vector<std::string> slow_rows(const csv_dialect& dialect, std::string_view 
                 }
             } else if (start && c == dialect.quote) {
                 quoted = true;
+            } else if (c == dialect.separator) {
+                spans_lines = false;
+            } else if (spans_lines && c != ' ' && c != '\t' && text.substr(end, 2) != "\r\n" && text.substr(end) != "\r") {
+                is_merged = true;
             }
             start = !quoted && c == dialect.separator;
         }
@@ -90,7 +95,8 @@ std::vector<std::string> slow_rows(const csv_dialect& dialect, std::string_view 
         std::string_view row = text.substr(0, end);
         text.remove_prefix(std::min(text.size(), end + 1));
         if (dialect.delimiter == '\n' && row.ends_with('\r')) row.remove_suffix(1);
-        if (row.empty()) continue;
+        const bool is_blank = row.find_first_not_of(dialect.separator == '\t' ? " \r" : " \t\r") == std::string_view::npos;
+        if (is_blank || is_merged) continue;
         if (std::string json = json_of(dialect, csv_fields(row, dialect)); !json.empty()) rows.push_back(std::move(json));
     }
     return rows;

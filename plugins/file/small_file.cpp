@@ -34,6 +34,10 @@ sdk::failure unwritten(const std::string& path, int error) {
             sdk::join("cannot write '", path, "': ", std::generic_category().message(error))};
 }
 
+bool is_forbidden_write(const sdk::failure& failed) noexcept {
+    return failed.answer == sdk::status::bad_config && std::string_view(failed.what()).starts_with("cannot write '");
+}
+
 int write_whole(int to, std::string_view text) {
     while (!text.empty()) {
         const ssize_t size = ::write(to, text.data(), text.size());

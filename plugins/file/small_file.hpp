@@ -15,6 +15,8 @@ bool may_pass(int error) noexcept;
 
 // What to throw for a file that cannot be written: bad configuration where it is forbidden, else to be tried again.
 sdk::failure unwritten(const std::string& path, int error);
+// Whether unwritten() made this failure for a file that may not be written.
+bool is_forbidden_write(const sdk::failure& failed) noexcept;
 
 // None: not there. Throws sdk::failure where it cannot be read.
 std::optional<std::string> read_small_file(const std::string& path);

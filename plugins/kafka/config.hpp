@@ -38,6 +38,7 @@ struct config : broker::settings {
                                 .doc("The topic; the default is the route's name. An output takes a template. An input takes a list, "
                                      "comma-separated names or `^regex`."),
                             option("group_id", &config::group_id)
+                                .warns(R"([{"unset":true,"loss":true,"sides":["consumer"]}])")
                                 .not_empty()
                                 .consumer_only()
                                 .doc("The consumer group. Without one, the input stores no position and is at most once."),

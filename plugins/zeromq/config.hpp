@@ -73,6 +73,7 @@ struct config : broker::settings {
                        .value("multipart", framing::multipart)
                        .doc("How a message maps to frames."),
                    option("ack", &config::ack)
+                       .warns(R"([{"unset":true,"loss":true}])")
                        .by_default(false)
                        .doc("Acknowledges each message, for at-least-once delivery. Set it on both the `dealer` output and the `router` "
                             "input."),

@@ -116,7 +116,7 @@ TEST_CASE("a file that hangs when it is opened is given up at the limit, and nam
     const std::vector<catalogue_entry> all = catalogue.list(false);
     REQUIRE(all.size() == 1);
     CHECK(all[0].state == file_state::unusable);
-    CHECK(all[0].why == "did not come back within 400 ms when it was opened");
+    CHECK(all[0].why == "did not return within 400 ms when it was opened");
     CHECK(catalogue.warnings().size() == 1);
 }
 
@@ -133,7 +133,7 @@ TEST_CASE("what a library changes about the host's signals when it is opened is 
         plugin_catalogue catalogue = folder.catalogue();
         CHECK(catalogue.find_endpoint("ignores").has_value());
         CHECK(catalogue.warnings() ==
-              std::vector<std::string>{file.string() + ": changed what the host does on SIGTERM when it was opened: put back"});
+              std::vector<std::string>{file.string() + ": changed the handler of SIGTERM when it was loaded; the host restored it"});
     }
     ::sigaction(SIGTERM, &before, &after);
     CHECK((after.sa_handler == ours.sa_handler));
@@ -188,7 +188,7 @@ TEST_CASE("the same file name farther down the path is shadowed, also by an unus
     search.plugin_dirs = {near.parent_path(), far.parent_path()};
     plugin_catalogue catalogue = folder.catalogue(search, plugin_folder::describing());
     CHECK(failure(catalogue.find_endpoint("small")) ==
-          "the endpoint \"small\" cannot be used: " + near.string() + ": is not a shared library: it is no ELF file");
+          "the endpoint \"small\" cannot be used: " + near.string() + ": is not a shared library: it is not an ELF file");
     const std::vector<catalogue_entry> all = catalogue.list(false);
     CHECK(entry_of(all, near).state == file_state::unusable);
     CHECK(entry_of(all, far).state == file_state::shadowed);
@@ -261,10 +261,10 @@ TEST_CASE("a file that others may write, or below a directory that they may, is 
     CHECK(why() == "found");
     const std::string front = "the endpoint \"small\" cannot be used: " + small.string() + ": is not trusted: ";
     ::chmod(small.c_str(), 0666);
-    CHECK(why() == front + small.string() + " may be written by everybody");
+    CHECK(why() == front + small.string() + " is world-writable");
     ::chmod(small.c_str(), 0644);
     ::chmod(small.parent_path().c_str(), 0777);
-    CHECK(why() == front + small.parent_path().string() + " may be written by everybody");
+    CHECK(why() == front + small.parent_path().string() + " is world-writable");
     ::chmod(small.parent_path().c_str(), 01777);
     if (::geteuid() == 0) CHECK(why() == "found");  // sticky, and root's
     ::chmod(small.parent_path().c_str(), 0777);

@@ -60,7 +60,8 @@ TEST_CASE_FIXTURE(fixture, "a completion after the start answered is ignored, al
     calls[0]->call.done(&calls[0]->call, MQB_OK);
     side.box.deliver_all();
     CHECK(c.completions == 0);
-    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.receive called `done` of a call that it had answered"});
+    CHECK(side.events.all ==
+          std::vector<std::string>{"misbehaviour fake.receive called `done` for a call that had already returned its result"});
     end();
 }
 
@@ -89,7 +90,7 @@ TEST_CASE_FIXTURE(fixture, "a completion inside the start that then answers DONE
     side.box.deliver_all();
     CHECK(c.completions == 0);
     CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.receive completed inside its own start",
-                                                      "misbehaviour fake.receive answered a call and called its `done` too"});
+                                                      "misbehaviour fake.receive returned a result and also called `done`"});
     end();
 }
 
@@ -173,7 +174,7 @@ TEST_CASE_FIXTURE(fixture, "a text after the answer is not that of the next call
         CHECK(c.texts.empty());
     }
     side.box.deliver_all();
-    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.receive explained a call that had ended"});
+    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.receive reported an error for a call that had ended"});
     end();
 }
 

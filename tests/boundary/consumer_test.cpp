@@ -95,7 +95,7 @@ TEST_CASE_FIXTURE(fixture, "an unknown status counts as disconnected and is name
     fake.receive = [](mqb_receive*) { return 99; };
     recorded<core::receive_call> c;
     CHECK(consumer.receive(c) == status::disconnected);
-    CHECK(c.texts.best(core::whole_call) == "fake.receive answered the unknown status 99");
+    CHECK(c.texts.best(core::whole_call) == "fake.receive returned the unknown status 99");
     CHECK(side.events.all.empty());
 }
 
@@ -155,13 +155,13 @@ TEST_CASE_FIXTURE(fixture, "an answer that breaks a rule is misbehaviour, and it
     CHECK(receive(lost, &batch, MQB_OK, 2) == status::disconnected);
     CHECK(receive({}, nullptr, MQB_OK, 2) == status::ok);  // nothing now
     CHECK(side.events.all == std::vector<std::string>{
-                                 "misbehaviour fake.receive gave more messages than it was asked for",
-                                 "misbehaviour fake.receive gave messages with an answer that is not OK",
-                                 "misbehaviour fake.receive gave messages without a batch",
-                                 "misbehaviour fake.receive gave a batch without messages",
-                                 "misbehaviour fake.receive gave a list that cannot be one of messages",
-                                 "misbehaviour fake.receive gave a list that cannot be one of messages",
-                                 "misbehaviour fake.receive gave a list that cannot be one of messages",
+                                 "misbehaviour fake.receive returned more messages than requested",
+                                 "misbehaviour fake.receive returned messages with a status other than OK",
+                                 "misbehaviour fake.receive returned messages without a batch",
+                                 "misbehaviour fake.receive returned a batch without messages",
+                                 "misbehaviour fake.receive returned an invalid message array",
+                                 "misbehaviour fake.receive returned an invalid message array",
+                                 "misbehaviour fake.receive returned an invalid message array",
                              });
     CHECK(freed == std::vector<void*>(6, &batch));
 }
@@ -284,7 +284,7 @@ TEST_CASE_FIXTURE(fixture, "a control may be pending; its JSON comes with the an
     side.box.deliver_all();
     CHECK(c.answer == R"({"lag":3})");
     CHECK(c.completions == 1);
-    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.control answered twice"});
+    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.control responded twice"});
 }
 
 TEST_CASE_FIXTURE(fixture, "lanes_done and free_batch reach the plugin") {
@@ -322,9 +322,9 @@ TEST_CASE_FIXTURE(fixture, "a message with a broken buffer is misbehaviour, and 
     side.box.deliver_all();
     CHECK(freed == 4);
     CHECK(side.events.all == std::vector<std::string>{
-                                 "misbehaviour fake.receive gave a message whose payload has a size and no data",
-                                 "misbehaviour fake.receive gave a message whose payload has an impossible size",
-                                 "misbehaviour fake.receive gave a message whose metadata is too large",
-                                 "misbehaviour fake.receive gave a message whose payload has an owner without retain or release",
+                                 "misbehaviour fake.receive returned a message whose payload has a size and no data",
+                                 "misbehaviour fake.receive returned a message whose payload has an impossible size",
+                                 "misbehaviour fake.receive returned a message whose metadata is too large",
+                                 "misbehaviour fake.receive returned a message whose payload has an owner without retain or release",
                              });
 }

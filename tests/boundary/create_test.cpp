@@ -45,17 +45,17 @@ TEST_CASE_FIXTURE(factory_fixture, "a create that fails says why and keeps its c
     };
     CHECK(failure_of_consumer() == "bad configuration: port 99999 does not exist");
     test_factory::create = [](mqb_create*) { return MQB_RETRY; };
-    CHECK(failure_of_consumer() == "retry: test.create answered retry");
+    CHECK(failure_of_consumer() == "retry: test.create returned retry");
     test_factory::create = [](mqb_create*) { return 1000; };
-    CHECK(failure_of_consumer() == "retry: test.create answered the unknown status 1000");
+    CHECK(failure_of_consumer() == "retry: test.create returned the unknown status 1000");
     test_factory::create = [](mqb_create*) { return MQB_PENDING; };
-    CHECK(failure_of_consumer() == "retry: test.create answered the unknown status 1");
+    CHECK(failure_of_consumer() == "retry: test.create returned the unknown status 1");
     test_factory::create = [](mqb_create*) -> mqb_status { throw std::runtime_error("boom"); };
     CHECK(failure_of_consumer() == "bad configuration: test.create threw: boom");
     test_factory::create = [](mqb_create*) -> mqb_status { throw 42; };
     CHECK(failure_of_consumer() == "bad configuration: test.create threw: unknown error");
     test_factory::create = [](mqb_create*) { return MQB_OK; };
-    CHECK(failure_of_consumer() == "bad configuration: test: create answered OK and made nothing");
+    CHECK(failure_of_consumer() == "bad configuration: test: create returned OK without an instance");
 }
 
 TEST_CASE_FIXTURE(factory_fixture, "a create that hangs is given up after the limit, and may come back later without harm") {
@@ -103,7 +103,7 @@ TEST_CASE_FIXTURE(factory_fixture, "a table without a required function fails th
     }
     consumer.base.table = nullptr;
     test_factory::create = [&](mqb_create* c) { return c->made = &consumer, MQB_OK; };
-    CHECK(failure_of_consumer() == "bad configuration: test: its consumer has no table");
+    CHECK(failure_of_consumer() == "bad configuration: test: its consumer has no function table");
 }
 
 TEST_CASE_FIXTURE(factory_fixture, "a table longer than this host knows is used as far as it is known") {
@@ -140,9 +140,8 @@ TEST_CASE_FIXTURE(factory_fixture,
     REQUIRE(made.has_value());
     (*made)->listen(&side.events);
     side.box.deliver_all();
-    CHECK(side.events.all ==
-          std::vector<std::string>{"misbehaviour test raises an event outside of its life",
-                                   "misbehaviour test sets a timer while it is created, after its free, or without `done`"});
+    CHECK(side.events.all == std::vector<std::string>{"misbehaviour test raises an event outside of its lifetime",
+                                                      "misbehaviour test sets a timer during create, after free, or without `done`"});
     CHECK(host->table->table_of(host, text("test"), text("mqb.test")) == nullptr);
     CHECK(close(side, **made) == status::ok);
 }
@@ -248,11 +247,11 @@ TEST_CASE_FIXTURE(factory_fixture, "promises: what the host does not know is cle
         return answer ? "promised" : answer.error().text;
     };
     CHECK(refused(MQB_UNIT_PREFIX, MQB_ACKNOWLEDGES, MQB_BIT(MQB_ACK) | MQB_BIT(MQB_NACK)) ==
-          "test promises the disposition NACK, which only the settle unit MESSAGE allows");
+          "test declares the disposition NACK, which only the settle unit MESSAGE allows");
     CHECK(refused(MQB_UNIT_PREFIX, 0, MQB_BIT(MQB_ACK) | MQB_BIT(MQB_REPLY)) ==
-          "test promises REPLY with the settle unit PREFIX, but not REPLY_MORE");
-    CHECK(refused(MQB_UNIT_MESSAGE, MQB_ACKNOWLEDGES, 0) == "test acknowledges, but does not promise the disposition ACK");
-    CHECK(refused(9, 0, 0) == "test promises a settle unit that does not exist");
+          "test declares REPLY with the settle unit PREFIX, but not REPLY_MORE");
+    CHECK(refused(MQB_UNIT_MESSAGE, MQB_ACKNOWLEDGES, 0) == "test acknowledges, but does not declare the disposition ACK");
+    CHECK(refused(9, 0, 0) == "test declares a settle unit that does not exist");
     CHECK(refused(MQB_UNIT_MESSAGE, MQB_ACKNOWLEDGES, MQB_BIT(MQB_ACK) | MQB_BIT(MQB_NACK)) == "promised");
 }
 
@@ -270,7 +269,7 @@ TEST_CASE_FIXTURE(factory_fixture, "promises: errors, exceptions, and a factory 
     test_factory::promises = [](mqb_promise*) -> mqb_status { throw 1; };
     CHECK(failure() == "test.promises threw: unknown error");
     test_factory::promises = [](mqb_promise*) { return 4711; };
-    CHECK(failure() == "test.promises answered 4711");
+    CHECK(failure() == "test.promises returned 4711");
     made_by.factory.promises = nullptr;
     auto nothing = loading::plugin_endpoint_factory{made_by.offered(), services}.promise("{}", core::publisher_side);
     REQUIRE(nothing.has_value());

@@ -88,7 +88,7 @@ struct publisher_fixture {
     recorded<core::send_call> c;
 };
 
-const std::vector<std::string> ended_early{"misbehaviour fake.send ended before a call of its inner side that has the same arrays"};
+const std::vector<std::string> ended_early{"misbehaviour fake.send completed before an inner call that uses the same arrays"};
 
 }  // namespace
 
@@ -223,7 +223,7 @@ mqb_entry entry(std::uint32_t index, std::int32_t disposition = MQB_ACK) {
 }
 
 using answers = std::vector<mqb_status>;
-const std::vector<std::string> settled_twice{"misbehaviour fake settles what an earlier settle, which has not ended, settles too"};
+const std::vector<std::string> settled_twice{"misbehaviour fake settles a message that a pending settle call already covers"};
 
 }  // namespace
 
@@ -242,8 +242,7 @@ TEST_CASE_FIXTURE(settle_fixture, "a settle that is answered before the inner se
     c.outcomes = std::span<core::outcome>{&outcome, 1};
     CHECK(outer->settle(c) == status::pending);
     while (side.box.deliver_all()) {}
-    CHECK(side.events.all ==
-          std::vector<std::string>{"misbehaviour fake.settle ended before a call of its inner side that has the same arrays"});
+    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.settle completed before an inner call that uses the same arrays"});
     CHECK(c.completions == 0);
     CHECK(leaf.cancels == 1);
     leaf.end(0);

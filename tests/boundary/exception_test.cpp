@@ -137,7 +137,8 @@ TEST_CASE("a pending call of a start that threw afterwards cannot complete any m
     kept->call.done(&kept->call, MQB_OK);
     side.box.deliver_all();
     CHECK(c.completions == 0);
-    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.receive threw: boom",
-                                                      "misbehaviour fake.receive called `done` of a call that it had answered"});
+    CHECK(side.events.all ==
+          std::vector<std::string>{"misbehaviour fake.receive threw: boom",
+                                   "misbehaviour fake.receive called `done` for a call that had already returned its result"});
     CHECK(close(side, consumer) == status::ok);
 }

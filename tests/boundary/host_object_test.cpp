@@ -238,5 +238,5 @@ TEST_CASE_FIXTURE(fixture, "lane events are bounded: lanes of one event, and eve
     side.box.deliver_all();
     CHECK(side.events.all.size() == 4098);
     CHECK(side.events.all.front() == "misbehaviour fake raises LANES_ENDING for more than 65536 lanes");
-    CHECK(side.events.all.back() == "misbehaviour fake floods its route with events about lanes");
+    CHECK(side.events.all.back() == "misbehaviour fake raises too many lane events");
 }

@@ -248,8 +248,8 @@ TEST_CASE_FIXTURE(consumer_fixture, "what a middleware may not call of a lent ha
     side.box.deliver_all();
     CHECK(leaf.seen.empty());
     CHECK(side.events.all.size() == 6);
-    CHECK(side.events.all[0] == "misbehaviour fake calls connect of a handle that is lent to it");
-    CHECK(side.events.all[4] == "misbehaviour fake calls free of a handle that is lent to it");
+    CHECK(side.events.all[0] == "misbehaviour fake calls connect on a host-provided handle, which is not allowed");
+    CHECK(side.events.all[4] == "misbehaviour fake calls free on a host-provided handle, which is not allowed");
     CHECK(close(side, *outer) == status::ok);
 }
 
@@ -349,7 +349,7 @@ TEST_CASE_FIXTURE(consumer_fixture, "an unknown disposition and a broken reply a
     side.box.deliver_all();
     CHECK(leaf.seen.empty());
     CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake settles with a disposition that does not exist",
-                                                      "misbehaviour fake gave a message whose payload has a size and no data"});
+                                                      "misbehaviour fake returned a message whose payload has a size and no data"});
     CHECK(close(side, *outer) == status::ok);
 }
 

@@ -91,7 +91,7 @@ TEST_CASE("a send goes through a middleware plugin: messages, outcomes, response
     down.outcomes.count = 1;  // does not fit the messages
     CHECK(below->table->send(below, &down) == MQB_REJECTED);
     CHECK(close(side, outer) == status::ok);
-    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake sends with arrays that do not fit"});
+    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake sends with invalid or mismatched arrays"});
 }
 
 TEST_CASE("while checking, arrays have poisoned gaps, outcomes come back, and writing into a gap is found") {
@@ -123,7 +123,7 @@ TEST_CASE("while checking, arrays have poisoned gaps, outcomes come back, and wr
     };
     CHECK(outer.send(c) == status::ok);
     side.box.deliver_all();
-    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.send wrote behind an element of an array"});
+    CHECK(side.events.all == std::vector<std::string>{"misbehaviour fake.send wrote past the end of an array element"});
 #endif
     CHECK(close(side, outer) == status::ok);
 }

@@ -204,7 +204,7 @@ TEST_CASE_FIXTURE(nesting_fixture, "whatever goes wrong while an instance is mad
     CHECK(book.log == closed);
     book.log.clear();
     test_factory::create = [](mqb_create*) { return MQB_OK; };  // and makes nothing
-    CHECK(failure_of_two() == "bad configuration: test: create answered OK and made nothing");
+    CHECK(failure_of_two() == "bad configuration: test: create returned OK without an instance");
     CHECK(book.log == closed);
     book.log.clear();
     book.failure = status::retry;
@@ -248,5 +248,5 @@ TEST_CASE("nested fields are found wherever a schema names them, with their plac
     CHECK(loading::nested_fields(R"({"type":"object"})", "no JSON").value().empty());
     const auto top = loading::nested_fields(R"({"x-mqb-endpoint":"publisher"})", "null");
     CHECK(top.value().at(0).path.empty());
-    CHECK(loading::nested_fields(schema, "no JSON").error().text == "its configuration is no JSON");
+    CHECK(loading::nested_fields(schema, "no JSON").error().text == "its configuration is not valid JSON");
 }

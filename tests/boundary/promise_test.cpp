@@ -102,7 +102,7 @@ TEST_CASE("only BAD_CONFIG speaks of the configuration: a plugin that throws or 
         p->promises->flags = MQB_ACKNOWLEDGES;
         return MQB_OK;
     };
-    CHECK(fault("4") == "rejected: test acknowledges, but does not promise the disposition ACK");
+    CHECK(fault("4") == "rejected: test acknowledges, but does not declare the disposition ACK");
 }
 
 TEST_CASE("a middleware inherits a flag or disposition newer than version 1 only if its factory declares it") {

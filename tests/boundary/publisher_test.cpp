@@ -179,9 +179,9 @@ TEST_CASE_FIXTURE(fixture, "texts, responses and results for what does not exist
     CHECK(c.results[0].sent() == send_result::uncertain);
     side.box.deliver_all();
     CHECK(side.events.all == std::vector<std::string>{
-                                 "misbehaviour fake.send answered an entry that the call does not have",
-                                 "misbehaviour fake.send answered without a message",
-                                 "misbehaviour fake.send explained an entry that the call does not have",
+                                 "misbehaviour fake.send responded to an entry that the call does not have",
+                                 "misbehaviour fake.send responded without a message",
+                                 "misbehaviour fake.send reported an error for an entry that the call does not have",
                                  "misbehaviour fake.send gave an entry a result that does not exist",
                              });
 }
@@ -204,7 +204,7 @@ TEST_CASE_FIXTURE(fixture, "an unknown status of a send counts as retry") {
     fake.send = [](mqb_send*) { return -3; };
     sending c{{"a"}};
     CHECK(publisher.send(c) == status::retry);
-    CHECK(c.texts.best(0) == "fake.send answered the unknown status -3");
+    CHECK(c.texts.best(0) == "fake.send returned the unknown status -3");
 }
 
 TEST_CASE_FIXTURE(fixture, "a text is cut at 4 KiB, between characters") {

@@ -29,7 +29,7 @@ TEST_CASE("a child that answers and then does not end is killed at the limit") {
     const fs::path file = folder.add("small", "small");
     auto about = describer{{script.string()}, std::chrono::milliseconds{400}}.describe(file);
     REQUIRE_FALSE(about.has_value());
-    CHECK(about.error().text == file.string() + ": did not come back within 400 ms when it was opened");
+    CHECK(about.error().text == file.string() + ": did not return within 400 ms when it was opened");
 }
 
 TEST_CASE("a pipe in place of a library is not waited for") {
@@ -69,8 +69,8 @@ TEST_CASE("a folder beside the binary that others may write is not trusted") {
     CHECK(why() == "found");
     const std::string front = "the endpoint \"small\" cannot be used: " + file.string() + ": is not trusted: ";
     ::chmod(file.parent_path().c_str(), 0777);
-    CHECK(why() == front + file.parent_path().string() + " may be written by everybody");
+    CHECK(why() == front + file.parent_path().string() + " is world-writable");
     ::chmod(file.parent_path().c_str(), 0755);
     ::chmod(bin.c_str(), 0777);
-    CHECK(why() == front + bin.string() + " may be written by everybody");
+    CHECK(why() == front + bin.string() + " is world-writable");
 }

@@ -73,7 +73,7 @@ TEST_CASE_FIXTURE(signal_fixture, "what a create changes is put back before the 
     CHECK(term.is_ours());
     CHECK(interrupt.is_ours());
     CHECK(side.log.lines() ==
-          std::vector<std::string>{"3 orders input: test.create changed what the host does on SIGINT, SIGTERM: put back"});
+          std::vector<std::string>{"3 orders input: test.create changed the handler of SIGINT, SIGTERM; the host restored it"});
     CHECK(close(side, **made) == status::ok);
 }
 
@@ -100,8 +100,8 @@ TEST_CASE_FIXTURE(signal_fixture, "what a connect changes is put back, whether i
     CHECK(side.deliver_until([&] { return c.completions == 1; }));
     own.join();
     CHECK(interrupt.is_ours());
-    CHECK(side.log.lines() == std::vector<std::string>{"3 orders input: test.connect changed what the host does on SIGTERM: put back",
-                                                       "3 orders input: test.connect changed what the host does on SIGINT: put back"});
+    CHECK(side.log.lines() == std::vector<std::string>{"3 orders input: test.connect changed the handler of SIGTERM; the host restored it",
+                                                       "3 orders input: test.connect changed the handler of SIGINT; the host restored it"});
     CHECK(close(side, **made) == status::ok);
 }
 
@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(signal_fixture, "a signal mask that a connect leaves on the ho
     CHECK((*made)->connect(c) == status::ok);
     CHECK_FALSE(is_blocked(SIGTERM));
     CHECK(side.log.lines() ==
-          std::vector<std::string>{"3 orders input: test.connect changed the signal mask of a thread of the host: put back"});
+          std::vector<std::string>{"3 orders input: test.connect changed the signal mask of a host thread; the host restored it"});
     CHECK(close(side, **made) == status::ok);
 }
 

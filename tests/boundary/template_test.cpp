@@ -68,10 +68,10 @@ TEST_CASE("a path without tokens stays a text") {
 TEST_CASE("the mistake of a template is one of the configuration") {
     const auto why = loading::prepare_templates(schema, R"({"key":"a ${message:x}"})");
     CHECK((why.error().what == status::bad_config));
-    CHECK(why.error().text == "unknown selector: ${message:…} knows id and payload");
+    CHECK(why.error().text == "unknown selector: ${message:…} supports id and payload");
     CHECK(why.error().excerpt == "  a ${message:x}\n              ^");
-    CHECK(loading::prepare_templates(schema, "{").error().text == "its configuration is no JSON");
-    CHECK(loading::prepare_templates("{x-mqb-template", "{}").error().text == "its schema is no JSON");
+    CHECK(loading::prepare_templates(schema, "{").error().text == "its configuration is not valid JSON");
+    CHECK(loading::prepare_templates("{x-mqb-template", "{}").error().text == "its schema is not valid JSON");
 }
 
 TEST_CASE_FIXTURE(factory_fixture, "an instance renders the templates of its configuration, which it gets as numbers") {
@@ -113,6 +113,6 @@ TEST_CASE_FIXTURE(factory_fixture, "promises are asked with numbers too, and a m
     const loading::plugin_endpoint_factory factory{made_by.offered(), services};
     CHECK(factory.promise(R"({"key":"${metadata:k}"})", core::publisher_side)->flags == core::promises::ordered);
     const auto why = factory.promise(R"({"key":"${metadata:}"})", core::publisher_side);
-    CHECK(why.error().text == "${metadata:…} wants a key");
+    CHECK(why.error().text == "${metadata:…} needs a key");
     CHECK(asked == 1);
 }

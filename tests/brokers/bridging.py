@@ -37,7 +37,7 @@ class Destinations:
     def test_F01_an_input_refuses_a_template(self):
         endpoint = self.server.input(self.name)
         field = next(name for name in ("topic", "subject", "queue", "collection") if name in endpoint[self.server.type])
-        self.assert_refused([("input", {field: "${payload:app}"}, "only an output takes a template")])
+        self.assert_refused([("input", {field: "${payload:app}"}, "templates are supported only on outputs")])
 
 
 class Maintenance:

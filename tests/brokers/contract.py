@@ -46,7 +46,7 @@ class Queues(bridging.Destinations):
         self.append(json.dumps({"message_id": n + 1, "payload": "x", "metadata": {"reply_to": to}}) for n, to in enumerate(addresses))
         self.drain(file("in", format="text"), target)
         running = self.host(r=route(source, {"response": {}}))
-        self.assertTrue(running.wait_for('a reply to topic "nobody" is dropped' if self.server.type == "kafka" else "a reply is dropped"))
+        self.assertTrue(running.wait_for('a reply to topic "nobody" is dropped' if self.server.type == "kafka" else "a reply was dropped"))
         self.until(lambda: self.status(running)["replied"] == len(addresses))
         self.stop(running)
         self.assertEqual(self.received(source), [])
@@ -149,14 +149,14 @@ class Contract(Queues, bridging.Maintenance):
         self.append(json.dumps({"message_id": n + 1, "payload": f'{{"n":{n}}}', "metadata": {"correlation_id": f"c{n % 2}"}}) for n in range(100))
         ask = {"to": self.asker(request_reply=True, request_timeout_ms=3000), "forward_to": file("out", format="text")}
         asker = self.host(r=route(file("in", format="text"), {"request": ask}, batch_size=1, send_window=100))
-        self.assertTrue(asker.wait_for("an answer came too late"))
+        self.assertTrue(asker.wait_for("dropped a response that arrived after request_timeout_ms"))
         self.until(lambda: len(self.lines()) == 100)
         self.stop(asker)
         self.assertEqual(asker.ledgers()["r"]["counts"], {"answers_late": 1, "answers_repeated": 20})
         for row in map(json.loads, self.lines()):
             n = int(row["message_id"].replace("-", ""), 16) - 1
             self.assertEqual((json.loads(row["payload"]), row["metadata"]["correlation_id"]), ({"echo" if n % 10 > 1 else "n": n}, f"c{n % 2}"))
-            self.assertEqual("no answer within 3000 ms" in row["metadata"].get("mqb.request.error", ""), n % 10 <= 1, row)
+            self.assertEqual("no response within 3000 ms" in row["metadata"].get("mqb.request.error", ""), n % 10 <= 1, row)
 
     def test_E02_a_request_that_times_out_uses_up_its_attempts(self):
         self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)

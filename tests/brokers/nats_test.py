@@ -44,6 +44,19 @@ class Nats(contract.Contract, routes.Case):
         self.stop(reader)
         self.assert_all(self.lines(), numbers(3), most_repeats=3)
 
+    def test_U27_a_replay_publishes_to_the_default_subject_of_its_route(self):
+        self.write("source", "123\n")
+        source = {"file": {"path": "source", "format": "raw"}}
+        self.write("replay.json", json.dumps({"orders": {"input": source, "output": {"file": {"path": "tiny", "max_message_bytes": 1}}}}))
+        self.assertEqual(self.bridge("run", "replay.json", "--drain", "--strict", "--state-dir", "letters").returncode, 3)
+        core = {"url": self.server.url(), "no_jetstream": True}
+        self.write("replay.json", json.dumps({"orders": {"input": source, "output": {"nats": core}}}))
+        reader = self.until_state(self.host(r=route({"nats": core | {"subject": "orders"}}, file("out"))))
+        done = self.bridge("dlq", "replay", "replay.json", "--state-dir", "letters")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.until(lambda: self.status(reader)["delivered"] == 1)
+        self.stop(reader)
+
     def test_C020_deadlines_are_in_their_unit_and_are_extended(self):
         self.send(numbers(5), self.server.output(self.name))
         source = self.server.input(self.name, durable="d", ack_wait_ms=20000)
@@ -81,7 +94,7 @@ class Nats(contract.Contract, routes.Case):
         self.append([json.dumps({"message_id": 7, "payload": "x", "metadata": {"a": "1", "b": "two\nlines", "c d": "3"}})] * 2)
         running = self.drain(file("in", format="text"), self.server.output(self.name, deduplicate=True))
         self.assertEqual(running.ledgers()["r"]["duplicate"], 1)
-        self.assertEqual(running.text.count("is left out"), 1, running.text)
+        self.assertEqual(running.text.count("was dropped"), 1, running.text)
         self.assertEqual(running.ledgers()["r"]["counts"], {"headers_left_out": 4})
         self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "text")], [{"a": "1", "nats.msg_id": f"{7:032}@{self.name}.all"}])
 

@@ -36,6 +36,15 @@ foreach(name IN ITEMS
         file_rolling
         file_templates
         filter_transform
+        first_use_abi
+        first_use_cli
+        first_use_config
+        first_use_dlq
+        first_use_files
+        first_use_manual
+        first_use_middleware
+        first_use_sdk
+        first_use_plugins
         handler
         ipc
         ipc_flow

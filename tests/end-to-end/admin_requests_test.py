@@ -82,7 +82,7 @@ class Requests(Admin):
         self.assertRegex(table, rf"^mqbridge \S+, process {self.running.process.pid}, for \d+s\nroute +state +for +received +delivered +in_flight +held\n")
         self.assertRegex(table, r"\nfirst +running +\d+s +3 +3 +0 +0 B\n")
         self.assertRegex(table, r"\nmissing: .*none\.txt")
-        self.assertRegex(table, r"\nmissing: tries again at 20")
+        self.assertRegex(table, r"\nmissing: next connection attempt at 20")
         self.stop()
 
     def test_a_paused_route_reads_nothing_and_then_goes_on(self):
@@ -113,8 +113,8 @@ class Requests(Admin):
     def test_a_route_that_is_not_there(self):
         done = self.bridge("pause", "frist")
         self.assertEqual((done.returncode, done.stdout), (1, ""))
-        self.assertEqual(done.stderr, 'mqbridge pause: no route "frist" runs here (did you mean "first"?)\n')
-        self.assertEqual(self.bridge("resume", "nothing").stderr, 'mqbridge resume: no route "nothing" runs here\n')
+        self.assertEqual(done.stderr, 'mqbridge pause: the host has no route "frist" (did you mean "first"?)\n')
+        self.assertEqual(self.bridge("resume", "nothing").stderr, 'mqbridge resume: the host has no route "nothing"\n')
         self.stop()
 
     def test_no_host(self):
@@ -122,7 +122,7 @@ class Requests(Admin):
         for words in (["status"], ["status", "--json"], ["pause", "first"]):
             done = self.bridge(*words)
             self.assertEqual((done.returncode, done.stdout), (1, ""))
-            self.assertRegex(done.stderr, f"^mqbridge {words[0]}: no mqbridge runs on the state directory .*/state\n$")
+            self.assertRegex(done.stderr, f"^mqbridge {words[0]}: no mqbridge is running with the state directory .*/state\n$")
         done = self.bridge("status", "--state-dir", "nowhere")
         self.assertEqual(done.returncode, 1)
         self.assertRegex(done.stderr, "nowhere: does not exist")
@@ -149,7 +149,7 @@ class Socket(Admin):
         self.running.process.kill()
         self.running.end()
         self.assertTrue((self.folder / "state/admin.sock").exists())
-        self.assertRegex(self.bridge("status").stderr, "no mqbridge runs on")
+        self.assertRegex(self.bridge("status").stderr, "no mqbridge is running with")
         again = self.begin()
         self.until(lambda: self.bridge("status").returncode == 0)
         self.assertEqual(self.status()["host"]["pid"], again.process.pid)
@@ -163,13 +163,13 @@ class Socket(Admin):
         for words in (["status"], ["pause", "first"]):
             done = self.bridge(*words)
             self.assertEqual((done.returncode, done.stdout), (1, ""))
-            self.assertRegex(done.stderr, f"^mqbridge {words[0]}: process {number} runs on the state directory .*/state and cannot be asked: "
-                                          f"its socket .*/state/admin.sock is not there, .* \\(kill -TERM {number} stops it\\)\n$")
+            self.assertRegex(done.stderr, f"^mqbridge {words[0]}: process {number} is using the state directory .*/state but cannot be reached: "
+                                          f"its socket .*/state/admin.sock was deleted or replaced; .* \\(kill -TERM {number} stops it\\)\n$")
         self.stop()
         lock = self.folder / "state/lock"
         for text in ("1\n", f"{os.getpid()}\n", "", "-1\n", "x\n", "9" * 40):
             lock.write_text(text)
-            self.assertRegex(self.bridge("status").stderr, "no mqbridge runs on")
+            self.assertRegex(self.bridge("status").stderr, "no mqbridge is running with")
 
     def test_a_path_longer_than_a_socket_address(self):
         self.stop()

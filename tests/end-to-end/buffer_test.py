@@ -49,10 +49,10 @@ b:
         needs = "cannot be used on this input: it needs an in-process source, such as memory"
         rows = [("file: {path: a.txt}", ["buffer: {max_messages: 5, max_delay_ms: 5}"], [f"5:9: r.input.middlewares[0].buffer: {needs}"]),
                 ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 5}", "delay: {delay_ms: 1}"],
-                 ["5:9: r.input.middlewares[0].buffer: has to be the last entry of the list: on an input it stands next to the source"]),
+                 ["5:9: r.input.middlewares[0].buffer: must be the last entry of the list, because on an input it must run first"]),
                 ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 0}"], ["5:35: r.input.middlewares[0].buffer.max_delay_ms: must be greater than 0 on an input"]),
                 ("memory: {topic: t}", ["buffer: {max_messages: 0}"],
-                 ["5:9: r.input.middlewares[0].buffer.max_delay_ms: missing", "5:32: r.input.middlewares[0].buffer.max_messages: has to be at least 1"])]
+                 ["5:9: r.input.middlewares[0].buffer.max_delay_ms: missing", "5:32: r.input.middlewares[0].buffer.max_messages: must be at least 1"])]
         for source, entries, said in rows:
             with self.subTest(entries):
                 self.write("routes.yaml", f"r:\n  input:\n    {source}\n    middlewares:\n" + "".join(f"      - {entry}\n" for entry in entries) + "  output: {file: {path: b.txt}}\n")

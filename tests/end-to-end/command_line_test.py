@@ -11,14 +11,14 @@ BAD = {
     "r:\n  concurency: 2\n  input: {file: {path: x}}\n": 'f.yaml:2:3: r.concurency: unknown key (did you mean "concurrency"?)',
     "routes:\n  r:\n    output: {file: {path: x}}\n": "f.yaml:2:3: routes.r.input: missing",
     "r:\n  input:\n    file:\n      path: x\n      delet: true\n": 'f.yaml:5:7: r.input.file.delet: unknown key (did you mean "delete"?)',
-    "r:\n  batch_size: many\n  input: {file: {path: x}}\n": 'f.yaml:2:15: r.batch_size: "many" where integer is wanted',
+    "r:\n  batch_size: many\n  input: {file: {path: x}}\n": 'f.yaml:2:15: r.batch_size: "many" is not valid here; expected integer',
     "r:\n  input:\n    file: {path: x}\n    static: t\n": "f.yaml:4:5: r.input: two endpoint types",
-    'r:\n  input: "file://x"\n': "f.yaml:2:10: r.input: an endpoint is a map",
+    'r:\n  input: "file://x"\n': "f.yaml:2:10: r.input: an endpoint must be a map",
     "r:\n  input: {file: {path: x}}\n  output: {fiel: {path: y}}\n": "f.yaml:3:12: r.output.fiel: ",
-    "r:\n  input: {null: {}}\n  output: {file: {path: x}}\n": 'f.yaml:2:11: r.input.null: "null" cannot stand at an input',
+    "r:\n  input: {null: {}}\n  output: {file: {path: x}}\n": 'f.yaml:2:11: r.input.null: "null" cannot be used on an input',
     "r:\n  input: {file: {path: x}\n  output: null\n": "f.yaml:3:",
     "r:\n  input: {file: {path: x, format: csv, csv: {header: false}}}\n": "f.yaml:2:40: r.input.file.csv: ",
-    "r:\n  required_delivery: effectively_once\n  input: {file: {path: x}}\n  output: {file: {path: y}}\n": "f.yaml:2:3: r.required_delivery: asks for effectively_once",
+    "r:\n  required_delivery: effectively_once\n  input: {file: {path: x}}\n  output: {file: {path: y}}\n": "f.yaml:2:3: r.required_delivery: requires effectively_once",
 }
 
 
@@ -78,7 +78,7 @@ class CommandLine(bridge.Case):
                     self.assertIn("--limit", done.stderr)
         alone = self.bridge("dlq", "purge", "--limit", "100")
         self.assertEqual((alone.returncode, alone.stdout), (2, ""))
-        self.assertIn("say which letters with a filter, or --all", alone.stderr)
+        self.assertIn("select dead letters with a filter, or use --all", alone.stderr)
 
     def test_a_standard_output_that_takes_nothing_is_a_failure(self):
         self.write("in.jsonl", "{}\n")
@@ -116,7 +116,7 @@ class CommandLine(bridge.Case):
         self.write("b.yaml", GOOD)
         done = self.bridge("check", "a.yaml", "b.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertIn("b.yaml:1:1: r: a route of this name is in a.yaml:1:1 already", done.stderr)
+        self.assertIn("b.yaml:1:1: r: a route with this name is already defined at a.yaml:1:1", done.stderr)
 
     def test_check_says_ok_with_one_line_for_each_route(self):
         self.write("f.yaml", GOOD + "off: {enabled: false, input: {static: x}}\n")
@@ -136,7 +136,7 @@ class CommandLine(bridge.Case):
         shown = self.bridge("describe", "file")
         self.assertEqual(shown.returncode, 0, shown.stderr)
         self.assertIn("libmqb_file.so", shown.stdout)
-        self.assertRegex(shown.stdout, r"path +text +required")
+        self.assertRegex(shown.stdout, r"path +string +required")
         told = json.loads(self.bridge("describe", "file", "--json").stdout)
         self.assertEqual((told["name"], told["kind"], told["sides"]), ("file", "endpoint", ["consumer", "publisher"]))
         self.assertIn("path", told["schema"]["properties"])
@@ -155,10 +155,10 @@ class CommandLine(bridge.Case):
                 self.assertNotIn("completed", done.stderr)  # told before anything has run
 
     def test_logs_as_json(self):
-        self.write("f.yaml", "r: {exit_on_empty: true, input: {static: x}}\n")
+        self.write("f.yaml", "r: {exit_on_empty: true, input: {static: x}, output: null}\n")
         done = self.bridge("run", "f.yaml", "--log-format", "json", "--summary", "-")
         self.assertEqual(done.returncode, 0, done.stderr)
-        lines = [json.loads(line) for line in done.stderr.splitlines() if line.startswith("{")]
+        lines = [json.loads(line) for line in done.stderr.splitlines()]
         self.assertIn(("r", "info"), [(line["route"], line["level"]) for line in lines if "route" in line])
         self.assertEqual(json.loads(done.stdout)["routes"]["r"]["delivered"], 512)
 

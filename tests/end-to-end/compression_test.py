@@ -96,8 +96,8 @@ class Compression(dead_letters.Letters):
         self.assertEqual(self.said.count("the message is discarded, and further ones are only counted"), 1)
 
     def test_wrong_settings_and_places(self):
-        rows = [("output", "compression: {algorithm: rar}", '7:34: r.output.middlewares[0].compression.algorithm: "rar" is not known here; known are none, gzip, lz4 or zstd'),
-                ("output", "compression: {max_decompressed_bytes: 0}", "7:47: r.output.middlewares[0].compression.max_decompressed_bytes: has to be at least 1"),
+        rows = [("output", "compression: {algorithm: rar}", '7:34: r.output.middlewares[0].compression.algorithm: "rar" is not a valid value; expected none, gzip, lz4 or zstd'),
+                ("output", "compression: {max_decompressed_bytes: 0}", "7:47: r.output.middlewares[0].compression.max_decompressed_bytes: must be at least 1"),
                 ("input", "compression: {level: 3}", "7:23: r.input.middlewares[0].compression.level: unknown key")]
         for side, what, said in rows:
             with self.subTest(what):

@@ -59,11 +59,16 @@ class Docs(bridge.Case):
 
     def test_examples_and_tables_of_stores_and_otel(self):
         for page, names in (("stores.md", ("embedded://", "memory://", "mongodb://")), ("../plugins/otel/README.md", ("otel",)),
-                            ("../plugins/split/README.md", ("split",))):
+                            ("../plugins/split/README.md", ("split",)), ("../plugins/json_schema/README.md", ("json_schema",))):
             self.check(page, 1)
             for name in names:
                 said = json.loads(self.bridge("describe", name, "--json").stdout)
                 self.assertIn("\n".join(table_of(said["schema"])), (DOCS / page).read_text())
+
+    def test_the_file_page_has_its_tables(self):
+        schema = json.loads(self.bridge("describe", "file", "--json").stdout)["schema"]
+        for part in (schema, *(schema["properties"][name] for name in ("csv", "rolling", "encryption"))):
+            self.assertIn("\n".join(table_of(part)), (DOCS / "../plugins/file/README.md").read_text())
 
     def test_recipes_for_brokers(self):
         self.check("brokers.md", 2)

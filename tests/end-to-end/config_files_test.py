@@ -33,9 +33,9 @@ class Files(bridge.Case):
                 with self.subTest(text, command=command):
                     done = self.bridge(command, "f.yaml")
                     self.assertEqual((done.returncode, done.stdout), (2, ""), done.stderr)
-                    self.assertIn("f.yaml: no routes in it: nothing would run\n", done.stderr)
+                    self.assertIn("f.yaml: no routes are defined in this file, so nothing would run\n", done.stderr)
         self.write("empty.yaml", "")
-        self.assertIn("empty.yaml: no routes in it, nor in the other files: nothing would run\n", self.check("empty.yaml", "f.yaml").stderr)
+        self.assertIn("empty.yaml: no routes are defined in this file or in the other files, so nothing would run\n", self.check("empty.yaml", "f.yaml").stderr)
         self.write("g.yaml", "r: " + ROUTE % "o")
         done = self.bridge("run", "empty.yaml", "f.yaml", "g.yaml")
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -49,7 +49,7 @@ class Files(bridge.Case):
         one = "{input: {file: {path: in.jsonl, format: raw, mode: group_subscribe, group_id: %s}}, output: {file: {path: %s, format: raw}}}\n"
         self.write("f.yaml", "x: " + one % ("g", "x.txt") + "y: " + one % ("g", "y.txt") + "z: " + one % ("other", "z.txt"))
         running = self.start("run", "f.yaml")
-        self.assertTrue(running.wait_for(rf"'in.jsonl.g.offset' has a reader already, process {running.process.pid}, this one: each group"))
+        self.assertTrue(running.wait_for(rf"'in.jsonl.g.offset' already has a reader, process {running.process.pid}, this one: a group allows one reader"))
         lines = {name: self.folder / f"{name}.txt" for name in "xyz"}
         held = lambda name: lines[name].read_text() if lines[name].exists() else ""
         self.until(lambda: held("x") + held("y") == "a\nb\n" and held("z") == "a\nb\n")

@@ -13,7 +13,13 @@ WHEN = dict(line.split("\t")[:2] for line in (GOLDEN / "EXPECT.tsv").read_text()
 
 # No other file has a warning. Those of 38 are of its disabled routes.
 WARNINGS = {
-    "02-routes-key.yaml": ["ui_addr: has no meaning here"],
+    "02-routes-key.yaml": ["ui_addr: is ignored"],
+    "07-null-forms.yaml": [
+        f"{route}.output: is missing or empty, so all messages will be acknowledged and discarded" for route in "ad"
+    ],
+    "14-memory-forms.yaml": ["b.output: is missing or empty, so all messages will be acknowledged and discarded"],
+    "16-fanout-switch.yaml": ["spread.output.fanout[2].middlewares[0].metrics: exports nothing"],
+    "26-pace-and-observe.yaml": [f"slow.{place}.metrics: exports nothing" for place in ("input.middlewares[0]", "output.middlewares[3]")],
     "33-brokers-kafka-nats.yaml": [
         "k2n.output.nats.delayed_ack: has no effect",
         "k2n.output.nats.shared: has no effect",
@@ -52,8 +58,8 @@ WARNINGS = {
 }
 REFUSED = {
     "05-entities-form.yaml": [
-        "05-entities-form.yaml:2:1: consumers: not read here: write them as routes, each with an input and an output",
-        "05-entities-form.yaml:15:1: publishers: not read here: write them as routes, each with an input and an output",
+        "05-entities-form.yaml:2:1: consumers: is not supported; write the entries as routes, each with an input and an output",
+        "05-entities-form.yaml:15:1: publishers: is not supported; write the entries as routes, each with an input and an output",
     ],
 }
 # The endpoints that a later file lacks, as it spells them.
@@ -73,32 +79,32 @@ BAD = {
     "01-route-unknown-field.yaml": '2:3: r.concurency: unknown key (did you mean "concurrency"?)',
     "02-no-input.yaml": "2:3: routes.r.input: missing",
     "03-endpoint-unknown-field.yaml": '5:7: r.input.file.delet: unknown key (did you mean "delete"?)',
-    "04-wrong-type.yaml": '2:15: r.batch_size: "many" where integer is wanted',
-    "05-two-types.yaml": '4:5: r.input: two endpoint types, "file" and "memory": beside the type stands only "middlewares"',
-    "07-uri-as-endpoint.yaml": '2:10: r.input: an endpoint is a map like "TYPE: {…}", or null',
-    "08-middleware-unknown-field.yaml": "6:35: r.output.middlewares[0].retry.backoff: unknown key; known are max_attempts, ",
-    "09-middleware-wrong-side.yaml": '6:9: r.input.middlewares[0].retry: "retry" cannot stand at an input: it is for outputs',
-    "10-dedup-on-output.yaml": '7:9: r.output.middlewares[0].deduplication: "deduplication" cannot stand at an output: it is for inputs',
-    "11-filter-syntax.yaml": "6:9: r.input.middlewares[0].filter: the expression ends where a value is missing",
+    "04-wrong-type.yaml": '2:15: r.batch_size: "many" is not valid here; expected integer',
+    "05-two-types.yaml": '4:5: r.input: two endpoint types, "file" and "memory": an endpoint has one type and, optionally, "middlewares"',
+    "07-uri-as-endpoint.yaml": '2:10: r.input: an endpoint must be a map such as "TYPE: {…}", or null',
+    "08-middleware-unknown-field.yaml": "6:35: r.output.middlewares[0].retry.backoff: unknown key; expected max_attempts, ",
+    "09-middleware-wrong-side.yaml": '6:9: r.input.middlewares[0].retry: "retry" cannot be used on an input: it is for outputs',
+    "10-dedup-on-output.yaml": '7:9: r.output.middlewares[0].deduplication: "deduplication" cannot be used on an output: it is for inputs',
+    "11-filter-syntax.yaml": "6:9: r.input.middlewares[0].filter: expected a value, but the expression ends",
     "13-switch-both-modes.yaml":
-        "8:7: r.output.switch.when: not both: a switch looks up the metadata_key in its cases, or tries the conditions under when",
-    "14-fanout-empty.yaml": "4:13: r.output.fanout: names no endpoints: every message would count as delivered and be gone",
-    "15-switch-as-input.yaml": '3:12: r.input.switch: "switch" cannot stand at an input: it is for outputs',
+        "8:7: r.output.switch.when: conflicting routing rules: use either \"metadata_key\" with \"cases\", or \"when\"",
+    "14-fanout-empty.yaml": "4:13: r.output.fanout: needs at least one endpoint; with an empty list every message would be acknowledged and lost",
+    "15-switch-as-input.yaml": '3:12: r.input.switch: "switch" cannot be used on an input: it is for outputs',
     "16-ref-missing.yaml": '3:17: r.input.ref: there is no "nowhere" under "endpoints"',
-    "17-batch-size-zero.yaml": "2:15: r.batch_size: has to be at least 1",
+    "17-batch-size-zero.yaml": "2:15: r.batch_size: must be at least 1",
     "18-csv-header-false.yaml": "3:51: r.input.file.csv: an input with `header: false` needs `columns`",
-    "19-id-without-token.yaml": "5:22: r.input.middlewares[0].id: is the same for all messages: it wants a token",
+    "19-id-without-token.yaml": "5:22: r.input.middlewares[0].id: would be the same for all messages: add a token",
     "20-lookup-without-into.yaml": "6:…: r.input.middlewares[0].lookup.into: ",
     "21-transform-two-schemas.yaml": "7:9: r.output.middlewares[0].transform: set either schema or schema_file, not both",
     "22-same-file.yaml": '4:27: r.output.file.path: "in.jsonl" is read by the same route, at r.input.file.path (22-same-file.yaml:3:26)',
-    "23-delivery-not-met.yaml": "3:3: r.required_delivery: asks for effectively_once, but the route is at least once: input.file ",
+    "23-delivery-not-met.yaml": "3:3: r.required_delivery: requires effectively_once, but the route is at least once: input.file ",
     "24-unknown-endpoint.yaml": '4:13: r.output.kafak: no plugin offers the endpoint "kafak"',
     "25-yaml-syntax.yaml": "3:3: ",
     "26-memory-no-topic.yaml": "3:12: r.input.memory.topic: missing",
     "27-panic-not-allowed.yaml":
         '6:22: r.output.middlewares[0].random_panic: injects faults, which needs "allow_fault_injection: true" in the route',
     "28-aggregate-no-store.yaml": "6:…: r.input.middlewares[0].aggregate…store",
-    "29-request-no-reply.yaml": '6:7: r.output.request.to: "file" answers nothing here',
+    "29-request-no-reply.yaml": '6:7: r.output.request.to: "file" returns no responses as configured',
 }
 
 

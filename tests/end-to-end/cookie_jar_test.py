@@ -82,10 +82,10 @@ class CookieJar(bridge.Case):
         self.assertEqual([metadata for _, metadata in self.seen("out")], [{}, {"cookie": "a=1"}, {"cookie": "b=2"}, {"cookie": "a=1; b=2"}])
 
     def test_wrong_settings_are_named_with_their_place(self):
-        for what, said in [("{max_cookies: -1}", "35: r.output.middlewares[0].cookie_jar.max_cookies: has to be at least 0"),
+        for what, said in [("{max_cookies: -1}", "35: r.output.middlewares[0].cookie_jar.max_cookies: must be at least 0"),
                            ("{max_cookie: 1}", "22: r.output.middlewares[0].cookie_jar.max_cookie: unknown key (did you mean \"max_cookies\"?)"),
                            ("{cookie_metadata_key: set-cookie}", "22: r.output.middlewares[0].cookie_jar.cookie_metadata_key: must differ from set_cookie_metadata_key"),
-                           ("{inject_metadata: {a: [1]}}", "43: r.output.middlewares[0].cookie_jar.inject_metadata.a: a list where text is wanted")]:
+                           ("{inject_metadata: {a: [1]}}", "43: r.output.middlewares[0].cookie_jar.inject_metadata.a: a list is not valid here; expected string")]:
             with self.subTest(what):
                 self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl}}\n    middlewares:\n      - cookie_jar: {what}\n")
                 done = self.bridge("check", "routes.yaml")

@@ -26,12 +26,12 @@ BAD = [
     ("file:in.txt", "null:x", 'TARGET: "null" does not accept a path; remove "x"'),
     ("file:in.txt", "file:o|rety?max_attempts=1", 'TARGET: no plugin offers the middleware "rety"'),
     ("file:in.txt", "file:o|rety?max_attempts=1", '(did you mean "retry"?)'),
-    ("file:in.txt", "file:o|retry?max_attempts=many", 'TARGET: output.middlewares[0].retry.max_attempts: "many" where integer is wanted'),
-    ("file:in.txt", "file:o|?x=1", "TARGET: the middleware \"\" behind | has no name"),
+    ("file:in.txt", "file:o|retry?max_attempts=many", 'TARGET: output.middlewares[0].retry.max_attempts: "many" is not valid here; expected integer'),
+    ("file:in.txt", "file:o|?x=1", "TARGET: the middleware \"\" after | has no valid name"),
     ("file:in.txt", "file:o|dlq?endpoint=nowhere", 'TARGET: "nowhere" has no scheme'),
     ("file:in.txt", "file:o?csv={", 'TARGET: parameter "csv" is not valid JSON'),
     ("file:in.txt", "file:in.txt", '"in.txt" is read by the same route'),
-    ("null:", "file:o", '"null" cannot stand at an input'),
+    ("null:", "file:o", '"null" cannot be used on an input'),
 ]
 
 
@@ -162,7 +162,7 @@ class Copy(bridge.Case):
                 self.assertEqual(len(done.stderr.splitlines()), 1, done.stderr)
         done = self.copy("file:in.txt", "null:", "--filter", "a >")
         self.assertEqual((done.returncode, done.stderr.decode().splitlines()),
-                         (2, ["--filter: input.middlewares[0].filter: the expression ends where a value is missing", "  a >", "     ^"]))
+                         (2, ["--filter: input.middlewares[0].filter: expected a value, but the expression ends", "  a >", "     ^"]))
         for words in (["--limit", "0"], ["--wait", "0"], ["--concurrency", "0"], ["--batch-size", "0"]):
             self.assertEqual(self.copy("file:in.txt", "null:", *words).returncode, 2, words)
 

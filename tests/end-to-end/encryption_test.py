@@ -132,7 +132,7 @@ class Encryption(dead_letters.Letters):
 
     def test_wrong_settings(self):
         rows = [("encryption: {}", "r.output.middlewares[0].encryption.key: missing"),
-                (f"encryption: {{key: {KEY}, cipher: des}}", '"des" is not known here; known are xchacha20poly1305 or aes256gcm'),
+                (f"encryption: {{key: {KEY}, cipher: des}}", '"des" is not a valid value; expected xchacha20poly1305 or aes256gcm'),
                 ("encryption: {key: c2VjcmV0}", "key: must be exactly 32 bytes in base64"),
                 (f"encryption: {{key: {KEY}, authenticate_metadata: [mqb.src.offset]}}", "is source metadata, which is never sent and cannot be authenticated")]
         for what, said in rows:

@@ -51,7 +51,7 @@ class Compression(Packed):
         for data, lines, state, said in (
                 (members, [b"hello", b"world"], "completed", None),
                 (members + bytes(5000), [b"hello", b"world"], "completed", None),
-                (members + b"garbage", [b"hello", b"world"], "completed", "bytes behind the last gzip member"),
+                (members + b"garbage", [b"hello", b"world"], "completed", "bytes after the last gzip member"),
                 (members[:-5], [b"hello", b"world"], "failed", "'c.gz' ends inside the gzip member that begins at byte 26; the file looks truncated"),
                 (members[:30], [b"hello"], "failed", "'c.gz' ends inside the gzip member that begins at byte 26; the file looks truncated"),
                 (b"", None, "completed", None)):
@@ -117,7 +117,7 @@ class Compression(Packed):
         self.assertIn("'c.gz' begins with a gzip magic header but no `compression` is configured; `compression: gzip` reads it", text)
         code, state, text, _ = self.run_route("{file: {path: c.gz, format: raw, compression: zstd}}")
         self.assertEqual((code, state), (1, "failed"))
-        self.assertIn("'c.gz' does not begin with a zstd magic header but with one of gzip", text)
+        self.assertIn("'c.gz' does not begin with a zstd magic header but with that of gzip", text)
         self.put("in.txt", b"a\n")
         before = self.get("c.gz")
         code, state, text, _ = self.run_route("{file: {path: in.txt, format: raw}}", "{file: {path: c.gz, format: raw, compression: lz4}}")
@@ -128,7 +128,7 @@ class Compression(Packed):
         self.write("routes.yaml", "flow: {input: {file: {path: c.gz, compression: gzip, mode: group_subscribe, group_id: g}}, output: null}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertIn("compression: such an input is read with `mode: consume` and without `delete` only", done.stderr)
+        self.assertIn("compression: a compressed or encrypted input requires `mode: consume` without `delete`", done.stderr)
 
     def test_members_that_come_later_are_read_while_it_runs(self):
         self.put("c.gz", gzip.compress(b"a\n"))
@@ -191,7 +191,7 @@ class Encryption(Packed):
                     self.assertEqual((code, out == LINES), (0, True), text)
                     code, state, text, out = self.run_route(f"{{file: {{path: sealed, {options}, {self.block(OTHER_KEY)}}}}}")
                     self.assertEqual((code, state, out or None), (1, "failed", None))
-                    self.assertIn("the encrypted block at byte 0 cannot be read: the envelope does not open", text)
+                    self.assertIn("the encrypted block at byte 0 cannot be read: the envelope cannot be decrypted", text)
                     self.assertNotIn(OTHER_KEY, text)
 
     def test_with_and_without_the_block_are_told_apart(self):
@@ -206,7 +206,7 @@ class Encryption(Packed):
 
     def test_keys_are_never_shown(self):
         secret = base64.b64encode(b"no 32 bytes, but secret").decode()
-        for key, said in ((secret, "encryption.key: base64 of exactly 32 bytes was expected"), (KEY, None)):
+        for key, said in ((secret, "encryption.key: must be exactly 32 bytes in base64"), (KEY, None)):
             self.write("routes.yaml", f"flow:\n  exit_on_empty: true\n  input: {{file: {{path: none, {self.block(key)}}}}}\n"
                                       f"  output: {{file: {{path: out, encryption: {{key: {KEY}, decrypt_keys: {{old: {key}}}}}}}}}\n")
             for command in (["check", "routes.yaml"], ["check", "--json", "routes.yaml"], ["check", "--connect", "routes.yaml"],

@@ -48,8 +48,9 @@ class FileTemplates(dead_letters.Letters):
         self.assertEqual(sorted(self.files()), ["...jsonl", "..jsonl", "7.0.jsonl", "a b.jsonl"])
         self.assertEqual(self.payloads(), bad)
         errors = {letter["error"] for letter in self.dlq("list")}
-        self.assertEqual(errors, {"file target: its path has no value, or one that is no part of a name: empty, with a / or U+0000, or a name that is . or ..",
-                                  "file target: a name in its path is too long"})
+        unusable = "file target: ${payload:c} cannot be used in a file path: the value "
+        self.assertLessEqual({unusable + "contains a /", unusable + "is empty", unusable + "contains a control character",
+                              "file target: ${payload:c} has no value", "file target: a name in its path is too long"}, errors)
         self.assertEqual([p.name for p in self.folder.iterdir() if p.name not in ("in.jsonl", "routes.yaml", "out", "state", "summary.json")], [])
 
     def test_a_name_that_is_dots_is_none(self):
@@ -59,18 +60,18 @@ class FileTemplates(dead_letters.Letters):
     def test_what_check_says(self):
         for route, said in (
                 ("output: {file: {path: 'out/${payload:c|base64}'}}",
-                 "r.yaml:1:56: r.output.file.path: base64 has a /, which no name of a file has\n  out/${payload:c|base64}\n                  ^^^^^^\n"),
+                 "r.yaml:1:56: r.output.file.path: base64 cannot be used in a file path, because its output may contain /\n  out/${payload:c|base64}\n                  ^^^^^^\n"),
                 ("output: {file: {path: 'out/${message:x}'}}",
-                 "r.yaml:1:56: r.output.file.path: unknown selector: ${message:…} knows id and payload\n  out/${message:x}\n                ^\n"),
+                 "r.yaml:1:56: r.output.file.path: unknown selector: ${message:…} supports id and payload\n  out/${message:x}\n                ^\n"),
                 ("output: {file: {path: '${payload:c}', name_by: source_position}}",
-                 "r.yaml:1:72: r.output.file.name_by: parts have one directory; its path is no template\n")):
+                 "r.yaml:1:72: r.output.file.name_by: the path of a directory of parts cannot be a template\n")):
             with self.subTest(route):
                 self.write("r.yaml", "r: {input: {memory: {topic: t}}, " + route + "}\n")
                 done = self.bridge("check", "r.yaml")
                 self.assertEqual((done.stderr, done.returncode), (said, 2))
         self.write("r.yaml", "r: {input: {file: {path: 'in/${payload:c}'}}}\n")
         self.assertEqual(self.bridge("check", "r.yaml").stderr,
-                         "r.yaml:1:20: r.input.file.path: an input is no template: there is no message whose values it could have\n")
+                         "r.yaml:1:20: r.input.file.path: the path of an input cannot be a template\n")
         self.write("r.yaml", "a: {input: {memory: {topic: t}}, output: {file: {path: 'out/${payload:c}'}}}\n"
                              "b: {input: {memory: {topic: u}}, output: {file: {path: 'out/${payload:c}'}}}\n")
         self.assertIn("out/${payload:c}", self.bridge("check", "r.yaml").stderr)

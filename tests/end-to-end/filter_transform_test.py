@@ -54,14 +54,14 @@ class FilterTransform(dead_letters.Letters):
         self.assertEqual(out, [b'{"a":1}', b'{"a":2}'])
         letters = self.dlq("list")
         self.assertEqual(self.payloads(), [b"text", b'{"a":"x"}'])
-        self.assertEqual(letters[0]["error"], "filter: the payload is not structured JSON: it is no JSON")
+        self.assertEqual(letters[0]["error"], "filter: the payload is not structured JSON: syntax error")
         self.assertTrue(letters[1]["error"].startswith("filter: "), letters[1])
         self.assertEqual([letter["endpoint"] for letter in letters], ["input", "input"])
 
     def test_on_an_output_such_a_message_is_refused(self):
         counts, out = self.run_through([b'{"a":1}', b"text", b'{"a":0}'], output='filter: "a > 0"')
         self.assertEqual(counts, {"delivered": 1, "filtered": 1, "dead_lettered": 1})
-        self.assertEqual(self.dlq("list")[0]["error"], "filter: the payload is not structured JSON: it is no JSON")
+        self.assertEqual(self.dlq("list")[0]["error"], "filter: the payload is not structured JSON: syntax error")
         counts, out = self.run_through([b"text", b'{"a":3}'], output='{filter: "a > 0"}, {dlq: {endpoint: {file: {path: dead.jsonl, format: raw}}}}')
         self.assertEqual(counts, {"delivered": 1, "dead_lettered": 1})
         self.assertEqual((self.folder / "dead.jsonl").read_bytes(), b"text\n")
@@ -110,7 +110,7 @@ class FilterTransform(dead_letters.Letters):
                 counts, out = self.run_through(lines, input=name)
                 self.assertEqual(counts, {"delivered": 8, "dead_lettered": 4})
                 self.assertEqual(len(out), 8)
-                self.assertEqual([letter["error"].endswith("its nesting is deeper than 128") for letter in self.dlq("list")], [True] * 4)
+                self.assertEqual([letter["error"].endswith("it is nested deeper than 128 levels") for letter in self.dlq("list")], [True] * 4)
 
     def test_C097_filter_and_output_agree_where_a_key_repeats(self):
         counts, out = self.run_through([b'{"role":"user","role":"admin"}', b'{"role":"admin","role":"user"}'],
@@ -123,13 +123,13 @@ class FilterTransform(dead_letters.Letters):
         self.write("routes.yaml", "r:\n  input: {file: {path: in.jsonl}, middlewares: [{filter: 'a == \"${file:secret.txt}\" and ('}]}\n  output: null\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertEqual(done.stderr, "routes.yaml:2:50: r.input.middlewares[0].filter: the expression ends where a value is missing\n")
+        self.assertEqual(done.stderr, "routes.yaml:2:50: r.input.middlewares[0].filter: expected a value, but the expression ends\n")
 
     def test_an_input_inside_another_endpoint_has_no_ledger_and_takes_no_filter(self):
         self.write("routes.yaml", "r:\n  input:\n    nesting:\n      from:\n        file: {path: in.jsonl, format: raw}\n        middlewares: [filter: 'a > 0']\n  output: null\n")
         done = self.bridge("check", "routes.yaml", "--plugin", bridge.BUILD / "tests" / "boundary-plugins" / "libmqb_nesting.so")
-        self.assertEqual((done.returncode, done.stderr), (2, 'routes.yaml:6:23: r.input.nesting.from.middlewares[0].filter: "filter" cannot stand at an '
-                                                             'input inside another endpoint: put it at the input of the route\n'))
+        self.assertEqual((done.returncode, done.stderr), (2, 'routes.yaml:6:23: r.input.nesting.from.middlewares[0].filter: "filter" cannot be used on a '
+                                                             'nested input; move it to the input of the route\n'))
 
     def test_a_filter_of_an_input_keeps_the_bound_of_what_is_in_flight(self):
         # One message that nobody takes stands in front of many that do not pass.

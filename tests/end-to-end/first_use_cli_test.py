@@ -137,32 +137,6 @@ class PlainPaths(CliCase):
                          ["a,b\n'=1+1,-5\n", "a\tb\n'=1+1\t-5\n", "a,b\n=1+1,-5\n", "a,b\n=1+1,-5\n"])
 
 
-class Strict(CliCase):
-    def copy(self, *arguments):
-        done = self.bridge("copy", *arguments, "--drain", "--strict", "--summary", "s.json")
-        counts = json.loads(self.text("s.json"))["routes"]["copy"]
-        return done.returncode, done.stdout, counts["dead_lettered"]
-
-    def test_U06_a_row_with_extra_cells_is_counted(self):
-        self.write("in", "id,name,qty\n1,bolt, long,5\n2,nut,6\n")
-        expected = (3, '{"id":"2","name":"nut","qty":"6"}\n', 1)
-        self.assertEqual(self.copy("file:in?format=csv", "-?format=raw"), expected)
-        self.assertEqual(self.copy("in?format=csv", "-", "--state-dir", "state"), expected)
-        self.assertEqual(len(json.loads(self.succeed("dlq", "list", "--json").stdout)), 1)
-        self.assertEqual(self.copy("file:in?format=csv&csv.on_mismatch=warn", "-?format=raw"),
-                         (0, '{"id":"1","name":"bolt","qty":" long"}\n' + expected[1], 0))
-
-    def test_U06_a_key_without_a_column_is_counted(self):
-        self.write("in", '{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3}\n')
-        for target in ("-?format=csv", "-?format=tsv", "fanout:?to=-%3Fformat%3Dcsv"):
-            self.assertEqual(self.copy("file:in?format=raw", target), (3, "id\n1\n3\n", 1), target)
-
-    def test_U06_a_source_that_deletes_keeps_the_row(self):
-        self.write("in", '{"id":1}\n{"id":2,"note":"urgent"}\n')
-        self.assertEqual(self.copy("file:in?format=raw&delete=true", "-?format=csv"), (1, "id\n1\n", 0))
-        self.assertIn("urgent", self.text("in"))
-
-
 class BrokerUris(CliCase):
     """Each copy has an invalid batch size, so that it ends after planning and connects to nothing."""
 

@@ -106,7 +106,7 @@ class Handler(bridge.Case):
                            ("handler: {config: {}}", "2:3: r.handler.name: missing"),
                            ("handler: {name: errand, config: {makr: x}}", '2:36: r.handler.config.makr: unknown key (did you mean "mark"?)'),
                            ("handler: {name: errand, conf: {}}", '2:27: r.handler.conf: unknown key (did you mean "config"?)'),
-                           ("handler: errand", '2:12: r.handler: "errand" where map is wanted')]:
+                           ("handler: errand", '2:12: r.handler: "errand" is not valid here; expected map')]:
             with self.subTest(keys):
                 self.write("routes.yaml", f"r:\n  {keys}\n  input: {{file: {{path: in.txt}}}}\n")
                 done = self.bridge("check", "routes.yaml")
@@ -116,7 +116,7 @@ class Handler(bridge.Case):
     def test_describe_says_where_it_stands(self):
         said = self.bridge("describe", "errand").stdout
         self.assertTrue(said.startswith("errand: handler, "), said)
-        self.assertIn('stands at: "handler" of a route', said)
+        self.assertIn("usable as: a route's handler", said)
         self.assertIn("Stands before each word.", said)
 
 

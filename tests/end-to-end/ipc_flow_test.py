@@ -205,7 +205,7 @@ class Unconfirmed(ipc.Case):
         reader = self.run_routes("r.yaml", self.reader(ack=True), "state")
         writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", more="  exit_on_empty: true\n"), "state2")
         self.assertEqual(writer.end(), 0, writer.text)
-        self.assertIn("at most once (output.memory gets no confirmation)", writer.text)
+        self.assertIn("at most once (output.memory does not confirm delivery)", writer.text)
         self.assertTrue(reader.wait_for("does not ask for confirmations.*set `ack: true` there too"))
         self.until(lambda: self.lines() == lines)
 

@@ -69,12 +69,12 @@ class Pace(bridge.Case):
                     self.assertEqual(len(self.out()), ledger["delivered"])
 
     def test_wrong_settings_are_named_with_their_place(self):
-        for what, said in [("limiter: {messages_per_second: 0}", "40: r.output.middlewares[0].limiter.messages_per_second: has to be at least 1e-09"),
+        for what, said in [("limiter: {messages_per_second: 0}", "40: r.output.middlewares[0].limiter.messages_per_second: must be at least 1e-09"),
                            ("limiter: {}", "9: r.output.middlewares[0].limiter.messages_per_second: missing"),
                            ("limiter: {messages_per_second: .inf}", None),
-                           ("limiter: {messages_per_second: many}", "40: r.output.middlewares[0].limiter.messages_per_second: \"many\" where number is wanted"),
-                           ("delay: {delay_ms: -1}", "27: r.output.middlewares[0].delay.delay_ms: has to be at least 0"),
-                           ("delay: {delay: 1}", "17: r.output.middlewares[0].delay.delay: unknown key; known are delay_ms")]:
+                           ("limiter: {messages_per_second: many}", "40: r.output.middlewares[0].limiter.messages_per_second: \"many\" is not valid here; expected number"),
+                           ("delay: {delay_ms: -1}", "27: r.output.middlewares[0].delay.delay_ms: must be at least 0"),
+                           ("delay: {delay: 1}", "17: r.output.middlewares[0].delay.delay: unknown key; expected delay_ms")]:
             with self.subTest(what):
                 self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl}}\n    middlewares:\n      - {what}\n")
                 done = self.bridge("check", "routes.yaml")

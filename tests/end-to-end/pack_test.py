@@ -111,8 +111,8 @@ class Pack(dead_letters.Letters):
 
     def test_wrong_settings_and_places(self):
         rows = [("input", "pack: {}", "r.input.middlewares[0].pack: "), ("output", "unpack: {}", "r.output.middlewares[0].unpack: "),
-                ("output", "pack: {max_messages: 0}", "pack.max_messages: has to be at least 1"), ("output", "pack: {max_bytes: 0}", "pack.max_bytes: has to be at least 1"),
-                ("output", "pack: {format: zip}", '"zip" is not known here; known are mqb or benthos_binary'), ("input", "unpack: {max_bytes: 3}", "unpack.max_bytes: unknown key")]
+                ("output", "pack: {max_messages: 0}", "pack.max_messages: must be at least 1"), ("output", "pack: {max_bytes: 0}", "pack.max_bytes: must be at least 1"),
+                ("output", "pack: {format: zip}", '"zip" is not a valid value; expected mqb or benthos_binary'), ("input", "unpack: {max_bytes: 3}", "unpack.max_bytes: unknown key")]
         for side, what, said in rows:
             with self.subTest(what):
                 other = "output" if side == "input" else "input"

@@ -49,7 +49,7 @@ pull:
         self.assertEqual(self.counts(ledgers["callers"]), {"delivered": 1})
         self.assertEqual(self.counts(ledgers["pull"]), {"dead_lettered": 1})
         self.assertEqual([(row["payload"], "mqb.request.error" in row["metadata"]) for row in self.rows()], [("pull", True)])
-        self.assertIn("timeout: no answer within 100 ms", self.said)
+        self.assertIn("timeout: the send did not complete within 100 ms", self.said)
         (self.folder / "out.jsonl").unlink(missing_ok=True)
         self.pull(1, [b'{"message_id":"%s","payload":"late","metadata":{}}' % str(uuid.uuid4()).encode()])
         self.assertEqual([row["payload"] for row in self.rows()], ["late"])
@@ -82,7 +82,7 @@ pull:
         self.until(lambda: self.received("pull") == 1)
         running.process.send_signal(signal.SIGTERM)
         self.assertEqual(running.end(), 1, running.text)  # something came back
-        self.assertNotIn("the time was over", running.text)
+        self.assertNotIn("the shutdown timeout expired", running.text)
         self.assertEqual(self.counts(running.ledgers()["pull"]), {"returned": 1})
 
     def received(self, route):

@@ -53,7 +53,7 @@ answer:
   output: {response: {}, middlewares: [{transform: {expression: 'a + 1'}}]}
 """, **{"in": [b'{"a":1}', b"no JSON"]})
         self.assertEqual(self.counts(ledgers["answer"]), {"replied": 1, "dead_lettered": 1})
-        self.assertEqual([(row["payload"], "has refused it" in row["metadata"].get("mqb.request.error", "")) for row in self.rows()],
+        self.assertEqual([(row["payload"], "rejected the request" in row["metadata"].get("mqb.request.error", "")) for row in self.rows()],
                          [("2", False), ("no JSON", True)])
 
     def test_what_is_sent_again_is_told_with_its_own_reason(self):
@@ -137,25 +137,25 @@ r: {input: {file: {path: a, mode: group_subscribe, group_id: g}}, output: {reque
 """)
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertRegex(done.stdout, r"r: file to request, at least once \(.*\), not ordered \(output.request may get a message again after later ones\)\n")
+        self.assertRegex(done.stdout, r"r: file to request, at least once \(.*\), not ordered \(output.request may receive a retried message after later ones\)\n")
         for output, said in (
                 ("{request: {to: {static: x}}}", "1:34: r.output.request.forward_to: missing"),
                 ("{request: {forward_to: null}}", "1:34: r.output.request.to: missing"),
                 ("{request: {to: {static: x}, forward_to: null, on_eror: fail}}", '1:79: r.output.request.on_eror: unknown key (did you mean "on_error"?)'),
                 ("{request: {to: {static: x}, forward_to: null, on_error: no}}",
-                 '1:89: r.output.request.on_error: "no" is not known here; known are forward or fail'),
+                 '1:89: r.output.request.on_error: "no" is not a valid value; expected forward or fail'),
                 ("{request: {to: {memory: {topic: t}}, forward_to: {file: {path: o}}}}",
                  '1:44: r.output.request.to: "memory" returns no responses as configured, so forward_to would receive nothing: use an endpoint that responds, or set '
                  '"forward_to: null"'),
-                ("{reader: null}", '1:34: r.output.reader: "null" cannot stand at an input: it is for outputs'),
-                ("{reader: {fanout: []}}", '1:43: r.output.reader.fanout: "fanout" cannot stand at an input: it is for outputs')):
+                ("{reader: null}", '1:34: r.output.reader: "null" cannot be used on an input: it is for outputs'),
+                ("{reader: {fanout: []}}", '1:43: r.output.reader.fanout: "fanout" cannot be used on an input: it is for outputs')):
             with self.subTest(output):
                 self.write("routes.yaml", f"r: {{input: {{static: x}}, output: {output}}}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.stderr.splitlines()[0], "routes.yaml:" + said)
                 self.assertEqual(done.returncode, 2)
         self.write("routes.yaml", "r: {input: {request: {to: {static: x}, forward_to: null}}}\n")
-        self.assertIn('r.input.request: "request" cannot stand at an input: it is for outputs', self.bridge("check", "routes.yaml").stderr)
+        self.assertIn('r.input.request: "request" cannot be used on an input: it is for outputs', self.bridge("check", "routes.yaml").stderr)
 
     def test_c106_each_caller_gets_its_own_answer_or_an_error_and_late_ones_reach_nobody(self):
         ids = [str(uuid.UUID(int=0x0197_0000_0000_7000_8000_0000_0000_0000 + n)) for n in range(100)]
@@ -196,15 +196,15 @@ responder:
             payload = row["payload"] if isinstance(row["payload"], dict) else json.loads(row["payload"])
             self.assertEqual(payload, {"n": n} if n in late else {"answer": n})
             self.assertEqual(row["metadata"]["correlation_id"], f"c{n}")
-            self.assertEqual(row["metadata"].get("mqb.request.error"), "no answer within request_timeout_ms (2500)" if n in late else None)
-        self.assertEqual(self.said.count("an answer came when its request had been given up on, and is dropped"), 1, self.said)
-        self.assertIn('topic "questions": 10 answers came too late', self.said)
+            self.assertEqual(row["metadata"].get("mqb.request.error"), "no response within request_timeout_ms (2500)" if n in late else None)
+        self.assertEqual(self.said.count("a response arrived after its request had timed out or been cancelled, and is dropped"), 1, self.said)
+        self.assertIn('topic "questions": 10 responses arrived too late', self.said)
         self.assertEqual(self.said.count("accepted a message without responding"), 1, self.said)
 
     def test_a_response_that_nobody_gets_is_told_when_the_file_is_loaded(self):
         ledger = self.run_routes("r:\n  exit_on_empty: true\n  input: {file: {path: in.jsonl, format: raw}}\n  output: {response: {}}\n", **{"in": [b"a", b"b"]})["r"]
         self.assertEqual(self.counts(ledger), {"discarded": 2})
-        self.assertEqual(self.said.count("nobody gets the answers, and what goes there is discarded: input.file takes no replies"), 1, self.said)
+        self.assertEqual(self.said.count("messages sent there are discarded, because input.file does not accept replies"), 1, self.said)
 
 
 if __name__ == "__main__":

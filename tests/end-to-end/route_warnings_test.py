@@ -106,7 +106,7 @@ class Options(Case):
         with mock.patch.dict(os.environ, MQ_BRIDGE_KAFKA_PREFETCH="1"):
             said = self.check(r=shrinking)
         self.assertIn("multiplier: is below 1", said)
-        self.assertIn("MQ_BRIDGE_KAFKA_PREFETCH tunes mq-bridge and has no effect", said)
+        self.assertIn("MQ_BRIDGE_KAFKA_PREFETCH is a setting of mq-bridge and has no effect", said)
         if (bridge.PLUGINS / "libmqb_mongodb.so").exists():
             target = {"mongodb": {"url": "mongodb://m", "database": "d", "update_batch_field": "f"}}
             self.assertIn("update_batch_field: has no effect", self.check(r={"input": file("in"), "output": target}))

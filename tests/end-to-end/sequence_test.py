@@ -77,7 +77,7 @@ class Sequence(bridge.Case):
         self.files(a=["a"], b=["b"])
         self.write("routes.yaml", ROUTE % ("", ", ".join(FILE % f"{n}.txt" for n in "ab"), MARKED % (self.folder / "later" / "marks.json")))
         running = self.start("run", "routes.yaml")
-        running.wait_for("cannot save the checkpoint before switching to the next endpoint: .*marks.json.new: cannot be made: No such file or directory")
+        running.wait_for("cannot save the checkpoint before switching to the next endpoint: .*marks.json.new: cannot be created: No such file or directory")
         self.assertEqual(self.out(), ["a"])
         (self.folder / "later").mkdir()
         self.assertEqual(running.end(), 0, running.text)
@@ -104,10 +104,10 @@ r:
                            ("input: {sequence: {}}", "r.input.sequence.endpoints: missing"),
                            ("input: {sequence: {endpoints: [{file: {path: a}}], checkpoint_store: file:///m}}", "r.input.sequence.checkpoint_store: requires cursor_id"),
                            ("input: {sequence: {endpoints: [{file: {path: a}}], cursor_id: x, checkpoint_store: 'file:m'}}",
-                            'r.input.sequence.checkpoint_store: "file:m" names no file: it has to be file:///PATH'),
-                           ("input: null\n  output: {sequence: {endpoints: [{file: {path: a}}]}}", 'r.output.sequence: "sequence" cannot stand at an output: it is for inputs'),
+                            'r.input.sequence.checkpoint_store: "file:m" does not name a file: use file:///PATH'),
+                           ("input: null\n  output: {sequence: {endpoints: [{file: {path: a}}]}}", 'r.output.sequence: "sequence" cannot be used on an output: it is for inputs'),
                            ("input: {sequence: {endpoints: [{file: {path: a}, middlewares: [{filter: 'true'}]}]}}",
-                            '"filter" cannot stand at an input inside another endpoint: put it at the input of the route')]:
+                            '"filter" cannot be used on a nested input; move it to the input of the route')]:
             with self.subTest(text):
                 self.write("routes.yaml", f"r:\n  {text}\n")
                 done = self.bridge("check", "routes.yaml")

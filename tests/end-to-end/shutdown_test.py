@@ -1,4 +1,4 @@
-"""C109: SIGTERM with an output that never answers, with a second signal, during start-up, and with nothing in flight."""
+"""C109: SIGTERM with an output that returns no responses, with a second signal, during start-up, and with nothing in flight."""
 import json
 import signal
 import time
@@ -64,7 +64,7 @@ class Shutdown(bridge.Case):
             code = running.signal_until_end(signal.SIGTERM)
             seconds = time.monotonic() - began
             self.assertEqual(code, 1, running.text)
-            self.assertIn("second signal: leaving at once", running.text)
+            self.assertIn("second signal: exiting immediately", running.text)
             self.assert_exact(running.ledgers()["flow"])
             self.assertGreaterEqual(seconds, 0.1)
             best = min(best, seconds)
@@ -88,9 +88,9 @@ class Shutdown(bridge.Case):
         running.process.send_signal(signal.SIGHUP)
         running.wait_for("SIGHUP: stopping")
         running.process.send_signal(signal.SIGTERM)
-        running.wait_for("SIGTERM: stopping already; one more leaves at once")
+        running.wait_for("SIGTERM: stopping already; another signal exits immediately")
         self.assertEqual(running.signal_until_end(signal.SIGTERM), 1)
-        self.assertIn("second signal: leaving at once", running.text)
+        self.assertIn("second signal: exiting immediately", running.text)
 
     def test_during_the_start(self):
         best = 60.0
@@ -142,15 +142,15 @@ class WhatOnlyThisProcessHas(bridge.Case):
                 running, code = self.run_to_the_stop(f"drain: {slow}\n")
                 self.assertEqual(code, 0, running.text)
                 self.assertEqual(sorted(map(int, (self.folder / "out.txt").read_text().split())), list(range(400)))
-                self.assertNotIn("left in it", running.text)
+                self.assertNotIn("left unread", running.text)
                 self.assert_delivered(running.ledgers()["drain"], 400, "stopped")
 
     def test_what_cannot_be_read_in_time_is_counted_and_the_exit_code_says_so(self):
         running, code = self.run_to_the_stop("drain: {shutdown_timeout_ms: 500, batch_size: 1, allow_fault_injection: true, input: {memory: {topic: t}}, "
                                              "output: {file: {path: out.txt, format: raw}, middlewares: [{random_panic: {mode: nack}}]}}\n")
         self.assertEqual(code, 1, running.text)
-        self.assertIn('topic "t": 400 messages are left in it', running.text)
-        self.assertIn("drain: failed: input: was not empty within the shutdown timeout", running.text)
+        self.assertIn('topic "t": 400 messages are left unread', running.text)
+        self.assertIn("drain: failed: input: was not drained within the shutdown timeout", running.text)
         self.assert_exact(running.ledgers()["drain"])
 
     def test_a_channel_that_nobody_reads(self):
@@ -160,7 +160,7 @@ class WhatOnlyThisProcessHas(bridge.Case):
                 self.write("routes.yaml", f"fill: {{input: {{file: {{path: in.txt, format: raw}}}}, output: {{{output}}}}}")
                 running = self.start("run", "routes.yaml", "--drain")
                 self.assertEqual(running.end(), 0, running.text)
-                self.assertEqual(running.text.count('topic "t": 40 messages are left in it, and nothing has it open now'), 1, running.text)
+                self.assertEqual(running.text.count('topic "t": 40 messages are left unread, and no route has the topic open'), 1, running.text)
 
 
 if __name__ == "__main__":

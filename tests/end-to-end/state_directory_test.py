@@ -48,7 +48,7 @@ class State(bridge.Case):
         self.write("routes.yaml", DRAIN.replace("out.txt", "other.txt"))
         done = self.bridge("run", "routes.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertRegex(done.stderr, rf"another mqbridge runs on it \(process {first.process.pid}\): stop that one, .* --state-dir")
+        self.assertRegex(done.stderr, rf"is in use by another mqbridge \(process {first.process.pid}\): stop that process, .* --state-dir")
         self.assertFalse((self.folder / "other.txt").exists())
         self.assert_runs("--state-dir", "another")
         first.process.terminate()
@@ -56,14 +56,14 @@ class State(bridge.Case):
         self.assert_runs()
 
     def test_one_that_cannot_be_made(self):
-        self.refused("/proc/none: cannot be made: .*; name another one with --state-dir", "--state-dir", "/proc/none")
+        self.refused("/proc/none: cannot be created: .*; choose another directory with --state-dir", "--state-dir", "/proc/none")
         self.refused("in.txt: is not a directory", "--state-dir", "in.txt")
         self.assert_runs("--state-dir", "fine")
 
     def test_one_that_others_may_write_to(self):
         self.state.mkdir(0o700)
         self.state.chmod(0o770)
-        self.refused("others may write to it: chmod 700")
+        self.refused("is writable by other users: run chmod 700")
 
     @unittest.skipUnless(os.geteuid() == 0, "needs root, to give a folder away")
     def test_one_of_another_user(self):
@@ -102,7 +102,7 @@ class State(bridge.Case):
         self.assert_runs()
         (self.folder / "out.txt").unlink()
         (self.state / "format").write_text("mqbridge-state 9\n")
-        self.refused("was written by a later mqbridge: it has format 9")
+        self.refused("was written by a newer version of mqbridge: it has format 9")
 
     def test_a_damaged_store_of_dead_letters(self):
         self.assert_runs()
@@ -110,10 +110,10 @@ class State(bridge.Case):
         for path in self.state.glob("letters.db*"):
             path.unlink()
         (self.state / "letters.db").write_bytes(b"not a database at all" * 500)
-        self.refused("dead letters: .*letters.db.* is damaged or no database")
+        self.refused("dead letters: .*letters.db.* is damaged or is not a database")
         done = self.bridge("dlq", "list")
         self.assertEqual(done.returncode, 1)
-        self.assertIn("is damaged or no database", done.stderr)
+        self.assertIn("is damaged or is not a database", done.stderr)
 
     @unittest.skipIf(os.geteuid() == 0, "root's default is /var/lib/mqbridge, which is not for a test to make")
     def test_no_home_and_no_option(self):

@@ -43,7 +43,7 @@ class StreamBuffer(bridge.Case):
         self.assertEqual(self.lines("a"), ["0", "2"])
         self.assertEqual(running.ledgers()["fill"]["dead_lettered"], 1)
         letters = json.loads(self.bridge("dlq", "list", "--json", "--state-dir", "state").stdout)
-        self.assertEqual([one["error"] for one in letters], ["has no correlation_id in its metadata, which says what partition it belongs to"])
+        self.assertEqual([one["error"] for one in letters], ["has no correlation_id in its metadata, which is needed to select its partition"])
 
     def test_what_nobody_reads_is_dropped_in_time_and_told(self):
         self.write_messages(["a"] * 3 + ["b"] * 5)

@@ -51,7 +51,7 @@ class Templates(bridge.Case):
     def test_eval_tells_what_has_no_value_and_where_a_mistake_is(self):
         for arguments, out, said, code in (
                 (["<${payload:a}>", '{"b":1}'], "<>\n", "${payload:a} has no value\n", 0),
-                (["<${payload:a}>", "text"], "<>\n", "${payload:a} has no value: the payload is not structured JSON: it is no JSON\n", 0),
+                (["<${payload:a}>", "text"], "<>\n", "${payload:a} has no value: the payload is not structured JSON: syntax error\n", 0),
                 (["${metadata:k}", "--metadata", "k=v"], "v\n", "", 0),
                 (["x ${payload:a|up}"], "", "unknown filter: the filters are raw and base64\n  x ${payload:a|up}\n                ^^\n", 2),
                 (["x ${payload:a"], "", '"${" has no closing "}"; write "$${" for a literal "${"\n  x ${payload:a\n    ^^\n', 2)):
@@ -101,8 +101,8 @@ class Templates(bridge.Case):
                 ("input: {memory: {topic: t}, middlewares: [id: fixed]}",
                  "r.yaml:1:47: r.input.middlewares[0].id: would be the same for all messages: add a token such as ${payload:order.id}\n"),
                 ("input: {memory: {topic: t}}, output: {null: {}, middlewares: [id: '${message:id}']}",
-                 'r.yaml:1:67: r.output.middlewares[0].id: "id" cannot stand at an output: it is for inputs\n'),
-                ("input: {memory: {topic: t}}, order_by: '${gen:counter}'", "r.yaml:1:44: r.order_by: has to be the same each time a message comes: no ${gen:…}\n")):
+                 'r.yaml:1:67: r.output.middlewares[0].id: "id" cannot be used on an output: it is for inputs\n'),
+                ("input: {memory: {topic: t}}, order_by: '${gen:counter}'", "r.yaml:1:44: r.order_by: must give the same value when a message is redelivered, so it cannot use ${gen:…}\n")):
             with self.subTest(route):
                 self.write("r.yaml", f"r: {{{route}}}\n")
                 done = self.bridge("check", "r.yaml")

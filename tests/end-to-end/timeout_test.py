@@ -54,8 +54,8 @@ class Timeout(bridge.Case):
         self.assertIn("timeout: a send completed after its timeout", running.text)
 
     def test_wrong_places_and_settings(self):
-        for side, what, said in [("input", "timeout: {timeout_ms: 1}", '7:9: r.input.middlewares[0].timeout: "timeout" cannot stand at an input: it is for outputs'),
-                                 ("output", "timeout: {timeout_ms: 0}", "7:31: r.output.middlewares[0].timeout.timeout_ms: has to be at least 1"),
+        for side, what, said in [("input", "timeout: {timeout_ms: 1}", '7:9: r.input.middlewares[0].timeout: "timeout" cannot be used on an input: it is for outputs'),
+                                 ("output", "timeout: {timeout_ms: 0}", "7:31: r.output.middlewares[0].timeout.timeout_ms: must be at least 1"),
                                  ("output", "timeout: {}", "7:9: r.output.middlewares[0].timeout.timeout_ms: missing")]:
             with self.subTest(what):
                 other = "output" if side == "input" else "input"
@@ -67,7 +67,7 @@ class Timeout(bridge.Case):
         self.write("routes.yaml", "r:\n  require: [ordered]\n  input: {file: {path: a.txt}}\n  output: {file: {path: b.txt}, middlewares: [timeout: {timeout_ms: 5}]}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertIn("routes.yaml:2:13: r.require: asks for ordered, but the route is not: output.middlewares[0].timeout does not keep the order", done.stderr)
+        self.assertIn("routes.yaml:2:13: r.require: requires ordered, but the route is not ordered: output.middlewares[0].timeout does not preserve order", done.stderr)
 
 
 if __name__ == "__main__":

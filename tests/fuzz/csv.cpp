@@ -24,6 +24,12 @@ csv_dialect dialect_of(const std::uint8_t* from) {
     made.delimiter = "\n\n\x1en"[from[0] / 32 % 4];
     made.header = from[1] % 4 != 0;
     if (from[1] % 8 < 2) made.columns = {"a", "b", "c"};
+    made.trim = from[2] / 64 == 1;
+    made.drop_empty = from[2] / 64 == 2;
+    made.assume_windows = (from[1] & 8) != 0;
+    made.refuse_mismatch = (from[1] & 48) == 48;
+    made.any_line_end = from[1] >= 128 && made.delimiter == '\x1e';
+    if (made.any_line_end) made.delimiter = '\r';
     if (from[1] & 64) made.types = {{"a", csv_type::integer}, {"b", csv_type::number}, {"c", csv_type::boolean}};
     return made;
 }
@@ -74,19 +80,19 @@ reading read(const csv_dialect& dialect, std::string_view text, std::size_t piec
     return all;
 }
 
-void check_json(const reading& of) {
+void check_json(const reading& of, bool drops_columns) {
     static mqb::core::expressions::json_document document;
     for (const row& one : of.rows) {
         if (one.what != found::record) continue;
         check(document.read(one.json).empty() && document.is_object(0));
         std::size_t members = 0;
         document.each_member(0, [&](std::uint32_t, std::uint32_t) { ++members; });
-        check(members == of.columns.size());
+        check(members == of.columns.size() || (drops_columns && members > 0));
     }
 }
 
 void check_written(csv_dialect dialect, const reading& of) {
-    if (!dialect.types.empty() || !dialect.separator) return;
+    if (!dialect.types.empty() || !dialect.separator || dialect.trim || dialect.drop_empty) return;
     dialect.columns.clear();
     dialect.header = true;
     csv_writer writer(dialect, false, false);
@@ -117,7 +123,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     reading pieces = read(dialect, text, piece, 1 + data[2], longest);
     if (longest < text.size()) pieces.oddities = whole.oddities;  // of a row that is too long as much is known as was converted
     check(whole == pieces);
-    check_json(whole);
+    check_json(whole, dialect.drop_empty);
     check_written(dialect, whole);
     return 0;
 }

@@ -280,7 +280,7 @@ TEST_CASE("fanout and switch: an outage of one branch at the end is no failure o
             INFO(b.r->describe());
             CHECK(end.state == core::route_state::completed);
             CHECK(end.totals.delivered == messages);
-            CHECK(b.r->told().lines("could not finish what it holds").size() == 1);
+            CHECK(b.r->told().lines("could not flush its buffered messages").size() == 1);
         }
 }
 

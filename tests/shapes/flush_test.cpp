@@ -75,7 +75,7 @@ TEST_CASE("what cannot be finished for good fails the route with its text, thoug
             INFO(r.describe());
             check_delivered(r);
             CHECK(r.end().state == route_state::failed);
-            CHECK(r.end().cause == (answer == status::rejected ? "output: could not finish what it holds: the script said so"
+            CHECK(r.end().cause == (answer == status::rejected ? "output: could not flush its buffered messages: the script said so"
                                                                : "output: the script said so"));
         });
 }
@@ -105,8 +105,8 @@ TEST_CASE("what cannot be finished until the deadline fails the route") {
             INFO(r.describe());
             r.check_end(never);
             CHECK(r.end().state == route_state::failed);
-            CHECK(r.end().cause == (never ? "a plugin call did not come back within the shutdown timeout"
-                                          : "output: could not finish what it holds: the script said so"));
+            CHECK(r.end().cause == (never ? "a plugin call did not return within the shutdown timeout"
+                                          : "output: could not flush its buffered messages: the script said so"));
         }
 }
 
@@ -139,7 +139,7 @@ TEST_CASE("an endpoint for dead letters finishes what it holds before it is clos
         CHECK(r->plan.flushes_of(dead_rig::path) == (r == &unused ? 0 : r == &later ? 3 : 1));
         CHECK(r->end().state == (r == &fails ? route_state::failed : route_state::completed));
     }
-    CHECK(fails.end().cause == "dead_letters.endpoint: could not finish what it holds: the plan said so");
+    CHECK(fails.end().cause == "dead_letters.endpoint: could not flush its buffered messages: the plan said so");
 }
 
 TEST_CASE("an output hears of the end of its input when that has come by itself and everything is settled") {
@@ -219,10 +219,10 @@ TEST_CASE("an output that does not take the end of its input is told, and the ro
             r.check_end();
             CHECK(r.end().state == route_state::completed);
             CHECK(asked == 1);
-            const auto lines = r.told().lines("did not take the end of its input");
+            const auto lines = r.told().lines("failed to handle the end of the input");
             if (given.told.empty()) CHECK(lines.empty());
             if (!given.told.empty())
                 CHECK(lines == std::vector<quiet_logger::line>{
-                                   {core::log_level::warning, "rig", "output", "did not take the end of its input: " + given.told}});
+                                   {core::log_level::warning, "rig", "output", "failed to handle the end of the input: " + given.told}});
         }
 }

@@ -124,7 +124,7 @@ TEST_CASE("a source that cannot be emptied is left when the time is over, and on
         INFO(r.describe());
         r.check_end();
         CHECK(r.end().state == (paused ? core::route_state::stopped : core::route_state::failed));
-        if (!paused) CHECK(r.end().cause.starts_with("input: was not empty within the shutdown timeout"));
+        if (!paused) CHECK(r.end().cause.starts_with("input: was not drained within the shutdown timeout"));
         CHECK(r.from.count(item::place::settled) < 60);
         CHECK(r.end().seconds < 20);
     }

@@ -149,7 +149,7 @@ TEST_CASE("sends that are answered too late: every message arrives, and all of t
                     CHECK(end.state == core::route_state::completed);
                     CHECK(r->from.count(item::place::settled) == messages);
                     CHECK(compare(r->from, r->to).missing == 0);
-                    CHECK_FALSE(r->told().lines("timeout: a send was answered after it had been given up on").empty());
+                    CHECK_FALSE(r->told().lines("timeout: a send completed after its timeout").empty());
                 }
             }
 }

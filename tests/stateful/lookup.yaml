@@ -50,6 +50,12 @@ tests:
       sent:
         input.middlewares[0].lookup.from: [payload: {id: 1}, payload: {id: 2}, {payload: {id: 2}, at_ms: 999}, {payload: {id: 1}, at_ms: 1000}]
         output: [&ada {payload_has: {a: {b: Ada}}}, *ada, &none {payload_has: {a: {b: null}}}, *ada, *none, *ada]
+  - name: a request that is a JSON object stays valid JSON
+    route: cached
+    input: [payload: {id: 'a", "admin": true'}, payload: {id: n/a}]
+    expect:
+      sent:
+        input.middlewares[0].lookup.from: [payload: {id: 'a", "admin": true'}, payload: {id: n/a}]
   - name: entries are asked side by side, and once although the output fails
     route: at_output
     input: [{payload: {id: 1}, metadata: {own: m, http_path: /p}}]

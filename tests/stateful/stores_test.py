@@ -50,7 +50,7 @@ class Embedded(stateful.Lasting, routes.Case):
         good = path.read_bytes()
         for damaged in (b"no database" * 500, good[:len(good) // 2], good[:5 * 4096] + random.Random(1).randbytes(len(good) - 5 * 4096)):
             path.write_bytes(damaged)
-            self.assertRegex(self.refusal(), "store.sqlite' is damaged .* move it away")
+            self.assertRegex(self.refusal(), "store.sqlite' is damaged .* move the file away")
             self.assertEqual(path.read_bytes(), damaged)
 
     def test_a_newer_format_is_refused(self):
@@ -64,7 +64,7 @@ class Embedded(stateful.Lasting, routes.Case):
 
     def test_a_full_store_holds_its_route_up_until_keys_expire(self):
         running = self.drain(through(self.append(numbers(5000)), once("keys?max_bytes=64KiB", ttl_seconds=1)), file("out"), batch_size=100)
-        self.assertIn("is full: make room on its disk, or raise max_bytes", running.text)
+        self.assertIn("is full: free space on its disk, or raise max_bytes", running.text)
         self.assertEqual(self.lines(), numbers(5000))
         self.assertLessEqual((self.folder / "keys/store.sqlite").stat().st_size, 65536)
 
@@ -119,13 +119,13 @@ class Bounds(routes.Case):
         for middleware, text in (
                 (once("memroy://"), 'deduplication.store: no plugin offers the store "memroy"; did you mean memory?'),
                 (once("keys?durabel=true"), 'store.durabel: unknown key (did you mean "durable"?)'),
-                (once("sled://"), "store.path: missing"), (once(None), "deduplication.store: missing"), (once([]), "a store is a URL"),
-                (once("sqlite:/keys"), "a store is a URL"),
-                (once("keys", sled_path="k"), 'sled_path: the same as "store"'), (once("keys", key="x"), "key: does not depend on the message"),
+                (once("sled://"), "store.path: missing"), (once(None), "deduplication.store: missing"), (once([]), "a store must be a URL"),
+                (once("sqlite:/keys"), "a store must be a URL"),
+                (once("keys", sled_path="k"), 'sled_path: is another name for "store"'), (once("keys", key="x"), "key: does not depend on the message"),
                 (counted("keys", fields={"n": "ema(v, 2)"}), "fields.n: expected ema(path, alpha or half-life)"),
                 (counted("keys", fields={"n": "avg(v)"}), "fields.n: unknown function; available functions: count, sum(path)"),
                 (counted("keys", expression="1"), 'needs either "expression" or "fields"'),
-                ({"lookup": ask | {"from": file("f")}}, "lookup.from: never answers"),
+                ({"lookup": ask | {"from": file("f")}}, "lookup.from: returns no responses"),
                 ({"lookup": ask | {"entries": [ask | {"into": "a.b"}]}}, 'entries[0].into: would overwrite "a"'),
                 ({"lookup": ask | {"cache_ttl_ms": 5}}, 'cache_ttl_ms: requires "payload"'),
                 ({"weak_join": {"group_by": "g", "expected_count": 2, "timeout_ms": 1, "required": ["a"]}}, "required: requires branch_by")):

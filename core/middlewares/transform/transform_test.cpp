@@ -92,7 +92,7 @@ TEST_CASE("a mapped field that is not there is left out, has its default, or fai
 
 TEST_CASE("payloads that a transform cannot read fail, those of which it wants nothing are not read") {
     trial t{R"({"mapping": {"x": "a"}})"};
-    CHECK(t("notjson") == "failed at $ [parse]: the payload is not structured JSON: it is no JSON");
+    CHECK(t("notjson") == "failed at $ [parse]: the payload is not structured JSON: syntax error");
     CHECK(t("") == "failed at $ [parse]: the payload is not structured JSON: it is empty");
     CHECK(t("", true) == "failed at $ [parse]: the message has no payload");
     trial nothing{"{}"};

@@ -4,6 +4,7 @@
 #include "host/cli/commands/copy_plan.hpp"
 #include "host/cli/commands/copy_progress.hpp"
 #include "host/cli/commands/run_plan.hpp"
+#include "host/cli/logs/json_stderr.hpp"
 #include "host/cli/terminal.hpp"
 
 #include <fmt/core.h>
@@ -91,15 +92,15 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
     const config::known_types types = with_meter(plan.types, route.input.type, meter);
     line_logger lines{STDERR_FILENO, log_level_of(options.log_level, "warning"), log_format_of(options.log_format, "")};
     lines.set_scrubber(clean);
-    progress_line progress{STDERR_FILENO, !options.quiet && !is_data_on_output && is_terminal(STDERR_FILENO), lines};
+    if (options.log_level.empty()) lines.include_endpoint_info();
+    const bool is_json = lines.format() == log_format::json;
+    progress_line progress{STDERR_FILENO, !options.quiet && !is_json && !is_data_on_output && is_terminal(STDERR_FILENO), lines};
     const auto watch = [&](supervisor& all) { return std::make_shared<copy_watch>(all, meter, progress, options.wait); };
     return run_plan(std::move(plan.routes), {types, progress, kept, watch}, [&](const std::vector<route_report>& routes) {
         progress.clear();
-        if (const std::uint64_t skipped = routes.front().snapshot.totals.dead_lettered; plan.skips_failures && skipped != 0)
-            lines.write(core::log_level::warning, "copy", "",
-                        fmt::format("records not copied: {}; use --state-dir DIR to keep such records as dead letters", skipped));
         const int code = tell_end(routes, {options.summary, options.strict}, clean, lines);
-        (is_data_on_output || options.summary == "-" ? std::cerr : std::cout) << result_text(routes.front().snapshot) << std::flush;
+        const bool is_output_taken = is_data_on_output || options.summary == "-";
+        if (!is_output_taken || !is_json) (is_output_taken ? std::cerr : std::cout) << result_text(routes.front().snapshot) << std::flush;
         return code;
     });
 }
@@ -112,6 +113,7 @@ int refuse(const std::string& text, int code = exit_bad_input) {
 }  // namespace
 
 int copy(const copy_options& options) {
+    const json_stderr errors{log_format_of(options.log_format, "")};
     planned_copy loaded = plan_copy(options);
     if (!tell_findings(loaded) || loaded.routes.empty()) return exit_bad_input;
     config::planned_route& route = loaded.routes.front();

@@ -142,21 +142,6 @@ node_ptr with_inferred_options(const node_ptr& endpoint, const copy_argument& ow
     return out;
 }
 
-node_ptr with_strict_csv(const node_ptr& endpoint) {
-    if (is_table_format(file_option(*endpoint, "format"))) return with_file_default(endpoint, {"csv", "on_mismatch"}, "fail");
-    auto out = std::make_shared<node>(*endpoint);
-    bool has_changed = false;
-    const auto visit = [&](node_ptr& child) {
-        node_ptr strict = with_strict_csv(child);
-        has_changed |= strict != child;
-        child = std::move(strict);
-    };
-    for (node_ptr& item : out->items) visit(item);
-    for (config::entry& e : out->entries)
-        if (e.key != "middlewares") visit(e.value);  // a `dlq` must accept what the output refuses
-    return has_changed ? out : endpoint;
-}
-
 std::string file_option(const node& endpoint, const std::string& name) {
     const config::entry* file = endpoint.find("file");
     const config::entry* option = file ? file->value->find(name) : nullptr;

@@ -23,9 +23,6 @@ struct copy_argument {
 [[nodiscard]] config::node_ptr with_inferred_options(const config::node_ptr& endpoint, const copy_argument& own,
                                                      const copy_argument& opposite, bool is_target);
 
-// The endpoint with `csv.on_mismatch: fail` on each CSV or TSV file in it that does not set the option. The same pointer if there is none.
-[[nodiscard]] config::node_ptr with_strict_csv(const config::node_ptr& endpoint);
-
 // The value of an option of a file endpoint; empty if it is not set or the endpoint is not a file.
 [[nodiscard]] std::string file_option(const config::node& endpoint, const std::string& name);
 

@@ -101,27 +101,6 @@ node_ptr read_endpoint(uri_reader& reader, const copy_argument& own, const copy_
     return with_inferred_options(endpoint, own, opposite, is_target);
 }
 
-// Whether a message that the copy skips can still be found in the source afterwards, or would be lost by a stop as well.
-bool is_read_only_file(const node& source) {
-    const std::string mode = file_option(source, "mode"), deletes = file_option(source, "delete");
-    return source.find("file") && (mode.empty() || mode == "consume") && (deletes.empty() || deletes == "false");
-}
-
-// Makes CSV rows that would lose cells fail. Without a state directory the first failure would end the copy, so those of a file are
-// counted and skipped instead. Returns whether they are.
-bool make_strict(node& route, bool has_state, config::findings& found) {
-    bool has_changed = false;
-    for (config::entry& e : route.entries) {
-        node_ptr strict = with_strict_csv(e.value);
-        has_changed |= strict != e.value;
-        e.value = std::move(strict);
-    }
-    if (!has_changed || has_state || !is_read_only_file(*route.find("input")->value)) return false;
-    node_ptr discard = config::read_document("--strict.json", R"({"endpoint": {"null": {}}, "stop_after": 0})", found);
-    route.entries.push_back({"dead_letters", discard->at, std::move(discard)});
-    return true;
-}
-
 }  // namespace
 
 planned_copy plan_copy(const copy_options& options) {
@@ -146,7 +125,6 @@ planned_copy plan_copy(const copy_options& options) {
 
     config::route_set set;
     const auto expanded = std::make_shared<node>(*config::expand_variables(root, "", variables, out.found, out.secrets));
-    if (options.strict) out.skips_failures = make_strict(*expanded, !options.state_dir.empty(), out.found);
     const node& input = *expanded->find("input")->value;
     const bool follows = options.wait || file_option(input, "mode") == "subscribe";
     out.found.in_file(name);

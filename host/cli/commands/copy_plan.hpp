@@ -6,9 +6,7 @@
 
 namespace mqb::host {
 
-struct planned_copy : loaded_routes {
-    bool skips_failures = false;  // dead letters are counted and logged, but not stored
-};
+struct planned_copy : loaded_routes {};
 
 // One route named "copy", or none where an error was told.
 [[nodiscard]] planned_copy plan_copy(const copy_options& options);

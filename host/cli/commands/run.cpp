@@ -2,6 +2,7 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/logs/json_stderr.hpp"
 
 #include <unistd.h>
 #include <chrono>
@@ -37,6 +38,7 @@ std::shared_ptr<void> open_door(supervisor& all, const host_state& kept, const s
 
 int run(const run_options& options) {
     loaded_routes loaded = load_routes(options.files, options.plugins);
+    const json_stderr errors{log_format_of(options.log_format, loaded.set.log_format)};
     if (!tell_findings(loaded)) return exit_bad_input;
     if (const auto why = why_no_summary(options.summary)) {
         std::cerr << "mqbridge run: " << *why << '\n';

@@ -1,7 +1,6 @@
 #include "host/cli/commands/run_plan.hpp"
 
 #include "host/cli/commands/commands.hpp"
-#include "host/cli/logs/patient_write.hpp"
 #include "host/loading/crash_naming.hpp"
 #include "host/loading/signal_guard.hpp"
 
@@ -124,11 +123,14 @@ int tell_end(const std::vector<route_report>& routes, const end_options& options
                   "internal error: the message counts do not add up: received " + std::to_string(r.snapshot.totals.received) +
                       ", accounted for " + std::to_string(r.snapshot.totals.accounted()));
     }
-    const bool has_dead = std::ranges::any_of(routes, [](const route_report& r) { return r.snapshot.totals.dead_lettered != 0; });
+    const bool has_dead = std::ranges::any_of(routes, [](const route_report& r) {
+        const auto is_loss = [](const auto& count) { return count.first == "rows_with_lost_cells"; };
+        return r.snapshot.totals.dead_lettered != 0 || std::ranges::any_of(r.snapshot.counts, is_loss);
+    });
     if (code == exit_done && options.strict && has_dead) code = exit_dead_lettered;
     log.flush();
     // Whoever does not read it does not keep the program from ending.
-    (void)write_within(STDERR_FILENO, table(routes, clean), std::chrono::seconds{1});
+    print_final_report(routes, clean, log);
     if (!options.summary.empty() && !write_summary(options.summary, summary_json(routes, clean))) {
         std::cerr << options.summary << ": cannot be written\n";
         code = exit_failed;

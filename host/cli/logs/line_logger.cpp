@@ -60,7 +60,7 @@ void line_logger::write(core::log_level level, std::string_view route, std::stri
 
 void line_logger::write_at(clock::time_point now, core::log_level level, std::string_view route, std::string_view endpoint,
                            std::string_view text) {
-    if (level < lowest_) return;
+    if (level < (endpoint.empty() ? lowest_ : lowest_of_endpoints_)) return;
     event e{level, std::string{route}, std::string{endpoint}, one_line(clean_.clean(text))};
     std::lock_guard lock{mutex_};
     tell_old(now);
@@ -75,7 +75,7 @@ void line_logger::write_at(clock::time_point now, core::log_level level, std::st
 
 void line_logger::write_uncollapsed(core::log_level level, std::string_view route, std::string_view endpoint,
                                     std::string_view text) noexcept {
-    if (level < lowest_) return;
+    if (level < (endpoint.empty() ? lowest_ : lowest_of_endpoints_)) return;
     try {
         event e{level, std::string{route}, std::string{endpoint}, one_line(clean_.clean(text))};
         const std::lock_guard lock{mutex_};

@@ -5,6 +5,7 @@
 #include "core/logger.hpp"
 #include "host/runtime/scrubber.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <mutex>
@@ -28,7 +29,9 @@ public:
 
     // Before the first thread.
     void set_scrubber(scrubber clean) { clean_ = std::move(clean); }
-    [[nodiscard]] core::log_level lowest() const noexcept override { return lowest_; }
+    // Before the first thread. Endpoints use the level info for what they detect, such as a separator.
+    void include_endpoint_info() noexcept { lowest_of_endpoints_ = std::min(lowest_, core::log_level::info); }
+    [[nodiscard]] core::log_level lowest() const noexcept override { return lowest_of_endpoints_; }
     void write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override;
     void write_uncollapsed(core::log_level level, std::string_view route, std::string_view endpoint,
                            std::string_view text) noexcept override;
@@ -61,6 +64,7 @@ private:
 
     int descriptor_;
     core::log_level lowest_;
+    core::log_level lowest_of_endpoints_ = lowest_;
     log_format format_;
     scrubber clean_;
     std::mutex mutex_;

@@ -194,7 +194,8 @@ bool uri_reader::add_parameters(const uri_parameters& from, const schema& agains
         static const schema anything;
         const schema& what = field ? field->what : anything;
         // A list of endpoints or texts is written with one parameter for each.
-        const bool is_list = what.items && (what.items->is_endpoint || raw.find('[') != 0);
+        const bool is_map = what.is_pair_list() && raw.starts_with('{');
+        const bool is_list = what.items && !is_map && (what.items->is_endpoint || raw.find('[') != 0);
         node_ptr made = value(raw, is_list ? *what.items : what, name, depth);
         if (!made || !put(into, field ? field->name : name, std::move(made), is_list)) return false;
     }

@@ -56,7 +56,7 @@ std::string group_position::keep_alone() {
     const int error = lock_.take();
     if (error == EWOULDBLOCK) {
         const std::optional<std::uint64_t> process = holder();
-        throw sdk::bad_config("'", sidecar_, "' has a reader already, ",
+        throw sdk::bad_config("'", sidecar_, "' already has a reader, ",
                               process ? sdk::join("process ", *process) : std::string("another process"),
                               process == static_cast<std::uint64_t>(::getpid()) ? ", this one" : "", ": ", remedy_);
     }
@@ -96,7 +96,7 @@ group_position::start group_position::load(const input_file& from, char delimite
     if (found && offset && *offset <= print.from) return {offset, {}, false};
     if (found)
         return {print.from,
-                sdk::join("'", sidecar_, "' is damaged; reading goes on at byte ", print.from,
+                sdk::join("'", sidecar_, "' is damaged; reading continues at byte ", print.from,
                           ", the last position that is known to have been written"),
                 false};
     if (!offset || !is_record_start(file, *offset, size, delimiter)) return from_the_beginning("'", sidecar_, "' is damaged");

@@ -82,15 +82,15 @@ TEST_CASE("a reader that has just taken the lock of a group is named, though its
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
     CHECK(::pwrite(lock, "77\n", 3, 0) == 3);
     second.join();
-    CHECK(said.find("has a reader already, process 77: each group") != std::string::npos);
+    CHECK(said.find("already has a reader, process 77: a group") != std::string::npos);
     ::close(lock);
 }
 
 TEST_CASE("a second reader of a group is refused as long as there is the first, and told who that is") {
     scratch dir;
     write_file(dir / "in", "a\nb\n");
-    const std::string refused = "4: '" + (dir / "in.g.offset") + "' has a reader already, process ";
-    const std::string rest = ": each group of a file has one; give this one another `group_id`";
+    const std::string refused = "4: '" + (dir / "in.g.offset") + "' already has a reader, process ";
+    const std::string rest = ": a group allows one reader; use another `group_id`";
     {
         consumer_under_test first(config(dir / "in"));
         CHECK(first.connect() == "");
@@ -220,7 +220,7 @@ TEST_CASE("a damaged sidecar never skips anything") {
         CHECK(again.got.back() == "dd");
         CHECK(again.got.size() >= 2);
         if (bad != "0000000000")
-            CHECK(again.warnings.front().find("in.g.offset' is damaged; reading goes on at byte ") != std::string::npos);
+            CHECK(again.warnings.front().find("in.g.offset' is damaged; reading continues at byte ") != std::string::npos);
     }
     // Both of them damaged.
     for (const std::string bad : {"", "2 new version", "1 1 1 1 1 1 1 1\n"}) {
@@ -314,7 +314,7 @@ TEST_CASE("a file that is replaced while it is tailed is read from its beginning
     c.free_batch();
     CHECK(c.all() == texts{"new 1", "new 2"});
     REQUIRE(c.host.warnings.size() == 1);
-    CHECK(c.host.warnings[0].starts_with("file source '" + (dir / "in") + "' was truncated and written again; what came to it between "));
+    CHECK(c.host.warnings[0].starts_with("file source '" + (dir / "in") + "' was truncated and written again; data appended since "));
     CHECK(sidecar(dir) == "00000000000000000012");
 }
 

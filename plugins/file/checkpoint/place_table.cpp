@@ -116,7 +116,7 @@ std::string place_table::open() {
     if (journal_ >= 0) return {};
     const int error = lock_.take();
     if (error == EWOULDBLOCK)
-        throw sdk::bad_config("'", path_, "' has a reader already: each group of a folder has one; give this one another `group_id`");
+        throw sdk::bad_config("'", path_, "' already has a reader: a group allows one reader; use another `group_id`");
     std::string note;
     if (error != 0) note = sdk::join("'", lock_.path(), "' cannot be locked: ", reason(error));
     journal_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0666);
@@ -145,7 +145,7 @@ std::string place_table::open() {
         has_begun_ = false;
         throw;
     }
-    if (damaged > 0) note = sdk::join(damaged, " lines of '", path_, "' are damaged: of these files the places before them count");
+    if (damaged > 0) note = sdk::join(damaged, " lines of '", path_, "' are damaged; the previous positions of those files are used");
     return note;
 }
 

@@ -165,7 +165,8 @@ bool shared_front::cut(const std::string& path, when how_eagerly, const checks& 
     if (error != 0 || !is_named) {
         forget(made.st_dev, made.st_ino);
         if (to >= 0) ::close(to), ::unlink(beside.c_str());
-        if (error != 0) throw sdk::retry_later("cannot cut '", path, "': ", std::generic_category().message(error));
+        if (error != 0)
+            throw sdk::retry_later("cannot remove acknowledged records from '", path, "': ", std::generic_category().message(error));
         return false;
     }
     sync_directory_of(path);
@@ -190,7 +191,7 @@ bool shared_front::take_late(const std::string& path) {
     const std::uint64_t size = size_of(before_);
     if (size <= before_size_) return false;
     const int error = append(before_, before_size_, size, descriptor_);
-    if (error != 0) throw sdk::retry_later("cannot put what came late behind '", path, "': ", std::generic_category().message(error));
+    if (error != 0) throw sdk::retry_later("cannot append late data to '", path, "': ", std::generic_category().message(error));
     return true;
 }
 

@@ -250,7 +250,7 @@ TEST_CASE("a kill after the settle and before the cut does not give what was set
     {
         reader c(dir);
         CHECK(c.rest() == texts{"3"});
-        CHECK(c.is_warned_of("cannot cut '" + (dir / "in") + "': Is a directory"));
+        CHECK(c.is_warned_of("cannot remove acknowledged records from '" + (dir / "in") + "': Is a directory"));
     }
     fs::remove(dir / "in.rest.tmp");
     CHECK(reader(dir).rest().empty());
@@ -366,15 +366,15 @@ TEST_CASE("deleting is for one reader of a file that can be deleted from") {
             return std::string();
         } catch (const std::runtime_error& e) { return std::string(e.what()); }
     };
-    CHECK(refused(R"({"path":"/dev/stdin","delete":true})") == "delete: nothing can be deleted of /dev/stdin");
+    CHECK(refused(R"({"path":"/dev/stdin","delete":true})") == "delete: records cannot be deleted from /dev/stdin");
     CHECK(refused(R"({"path":"in","delete":true,"mode":"group_subscribe","group_id":"g"})") ==
           "delete: a group saves its position; records are deleted with `mode: consume` or `subscribe`");
     CHECK(refused(R"({"path":"in","delete":true,"mode":"subscribe","format":"csv"})") ==
-          "delete: with `mode: subscribe` it is not for `format: csv`");
+          "delete: cannot be combined with `mode: subscribe` for CSV files");
     scratch dir;
     write_file(dir / "in", "1\n");
     reader first(dir);
     consumer_under_test second(config(dir));
-    CHECK(second.connect() == "4: '" + (dir / "in.consumed") + "' has a reader already, process " + std::to_string(::getpid()) +
-                                  ", this one: where records are deleted there is one");
+    CHECK(second.connect() == "4: '" + (dir / "in.consumed") + "' already has a reader, process " + std::to_string(::getpid()) +
+                                  ", this one: `delete` allows one reader");
 }

@@ -179,7 +179,7 @@ TEST_CASE("a packed file has one publisher at a time") {
     first.send({"a"});
     publisher_under_test second(compressed_config(dir / "out", compression::gzip));
     CHECK(second.connect() ==
-          "2: file target '" + (dir / "out") + "' is open in another publisher; a compressed or encrypted file has one at a time");
+          "2: file target '" + (dir / "out") + "' is open in another publisher; a compressed or encrypted file allows one at a time");
     CHECK(first.send({"b"}) == MQB_OK);
     CHECK(drained(compressed_config(dir / "out", compression::gzip)).payloads == texts{"a", "b"});
 }
@@ -191,9 +191,9 @@ TEST_CASE("a packed file is not written without the note by which half a batch i
         {
             std::filesystem::create_directory(path + ".writing");
             publisher_under_test p(raw_config(path, way));
-            CHECK(p.connect() == std::to_string(MQB_BAD_CONFIG) + ": file target '" + path + "': '" + path +
-                                     ".writing' cannot be written: Is a directory; a compressed or encrypted file needs it, to be cut "
-                                     "after a kill");
+            CHECK(p.connect() ==
+                  std::to_string(MQB_BAD_CONFIG) + ": file target '" + path + "': '" + path +
+                      ".writing' cannot be written: Is a directory; a compressed or encrypted file needs it to be repaired after a crash");
             std::filesystem::remove(path + ".writing");
             CHECK(p.connect() == "");
         }
@@ -230,7 +230,7 @@ TEST_CASE("where half a packed batch cannot be cut nothing is appended, and the 
         const pread_under_test fails(
             2, [] {}, EIO);  // behind those of the beginning and of the note
         CHECK(p.connect() == std::to_string(MQB_RETRY) + ": file target '" + path +
-                                 "': what an earlier publisher left of a batch that was not finished cannot be cut: Input/output error");
+                                 "': a partial batch from an earlier run cannot be removed: Input/output error");
     }
     CHECK(content_of(path) == whole + whole.substr(0, 9) + "x");
     publisher_under_test p(compressed_config(path, compression::gzip));
@@ -314,8 +314,8 @@ TEST_CASE("a file that cannot be read with what would be appended is left alone"
                       none = R"("compression":"none")";
     write_file(path, "a line\n");
     CHECK(refused(none) == "");
-    CHECK(refused(gzip) == target + "does not begin with a gzip magic header, so that nothing can be appended to it");
-    CHECK(refused(sealed) == target + "is not encrypted, so that nothing encrypted can be appended to it");
+    CHECK(refused(gzip) == target + "does not begin with a gzip magic header, so nothing can be appended to it");
+    CHECK(refused(sealed) == target + "is not encrypted, so nothing encrypted can be appended to it");
     write_file(path, member_of(compression::zstd, "x\n"));
     CHECK(refused(none) == target + "begins with a zstd magic header; with `compression: zstd` it can be appended to");
     CHECK(refused(gzip) == target + "begins with a zstd magic header, and not with one of gzip");

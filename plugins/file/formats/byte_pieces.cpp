@@ -20,7 +20,7 @@ bool file_pieces::read_on() {
     if (is_same) return true;
     block_.clear();
     from_.give_up();
-    throw sdk::disconnected("file source '", from_.path(), "' was cut at byte ", wait_begin_,
+    throw sdk::disconnected("file source '", from_.path(), "' was truncated at byte ", wait_begin_,
                             " and written again while it was read; it is read again from its beginning");
 }
 

@@ -13,8 +13,9 @@ namespace mqb::file {
 struct envelope {
     sdk::message_id id{};  // all zero: the line has none
     std::string_view payload;
-    std::string_view metadata;  // a block of mqb/metadata.h
-    std::string_view why_raw;   // not empty: the line is no envelope, for this reason, and its payload is the whole line
+    std::string_view metadata;      // a block of mqb/metadata.h
+    std::string_view why_raw;       // not empty: the line is no envelope, for this reason, and its payload is the whole line
+    std::string_view ignored_keys;  // a list for a warning; valid until the next line is read
 };
 
 // Room for the head of a text entry in a block; key and value follow it.

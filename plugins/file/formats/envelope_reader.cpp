@@ -5,6 +5,7 @@
 #include <charconv>
 #include <optional>
 
+#include "excerpt.hpp"
 #include "formats/json/json_string.hpp"
 #include "formats/json/json_walk.hpp"
 #include "plain_envelope.hpp"
@@ -18,7 +19,7 @@ struct members {
 };
 
 // Finds the members; an answer is the reason why the line is no envelope.
-std::string_view find_members(json_walk& line, members& found) noexcept {
+std::string_view find_members(json_walk& line, members& found, std::string& ignored) {
     if (!line.is_object()) return "it is not an object";
     while (const auto member = line.member()) {
         std::optional<std::string_view>* slot = member->key == "message_id"       ? &found.id
@@ -26,8 +27,11 @@ std::string_view find_members(json_walk& line, members& found) noexcept {
                                                 : member->key == "payload_base64" ? &found.payload_base64
                                                 : member->key == "metadata"       ? &found.metadata
                                                                                   : nullptr;
-        if (slot == nullptr) continue;
-        if (slot->has_value()) return "a member stands there twice";
+        if (slot == nullptr) {
+            if (ignored.size() < 200) ignored.append(ignored.empty() ? "'" : ", '").append(excerpt(member->key)).push_back('\'');
+            continue;
+        }
+        if (slot->has_value()) return "it repeats a key";
         *slot = member->value;
     }
     if (!found.id) return "it has no `message_id`";
@@ -120,19 +124,22 @@ envelope envelope_reader::read_any(std::string_view line, char* to) {
     if (!check_.is_json(line)) return whole_line(line, to, "it is not JSON");
     members found;
     json_walk walk(line);
-    if (const auto why = find_members(walk, found); !why.empty()) return whole_line(line, to, why);
+    ignored_.clear();
+    if (const auto why = find_members(walk, found, ignored_); !why.empty()) return whole_line(line, to, why);
 
     envelope read;
     const auto id = read_id(*found.id, to);
-    if (!id) return whole_line(line, to, "its `message_id` is none");
+    if (!id) return whole_line(line, to, "its `message_id` is not valid");
     read.id = *id;
+    read.ignored_keys = ignored_;
 
     // Metadata first: it says what an array in `payload` is.
     metadata_read metadata{to};
     if (found.metadata) {
         const auto block = read_metadata(*found.metadata, to);
         if (!block)
-            return whole_line(line, to, "its `metadata` is not an object of at most 4096 texts and 16 MiB, with keys of 1 to 65535 bytes");
+            return whole_line(line, to,
+                              "its `metadata` is not an object of at most 4096 strings and 16 MiB, with keys of 1 to 65535 bytes");
         metadata = *block;
         read.metadata = {to, static_cast<std::size_t>(block->end - to)};
     }

@@ -4,6 +4,7 @@
 //   id       := text | whole number | {"$oid": hex}
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "envelope.hpp"
@@ -27,6 +28,7 @@ public:
 private:
     record_format format_;
     json_check check_;
+    std::string ignored_;
 };
 
 }  // namespace mqb::file

@@ -14,7 +14,7 @@ enum class found {
     no_room,     // the record is whole, but its result does not fit into the output
     too_long,    // a record longer than allowed, whole now
     open_quote,  // the file ends inside a quoted field
-    wrong_type,  // a cell is not what its column holds
+    wrong_type,  // the record is invalid, as when a cell does not have the type of its column
 };
 
 // The record, which is whole, is none: it goes another way, and reading goes on behind it.

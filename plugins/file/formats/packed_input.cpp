@@ -43,7 +43,7 @@ std::size_t packed_input::read(std::span<char> to) {
             if (members_ && !opener_ && !members_->is_between_members()) pieces_->wait_inside(members_->begin());
             return 0;
         }
-        if (passed_garbage_) refuse("was appended to behind bytes that belong to no member, so that what follows cannot be read");
+        if (passed_garbage_) refuse("has data after bytes that belong to no compressed member; that data cannot be read");
     }
 }
 
@@ -64,12 +64,12 @@ std::size_t packed_input::unpack(std::span<char> to) {
             refuse(sdk::join(why.what(), is_sealed ? "; it looks encrypted, and no `encryption` is configured" : ""));
         }
         throw sdk::bad_config("file source '", from_.path(), "': the ", codec::name_of(compression_), " member at byte ", members_->begin(),
-                              opener_ ? " of the opened blocks" : "", " is damaged: ", why.what());
+                              opener_ ? " of the decrypted blocks" : "", " is damaged: ", why.what());
     }
     pieces_->drop(made.taken);
     if (members_->has_garbage() && !std::exchange(told_garbage_, true))
-        warning_ = sdk::join("bytes behind the last ", codec::name_of(compression_), " member, from byte ", members_->begin(),
-                             " on, belong to no member; they are passed over");
+        warning_ = sdk::join("bytes after the last ", codec::name_of(compression_), " member, from byte ", members_->begin(),
+                             " on, belong to no member and are skipped");
     return made.given;
 }
 
@@ -77,7 +77,7 @@ void packed_input::end() const {
     std::string where = pieces_->why_cut();
     if (where.empty() && members_ && (!members_->is_between_members() || !pieces_->unread().empty()))
         where = sdk::join("inside the ", codec::name_of(compression_), " member that begins at byte ", members_->whole(),
-                          opener_ ? " of the opened blocks" : "");
+                          opener_ ? " of the decrypted blocks" : "");
     if (!where.empty()) refuse(sdk::join("ends ", where, "; the file looks truncated"));
 }
 

@@ -47,9 +47,8 @@ TEST_CASE("garbage behind the last member is one warning, all lines come") {
         const drained found(compressed_config(dir / "in", kind));
         CHECK(found.payloads == texts{"hello", "world"});
         CHECK(found.why == "");
-        CHECK(found.warnings ==
-              texts{"file source '" + (dir / "in") + "': bytes behind the last " + std::string(name_of(kind)) + " member, from byte " +
-                    std::to_string(members.size()) + " on, belong to no member; they are passed over"});
+        CHECK(found.warnings == texts{"file source '" + (dir / "in") + "': bytes after the last " + std::string(name_of(kind)) +
+                                      " member, from byte " + std::to_string(members.size()) + " on, belong to no member and are skipped"});
     }
 }
 
@@ -101,7 +100,7 @@ TEST_CASE("a file of another kind than configured is one clear error") {
     CHECK(drained(sealed_config(path)).why == source + "is not encrypted, but `encryption` is configured");
     write_file(path, member_of(compression::zstd, "x\n"));
     CHECK(drained(compressed_config(path, compression::gzip)).why ==
-          source + "does not begin with a gzip magic header but with one of zstd");
+          source + "does not begin with a gzip magic header but with that of zstd");
     CHECK(drained(raw_config(path, R"("compression":"none")")).why ==
           source + "begins with a zstd magic header but no `compression` is configured; `compression: zstd` reads it");
     CHECK(drained(sealed_config(path)).why == source + "is not encrypted, but `encryption` is configured");
@@ -111,7 +110,7 @@ TEST_CASE("a file of another kind than configured is one clear error") {
           source + "does not begin with a lz4 magic header; it looks encrypted, and no `encryption` is configured");
     write_file(path, member_of(compression::gzip, member_of(compression::gzip, "x\n")));
     CHECK(drained(compressed_config(path, compression::gzip)).why ==
-          "4: what is in file source '" + path +
+          "4: the content of file source '" + path +
               "' begins with a gzip magic header but no `compression` is configured; `compression: gzip` reads it");
 }
 
@@ -160,7 +159,7 @@ TEST_CASE("what is appended behind garbage is not passed over in silence") {
     write_file(path, member_of(compression::gzip, "b\n"), true);
     CHECK(c.all().empty());
     CHECK(c.last == MQB_BAD_CONFIG);
-    CHECK(c.why == "file source '" + path + "' was appended to behind bytes that belong to no member, so that what follows cannot be read");
+    CHECK(c.why == "file source '" + path + "' has data after bytes that belong to no compressed member; that data cannot be read");
 }
 
 TEST_CASE("a member that its writer cuts away and writes anew while it is read makes no line of two halves") {

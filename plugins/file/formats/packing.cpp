@@ -74,7 +74,7 @@ std::string why_not_appended(packing how, std::string_view beginning) {
     const bool is_sealed = beginning.size() >= longest_beginning && looks_sealed(beginning);
     const codec::compression found = is_sealed ? codec::compression::none : codec::compression_of_bytes(beginning);
     const std::string_view name = codec::name_of(found);
-    if (how.sealed) return is_sealed ? "" : "is not encrypted, so that nothing encrypted can be appended to it";
+    if (how.sealed) return is_sealed ? "" : "is not encrypted, so nothing encrypted can be appended to it";
     if (is_sealed) return "looks encrypted but no `encryption` is configured";
     if (how.compression == found) return {};
     if (how.is_plain()) return sdk::join("begins with a ", name, " magic header; with `compression: ", name, "` it can be appended to");
@@ -82,7 +82,7 @@ std::string why_not_appended(packing how, std::string_view beginning) {
     if (found != codec::compression::none) return sdk::join("begins with a ", name, " magic header, and not with one of ", wanted);
     return codec::may_begin(how.compression, beginning)
                ? ""
-               : sdk::join("does not begin with a ", wanted, " magic header, so that nothing can be appended to it");
+               : sdk::join("does not begin with a ", wanted, " magic header, so nothing can be appended to it");
 }
 
 std::uint64_t end_of_batches(int descriptor, std::uint64_t from, std::uint64_t size, packing how) {

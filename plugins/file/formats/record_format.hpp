@@ -5,7 +5,15 @@
 
 namespace mqb::file {
 
-enum class record_format { normal, json, text, raw, csv };
+enum class record_format { normal, json, text, raw, csv, tsv, jsonl, json_array };
+
+constexpr bool is_table(record_format format) noexcept { return format == record_format::csv || format == record_format::tsv; }
+constexpr bool is_envelope(record_format format) noexcept {
+    return format == record_format::normal || format == record_format::json || format == record_format::text;
+}
+
+// Counts the delivered rows from which cells were dropped, on inputs and outputs.
+inline constexpr std::string_view lossy_rows_counter = "rows_with_lost_cells";
 
 // Metadata that says how a payload was, or is to be, written.
 inline constexpr std::string_view original_format_key = "mq_bridge.original_format";  // raw: the line was no envelope

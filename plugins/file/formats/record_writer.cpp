@@ -2,14 +2,18 @@
 
 #include <iterator>
 
+#include "excerpt.hpp"
 #include "formats/csv/csv_file_header.hpp"
+#include "formats/json/json_delimiter.hpp"
+#include "formats/json/json_walk.hpp"
 
 namespace mqb::file {
 
-record_writer::record_writer(const config& of) : path_(of.path), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail") {
-    if (of.format == record_format::csv)
+record_writer::record_writer(const config& of)
+    : format_(of.format), path_(of.path), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail") {
+    if (is_table(of.format))
         csv_.emplace(dialect_, of.csv.nested == "flatten", strict_);
-    else if (of.format != record_format::raw)
+    else if (is_envelope(of.format))
         envelope_.emplace(of.format, dialect_.delimiter);
 }
 
@@ -17,10 +21,36 @@ std::string_view record_writer::append(const sdk::message_view& message, bool is
     if (csv_) return csv_->append(message.text(), is_first && dialect_.header, to);
     if (envelope_) {
         envelope_->append(message.raw(), to);
+    } else if (!is_plain()) {
+        return append_json(message.text(), is_first, to);
     } else {
+        check_plain(message.text());
         to.append(message.text());
         to.append(dialect_.delimiter);
     }
+    return {};
+}
+
+void record_writer::check_plain(std::string_view payload) {
+    if (warned_delimiter_ || payload.find(dialect_.delimiter) == std::string_view::npos) return;
+    warned_delimiter_ = true;
+    warnings_.emplace_back(
+        "a payload contains the record delimiter, so it will be read back as several records. "
+        "Use `format: jsonl` for JSON payloads, or `format: envelope` for any payload");
+}
+
+// In an array, each element has its own line and the comma comes first, so that a line is complete when it is written.
+std::string_view record_writer::append_json(std::string_view payload, bool is_first, text_buffer& to) {
+    if (payload.empty() || !check_.is_json(payload))
+        return why_ = sdk::join("the payload `", excerpt(payload), "` is not valid JSON: ", check_.why_not(payload));
+    if (format_ == record_format::json_array) to.append(is_first ? "[\n " : ",");
+    const std::size_t begin = to.size();
+    if (payload.find('\n') == std::string_view::npos && payload.find('\r') == std::string_view::npos)
+        to.append(payload);
+    else
+        to.written(put_compact(to.room(payload.size()), payload));
+    if (dialect_.delimiter != '\n') free_of_delimiter(to, begin, dialect_.delimiter);
+    to.append(dialect_.delimiter);
     return {};
 }
 
@@ -33,12 +63,13 @@ bool record_writer::follow(std::string_view start, bool is_all) {
     csv_file_header header = read_csv_header(start, is_all, dialect_);
     if (!header.why_not.empty()) throw sdk::bad_config("file target '", path_, "' has no CSV header: ", header.why_not);
     if (header.columns.empty()) return false;
+    csv_->unescape(header.columns);
     if (!dialect_.columns.empty()) {
         const std::string other = difference(header.columns, dialect_.columns);
         if (!other.empty() && strict_) throw sdk::bad_config("file target '", path_, "' has other columns than `csv.columns`: it ", other);
         if (!other.empty())
             warnings_.push_back(
-                sdk::join("it has other columns than `csv.columns`: it ", other, "; rows are written in those of the file"));
+                sdk::join("it has other columns than `csv.columns`: it ", other, "; rows are written with the columns of the file"));
     }
     csv_->follow(std::move(header.columns));
     return true;

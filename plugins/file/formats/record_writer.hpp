@@ -21,7 +21,9 @@ public:
     explicit record_writer(const config& of);
 
     // A record is the payload and the delimiter, nothing else.
-    bool is_plain() const noexcept { return !envelope_ && !csv_; }
+    bool is_plain() const noexcept { return format_ == record_format::raw; }
+    // Warns once about a plain payload that would be read back as several records.
+    void check_plain(std::string_view payload);
 
     // Appends the record and its delimiter. is_first: of the file. Nothing: done; else why this message can never be a record, valid
     // until the next call, and nothing was appended.
@@ -38,14 +40,21 @@ public:
 
     // What an operator should hear, each once: texts since the last call.
     std::vector<std::string> take_warnings();
+    std::int64_t take_lossy_rows() noexcept { return csv_ ? csv_->take_lossy_rows() : 0; }
 
 private:
+    std::string_view append_json(std::string_view payload, bool is_first, text_buffer& to);
+
+    record_format format_;
     std::string path_;
     csv_dialect dialect_;
     bool strict_;
     std::optional<envelope_writer> envelope_;
     std::optional<csv_writer> csv_;
     std::vector<std::string> warnings_;
+    json_check check_;
+    std::string why_;
+    bool warned_delimiter_ = false;
 };
 
 }  // namespace mqb::file

@@ -58,9 +58,10 @@ TEST_CASE("a changed byte anywhere, and a cut one, are an error after the lines 
     }
     const drained wrong(sealed_config(dir / "in", key_b));
     CHECK(wrong.payloads.empty());
-    CHECK(wrong.why == source +
-                           ": the encrypted block at byte 0 cannot be read: the envelope does not open: it is damaged or forged, or the "
-                           "key \"k1\" is another one");
+    CHECK(wrong.why ==
+          source +
+              ": the encrypted block at byte 0 cannot be read: the envelope cannot be decrypted: it is corrupt or was modified, or the "
+              "key \"k1\" is wrong");
 }
 
 TEST_CASE("a forged length is refused before memory is taken for it") {
@@ -91,7 +92,7 @@ TEST_CASE("what was compressed and then sealed comes out again") {
         write_file(dir / "in", block_of(keys_of(key_a, "k1"), member_of(kind, "a\n") + member.substr(0, 5)));
         const drained cut(sealed_config(dir / "in", key_a, how));
         CHECK(cut.payloads == texts{"a"});
-        CHECK(cut.why.find(" of the opened blocks; the file looks truncated") != std::string::npos);
+        CHECK(cut.why.find(" of the decrypted blocks; the file looks truncated") != std::string::npos);
         write_file(dir / "in", block_of(keys_of(key_a, "k1"), "plain\n"));
         CHECK(drained(sealed_config(dir / "in", key_a, how)).why.find("does not begin with a ") != std::string::npos);
     }

@@ -22,6 +22,15 @@ std::span<char> block::room() {
     return {bytes_.get() + end_, capacity_ - end_};
 }
 
+void block::append(std::string_view text) {
+    while (!text.empty()) {
+        const std::span<char> to = room();
+        const std::size_t size = text.copy(to.data(), to.size());
+        filled(size);
+        text.remove_prefix(size);
+    }
+}
+
 void block::resize(std::size_t capacity) {
     auto bytes = std::make_unique_for_overwrite<char[]>(capacity + chunk_padding);
     const std::string_view kept = unread();

@@ -23,6 +23,7 @@ public:
     // much is free for new bytes afterwards. Ends every view of what is unread.
     std::span<char> room();
     void filled(std::size_t size) noexcept { end_ += size; }
+    void append(std::string_view text);
 
 private:
     void resize(std::size_t capacity);

@@ -5,6 +5,7 @@
 #include <mqb/sdk/source_metadata.hpp>
 
 #include "file_start.hpp"
+#include "line_counter.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file {
@@ -19,16 +20,20 @@ void drop_line_end(std::string& record, char delimiter) {
     if (delimiter == '\n' && record.ends_with('\r')) record.pop_back();
 }
 
+config with_checkpoints(config chosen, const sdk::context& made) {
+    if (!chosen.checkpoints_in_state || !chosen.is_group()) return chosen;
+    if (made.directory().empty()) throw sdk::bad_config("position_in_state_dir: this host runs without a state directory");
+    chosen.checkpoint_directory = made.directory();
+    return chosen;
+}
+
 }  // namespace
 
 consumer::consumer(const sdk::context& made, config chosen)
-    : sdk::consumer(made), config_(with_stream(std::move(chosen), MQB_SIDE_CONSUMER)), drains_(made.drains()),
+    : sdk::consumer(made), config_(with_checkpoints(with_stream(std::move(chosen), MQB_SIDE_CONSUMER), made)), drains_(made.drains()),
       files_(make_file_order(config_, host(), drains_)), intake_(make_intake(config_)) {
     config_.source_metadata = config_.source_metadata || sdk::environment_asks_for_source();
-    if (config_.has_csv_settings() && config_.format != record_format::csv)
-        host().warning("file source '", config_.path, "': the block `csv` says nothing without `format: csv`");
-    if (!config_.is_group() && (config_.group_id || config_.read_from_tail))
-        host().warning("file source '", config_.path, "': `group_id` and `read_from_tail` say nothing without `mode: group_subscribe`");
+    for (const std::string& text : config_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", config_.path, "': ", text);
 }
 
 // Without a group the position is not saved: after a restart everything comes again, what was settled included. To a subscriber nothing
@@ -43,7 +48,12 @@ sdk::promises consumer::promise(const config& chosen) {
 }
 
 void consumer::connect() {
-    if (files_->open()) has_begun_ = false;
+    try {
+        if (files_->open()) has_begun_ = false;
+    } catch (const sdk::failure& failed) {
+        if (!config_.is_group() || config_.checkpoints_in_state || !is_forbidden_write(failed)) throw;
+        throw sdk::bad_config(failed.what(), "; set `position_in_state_dir: true` to keep the position in the state directory");
+    }
     if (files_->is_open() && !has_begun_) begin_file();
 }
 
@@ -60,7 +70,8 @@ void consumer::begin_file() {
     file_ended_ = false;
     ended_ = false;
     begin_ = position;
-    records_ = 0;
+    records_ = lines_ = 0;
+    decoder_ = text_decoder();
     epoch_ = std::max(host().wall() / 1'000'000, epoch_ + 1);
     // A record has the same number in each run only where reading begins with the first byte of what the path has named at the start.
     const bool is_first = readings_ == 0 || files_->current().is_first_of_path;
@@ -76,10 +87,17 @@ void consumer::begin_file() {
 void consumer::resume(std::uint64_t position) {
     constexpr std::size_t most_header = 1 << 20;
     const std::string first =
-        input().first_bytes(std::min<std::uint64_t>(position, config_.format == record_format::csv ? most_header : 4));
-    const file_start start = look_at_start(first, true, config_.format);
+        input().first_bytes(std::min<std::uint64_t>(position, config_.format == record_format::raw ? 4 : most_header));
+    const file_start start = look_at_start(first, true, config_.format, config_.encoding);
     if (!start.problem.empty()) throw sdk::bad_config("file source '", config_.path, "' ", start.problem);
-    if (!intake_->resume(std::string_view(first).substr(start.skip)))
+    decoder_ = text_decoder(start.encoding);
+    // The end of a file is found by its last line feed, which is the first byte of a UTF-16LE character.
+    const bool splits_character = decoder_.is_utf16() && position % 2 != 0;
+    if (splits_character) input().go_to(position + 1);
+    std::string text;
+    text_decoder(start.encoding).append(std::string_view(first).substr(start.skip), text);
+    if (splits_character && position <= most_header) text += config_.delimiter_byte();
+    if (!intake_->resume(text))
         throw sdk::bad_config("file source '", config_.path, "' has no CSV header in its first ", first.size(), " bytes");
 }
 
@@ -118,7 +136,41 @@ sdk::status consumer::receive(sdk::receive_call& call) {
     }
     if (postponed_) throw *std::exchange(postponed_, {});
     told_end_ = ended_;
+    note_waiting(call);
     return ended_ ? sdk::status::end : call.nothing_now();
+}
+
+void consumer::note_waiting(const sdk::receive_call& call) {
+    if (ended_ || call.drains() || config_.mode != read_mode::consume || !input().can_change() || std::exchange(logged_waiting_, true))
+        return;
+    host().info("file source '", config_.path, "': reached the end and is waiting for more data; use --drain to stop at the end");
+}
+
+// The number of bytes that were read from the file.
+std::size_t consumer::read_into_block() {
+    const std::span<char> room = block_.room();
+    const std::size_t size = read(room.first(std::min(room.size(), most_read)));
+    if (decoder_.converts())
+        decode_into_block({room.data(), size});
+    else
+        block_.filled(size);
+    return size;
+}
+
+// `bytes` may lie in the free part of the block.
+void consumer::decode_into_block(std::string_view bytes) {
+    decoded_.clear();
+    decoder_.append(bytes, decoded_);
+    block_.append(decoded_);
+}
+
+// The line, from 1, of this offset in the block. Lines of raw records are not counted.
+std::uint64_t consumer::line_at(std::size_t offset) const {
+    return config_.format == record_format::raw ? 0 : 1 + lines_ + count_lines(block_.unread().substr(0, offset), intake_->line_end());
+}
+
+std::string consumer::line_name(std::uint64_t line) const {
+    return sdk::join("line ", line, begin_ > 0 ? sdk::join(" after byte ", begin_) : std::string());
 }
 
 // Fills the batch with what is there of one file. Throws what is wrong with it.
@@ -137,6 +189,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (knows_start(at_end)) seen = take(at_end, to, ends, call);
         if (seen.what == found::too_much) keep(seen);
         if (is_broken(seen.what)) set_aside(seen);
+        lines_ = line_at(seen.taken) - 1;
         block_.drop(seen.taken);
         if (broken_.whole) continue;
         if (seen.what == found::record) return;
@@ -149,9 +202,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
             at_end = false;
             go_on(to, ends);
         }
-        const std::span<char> room = block_.room();
-        const std::size_t size = read(room.first(std::min(room.size(), most_read)));
-        block_.filled(size);
+        const std::size_t size = read_into_block();
         if (size > 0 || (asks_for_earlier_ && input().position() > 0)) continue;
         const file_order::sight further = files_->look(packed_ ? 0 : unfinished());
         if (further == file_order::sight::again) continue;
@@ -163,10 +214,11 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (further == file_order::sight::full) return;
         file_ended_ = further == file_order::sight::ended;
         at_end = file_ended_ || input().is_over() || (call.drains() && input().has_end());
-        if (config_.remove && !file_ended_ && unfinished() > 0)
-            at_end = has_quiet_tail() && (call.drains() || config_.format != record_format::csv);
+        if (config_.remove && !file_ended_ && unfinished() > 0) at_end = has_quiet_tail() && (call.drains() || !is_table(config_.format));
         if (!at_end) return;
         if (packed_) end_packed();
+        if (decoder_.held_back() > 0)
+            host().warning("file source '", config_.path, "' ends inside a UTF-16 character; the file looks truncated");
     }
 }
 
@@ -200,7 +252,19 @@ look consumer::take(bool at_end, sdk::batch& to, std::vector<std::uint64_t>& end
     const std::uint32_t before = to.size();
     std::size_t known = ends.size();
     const look seen = intake_->take(block_.unread(), at_end, to, call);
-    for (; known < ends.size(); ++known) ends[known] += begin;
+    for (std::uint64_t offset = 0, place = begin; known < ends.size(); ++known) {
+        place += decoder_.source_size(block_.unread().substr(offset, ends[known] - offset));
+        offset = std::exchange(ends[known], place);
+    }
+    for (const intake::notice& one : intake_->take_notices()) {
+        const std::string line = one.at ? line_name(line_at(static_cast<std::size_t>(one.at - block_.unread().data()))) + ": " : "";
+        const std::string text = sdk::join("file source '", input().path(), "': ", line, one.text);
+        if (one.is_warning)
+            host().warn(text);
+        else
+            host().info(text);
+    }
+    if (const std::int64_t rows = intake_->take_lossy_rows(); rows > 0) host().count(lossy_rows_counter, rows);
     if (config_.source_metadata) name_source(to, before);
     records_ += to.size() - before;
     return seen;
@@ -220,43 +284,53 @@ void consumer::name_source(sdk::added_message message, std::uint64_t number) con
 // Whether what the file begins with has been seen and passed.
 bool consumer::knows_start(bool at_end) {
     if (start_known_) return true;
-    const file_start start = look_at_start(block_.unread(), at_end, config_.format);
+    const file_start start = look_at_start(block_.unread(), at_end, config_.format, config_.encoding);
     if (!start.problem.empty())
-        throw sdk::bad_config(packed_ ? "what is in file source '" : "file source '", config_.path, "' ", start.problem);
-    if (start.known) block_.drop(start.skip);
-    return start_known_ = start.known;
+        throw sdk::bad_config(packed_ ? "the content of file source '" : "file source '", config_.path, "' ", start.problem);
+    if (!start.known) return false;
+    block_.drop(start.skip);
+    decoder_ = text_decoder(start.encoding);
+    if (decoder_.converts()) {
+        const std::string_view bytes = block_.unread();
+        block_.clear();
+        decode_into_block(bytes);
+    }
+    return start_known_ = true;
 }
 
 // The beginning of a record that is longer than a message may be: the rest of it is only counted.
 void consumer::keep(const look& record) {
+    if (record.earlier == 0) {
+        broken_.begin = place_of(record.begin);
+        broken_.line = line_at(record.begin + (record.what == found::wrong_type ? intake_->wrong_at() : 0));
+    }
     const std::size_t room = config_.max_record_bytes - broken_.bytes.size();
     broken_.bytes.append(block_.unread().substr(record.begin, std::min(room, record.size - record.earlier)));
-    broken_.passed = record.size;
+    broken_.passed = place_of(record.taken) - broken_.begin;
 }
 
 void consumer::set_aside(const look& record) {
     keep(record);
-    const std::uint64_t here = reached();
-    broken_.begin = here + record.begin - record.earlier;
-    broken_.end = here + record.taken;
+    broken_.end = broken_.begin + broken_.passed;
     broken_.number = records_++;
-    const std::string which = sdk::join("record ", broken_.number + 1, begin_ > 0 ? sdk::join(" since byte ", begin_) : std::string());
+    const std::string which = sdk::join(broken_.line > 0 ? sdk::join("line ", broken_.line, ", ") : std::string(), "record ",
+                                        broken_.number + 1, begin_ > 0 ? sdk::join(" since byte ", begin_) : std::string());
+    const std::string_view prefix = is_table(config_.format) ? "csv: file source '" : "file source '";
     if (record.what == found::open_quote)
-        broken_.reason = sdk::join("csv: file source '", input().path(), "' ends inside a quoted field (", which, ", at byte ",
-                                   broken_.begin, "); the file looks truncated");
+        broken_.reason = sdk::join(prefix, input().path(), "' ends inside a ", is_table(config_.format) ? "quoted field" : "JSON document",
+                                   " (", which, ", at byte ", broken_.begin, "); the file looks truncated");
     else if (record.what == found::wrong_type)
-        broken_.reason =
-            sdk::join("csv: file source '", input().path(), "': ", which, ", at byte ", broken_.begin, ": ", intake_->why_wrong());
+        broken_.reason = sdk::join(prefix, input().path(), "': ", which, ", at byte ", broken_.begin, ": ", intake_->why_wrong());
     else
         broken_.reason = sdk::join("file source '", input().path(), "': ", which, ", at byte ", broken_.begin, ", has ", record.size,
                                    " bytes, more than max_record_bytes (", config_.max_record_bytes, ')');
     if (!intake_->knows_columns()) {
         const std::string reason = std::move(broken_.reason);
         broken_ = {};
-        throw sdk::bad_config(reason, ", and it is the one that the columns are told from");
+        throw sdk::bad_config(reason, "; this record defines the columns, so the file cannot be read");
     }
-    if (broken_.bytes.size() < record.size) broken_.reason += sdk::join("; here are its first ", broken_.bytes.size());
-    if (record.what == found::wrong_type) drop_line_end(broken_.bytes, config_.delimiter_byte());
+    if (broken_.bytes.size() < record.size) broken_.reason += sdk::join("; only its first ", broken_.bytes.size(), " bytes are kept");
+    if (record.what == found::wrong_type) drop_line_end(broken_.bytes, intake_->line_end());
     broken_.whole = true;
     broken_.passed = 0;
     host().count("records_refused", 1);
@@ -300,7 +374,6 @@ sdk::status consumer::control(sdk::control_call& call) {
 void consumer::pass_on_warnings() {
     if (const std::string text = packed_ ? packed_->take_warning() : std::string(); !text.empty())
         host().warn(sdk::join("file source '", config_.path, "': ", text));
-    for (const std::string& text : intake_->take_warnings()) host().warn(sdk::join("file source '", config_.path, "': ", text));
 }
 
 }  // namespace mqb::file

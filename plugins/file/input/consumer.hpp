@@ -16,6 +16,7 @@
 #include "config.hpp"
 #include "file_order.hpp"
 #include "formats/packed_input.hpp"
+#include "formats/text_decoder.hpp"
 #include "intake.hpp"
 
 namespace mqb::file {
@@ -49,6 +50,7 @@ private:
         std::uint64_t end = 0;
         std::uint64_t number = 0;  // among the records of the file, from 0
         std::uint64_t passed = 0;  // while it is not whole: so many bytes of it were read and are in the block no more
+        std::uint64_t line = 0;
         bool whole = false;
     };
 
@@ -63,9 +65,11 @@ private:
     void fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);
     look take(bool at_end, sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);
     input_file& input() noexcept { return files_->current().bytes; }
-    std::uint64_t reached() noexcept { return files_->current().removed + position() - block_.unread().size(); }
+    std::uint64_t reached() noexcept { return files_->current().removed + position() - unread_in_file(); }
+    std::uint64_t unread_in_file() const noexcept { return decoder_.source_size(block_.unread()) + decoder_.held_back(); }
+    std::uint64_t place_of(std::size_t offset) noexcept { return reached() + decoder_.source_size(block_.unread().substr(0, offset)); }
     // What was read of a record that is not whole.
-    std::uint64_t unfinished() const noexcept { return block_.unread().size() + broken_.passed; }
+    std::uint64_t unfinished() const noexcept { return unread_in_file() + broken_.passed; }
     bool has_quiet_tail();
     bool knows_start(bool at_end);
     void keep(const look& record);
@@ -74,17 +78,25 @@ private:
     void name_source(sdk::batch& to, std::uint32_t from);
     void name_source(sdk::added_message message, std::uint64_t number) const;
     void pass_on_warnings();
+    std::size_t read_into_block();
+    void decode_into_block(std::string_view bytes);
+    std::uint64_t line_at(std::size_t offset) const;
+    std::string line_name(std::uint64_t line) const;
+    void note_waiting(const sdk::receive_call& call);
 
     config config_;
     bool drains_;
     std::unique_ptr<file_order> files_;
     std::optional<packed_input> packed_;  // of the current file; none: the text is the file itself
-    block block_;
+    text_decoder decoder_;
+    std::string decoded_;  // scratch
+    block block_;          // always UTF-8 once the start of the file is known
     std::unique_ptr<intake> intake_;
     sdk::batch_pool<given> batches_;
     std::uint64_t lane_ = 0;     // another one after a batch was freed unsettled
     std::uint64_t begin_ = 0;    // where reading of this file began
     std::uint64_t records_ = 0;  // of it so far
+    std::uint64_t lines_ = 0;    // line ends of it before the block
     std::uint64_t epoch_ = 0;    // when that began, ms since 1970; another one each time
     std::uint64_t readings_ = 0;
     bool has_begun_ = false;   // the current file: all that begin_file() does is done
@@ -92,6 +104,7 @@ private:
     bool rewinds_ = false;     // what was freed unsettled comes again
     bool file_ended_ = false;  // the current file is over, and another one follows
     bool told_end_ = false;
+    bool logged_waiting_ = false;
     bool start_known_ = false;
     bool asks_for_earlier_ = false;                 // reading of the file begins with its first byte, and nothing of it was taken yet
     std::uint64_t tail_size_ = 0, tail_since_ = 0;  // where records are deleted: of a last record without delimiter

@@ -127,7 +127,7 @@ TEST_CASE("a record that is too long is given as a broken one with its beginning
                 CHECK(all[i].payload == large.substr(0, 1 << 20));
                 CHECK(all[i].metadata.starts_with(
                     "mqb.error=file source '" + (dir / "in") + "': record " + std::to_string(i + 1) + ", at byte " + at +
-                    ", has 3145728 bytes, more than max_record_bytes (1048576); here are its first 1048576;mqb.src.file_path=" +
+                    ", has 3145728 bytes, more than max_record_bytes (1048576); only its first 1048576 bytes are kept;mqb.src.file_path=" +
                     (dir / "in") + ";mqb.src.file_record="));
             }
             CHECK(c.host.counts["records_refused"] == 2);
@@ -159,12 +159,13 @@ TEST_CASE("a CSV row that is too long, and one that ends inside quotes, are brok
         REQUIRE(all.size() == 4);
         CHECK(all[0].payload == R"({"a":"1","b":"2"})");
         CHECK(all[1].payload == std::string(40, 'x'));
-        CHECK(all[1].metadata.find(": record 2, at byte 8, has 53 bytes, more than max_record_bytes (40); here are its first 40;") !=
+        CHECK(all[1].metadata.find(
+                  ": line 3, record 2, at byte 8, has 53 bytes, more than max_record_bytes (40); only its first 40 bytes are kept;") !=
               std::string::npos);
         CHECK(all[2].payload == R"({"a":"3","b":"4"})");
         CHECK(all[3].payload == "5,\"open\n");
         CHECK(all[3].metadata.starts_with("mqb.error=csv: file source '" + (dir / "in") +
-                                          "' ends inside a quoted field (record 4, at byte 65); the file looks truncated;"));
+                                          "' ends inside a quoted field (line 5, record 4, at byte 65); the file looks truncated;"));
     }
 }
 
@@ -180,11 +181,11 @@ TEST_CASE("a CSV row with a cell of another type is a broken record, without its
         CHECK(all[0].payload == R"({"n":1,"b":"x"})");
         CHECK(all[1].payload == "two,y");
         CHECK(all[1].metadata.starts_with("mqb.error=csv: file source '" + (dir / "in") +
-                                          "': record 2, at byte 10: the cell of column 'n' is no integer;"));
+                                          "': line 3, record 2, at byte 10: \"two\" in column 'n' is not an integer;"));
         CHECK(all[2].payload == R"({"n":3,"b":"z"})");
         CHECK(all[3].payload == "four,w");
-        CHECK(all[3].metadata.find("record 4, at byte 22: the cell") != std::string::npos);
-        CHECK(c.host.warnings == texts{"file source '" + (dir / "in") + "': csv.types: 'm' is no column of the file"});
+        CHECK(all[3].metadata.find("record 4, at byte 22: \"") != std::string::npos);
+        CHECK(c.host.warnings == texts{"file source '" + (dir / "in") + "': csv.types: the file has no column 'm'"});
     }
 }
 
@@ -197,7 +198,7 @@ TEST_CASE("a CSV header that cannot be read is no broken record: nothing behind 
         c.connect();
         for (int again = 0; again < 2; ++again) {
             CHECK(c.receive() == MQB_BAD_CONFIG);
-            CHECK(c.why.ends_with(", and it is the one that the columns are told from"));
+            CHECK(c.why.ends_with("; this record defines the columns, so the file cannot be read"));
         }
     }
 }
@@ -275,7 +276,7 @@ TEST_CASE("a subscriber gets what comes after it began, and all of a file that w
     CHECK(mqb::file::consumer::promise(chosen).has(MQB_ACKNOWLEDGES));
     chosen.mode = mqb::file::read_mode::subscribe;
     CHECK_FALSE(mqb::file::consumer::promise(chosen).has(MQB_ACKNOWLEDGES));  // what it was given does not come to the next one
-    CHECK(refused(config("/dev/stdin", subscribe)) == "path: /dev/stdin has no end to begin at; `mode: consume` reads it");
+    CHECK(refused(config("/dev/stdin", subscribe)) == "path: /dev/stdin cannot be read from its end; `mode: consume` reads it");
 }
 
 TEST_CASE("a batch freed unsettled ends its lane") {
@@ -312,13 +313,11 @@ TEST_CASE("what cannot be read is refused with path and reason") {
         ::chmod((dir / "closed").c_str(), 0);
         CHECK(refused(config(dir / "closed")).find("Permission denied") != std::string::npos);
     }
-    write_file(dir / "u16", std::string_view("\xff\xfe"
-                                             "a\0",
-                                             4));
+    write_file(dir / "u16", std::string_view("a\0b\0", 4));
     consumer_under_test c(config(dir / "u16", R"("format":"csv")"));
     c.connect();
     CHECK(c.receive() == MQB_BAD_CONFIG);
-    CHECK(c.why == "file source '" + (dir / "u16") + "' is UTF-16LE by its byte order mark; only UTF-8 is read as `csv`");
+    CHECK(c.why == "file source '" + (dir / "u16") + "' looks like UTF-16 without a byte order mark; set `encoding: utf-16` to read it");
 }
 
 TEST_CASE("what this version does not do is refused by name") {

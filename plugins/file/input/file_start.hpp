@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "formats/record_format.hpp"
+#include "formats/text_decoder.hpp"
 
 namespace mqb::file {
 
@@ -13,8 +15,10 @@ struct file_start {
     bool known = false;    // false: more bytes are needed to tell
     std::size_t skip = 0;  // the mark
     std::string problem;   // not empty: this file cannot be read so
+    text_encoding encoding = text_encoding::utf8;
 };
 
-file_start look_at_start(std::string_view bytes, bool at_end, record_format format);
+// A byte order mark takes precedence over the configured encoding.
+file_start look_at_start(std::string_view bytes, bool at_end, record_format format, std::optional<text_encoding> configured = {});
 
 }  // namespace mqb::file

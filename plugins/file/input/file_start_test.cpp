@@ -12,25 +12,26 @@ TEST_CASE("a UTF-8 mark is skipped, whatever the pieces it comes in") {
     CHECK(!look_at_start("\xef\xbb", false, record_format::csv).known);
     CHECK(look_at_start("\xef\xbb", true, record_format::csv).known);
     CHECK(look_at_start("", true, record_format::csv).known);
-    CHECK(look_at_start("a", false, record_format::csv).known);
+    CHECK(look_at_start("a", false, record_format::raw).known);
+    CHECK(look_at_start("a\n", false, record_format::csv).known);
     CHECK(look_at_start("\xef"
                         "a",
                         false, record_format::csv)
               .skip == 0);
 }
 
-TEST_CASE("UTF-16 is named, but raw records may be anything") {
+TEST_CASE("UTF-16 is recognised by its mark, but raw records may be anything") {
     CHECK(look_at_start(std::string_view("\xff\xfe"
                                          "a\0",
                                          4),
                         false, record_format::csv)
-              .problem == "is UTF-16LE by its byte order mark; only UTF-8 is read as `csv`");
-    CHECK(look_at_start(std::string_view("\xfe\xff\0a", 4), false, record_format::normal).problem.starts_with("is UTF-16BE"));
+              .encoding == text_encoding::utf16le);
+    CHECK(look_at_start(std::string_view("\xfe\xff\0a", 4), false, record_format::normal).encoding == text_encoding::utf16be);
     CHECK(look_at_start(std::string_view("\xff\xfe"
                                          "a\0",
                                          4),
                         false, record_format::raw)
-              .problem == "");
+              .encoding == text_encoding::utf8);
 }
 
 TEST_CASE("a compressed file is named") {

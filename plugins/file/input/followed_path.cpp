@@ -1,7 +1,6 @@
 #include "followed_path.hpp"
 
-#include "file_start.hpp"
-#include "formats/csv/csv_reader.hpp"
+#include "csv_intake.hpp"
 #include "small_file.hpp"
 
 #include <sys/stat.h>
@@ -36,7 +35,7 @@ followed_path::file followed_path::open_seen(const rotated_file& seen) {
     } catch (const sdk::failure& failed) {
         if (failed.answer == sdk::status::disconnected) throw;  // it is not up to the file
         if (failed.answer != sdk::status::retry && std::exchange(told_unreadable_, seen.path) != seen.path)
-            host_.warning(failed.what(), "; what stands in it is not read");
+            host_.warning(failed.what(), "; its content is not read");
         return nullptr;
     }
     opened->beside = seen.changed;
@@ -58,13 +57,13 @@ followed_path::sight followed_path::look(std::uint64_t unread) {
             warn("was truncated",
                  size < read.position() ? sdk::join(": ", read.position(), " bytes were read and it has ", size)
                                         : std::string(" and written again"),
-                 "; what came to it between the last look and that is missing, if anything did. It is read from its beginning");
+                 "; data appended since the last poll may be lost. It is read from its beginning");
         add_at_path();
         return reading_ + 1 < files_.size() ? sight::ended : sight::nothing;
     }
     const naming now = read.named_by(config_.path);
     if (now == naming::nothing && read.is_removed() && !std::exchange(told_removed_, true))
-        warn("is gone: it was removed. The next file of that name is read from its beginning");
+        warn("was removed. The next file of that name is read from its beginning");
     if (now == naming::same) return sight::nothing;
     // Until there is something in the next file its writer may still be at this one, another writer even a moment longer; but not when
     // there was one between.
@@ -93,7 +92,7 @@ void followed_path::watch_late(const input_file& left) {
 
 void followed_path::warn_of_late_bytes() {
     if (!late_ || late_->size() <= late_->position()) return;
-    warn("was renamed, and ", late_->size() - late_->position(), " bytes came to it when the next one had been begun: they are not read");
+    warn("was rotated; ", late_->size() - late_->position(), " bytes appended after the input switched to the next file will not be read");
     late_.reset();
 }
 
@@ -173,9 +172,8 @@ void followed_path::add_at_path() {
 }
 
 void followed_path::warn_of_gap(const input_file& read) const {
-    warn("was replaced by another file. ",
-         read.is_removed() ? "The one before was removed" : "Not all that had the name between are beside it",
-         ": if its name changed more than once since the last look, what stood between is missing");
+    warn("was replaced by another file. ", read.is_removed() ? "The previous file was removed" : "Not all rotated files were found",
+         ": if it was rotated more than once since the last poll, the files in between were not read");
 }
 
 // A file that is cut in place may have been copied and cut again before it was first looked at.
@@ -225,7 +223,7 @@ void followed_path::proceed() {
         left_.emplace(current().bytes.device(), current().bytes.inode());
     }
     ++reading_;
-    host_.info("file source '", config_.path, "': goes on with '", current().bytes.path(), "'");
+    host_.info("file source '", config_.path, "': continuing with '", current().bytes.path(), "'");
     if (keeps_place()) return leave_settled();
     files_.erase(files_.begin(), files_.begin() + static_cast<std::ptrdiff_t>(std::exchange(reading_, 0)));
 }
@@ -287,10 +285,9 @@ std::uint64_t followed_path::behind(std::uint64_t place) {
 
 followed_path::followed_path(const config& chosen, sdk::host_ref host, bool drains) : config_(chosen), host_(host), drains_(drains) {
     if (chosen.is_group())
-        place_.emplace(sdk::join(chosen.path, ".", *chosen.group_id, ".offset"),
-                       "each group of a file has one; give this one another `group_id`");
+        place_.emplace(chosen.position_file(), "a group allows one reader; use another `group_id`");
     else if (chosen.remove && chosen.mode == read_mode::consume)
-        place_.emplace(chosen.path + ".consumed", "where records are deleted there is one");
+        place_.emplace(chosen.path + ".consumed", "`delete` allows one reader");
 }
 
 bool followed_path::open() {
@@ -356,7 +353,7 @@ void followed_path::open_saved() {
     group_position::start moved_start;
     if (last && (is_unknown || last->inode != first->bytes.inode())) {
         if (file moved = find_moved(moved_start)) {
-            host_.info("file source '", config_.path, "' was renamed: what is left of it is read from '", moved->bytes.path(), "'");
+            host_.info("file source '", config_.path, "' was renamed: the rest of it is read from '", moved->bytes.path(), "'");
             start = moved_start;
             first = std::move(moved);
             missing.reset();
@@ -372,14 +369,14 @@ void followed_path::open_saved() {
     }
     const bool goes_on = start.offset && !start.is_other && !config_.remove;
     if (!start.offset && config_.read_from_tail && !was_missing_) {
-        first->bytes.go_to_end_of_records(config_.delimiter_byte());
+        first->bytes.go_to_end_of_records(config_.delimiter_byte(), config_.detects_line_ends());
         start.offset = first->bytes.position();
     }
     if (!start.offset) start.offset = 0;
     if (first->bytes.position() != *start.offset) first->bytes.go_to(*start.offset);
     // Written at once: whether it can be is known before anything is read, and the tail is the one of now after a kill too.
     place_->start_at(first->bytes, *start.offset, first->beside, goes_on);
-    sync_directory_of(config_.path);
+    sync_directory_of(config_.is_group() ? config_.position_file() : std::string(config_.path));
     first->settled = *start.offset;
     files_.push_back(std::move(first));
 }
@@ -389,7 +386,7 @@ void followed_path::open_saved() {
 bool followed_path::open_after(const group_position::identity& last) {
     if (!last.beside || config_.remove || !open_after(*last.beside, &*place_)) return false;
     place_->start_at(current().bytes, 0, current().beside, false);
-    sync_directory_of(config_.path);
+    sync_directory_of(config_.is_group() ? config_.position_file() : std::string(config_.path));
     return true;
 }
 
@@ -400,7 +397,7 @@ bool followed_path::open_after(std::int64_t changed, const group_position* place
         if (file opened = open_seen(seen[looked_at]); opened && !(place && place->has_all_of(opened->bytes)))
             files_.push_back(std::move(opened));
     if (files_.empty()) return false;
-    host_.info("file source '", config_.path, "': what had the name before is read first, from '", current().bytes.path(), "' on");
+    host_.info("file source '", config_.path, "': rotated files are read first, starting with '", current().bytes.path(), "'");
     if (looked_at == seen.size()) follow_after(files_.back()->bytes);  // else the last of these is followed by more
     return true;
 }
@@ -431,7 +428,7 @@ void followed_path::open_unsaved() {
     open_first(*first);
     if (was_missing_ && beside_ && open_after(*beside_, nullptr)) return;
     if (config_.mode == read_mode::subscribe) {
-        if (!was_missing_) first->bytes.go_to_end_of_records(config_.delimiter_byte());
+        if (!was_missing_) first->bytes.go_to_end_of_records(config_.delimiter_byte(), config_.detects_line_ends());
         first->settled = first->bytes.position();
     }
     files_.push_back(std::move(first));
@@ -524,12 +521,8 @@ bool followed_path::follow_front(read_file& of) {
 
 std::uint64_t followed_path::header_size(int opened) const {
     constexpr std::size_t most_header = 1 << 20;
-    if (config_.format != record_format::csv) return 0;
-    const std::string first = bytes_at(opened, 0, most_header);
-    const file_start start = look_at_start(first, true, config_.format);
-    csv_reader reader(config_.dialect(), config_.max_record_bytes);
-    const auto size = reader.take_header_of(std::string_view(first).substr(start.skip));
-    return size ? start.skip + *size : std::numeric_limits<std::uint64_t>::max();
+    if (!is_table(config_.format)) return 0;
+    return csv_header_size(config_, bytes_at(opened, 0, most_header)).value_or(std::numeric_limits<std::uint64_t>::max());
 }
 
 }  // namespace mqb::file

@@ -83,7 +83,7 @@ TEST_CASE("C061 a writer that goes over later than another one is waited for, an
         CHECK(c.all().empty());
         CHECK(c.all().empty());
         CHECK(c.host.warnings.size() == 1);
-        CHECK(c.is_warned_of("was renamed, and 2 bytes came to it when the next one had been begun: they are not read"));
+        CHECK(c.is_warned_of("was rotated; 2 bytes appended after the input switched to the next file will not be read"));
     }
 }
 
@@ -108,7 +108,7 @@ TEST_CASE("C061 of several rotations between two looks all that are there are re
         fs::rename(dir / "in.log.2", dir / "in.log.2.gz");
         CHECK(c.all() == texts{"8", "9"});
         CHECK(c.host.warnings.size() == 1);
-        CHECK(c.is_warned_of("what stood between is missing"));
+        CHECK(c.is_warned_of("the files in between were not read"));
     }
 }
 
@@ -123,10 +123,10 @@ TEST_CASE("C061 a file that is removed or replaced is read to its end, and a gap
         CHECK(c.all() == texts{"2"});
         CHECK(c.all().empty());
         CHECK(c.host.warnings.size() == 1);
-        CHECK(c.is_warned_of("is gone"));
+        CHECK(c.is_warned_of("was removed"));
         write_file(dir / "in.log", "3\n");
         CHECK(c.all() == texts{"3"});
-        CHECK(c.is_warned_of("The one before was removed"));
+        CHECK(c.is_warned_of("The previous file was removed"));
         write_file(dir / "next", "4\n");
         fs::rename(dir / "next", dir / "in.log");
         CHECK(c.all() == texts{"4"});

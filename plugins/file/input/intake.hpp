@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <mqb/sdk/batch.hpp>
@@ -32,24 +33,52 @@ public:
 
     // After wrong_type: what is wrong with the record, for people.
     virtual std::string why_wrong() const { return {}; }
+    // After wrong_type: the offset of the fault in its record.
+    virtual std::size_t wrong_at() const { return 0; }
+    // The byte by which lines are counted.
+    virtual char line_end() const { return '\n'; }
 
     // Takes records until the batch is full (found::record), or tells what else stopped it. `begin` and `taken` of the answer are
     // offsets into all of `unread`, which has chunk_padding readable bytes behind it.
     virtual look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) = 0;
 
+    struct notice {
+        std::string text;
+        const char* at = nullptr;  // the record that it concerns, in `unread` of the last take()
+        bool is_warning = true;
+    };
     // What an operator should hear, each once for a file.
-    std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
+    std::vector<notice> take_notices() { return std::exchange(notices_, {}); }
+    // The number of messages since the last call from which cells were dropped.
+    std::int64_t take_lossy_rows() noexcept { return std::exchange(lossy_rows_, 0); }
 
 protected:
     bool is_new(unsigned what) noexcept { return (warned_ & what) == 0; }
-    void warn_once(unsigned what, std::string text);
+    void warn_once(unsigned what, std::string text, const char* at = nullptr);
+
+    // Looks for records one after the other, from `taken` on. take_one puts the next of `rest` into the batch if it fits.
+    template <class TakeOne>
+    look take_all(std::string_view unread, std::size_t taken, const sdk::batch& to, const sdk::receive_call& call, TakeOne take_one) {
+        while (to.takes(call)) {
+            look seen = take_one(unread.substr(taken));
+            seen.begin += taken;
+            taken += seen.taken;
+            if (seen.what == found::no_room) break;
+            seen.taken = taken;
+            if (seen.what != found::record) return seen;
+            if (ends_ != nullptr) ends_->push_back(taken);
+        }
+        return {found::record, 0, 0, taken};
+    }
+    static constexpr look full{found::no_room, 0, 0, 0};
 
     std::uint64_t lane_ = 0;
-    std::vector<std::uint64_t>* ends_ = nullptr;
+    std::vector<notice> notices_;
+    std::int64_t lossy_rows_ = 0;
 
 private:
+    std::vector<std::uint64_t>* ends_ = nullptr;
     unsigned warned_ = 0;
-    std::vector<std::string> warnings_;
 };
 
 std::unique_ptr<intake> make_intake(const config&);

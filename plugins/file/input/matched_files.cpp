@@ -17,22 +17,13 @@ constexpr std::size_t most_files = 100'000;         // of which something is rem
 constexpr std::size_t places_to_spare = 1000;       // of files that are gone, which may be renamed back
 constexpr std::uint64_t least_pause = 100'000'000;  // ns, between two lists
 
-// Behind the last whole record before this byte; the byte itself where that is far before.
-std::uint64_t end_of_records(const input_file& file, std::uint64_t before, char delimiter) {
-    constexpr std::uint64_t most = 1 << 20;
-    before = std::min(before, file.size());
-    const std::uint64_t from = before - std::min(before, most);
-    const std::size_t end = bytes_at(file.descriptor(), from, before - from).rfind(delimiter);
-    return end == std::string::npos ? (from == 0 ? 0 : before) : from + end + 1;
-}
-
 constexpr auto identity_of = [](const input_file& file) { return file_identity{file.device(), file.inode()}; };
 
 }  // namespace
 
 matched_files::matched_files(const config& chosen, sdk::host_ref host, bool drains)
     : config_(chosen), host_(host), drains_(drains), is_packed_(!chosen.packed().is_plain()) {
-    if (chosen.is_group()) table_.emplace(pattern_folder(chosen.path) + "/." + *chosen.group_id + ".offsets");
+    if (chosen.is_group()) table_.emplace(chosen.position_file(true));
 }
 
 bool matched_files::open() {
@@ -43,7 +34,7 @@ bool matched_files::open() {
     // Where in a packed file it was read on would have to be kept in its text.
     if (!drains_ && is_packed_)
         throw sdk::bad_config(config_.encryption ? "encryption" : "compression",
-                              ": of several files such an input is read in a drain only, in which each is read once; '", config_.path,
+                              ": several compressed or encrypted files can only be read with --drain or `exit_on_empty`; '", config_.path,
                               "' is a pattern");
     if (table_) {
         const std::string note = table_->open();
@@ -78,7 +69,7 @@ void matched_files::begin_at_ends() {
 // As it was at the first list: what came since is read.
 saved_place matched_files::go_to_end(input_file& bytes, std::uint64_t first_size) const {
     bytes.go_to(std::min(first_size, bytes.size()));
-    bytes.go_back(end_of_records(bytes, first_size, config_.delimiter_byte()));
+    bytes.go_back(bytes.end_of_records(first_size, config_.delimiter_byte(), config_.detects_line_ends()));
     return print_of(bytes, bytes.position());
 }
 
@@ -96,6 +87,8 @@ void matched_files::list() {
     // of the first; files after that name are read in the next round.
     std::vector<std::string> paths = matching_paths(config_.path, drains_, warn);
     const std::string complete_until = paths.empty() ? std::string{} : paths.back();
+    if (paths.empty() && is_first)
+        host_.log(drains_ ? MQB_LOG_WARNING : MQB_LOG_INFO, "file source '", config_.path, "': no file matches", drains_ ? "" : " yet");
     if (!paths.empty()) paths = matching_paths(config_.path, drains_, warn);
     // Of many files the list is not most of the work.
     pause_ = std::max(least_pause, 20 * (host_.now() - listed_));
@@ -231,8 +224,8 @@ matched_files::sight matched_files::look(std::uint64_t unread) {
 }
 
 void matched_files::set_lost(read_file& cut) {
-    host_.warning("file source '", cut.bytes.path(), "' was truncated; what came to it between the last look and that is missing, if ",
-                  "anything did. It is read from its beginning");
+    host_.warning("file source '", cut.bytes.path(), "' was truncated; data appended since the last poll may be ",
+                  "lost. It is read from its beginning");
     cut.lost = true;
     if (const auto at = all_.find(identity_of(cut.bytes)); at != all_.end()) at->second.print = {}, at->second.read_size = 0;
 }

@@ -295,7 +295,7 @@ TEST_CASE("packed files that match are read in a drain, each once, and not while
     CHECK(c.last == MQB_END);
     consumer_under_test tail(R"({"path":")" + (dir / "*.log") + R"(","compression":"gzip"})", false);
     CHECK(tail.connect() == std::to_string(MQB_BAD_CONFIG) +
-                                ": compression: of several files such an input is read in a drain only, in which each is read once; '" +
+                                ": compression: several compressed or encrypted files can only be read with --drain or `exit_on_empty`; '" +
                                 (dir / "*.log") + "' is a pattern");
 }
 
@@ -316,5 +316,5 @@ TEST_CASE("a file whose name holds a wildcard is itself, and other sides take no
           "path: an output is one file; \"out/*.log\" is a pattern, which only an input may be");
     CHECK(refused([] { publisher_under_test(R"({"path":"out/"})"); }).starts_with("path: an output is one file;"));
     CHECK(refused([] { consumer_under_test(R"({"path":"in/","delete":true})"); }) ==
-          "delete: it is for one file, not for all that match 'in/'");
+          "delete: requires a single file, not the pattern 'in/'");
 }

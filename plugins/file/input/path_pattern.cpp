@@ -56,7 +56,7 @@ std::vector<std::string> matching_paths(const std::string& path, bool missing_is
     if (error != 0)
         throw sdk::failure(
             error == ENOENT && !missing_is_final ? sdk::status::retry : sdk::status::bad_config,
-            sdk::join("cannot read the folder '", folder, "' of file source '", path, "': ", std::generic_category().message(error)));
+            sdk::join("cannot read the directory '", folder, "' of file source '", path, "': ", std::generic_category().message(error)));
     std::vector<std::string> paths;
     glob_t found{};
     const std::string pattern = path.ends_with('/') ? path + "*" : path;
@@ -71,7 +71,7 @@ std::vector<std::string> matching_paths(const std::string& path, bool missing_is
         throw;
     }
     ::globfree(&found);
-    if (answer == GLOB_NOSPACE || answer == GLOB_ABORTED) throw sdk::retry_later("cannot list what matches '", path, "'");
+    if (answer == GLOB_NOSPACE || answer == GLOB_ABORTED) throw sdk::retry_later("cannot list the files that match '", path, "'");
     std::ranges::sort(paths);
     return paths;
 }

@@ -42,6 +42,6 @@ TEST_CASE("a folder that is not there is told, and may come") {
         } catch (const mqb::sdk::failure& failed) {
             CHECK(failed.answer == (is_final ? mqb::sdk::status::bad_config : mqb::sdk::status::retry));
             CHECK(std::string(failed.what()) ==
-                  "cannot read the folder '/nowhere' of file source '/nowhere/*.log': No such file or directory");
+                  "cannot read the directory '/nowhere' of file source '/nowhere/*.log': No such file or directory");
         }
 }

@@ -71,7 +71,7 @@ std::vector<rotated_file> list(const std::string& path) {
     }
     // One that may not be looked at has nothing for us; of one that cannot be for now nothing is known.
     if (failed && is_shortage(failed.value()))
-        throw sdk::disconnected("cannot look for what was renamed beside file source '", path, "': ", failed.message());
+        throw sdk::disconnected("cannot list the rotated files of file source '", path, "': ", failed.message());
     std::ranges::sort(all, {}, &rotated_file::path);
     return all;
 }

@@ -63,7 +63,7 @@ TEST_CASE("what a killed publisher left of a record is cut, and nothing else") {
         CHECK(next.publisher.host.warnings.size() == (half.empty() ? 0 : 1));
         if (!half.empty())
             CHECK(next.publisher.host.warnings.front() == "file target '" + (dir / "out") + "': " + std::to_string(half.size()) +
-                                                              " bytes of a record that was not finished were cut from its end");
+                                                              " bytes of a partial record were removed from its end");
         const std::string text = content_of(dir / "out");
         write_file(dir / "out", "before\n");
         return text;

@@ -12,6 +12,7 @@
 
 #include <mqb/sdk/status.hpp>
 
+#include "checkpoint/read_mark.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file {
@@ -40,7 +41,7 @@ output_file::opened output_file::open(char delimiter, bool durable, const std::o
                            sdk::join("cannot open file target '", path_, "': ", reason(error)));
     }
     struct stat is {};
-    if (::fstat(descriptor_, &is) != 0) throw sdk::retry_later("cannot look at file target '", path_, "': ", reason(errno));
+    if (::fstat(descriptor_, &is) != 0) throw sdk::retry_later("cannot stat file target '", path_, "': ", reason(errno));
     regular_ = S_ISREG(is.st_mode);
     if (!regular_ && path_ != standard_output)
         throw sdk::bad_config("file target '", path_, "' is a ", S_ISFIFO(is.st_mode) ? "FIFO" : "device",
@@ -59,7 +60,7 @@ void output_file::sync_directory() const {
     if (error != 0)
         throw sdk::failure(
             error == EACCES ? sdk::status::bad_config : sdk::status::retry,
-            sdk::join("the folder of file target '", path_, "' cannot be synchronised, as `fsync` wants it: ", reason(error)));
+            sdk::join("the directory of file target '", path_, "' cannot be synchronised, as `fsync` requires: ", reason(error)));
 }
 
 // What is appended must be readable behind what is there.
@@ -215,6 +216,16 @@ int output_file::write(std::string_view text) {
     }
     was_full_ = false;
     return 0;
+}
+
+bool output_file::cut_suffix(std::string_view suffix, std::optional<char> before) {
+    const std::string end = before ? sdk::join(*before, suffix) : std::string(suffix);
+    if (begin_ < end.size() || bytes_at(descriptor_, begin_ - end.size(), end.size()) != end) return false;
+    if (::ftruncate(descriptor_, static_cast<off_t>(begin_ - suffix.size())) != 0)
+        throw sdk::retry_later("cannot truncate file target '", path_, "': ", reason(errno));
+    begin_ -= suffix.size();
+    if (claim_.held()) claim_from(begin_, durable_);
+    return true;
 }
 
 bool output_file::take_back() {

@@ -65,13 +65,13 @@ void part_directory::open(bool durable) {
     if (!fs::is_directory(path_)) {
         const bool may_pass = failed == std::errc::no_space_on_device;
         throw sdk::failure(may_pass ? sdk::status::retry : sdk::status::bad_config,
-                           sdk::join("cannot make the directory of parts '", path_, "': ", failed ? failed.message() : "it is a file"));
+                           sdk::join("cannot create the directory of parts '", path_, "': ", failed ? failed.message() : "it is a file"));
     }
     for (; durable && !unsynced_.empty(); unsynced_.pop_back())
         if (const int error = sync_directory_of(unsynced_.back()); error != 0)
             throw sdk::failure(error == EACCES ? sdk::status::bad_config : sdk::status::retry,
-                               sdk::join("the folder of '", unsynced_.back(),
-                                         "' cannot be synchronised, as `fsync` wants it: ", std::generic_category().message(error)));
+                               sdk::join("the directory of '", unsynced_.back(),
+                                         "' cannot be synchronised, as `fsync` requires: ", std::generic_category().message(error)));
     if (const int error = lock_.take(); error != 0)
         throw sdk::failure(error == ENOSPC ? sdk::status::retry : sdk::status::bad_config,
                            error == EWOULDBLOCK ? sdk::join("the directory of parts '", path_, "' is written by another publisher")

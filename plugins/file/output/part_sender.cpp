@@ -10,6 +10,7 @@ std::string_view extension_of(record_format format) {
     switch (format) {
         case record_format::raw: return "bin";
         case record_format::csv: return "csv";
+        case record_format::tsv: return "tsv";
         default: return "jsonl";
     }
 }
@@ -106,7 +107,7 @@ int part_sender::answer(const sdk::send_call& call) const {
 // The parts are there and may be gone after a power cut: what comes again is done when a sync has succeeded.
 sdk::status part_sender::fail_sync(const sdk::send_call& call, int error) const {
     const std::string why = text(sdk::join("the directory cannot be synchronised: ", std::generic_category().message(error)));
-    call.uncertain(dealt_with_.front().index, why + "; the parts are there");
+    call.uncertain(dealt_with_.front().index, why + "; the parts were written");
     return call.fail(sdk::status::disconnected, why);
 }
 

@@ -19,8 +19,6 @@ constexpr std::uint64_t longest_first_record = 1 << 30;
 publisher::publisher(const sdk::context& made, config chosen)
     : sdk::publisher(made), config_(with_stream(std::move(chosen), MQB_SIDE_PUBLISHER)), output_(config_.path, config_.packed()),
       delimiter_(config_.delimiter_byte()), records_(config_) {
-    if (config_.has_csv_settings() && config_.format != record_format::csv)
-        host().warning("file target '", config_.path, "': the block `csv` says nothing without `format: csv`");
     if (config_.is_parts()) parts_.emplace(config_, records_);
     if (config_.fsync == fsync_mode::periodic && output_.is_synced() && !parts_)
         periodic_.emplace(std::chrono::milliseconds(config_.fsync_interval_ms));
@@ -47,6 +45,7 @@ void publisher::connect() {
 
 // What was written of it goes to the disk first.
 void publisher::close() {
+    if (std::exchange(array_is_open_, false)) close_array();
     const int error = periodic_ ? periodic_->finish() : 0;
     if (error != 0 && !told_unsynced_) host().error(unsynced_text(error));
     told_unsynced_ = false;
@@ -70,15 +69,16 @@ void publisher::open_file() {
     const output_file::opened is = output_.open(delimiter_, config_.syncs(), records_.row_end());
     if (packer_) check_packed(is);
     mend_ = is.unended;
+    starts_ = false;
+    if (config_.format == record_format::json_array) reopen_array(is);
     if (rolling_) rolling_->opened(is.modified_ms);
-    if (is.cut != 0)
-        host().warning("file target '", config_.path, "': ", is.cut, " bytes of a record that was not finished were cut from its end");
+    if (is.cut != 0) host().warning("file target '", config_.path, "': ", is.cut, " bytes of a partial record were removed from its end");
     if (is.unclaimed == EWOULDBLOCK)
-        host().warning("file target '", config_.path, "' is open in another publisher; a record that a kill leaves half-written stays");
+        host().warning("file target '", config_.path, "' is open in another publisher; partial records will not be repaired after a crash");
     else if (is.unclaimed != 0)
-        host().warning("file target '", config_.path, "': a record that a kill leaves half-written stays, since '", config_.path,
+        host().warning("file target '", config_.path, "': partial records will not be repaired after a crash, because '", config_.path,
                        ".writing' cannot be written: ", std::generic_category().message(is.unclaimed));
-    if (mend_) host().warning("file target '", config_.path, "' does not end with the delimiter; it is put behind the last record");
+    if (mend_) host().warning("file target '", config_.path, "' does not end with the delimiter; one is added after the last record");
     follow_start();
 }
 
@@ -88,17 +88,47 @@ void publisher::check_packed(const output_file::opened& is) {
     if (error == 0) return;
     if (error == EWOULDBLOCK && is.uncut == 0)
         throw sdk::retry_later("file target '", config_.path,
-                               "' is open in another publisher; a compressed or encrypted file has one at a time");
+                               "' is open in another publisher; a compressed or encrypted file allows one at a time");
     const std::string why = std::generic_category().message(error);
     throw sdk::failure(may_pass(error) ? sdk::status::retry : sdk::status::bad_config,
-                       is.uncut != 0 ? sdk::join("file target '", config_.path,
-                                                 "': what an earlier publisher left of a batch that was not finished cannot be cut: ", why)
-                                     : sdk::join("file target '", config_.path, "': '", config_.path, ".writing' cannot be written: ", why,
-                                                 "; a compressed or encrypted file needs it, to be cut after a kill"));
+                       is.uncut != 0
+                           ? sdk::join("file target '", config_.path, "': a partial batch from an earlier run cannot be removed: ", why)
+                           : sdk::join("file target '", config_.path, "': '", config_.path, ".writing' cannot be written: ", why,
+                                       "; a compressed or encrypted file needs it to be repaired after a crash"));
+}
+
+// Elements are appended to an array whose brackets have their own lines. After a crash the closing bracket is missing.
+void publisher::reopen_array(const output_file::opened& is) {
+    if (is.unclaimed == EWOULDBLOCK)
+        throw sdk::retry_later("file target '", config_.path, "' is open in another publisher; a JSON array allows one at a time");
+    starts_ = config_.path == standard_output;
+    if (!starts_ && !output_.is_empty()) {
+        const std::string start = output_.start(5).value_or("");
+        if (start == "[\n" || start == "[\n]\n" || start == "[]" || start == "[]\n")
+            output_.cut_suffix(start, std::nullopt);
+        else if (!start.starts_with("[\n") || start.starts_with("[\n]"))
+            throw sdk::bad_config(
+                "file target '", config_.path,
+                "' is not a JSON array with its brackets on their own lines, so nothing can be appended; use another path");
+        else if (output_.cut_suffix("]\n", '\n') || output_.cut_suffix("]", '\n'))
+            mend_ = false;
+        else if (mend_)
+            throw sdk::bad_config("file target '", config_.path,
+                                  "' does not end with `]` on its own line, so nothing can be appended; use another path");
+        mend_ = false;
+    }
+    array_is_open_ = true;
+}
+
+void publisher::close_array() {
+    if (output_.begin_batch() == output_file::fate::removed) return;
+    int error = output_.write(starts_ || output_.is_empty() ? "[\n]\n" : "]\n");
+    if (error == 0 && config_.syncs()) error = output_.sync();
+    if (error != 0)
+        host().error("file target '", config_.path, "': cannot write the closing bracket: ", std::generic_category().message(error));
 }
 
 void publisher::follow_start() {
-    starts_ = false;
     if (!records_.wants_start() || output_.is_empty() || config_.path == standard_output) return;
     const auto start = start_of_text();
     if (!start)
@@ -131,6 +161,7 @@ std::optional<std::string> publisher::start_of_text() {
 
 void publisher::tell_warnings() {
     for (const std::string& text : records_.take_warnings()) host().warning("file target '", config_.path, "': ", text);
+    if (const std::int64_t rows = records_.take_lossy_rows(); rows > 0) host().count(lossy_rows_counter, rows);
 }
 
 sdk::status publisher::send(sdk::send_call& call) {
@@ -190,7 +221,7 @@ bool publisher::begin() {
     if (!output_.is_open()) open_again();
     auto found = output_.begin_batch();
     if (found == output_file::fate::moved) {
-        host().info("file target '", config_.path, "' was moved away; a new file is begun");
+        host().info("file target '", config_.path, "' was moved away; starting a new file");
         open_again();
         found = output_.begin_batch();
     }
@@ -210,7 +241,8 @@ void publisher::roll() {
         error = rolling_->roll(now_ms());
     }
     if (error != 0) {
-        host().warning("file target '", config_.path, "' is written on: it cannot be renamed: ", std::generic_category().message(error));
+        host().warning("file target '", config_.path,
+                       "' cannot be renamed, so writing continues in it: ", std::generic_category().message(error));
         cannot_roll_ = true;
         return;
     }
@@ -284,6 +316,7 @@ int publisher::append(const sdk::message_view& message) {
 
 // Not copied.
 int publisher::append_large(const sdk::message_view& message) {
+    records_.check_plain(message.text());
     if (mend_ && run_text_ + buffer_.size() == 0) buffer_.append(delimiter_);
     if (const int error = flush(); error != 0) return error;
     if (const int error = write_out(message.text(), false); error != 0) return error;
@@ -308,16 +341,15 @@ int publisher::sync() {
 }
 
 std::string publisher::unsynced_text(int error) const {
-    return sdk::join(
-        "file target '", config_.path, "': what was written in the last ", config_.fsync_interval_ms,
-        " ms, and is acknowledged, may not be on the disk: it cannot be synchronised: ", std::generic_category().message(error));
+    return sdk::join("file target '", config_.path, "': acknowledged data from the last ", config_.fsync_interval_ms,
+                     " ms may not be on the disk: it cannot be synchronised: ", std::generic_category().message(error));
 }
 
 // The batch is written again, into a file that is opened again: that it was there does not say that it ever reaches the disk.
 sdk::status publisher::fail_sync(const sdk::send_call& call, std::uint32_t first, int error) {
     const std::string why = sdk::join("cannot synchronise file target '", config_.path, "': ", std::generic_category().message(error));
     if (output_.take_back())
-        call.again(first, why + "; the batch was taken back");
+        call.again(first, why + "; the batch was rolled back");
     else
         call.uncertain(first, why + "; the batch is in the file");
     return call.fail(sdk::status::disconnected, why);
@@ -341,7 +373,7 @@ sdk::status publisher::fail(const sdk::send_call& call, std::uint32_t first, int
         if (next < call.size()) call.uncertain(next, why + "; a part of the record may be in the file");
         mend_ = !packer_;
     } else {
-        call.again(first, why + "; the batch was taken back");
+        call.again(first, why + "; the batch was rolled back");
     }
     if (has_no_reader) return call.fail(sdk::status::bad_config, why);
     const bool is_wait = error == ENOSPC || error == EDQUOT || error == EFBIG || error == EINTR || error == EAGAIN;

@@ -54,6 +54,8 @@ private:
     void check_packed(const output_file::opened& is);
     void open_again();
     void close();
+    void reopen_array(const output_file::opened& is);
+    void close_array();
     void follow_start();
     std::optional<std::string> start_of_text();
     // Begins to write into the file that the path names. False: it was removed.
@@ -93,7 +95,8 @@ private:
     bool told_unsynced_ = false;
     std::optional<rolling> rolling_;
     bool was_open_ = false;
-    bool cannot_roll_ = false;  // this send goes on in the file; told
+    bool array_is_open_ = false;  // the file lacks its closing bracket
+    bool cannot_roll_ = false;    // this send goes on in the file; told
     char delimiter_;
     record_writer records_;
     std::optional<part_sender> parts_;  // instead of the one file

@@ -39,7 +39,9 @@ TEST_CASE("csv: what is no row is refused, and its neighbours are written") {
     p.connect();
     CHECK(p.send({"not json", R"({"a":1})", "{}", R"({"a":2})", "[1]"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED, MQB_DONE, MQB_REFUSED, MQB_DONE, MQB_REFUSED});
-    CHECK(p.texts[0] == "file target '" + (dir / "out") + "': CSV format requires a non-empty JSON object payload");
+    CHECK(p.texts[0] ==
+          "file target '" + (dir / "out") +
+              "': CSV format requires a non-empty JSON object payload, but the payload is `not json`: it has a syntax error at byte 0");
     CHECK(p.texts.size() == 3);
     CHECK(p.send({"{}"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED});
@@ -54,12 +56,12 @@ TEST_CASE("csv: rows follow the header of the file that is there") {
 
     CHECK(append(dir / "out", {R"({"a":3,"c":4})"}, R"("columns":["a","c"])") ==
           "file target '" + (dir / "out") +
-              "': it has other columns than `csv.columns`: it lacks 'c' and has 'b'; rows are written in those of the "
+              "': it has other columns than `csv.columns`: it lacks 'c' and has 'b'; rows are written with the columns of the "
               "file\nfile target '" +
               (dir / "out") + "': the column 'b' has no value\n");
     CHECK(content_of(dir / "out") == "b,a\r\n2,1\n,3\n");
     CHECK(append(dir / "out", {}, R"("columns":["a","b"],"on_mismatch":"fail")") ==
-          "4: file target '" + (dir / "out") + "' has other columns than `csv.columns`: it has them in another order");
+          "4: file target '" + (dir / "out") + "' has other columns than `csv.columns`: it has them in a different order");
     CHECK(append(dir / "out", {R"({"a":5,"b":6})"}, R"("columns":["b","a"],"on_mismatch":"fail")") == "");
     CHECK(content_of(dir / "out") == "b,a\r\n2,1\n,3\n6,5\n");
 }
@@ -133,7 +135,7 @@ TEST_CASE("csv: a row that a kill leaves half-written is cut from its beginning,
         REQUIRE(::waitpid(child, &ended, 0) == child);
         REQUIRE(ended == 0);
         CHECK(append(dir / "out", {R"({"a":4,"b":5})"}) == "file target '" + (dir / "out") + "': " + std::to_string(half.size()) +
-                                                               " bytes of a record that was not finished were cut from its end\n");
+                                                               " bytes of a partial record were removed from its end\n");
         CHECK(content_of(dir / "out") == "a,b\n0,\"before\n\"\n1,\"x\n\"\"\n\"\n2,y\n4,5\n");
     }
 }

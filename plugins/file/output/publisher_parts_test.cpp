@@ -90,7 +90,8 @@ TEST_CASE("parts: what is refused is in no part") {
     p.connect();
     CHECK(p.send({{0, R"({"a":1})"}, {1, "{}"}, {2, R"({"a":2})"}, {3, R"({"a":"long long"})"}, {4, R"({"a":3})"}}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_DONE, MQB_REFUSED, MQB_DONE, MQB_REFUSED, MQB_DONE});
-    CHECK(p.texts[1] == "file target '" + (dir / "parts") + "': CSV format requires a non-empty JSON object payload");
+    CHECK(p.texts[1] == "file target '" + (dir / "parts") +
+                            "': CSV format requires a non-empty JSON object payload, but the payload is `{}`: it has no values");
     CHECK(parts_of(dir) == names{"0-0:a1", "2-2:a2", "4-4:a3"});
 }
 
@@ -158,8 +159,8 @@ TEST_CASE("parts: with fsync nothing is done before the directory is synchronise
     const std::vector<positioned> batch{{0, "a"}, {1, "b"}, {5, std::string(5000, 'x')}};
     parts_publisher p(config(dir / "new/parts", "raw", R"(,"fsync":"batch","max_message_bytes":6000)"));
     syncs.fail_folders(EIO);
-    CHECK(p.connect() == std::to_string(MQB_RETRY) + ": the folder of '" + (dir / "new") +
-                             "' cannot be synchronised, as `fsync` wants it: Input/output error");
+    CHECK(p.connect() == std::to_string(MQB_RETRY) + ": the directory of '" + (dir / "new") +
+                             "' cannot be synchronised, as `fsync` requires: Input/output error");
     CHECK(p.connect().starts_with(std::to_string(MQB_RETRY)));  // the folder is there now
     syncs.fail_folders(0);
     CHECK(p.connect() == "");

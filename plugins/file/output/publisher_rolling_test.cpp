@@ -139,7 +139,8 @@ TEST_CASE("rolling: a file that cannot be renamed is written on, and that is sai
     REQUIRE(::chmod(dir.path.c_str(), 0500) == 0);
     if (::access(dir.path.c_str(), W_OK) != 0) {  // not for root
         CHECK(p.send({"b", "c"}) == MQB_OK);
-        CHECK(p.host.warnings == names{"file target '" + (dir / "out") + "' is written on: it cannot be renamed: Permission denied"});
+        CHECK(p.host.warnings ==
+              names{"file target '" + (dir / "out") + "' cannot be renamed, so writing continues in it: Permission denied"});
         CHECK(content_of(dir / "out") == "a\nb\nc\n");
     }
     REQUIRE(::chmod(dir.path.c_str(), 0700) == 0);

@@ -96,8 +96,9 @@ TEST_CASE("fsync: a folder that cannot be synchronised is told at the start, tha
     publisher_under_test p(config(dir / "out", R"("batch")")), off(config(dir / "off", R"("off")"));
     for (const int error : {EIO, EACCES}) {
         syncs.fail_folders(error);
-        CHECK(p.connect() == std::to_string(error == EIO ? MQB_RETRY : MQB_BAD_CONFIG) + ": the folder of file target '" + (dir / "out") +
-                                 "' cannot be synchronised, as `fsync` wants it: " + std::generic_category().message(error));
+        CHECK(p.connect() == std::to_string(error == EIO ? MQB_RETRY : MQB_BAD_CONFIG) + ": the directory of file target '" +
+                                 (dir / "out") +
+                                 "' cannot be synchronised, as `fsync` requires: " + std::generic_category().message(error));
         CHECK(off.connect() == "");
     }
     syncs.fail_folders(EINVAL);  // a file system that has no such thing
@@ -138,7 +139,7 @@ TEST_CASE("fsync periodic: a sync that failed closes the file, says what it mean
     while (p.send({}) == MQB_OK) {}
     CHECK(p.send({"b"}) == MQB_DISCONNECTED);
     CHECK(p.why == "file target '" + (dir / "out") +
-                       "': what was written in the last 1 ms, and is acknowledged, may not be on the disk: it cannot "
+                       "': acknowledged data from the last 1 ms may not be on the disk: it cannot "
                        "be synchronised: Input/output error");
     CHECK(p.outcomes == results{MQB_UNSENT});
     CHECK(syncs.descriptors().size() == before + 1);

@@ -21,12 +21,19 @@ std::string_view why_no_path(std::string_view path) {
         if (is_last && end == begin) return "its path ends with a /";
         begin = end + 1;
     }
-    if (path.ends_with(neighbour)) return "its path ends with .writing, as a file beside another one does";
+    if (path.ends_with(neighbour)) return "its path ends with the reserved suffix .writing";
     return {};
 }
 
-constexpr std::string_view no_values =
-    "its path has no value, or one that is no part of a name: empty, with a / or U+0000, or a name that is . or ..";
+// The host writes the reason for a rejected template in place of the text.
+std::string why_not_rendered(sdk::host_ref host, sdk::template_field field, const mqb_message& message) {
+    std::string why(1024, '\0');
+    std::size_t size = why.size();
+    const mqb_status answer = host.raw()->table->render(host.raw(), field.number.value_or(UINT32_MAX), &message, why.data(), &size);
+    if (answer != MQB_REJECTED || size == 0 || size >= why.size()) return "a value in its path is missing or cannot be used in a file name";
+    why.resize(size);
+    return why;
+}
 
 // What the publisher of one file is asked, and what it says.
 struct part_call : mqb_send {
@@ -60,6 +67,7 @@ config with_fsync(config chosen, const sdk::context& made) {
 
 target::target(const sdk::context& made, config chosen)
     : sdk::publisher(made), config_(with_fsync(std::move(chosen), made)), files_(made.raw().host, config_) {
+    for (const std::string& text : config_.warnings(MQB_SIDE_PUBLISHER)) host().warning("file target '", config_.path, "': ", text);
     if (!config_.path.has_tokens()) one_.emplace(made, config_);
 }
 
@@ -127,7 +135,8 @@ target::group& target::group_of(const std::string& path) {
 }
 
 std::string_view target::fault_of(const mqb_message& message) {
-    return host().render(config_.path.tokens(), message, path_) ? why_no_path(path_) : no_values;
+    if (host().render(config_.path.tokens(), message, path_)) return why_no_path(path_);
+    return path_ = why_not_rendered(host(), config_.path.tokens(), message);
 }
 
 std::pair<sdk::status, std::string> target::write(group& g) {
@@ -157,7 +166,7 @@ void target::take_back(group& g, const std::string& why) {
     g.refused_why.clear();
     for (std::size_t i = 0; i < g.outcomes.size(); ++i) {
         g.outcomes[i].result = MQB_AGAIN;
-        g.texts.emplace_back(static_cast<std::uint32_t>(i), why + "; what went to other files was taken back");
+        g.texts.emplace_back(static_cast<std::uint32_t>(i), why + "; the writes to other files were rolled back");
     }
 }
 

@@ -54,8 +54,8 @@ private:
     target_files files_;
     std::vector<group> groups_;  // the first count_ are in use
     std::size_t count_ = 0;
-    std::unordered_map<std::string, std::size_t> place_of_;            // of each path in groups_
-    std::vector<std::pair<std::uint32_t, std::string_view>> refused_;  // messages without a path
+    std::unordered_map<std::string, std::size_t> place_of_;       // of each path in groups_
+    std::vector<std::pair<std::uint32_t, std::string>> refused_;  // messages without a path
     std::string path_;
 };
 

@@ -77,8 +77,8 @@ void target_files::make_folders(const std::string& path) const {
             if (may_pass(error)) ::rmdir(folder.c_str());
         }
         if (may_pass(error))
-            throw sdk::retry_later("the folder '", folder, "' of file target '", path,
-                                   "' cannot be made: ", std::generic_category().message(error));
+            throw sdk::retry_later("the directory '", folder, "' of file target '", path,
+                                   "' cannot be created: ", std::generic_category().message(error));
     }
 }
 

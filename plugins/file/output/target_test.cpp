@@ -58,9 +58,8 @@ TEST_CASE("a message whose path is none is refused, and the others are written")
     const std::string long_name(248, 'x'), longer_path(4100, 'x');
     CHECK(p.send({"!", "de:1", "a.writing:1", long_name + ":1", "sub/:1", "fr:1"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED, MQB_DONE, MQB_REFUSED, MQB_REFUSED, MQB_REFUSED, MQB_DONE});
-    CHECK(p.texts[0] ==
-          "file target: its path has no value, or one that is no part of a name: empty, with a / or U+0000, or a name that is . or ..");
-    CHECK(p.texts[2] == "file target: its path ends with .writing, as a file beside another one does");
+    CHECK(p.texts[0] == "file target: a value in its path is missing or cannot be used in a file name");
+    CHECK(p.texts[2] == "file target: its path ends with the reserved suffix .writing");
     CHECK(p.texts[3] == "file target: a name in its path is too long");
     CHECK(p.texts[4] == "file target: its path ends with a /");
     p.host.rendered = [&](std::string_view payload) -> std::optional<std::string> {
@@ -110,7 +109,7 @@ TEST_CASE("a folder that cannot be made for now refuses nothing, and is made lat
     files_under_test p(dir, R"("fsync":"batch")");
     disk.fail_new_folders(ENOSPC);
     CHECK(p.send({"de:1", "a/b:1", "!"}) == MQB_RETRY);
-    CHECK(p.why == "the folder '" + (dir / "a") + "' of file target '" + (dir / "a/b") + "' cannot be made: No space left on device");
+    CHECK(p.why == "the directory '" + (dir / "a") + "' of file target '" + (dir / "a/b") + "' cannot be created: No space left on device");
     CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT, MQB_UNSENT});
     CHECK(content_of(dir / "de").empty());
     disk.fail_new_folders(0);
@@ -175,7 +174,7 @@ TEST_CASE("a batch that one file has no room for is taken back from all of them,
         CHECK(p.send({"a:1", "!", large, "a:2", "c:1", "b:1"}) == MQB_RETRY);
         CHECK(p.why.starts_with("cannot write to file target '" + (dir / "big") + "': "));
         CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT, MQB_AGAIN, MQB_AGAIN, MQB_UNSENT, MQB_UNSENT});
-        CHECK(p.texts[0].ends_with("what went to other files was taken back"));
+        CHECK(p.texts[0].ends_with("the writes to other files were rolled back"));
     }
     CHECK(content_of(dir / "a") == "a:0\n");
     CHECK(content_of(dir / "big") == "big:0\n");
@@ -245,12 +244,12 @@ TEST_CASE("half a record of a publisher that was killed is cut from each file") 
     CHECK(p.send({"a:2"}) == MQB_OK);
     CHECK(content_of(dir / "a") == "a:0\na:1\na:2\n");
     CHECK(p.host.warnings ==
-          std::vector<std::string>{"file target '" + (dir / "a") + "': 4 bytes of a record that was not finished were cut from its end"});
+          std::vector<std::string>{"file target '" + (dir / "a") + "': 4 bytes of a partial record were removed from its end"});
 }
 
 TEST_CASE("a template is for an output of files") {
-    CHECK(why_not(R"({"path":0})", MQB_SIDE_CONSUMER) == "path: an input is no template: there is no message whose values it could have");
-    CHECK(why_not(R"({"path":0,"name_by":"source_position"})") == "name_by: parts have one directory; its path is no template");
+    CHECK(why_not(R"({"path":0})", MQB_SIDE_CONSUMER) == "path: the path of an input cannot be a template");
+    CHECK(why_not(R"({"path":0,"name_by":"source_position"})") == "name_by: the path of a directory of parts cannot be a template");
     CHECK(why_not(R"({"path":0,"max_open_files":0})").starts_with("max_open_files: "));
     CHECK(why_not(R"({"path":0,"rolling":{"max_bytes":1000},"compression":"auto"})").empty());
 }

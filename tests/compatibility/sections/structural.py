@@ -34,7 +34,7 @@ ROWS = [
     Row("switch when without default", lambda s: switch_when(s, "amount > 100"), ([IN[0], IN[3]], [saying("unmatched")] * 3),
         differs="dead letters with the reason `unmatched`; exit 0"),
     Row("switch when on text field", lambda s: (*switch_when(s, "name > 3", default=file("rest")), s.lines("rest")),
-        ([], [saying('the text in "name" is not a number')] * 4, [IN[3]]), differs="every message with a name is a dead letter; exit 0"),
+        ([], [saying('the string in "name" is not a number')] * 4, [IN[3]]), differs="every message with a name is a dead letter; exit 0"),
     Row("switch cases US and us", switch_cases, (["x"], [])),
     Row("request to a dead http", needs="http"),
     Row("sequence of two files", lambda s: (s.golden("19-sequence.yaml").lines("out19.jsonl"), json.loads(s.bytes("seq19.json"))),

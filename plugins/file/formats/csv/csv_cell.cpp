@@ -78,20 +78,7 @@ bool csv_cell::put_string(std::string_view inside, const char* readable, text_bu
 
 bool csv_cell::put_json(std::string_view value, text_buffer& to) {
     scratch_.clear(usual);
-    const char* const end = value.data() + value.size();
-    char* out = scratch_.room(value.size());
-    for (const char* at = value.data(); at < end;) {
-        if (*at == '"') {
-            const char* const behind = behind_json_string(at, end);
-            std::memcpy(out, at, static_cast<std::size_t>(behind - at));
-            out += behind - at;
-            at = behind;
-        } else {
-            const char byte = *at++;
-            if (byte != ' ' && byte != '\n' && byte != '\r' && byte != '\t') *out++ = byte;
-        }
-    }
-    scratch_.written(out);
+    scratch_.written(put_compact(scratch_.room(value.size()), value));
     return put_text(scratch_.text(), scratch_.text().data() + scratch_.size() + chunk_padding, to);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <unordered_set>
 
 namespace mqb::file {
 
@@ -34,8 +35,9 @@ std::optional<std::string> why_ambiguous(const csv_dialect& dialect) {
     if (dialect.quote && separates(*dialect.quote)) return "`separator` and `quote` must differ";
     if (separates(dialect.delimiter) || dialect.quote == dialect.delimiter)
         return "the record `delimiter` must be neither the `separator` nor the `quote`";
-    for (auto name = dialect.columns.begin(); name != dialect.columns.end(); ++name)
-        if (std::find(dialect.columns.begin(), name, *name) != name) return "`columns` repeats '" + *name + "'";
+    std::unordered_set<std::string_view> names;
+    for (const std::string& name : dialect.columns)
+        if (!names.insert(name).second) return "`columns` repeats '" + name + "'";
     return std::nullopt;
 }
 

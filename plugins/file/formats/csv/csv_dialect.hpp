@@ -18,6 +18,14 @@ struct csv_dialect {
     bool header = true;
     std::vector<std::string> columns;       // instead of the names in the header
     std::map<std::string, csv_type> types;  // of columns of a file that is read; the others are texts
+    bool any_line_end = false;              // with the delimiter CR: LF also ends a row
+    bool trim = false;
+    bool drop_empty = false;
+    bool refuse_mismatch = false;  // a row with another number of fields is an error
+    bool assume_windows = false;   // a cell that is not UTF-8 is Windows-1252; otherwise invalid bytes become U+FFFD
+    char decimal_mark = '.';
+    std::vector<std::string> null_values;
+    std::optional<bool> escape_formulas;  // unset: warn about the first formula
 };
 
 // What separators may be when they are guessed, in order of preference.

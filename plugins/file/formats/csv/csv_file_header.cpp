@@ -1,6 +1,6 @@
 #include "csv_file_header.hpp"
 
-#include <algorithm>
+#include <unordered_set>
 
 #include "csv_header.hpp"
 #include "csv_row_end.hpp"
@@ -27,8 +27,9 @@ std::string difference(const std::vector<std::string>& in_file, const std::vecto
     std::string text;
     const auto name_those = [&text](const char* verb, const std::vector<std::string>& of, const std::vector<std::string>& not_of) {
         bool any = false;
+        const std::unordered_set<std::string_view> others(not_of.begin(), not_of.end());
         for (const std::string& name : of) {
-            if (std::ranges::find(not_of, name) != not_of.end()) continue;
+            if (others.contains(name)) continue;
             text += any ? ", '" : text.empty() ? std::string(verb) + " '" : std::string(" and ") + verb + " '";
             text += name + '\'';
             any = true;
@@ -36,7 +37,7 @@ std::string difference(const std::vector<std::string>& in_file, const std::vecto
     };
     name_those("lacks", configured, in_file);
     name_those("has", in_file, configured);
-    if (text.empty() && in_file != configured) text = "has them in another order";
+    if (text.empty() && in_file != configured) text = "has them in a different order";
     return text;
 }
 

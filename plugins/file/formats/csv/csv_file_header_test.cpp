@@ -22,7 +22,7 @@ TEST_CASE("what has no end is no header") {
 
 TEST_CASE("a difference of columns is named") {
     CHECK(difference({"a", "b"}, {"a", "b"}) == "");
-    CHECK(difference({"a", "b"}, {"b", "a"}) == "has them in another order");
+    CHECK(difference({"a", "b"}, {"b", "a"}) == "has them in a different order");
     CHECK(difference({"a", "x"}, {"a", "b", "c"}) == "lacks 'b', 'c' and has 'x'");
     CHECK(difference({"a", "x"}, {"a"}) == "has 'x'");
     CHECK(difference({"a"}, {"a", "x"}) == "lacks 'x'");

@@ -20,7 +20,8 @@ bool make_unique(std::vector<std::string>& names);
 // quote at the side of a value that is no text.
 class csv_keys {
 public:
-    explicit csv_keys(const csv_dialect& dialect);
+    // At least one column must remain if `dropped` marks any.
+    explicit csv_keys(const csv_dialect& dialect, const std::vector<bool>& dropped = {});
 
     std::size_t count() const noexcept { return pieces_.size(); }
     // Of all that is written beside what the cells of a row hold.

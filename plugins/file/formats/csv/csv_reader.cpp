@@ -5,7 +5,12 @@
 #include <algorithm>
 #include <utility>
 
+#include <mqb/sdk/text.hpp>
+
+#include "formats/excerpt.hpp"
 #include "formats/json/json_string.hpp"
+#include "formats/json/json_walk.hpp"
+#include "formats/text_decoder.hpp"
 #include "utf8.hpp"
 
 namespace mqb::file {
@@ -24,16 +29,35 @@ struct stops_with_two : stops_with_one {
     chunk16 second;
 };
 
+bool is_space_or_tab(char byte) noexcept { return byte == ' ' || byte == '\t'; }
+
+// Reads each string of a JSON text that is not UTF-8 as Windows-1252.
+void append_cells_as_utf8(std::string_view json, std::string& to) {
+    for (std::size_t quote; (quote = json.find('"')) != std::string_view::npos;) {
+        const std::string_view piece(json.data(), behind_json_string(json.data() + quote, json.data() + json.size()));
+        if (is_utf8(piece))
+            to.append(piece);
+        else
+            append_windows_1252(piece, to);
+        json.remove_prefix(piece.size());
+    }
+    to.append(json);
+}
+
 }  // namespace
 
 csv_reader::csv_reader(csv_dialect dialect, std::size_t longest)
     : dialect_(std::move(dialect)), longest_(longest), wants_header_(dialect_.header || !dialect_.separator), end_of_cut_row_(row_end()) {
     if (!wants_header_) keys_ = csv_keys(dialect_);
+    for (const std::string& marker : dialect_.null_values) {
+        std::string& cell = null_cells_.emplace_back(marker.size() * longest_escape + chunk_padding, '\0');
+        cell.resize(static_cast<std::size_t>(put_json_text(cell.data(), marker) - cell.data()));
+    }
 }
 
 csv_row_end csv_reader::row_end() const noexcept {
     const std::string_view separators = dialect_.separator ? std::string_view(&*dialect_.separator, 1) : guessed_separators;
-    return {separators, dialect_.quote, dialect_.delimiter};
+    return {separators, dialect_};
 }
 
 std::size_t csv_reader::most_room(std::size_t row) const noexcept { return row * longest_escape + keys_.total_size() + 2 * chunk_padding; }
@@ -43,6 +67,8 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
                                          const Quoted& quoted) {
     const char separator = this->separator();
     const char delimiter = dialect_.delimiter;
+    const char second_delimiter = dialect_.any_line_end ? '\n' : delimiter;
+    const bool trim = dialect_.trim;
     const bool quotes = dialect_.quote.has_value();
     const char quote = dialect_.quote.value_or('"');
     const bool returns = delimiter == '\n';
@@ -66,12 +92,15 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
 
     chunk16 seen = chunk16::none();
     std::size_t column = 0;
-    bool is_wrong = false;
+    bool is_wrong = false, loses_data = false;
     for (;;) {  // a field
         char* const before = o;
         if (column < columns) [[likely]]
             o = keys_.put(o, column);
         char* const cell = o;
+        if (trim) [[unlikely]]
+            while (p < end && is_space_or_tab(*p) && *p != separator && *p != delimiter) ++p;
+        const char* const field = p;
         if (quotes && p < end && *p == quote) {
             ++p;
             for (;;) {
@@ -94,6 +123,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
                 }
             }
         }
+        const char* const unquoted = p;
         for (;;) {  // outside quotes; also what stands behind a closing quote
             p = copy_plain(p, stop, o, plain, seen);
             if (p >= stop) {
@@ -104,7 +134,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
                 if (!at_end) return {step::cut, from};
                 break;
             }
-            if (*p == separator || *p == delimiter) break;
+            if (*p == separator || *p == delimiter || *p == second_delimiter) break;
             if (*p == '\r' && returns) {
                 if (p + 1 == end) {
                     if (!at_end) return {step::cut, from};
@@ -114,14 +144,28 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
             }
             o = put_escaped(o, *p++);
         }
-        if (column < columns && keys_.type(column) != csv_type::text) {
-            if (char* const behind = make_value(cell, o, keys_.type(column)); behind != nullptr) [[likely]] {
+        if (trim) [[unlikely]]
+            for (const char* last = p; last > unquoted && is_space_or_tab(last[-1]); --last) o -= last[-1] == ' ' ? 1 : 2;
+        // A quote that was never closed swallows rows up to the next opening quote, after which text follows.
+        if (unquoted != field && p != unquoted && !is_wrong) [[unlikely]] {
+            is_wrong = std::any_of(field, unquoted, [this](char byte) { return is_line_end(byte) && (byte == '\n' || byte == '\r'); }) &&
+                       !std::all_of(unquoted, p, is_space_or_tab);
+            if (is_wrong)
+                note_wrong(sdk::join("the quote that opens field ", column + 1,
+                                     " is not closed on its line, and text follows the next quote. Close it, or set `csv.quote: none`"),
+                           static_cast<std::size_t>(field - from));
+        }
+        if (column >= columns) [[unlikely]] {
+            loses_data = loses_data || o != before;
+            o = before;
+        } else if (keys_.type(column) != csv_type::text) {
+            if (char* const behind = typed(cell, o, column); behind != nullptr) [[likely]] {
                 o = behind;
             } else if (!std::exchange(is_wrong, true)) {
-                wrong_column_ = column;
+                note_wrong_type({cell, o}, column);
             }
         }
-        if (++column > columns) o = before;
+        ++column;
         if (p < end && *p == separator) {
             ++p;
             continue;
@@ -131,12 +175,16 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
     if (p < end && *p == '\r' && returns) ++p;
     if (p < end) ++p;
     if (is_wrong) return {step::wrong, p};
-    if (column > columns) oddities_ |= long_row;
+    if ((loses_data || column < columns) && dialect_.refuse_mismatch) {
+        note_wrong(sdk::join("the row has ", column, " fields instead of ", columns, ", and `csv.on_mismatch` is `fail`"), 0);
+        return {step::wrong, p};
+    }
+    if (loses_data) oddities_ |= long_row;
     if (column < columns) {
         oddities_ |= short_row;
         for (; column < columns; ++column) {
             o = keys_.put(o, column);
-            if (keys_.type(column) != csv_type::text) o = make_value(o, o, keys_.type(column));
+            if (keys_.type(column) != csv_type::text) o = typed(o, o, column);
         }
     }
     char* const begin = std::exchange(out.at, keys_.finish(o));
@@ -153,13 +201,16 @@ csv_reader::progress csv_reader::convert(std::string_view row, bool at_end, outp
                    stops_with_one(dialect_.quote.value_or('"')));
 }
 
-// JSON is UTF-8: what is not becomes U+FFFD. A bad byte grows to three bytes, for which there is room where the slab has as much as a row can
+// JSON is UTF-8: what is not is converted. A bad byte grows to three bytes, for which there is room where the slab has as much as a row can
 // need; behind other rows there may be less. False: it does not fit, and nothing is written.
 bool csv_reader::repair(char* begin, output_room& out) {
     const std::string_view text(begin, static_cast<std::size_t>(out.at - begin));
     if (is_utf8(text)) return true;
     std::string repaired;
-    append_as_utf8(text, repaired);
+    if (dialect_.assume_windows)
+        append_cells_as_utf8(text, repaired);
+    else
+        append_as_utf8(text, repaired);
     if (repaired.size() > static_cast<std::size_t>(out.end - begin)) return out.at = begin, false;
     oddities_ |= not_utf8;
     std::memcpy(begin, repaired.data(), repaired.size());
@@ -167,11 +218,31 @@ bool csv_reader::repair(char* begin, output_room& out) {
     return true;
 }
 
-std::string csv_reader::why_wrong() const {
-    static constexpr std::string_view names[]{"string", "integer", "number", "boolean"};
-    std::string why = "the cell of column '";
-    append_as_utf8(dialect_.columns[wrong_column_], why);
-    return why.append("' is no ").append(names[static_cast<std::size_t>(keys_.type(wrong_column_))]);
+char* csv_reader::typed(char* cell, char* end, std::size_t column) const noexcept {
+    const csv_type type = keys_.type(column);
+    if (type == csv_type::dropped) return cell;
+    for (const std::string& marker : null_cells_)
+        if (marker == std::string_view(cell, end)) end = cell;
+    return make_value(cell, end, type, dialect_.decimal_mark);
+}
+
+void csv_reader::note_wrong(std::string why, std::size_t at) {
+    why_wrong_ = std::move(why);
+    wrong_at_ = at;
+}
+
+void csv_reader::note_wrong_type(std::string_view cell, std::size_t column) {
+    const csv_type type = keys_.type(column);
+    const std::string_view expected = type == csv_type::boolean   ? "a boolean (true, false, 1 or 0)"
+                                      : type == csv_type::integer ? "an integer"
+                                                                  : "a number";
+    const bool has_digits = cell.find_first_of("0123456789") != std::string_view::npos;
+    const bool has_mark = has_digits && type != csv_type::boolean && cell.find_first_of(".,") != std::string_view::npos;
+    const std::string hint =
+        has_mark     ? sdk::join("; `csv.decimal_mark` is \"", dialect_.decimal_mark, "\", and thousands separators are not accepted")
+        : has_digits ? ""
+                     : "; if it marks a missing value, list it in `csv.null_values`";
+    note_wrong(sdk::join("\"", excerpt(cell), "\" in column '", excerpt(dialect_.columns[column]), "' is not ", expected, hint), 0);
 }
 
 std::string_view csv_reader::unknown_column() const noexcept {
@@ -183,19 +254,30 @@ std::string_view csv_reader::unknown_column() const noexcept {
 void csv_reader::take_header(std::string_view row) {
     if (row.ends_with('\r') && dialect_.delimiter == '\n') row.remove_suffix(1);
     if (!dialect_.separator) dialect_.separator = guess_separator(row, dialect_.quote);
+    std::vector<bool> dropped;
     if (dialect_.columns.empty()) {
         dialect_.columns = csv_fields(row, dialect_);
         // Two names that differ in bytes that are not UTF-8 would be one key otherwise.
         for (std::string& name : dialect_.columns) {
+            if (!dialect_.trim && !name.empty() && (is_space_or_tab(name.front()) || is_space_or_tab(name.back())))
+                oddities_ |= padded_name;
+            dropped.push_back(name.empty());
             if (is_utf8(name)) continue;
             std::string repaired;
-            append_as_utf8(name, repaired);
+            if (dialect_.assume_windows) oddities_ |= not_utf8;
+            (dialect_.assume_windows ? append_windows_1252 : append_as_utf8)(name, repaired);
             name = std::move(repaired);
         }
-        if (make_unique(dialect_.columns)) oddities_ |= repeated_column;
+        const auto unnamed = static_cast<std::size_t>(std::count(dropped.begin(), dropped.end(), true));
+        if (!dialect_.drop_empty || unnamed == dropped.size()) dropped.clear();
+        if (unnamed > 0 && !dialect_.drop_empty) oddities_ |= empty_parts;
+        const std::vector<std::string> written = dialect_.columns;
+        make_unique(dialect_.columns);
+        for (std::size_t i = 0; i < written.size(); ++i)
+            if (!written[i].empty() && written[i] != dialect_.columns[i]) oddities_ |= repeated_column;
     }
     if (!unknown_column().empty()) oddities_ |= unknown_type;
-    keys_ = csv_keys(dialect_);
+    keys_ = csv_keys(dialect_, dropped);
     wants_header_ = false;
 }
 
@@ -203,21 +285,49 @@ std::optional<std::size_t> csv_reader::take_header_of(std::string_view start) {
     if (!wants_header_) return 0;
     const std::size_t all = start.size();
     const bool returns = dialect_.delimiter == '\n';
-    while (!start.empty() && (start.front() == dialect_.delimiter || (returns && start.starts_with("\r\n")))) start.remove_prefix(1);
+    while (!start.empty() && (is_line_end(start.front()) || (returns && start.starts_with("\r\n")))) start.remove_prefix(1);
     const std::optional<std::size_t> end = row_end().find(start);
     if (!end) return std::nullopt;
     take_header(start.substr(0, *end));
     return dialect_.header ? all - start.size() + *end + 1 : 0;
 }
 
+// In a table of several columns, a line of white space is skipped, and so is a row of separators with `drop_empty`.
+bool csv_reader::is_skipped(std::string_view row) noexcept {
+    bool has_separator = false;
+    for (const char byte : row) {
+        if (byte == separator())
+            has_separator = true;
+        else if (!is_space_or_tab(byte) && byte != '\r' && !is_line_end(byte))
+            return false;
+    }
+    if (keys_.count() < 2) return false;
+    if (has_separator && !dialect_.drop_empty) oddities_ |= empty_parts;
+    return !has_separator || dialect_.drop_empty;
+}
+
 look csv_reader::next(std::string_view unread, bool at_end, output_room& out) {
+    char* const before = out.at;
+    for (std::size_t passed = 0;;) {
+        const bool was_short = (oddities_ & short_row) != 0;
+        look row = next_row(unread.substr(passed), at_end, out);
+        row.begin += passed;
+        row.taken += passed;
+        if ((row.what != found::record && row.what != found::wrong_type) || !is_skipped(unread.substr(row.begin, row.size))) return row;
+        if (!was_short) oddities_ &= ~unsigned{short_row};
+        out.at = before;
+        passed = row.taken;
+    }
+}
+
+look csv_reader::next_row(std::string_view unread, bool at_end, output_room& out) {
     std::size_t begin = 0;
     if (!cut_) {
         // A row of nothing but its line end is no record.
         for (;;) {
             const std::string_view rest = unread.substr(begin);
             if (rest.empty()) return {found::more, 0, 0, begin};
-            if (rest.front() == dialect_.delimiter) {
+            if (is_line_end(rest.front())) {
                 ++begin;
             } else if (rest.front() == '\r' && dialect_.delimiter == '\n' && rest.size() == 1) {
                 return {found::more, 0, 0, at_end ? unread.size() : begin};
@@ -271,8 +381,8 @@ look csv_reader::next_by_its_end(std::string_view unread, std::size_t begin, boo
         cut_ = false;
         const bool is_data = !dialect_.header;
         take_header(rest.substr(0, delimiter.value_or(rest.size())));
-        if (is_data) return next(unread, at_end, out);
-        look row = next(unread.substr(begin + size), at_end, out);
+        if (is_data) return next_row(unread, at_end, out);
+        look row = next_row(unread.substr(begin + size), at_end, out);
         row.begin += begin + size;
         row.taken += begin + size;
         return row;

@@ -22,7 +22,15 @@ struct output_room {
 };
 
 // Things about a row that an operator should hear of once.
-enum csv_oddity : unsigned { short_row = 1, long_row = 2, not_utf8 = 4, repeated_column = 8, unknown_type = 16 };
+enum csv_oddity : unsigned {
+    short_row = 1,
+    long_row = 2,  // with data in a surplus field
+    not_utf8 = 4,
+    repeated_column = 8,
+    unknown_type = 16,
+    padded_name = 32,
+    empty_parts = 64,  // a row of separators only, or a column without a name
+};
 
 class csv_reader {
 public:
@@ -47,7 +55,9 @@ public:
 
     const std::vector<std::string>& columns() const noexcept { return dialect_.columns; }
     // After wrong_type: what is wrong, for people.
-    std::string why_wrong() const;
+    const std::string& why_wrong() const noexcept { return why_wrong_; }
+    // After wrong_type: the offset of the fault in its row.
+    std::size_t wrong_at() const noexcept { return wrong_at_; }
     // The first column that `types` names and the file does not have; empty: there is none.
     std::string_view unknown_column() const noexcept;
 
@@ -61,6 +71,12 @@ private:
     template <class Plain, class Quoted>
     progress convert(const char* from, const char* end, bool at_end, output_room& out, const Plain& plain, const Quoted& quoted);
     progress convert(std::string_view row, bool at_end, output_room& out);
+    look next_row(std::string_view unread, bool at_end, output_room& out);
+    bool is_skipped(std::string_view row) noexcept;
+    char* typed(char* cell, char* end, std::size_t column) const noexcept;
+    void note_wrong_type(std::string_view cell, std::size_t column);
+    void note_wrong(std::string why, std::size_t at);
+    bool is_line_end(char byte) const noexcept { return byte == dialect_.delimiter || (dialect_.any_line_end && byte == '\n'); }
     look next_by_its_end(std::string_view unread, std::size_t begin, bool at_end, output_room& out);
     void take_header(std::string_view row);
     bool repair(char* begin, output_room& out);
@@ -75,7 +91,9 @@ private:
     bool cut_ = false;         // the unread bytes begin with a row that was not whole
     std::size_t skipped_ = 0;  // so many bytes of a row that is too long have been taken already
     unsigned oddities_ = 0;
-    std::size_t wrong_column_ = 0;
+    std::vector<std::string> null_cells_;  // null_values, escaped as cells are
+    std::string why_wrong_;
+    std::size_t wrong_at_ = 0;
 };
 
 }  // namespace mqb::file

@@ -144,8 +144,10 @@ TEST_CASE("a column with a type holds values of it, null where it is empty; a ce
     const rows expected{R"({"id":1,"name":"Ann","amount":1.50,"active":true})", R"({"id":2,"name":"B","amount":3e2,"active":false})",
                         R"({"id":4,"name":"E","amount":null,"active":null})", R"({"id":5,"name":"F","amount":null,"active":null})",
                         R"({"id":7,"name":"H","amount":-0.0,"active":true})"};
-    const rows wrong{"the cell of column 'id' is no integer", "the cell of column 'amount' is no number",
-                     "the cell of column 'active' is no boolean"};
+    const rows wrong{
+        R"(" \"2\" " in column 'id' is not an integer)",
+        "\"x\" in column 'amount' is not a number; if it marks a missing value, list it in `csv.null_values`",
+        "\"no\" in column 'active' is not a boolean (true, false, 1 or 0); if it marks a missing value, list it in `csv.null_values`"};
     for (std::size_t piece = 1; piece <= text.size(); ++piece) {
         const result all = read(typed, text, piece);
         CHECK(all.records == expected);

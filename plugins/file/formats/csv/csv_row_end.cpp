@@ -17,12 +17,12 @@ std::optional<std::size_t> csv_row_end::find(std::string_view row) noexcept {
             continue;
         }
         const char byte = row[searched_];
-        if (byte == delimiter_) return searched_;
+        if (byte == delimiter_ || byte == second_delimiter_) return searched_;
         if (byte == quote_ && where_ != place::plain) {
             where_ = place::quoted;  // opens the field, or is the second of a doubled quote
         } else if (separators_.find(byte) != std::string_view::npos) {
             where_ = place::field_start;
-        } else {
+        } else if (!trim_ || where_ != place::field_start || (byte != ' ' && byte != '\t')) {
             where_ = place::plain;
         }
         ++searched_;

@@ -6,13 +6,18 @@
 #include <optional>
 #include <string_view>
 
+#include "csv_dialect.hpp"
+
 namespace mqb::file {
 
 class csv_row_end {
 public:
     // separators: any of these ends a field.
     csv_row_end(std::string_view separators, std::optional<char> quote, char delimiter) noexcept
-        : separators_(separators), quote_(quote), delimiter_(delimiter) {}
+        : separators_(separators), quote_(quote), delimiter_(delimiter), second_delimiter_(delimiter) {}
+    csv_row_end(std::string_view separators, const csv_dialect& dialect) noexcept
+        : separators_(separators), quote_(dialect.quote), delimiter_(dialect.delimiter),
+          second_delimiter_(dialect.any_line_end ? '\n' : dialect.delimiter), trim_(dialect.trim) {}
 
     // Where the delimiter of the row is that begins at the start of `row`; nothing while it is not there. `row` is what was
     // given before and something behind it.
@@ -30,7 +35,8 @@ private:
 
     std::string_view separators_;
     std::optional<char> quote_;
-    char delimiter_;
+    char delimiter_, second_delimiter_;
+    bool trim_ = false;
     place where_ = place::field_start;
     std::size_t searched_ = 0;
 };

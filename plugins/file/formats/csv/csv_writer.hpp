@@ -27,6 +27,8 @@ public:
 
     // The columns that the file has: every row is in their order, whatever was configured.
     void follow(std::vector<std::string> columns);
+    // Removes what `escape_formulas` added to the names in an existing header.
+    void unescape(std::vector<std::string>& header) const;
 
     // Appends the row and its delimiter, and before it the header where with_header. Nothing: done; else why this can never be a row
     // of this file, valid until the next call, and nothing was appended. A payload may be as large as it likes.
@@ -34,6 +36,9 @@ public:
 
     // What an operator should hear, each once: texts since the last call.
     std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
+
+    // The number of rows since the last call from which values were dropped.
+    std::int64_t take_lossy_rows() noexcept { return std::exchange(lossy_rows_, 0); }
 
 private:
     struct cell {
@@ -45,6 +50,9 @@ private:
     bool fill(std::string_view payload);
     bool put_row(const char* readable, text_buffer& to);
     bool put_header(text_buffer& to);
+    bool put_string(std::string_view inside, const char* readable, text_buffer& to);
+    bool put_guarded(std::string_view text, text_buffer& to);
+    std::string_view refuse_payload(std::string_view payload);
     bool end_cell(std::size_t column, std::size_t row_begin, text_buffer& to);
     bool mismatch(bool& told, std::string text);
     bool refuse(std::string text);
@@ -61,6 +69,9 @@ private:
     std::string why_;
     std::vector<std::string> warnings_;
     bool told_missing_ = false, told_extra_ = false, told_twice_ = false;
+    bool warned_formula_ = false;
+    bool is_lossy_ = false;  // the current row
+    std::int64_t lossy_rows_ = 0;
 };
 
 }  // namespace mqb::file

@@ -48,7 +48,9 @@ TEST_CASE("the first record names the columns, and its values stand as written")
     CHECK(s({first_record}) == "id,o.x,o.y.z,s,n,t,f\n1,1,\"[1,2]\",\"a,b\",,true,1.50\n");
     CHECK(s.writer.take_warnings().empty());
     CHECK(s({R"({"id":2,"s":"q\"uote","extra":9})"}) == "2,,,\"q\"\"uote\",,,\n");
-    CHECK(s.writer.take_warnings() == std::vector<std::string>{"the key 'extra' has no column", "the column 'o.x' has no value"});
+    CHECK(s.writer.take_warnings() == std::vector<std::string>{"the key 'extra' has no column, so its value is dropped (record 2). List "
+                                                               "all keys in `csv.columns`, or set `csv.on_mismatch: fail`",
+                                                               "the column 'o.x' has no value"});
     CHECK(s({R"({"id":3,"o":5,"s":"line\nbreak"})"}) == "3,,,\"line\nbreak\",,,\n");
     CHECK(s.writer.take_warnings().empty());  // said once
 }
@@ -63,21 +65,22 @@ TEST_CASE("keys in any order, and twice, come to their column") {
     sheet s;
     CHECK(s({R"({"a":1,"b":2,"c":3})", R"({"c":6,"b":5,"a":4})", R"({"b":8,"c":9,"a":7})", R"({"a":1,"b":1,"c":1,"a":2})"}) ==
           "a,b,c\n1,2,3\n4,5,6\n7,8,9\n2,1,1\n");
-    CHECK(s.writer.take_warnings() == std::vector<std::string>{"the key 'a' is there twice; the last counts"});
+    CHECK(s.writer.take_warnings() == std::vector<std::string>{"the key 'a' occurs twice; the last value is used"});
     sheet flat;
     CHECK(flat({R"({"a.b":1,"a":{"b":2},"c":3})"}) == "a.b,c\n2,3\n");
-    CHECK(flat.writer.take_warnings() == std::vector<std::string>{"the key 'a.b' is there twice; the last counts"});
+    CHECK(flat.writer.take_warnings() == std::vector<std::string>{"the key 'a.b' occurs twice; the last value is used"});
 }
 
 TEST_CASE("what is no object with something in it is refused, and names no columns") {
     sheet s;
-    const std::string why = "<CSV format requires a non-empty JSON object payload>";
+    const std::string why = "<CSV format requires a non-empty JSON object payload, but the payload is `";
     for (const char* payload : {"", "not json", "[1]", "{}", "{\"a\":{}}", "{\"a\":1", "\"a\"", "{\"a\":1}x", "{\"a\":\"\xff\"}", "null"}) {
         CAPTURE(payload);
-        CHECK(s({payload}) == why);
+        CHECK(s({payload}).starts_with(why));
     }
-    CHECK(s({R"({"b":1})", "{}", R"({"a":{}})"}) == "b\n1\n" + why + why);
-    CHECK(s({R"({"c":1,"d":{"b":2}})"}) == "<none of the keys has a column>");
+    CHECK(s({R"({"b":1})", "{}", R"({"a":{}})"}) == "b\n1\n" + why + "{}`: it has no values>" + why + R"({"a":{}}`: it has no values>)");
+    CHECK(s({R"({"c":1,"d":{"b":2}})"}) ==
+          "<none of the keys has a column; check the header of the file, `csv.columns` and `csv.separator`>");
 }
 
 TEST_CASE("nested objects are JSON in one cell when asked") {
@@ -91,7 +94,7 @@ TEST_CASE("nested objects are JSON in one cell when asked") {
 TEST_CASE("with on_mismatch fail every key needs a column and every column a value") {
     sheet s({}, true, true);
     CHECK(s({R"({"a":1,"b":2})", R"({"a":1})", R"({"a":1,"b":2,"c":3})", R"({"a":1,"b":2,"a":3})", R"({"b":null,"a":4})"}) ==
-          "a,b\n1,2\n<the column 'b' has no value><the key 'c' has no column><the key 'a' is there twice; the last counts>4,\n");
+          "a,b\n1,2\n<the column 'b' has no value><the key 'c' has no column><the key 'a' occurs twice; the last value is used>4,\n");
     CHECK(s.writer.take_warnings().empty());
 }
 

@@ -1,8 +1,13 @@
 #include "json_check.hpp"
 
+#include <algorithm>
 #include <limits>
 
 #include <boost/json/basic_parser_impl.hpp>
+
+#include <mqb/sdk/text.hpp>
+
+#include "utf8.hpp"
 
 namespace mqb::file {
 namespace {
@@ -59,6 +64,32 @@ bool json_check::is_json(std::string_view text) {
     json::error_code error;
     parser_->basic.reset();
     return parser_->basic.write_some(false, text.data(), text.size(), error) == text.size() && !error;
+}
+
+std::string json_check::why_not(std::string_view text) {
+    constexpr std::string_view white = " \t\r\n";
+    if (text.find_first_not_of(white) == std::string_view::npos) return text.empty() ? "it is empty" : "it contains only white space";
+    if (!is_utf8(text)) return sdk::join("it is not UTF-8 at byte ", valid_utf8_prefix(text), " (a file input has the option `encoding`)");
+    json::error_code error;
+    parser_->basic.reset();
+    const std::size_t at = std::min(parser_->basic.write_some(false, text.data(), text.size(), error), text.size());
+    if (error == json::error::too_deep) return "it is nested more than 512 levels deep";
+    if (error == json::error::incomplete) return "it ends before its value is complete";
+    const std::string_view rest = text.substr(at);
+    const std::size_t previous = text.substr(0, at).find_last_not_of(white);
+    const std::string_view gap = previous == std::string_view::npos ? "" : text.substr(previous, at - previous);
+    std::string_view cause = error ? "a syntax error" : "more text after its value";
+    if (rest.starts_with('/') || rest.starts_with('#'))
+        cause = "a comment";
+    else if (rest.starts_with("NaN") || rest.starts_with("Infinity") || rest.starts_with("-Infinity"))
+        cause = "NaN or Infinity, which JSON does not allow,";
+    else if (rest.starts_with('\''))
+        cause = "a single quote instead of a double quote";
+    else if (gap.starts_with(',') && (rest.starts_with('}') || rest.starts_with(']')))
+        cause = "a trailing comma";
+    else if (!error && gap.ends_with('\r'))
+        cause = "a second value after a CR line ending (read the file with `format: jsonl`)";
+    return sdk::join("it has ", cause, " at byte ", at);
 }
 
 }  // namespace mqb::file

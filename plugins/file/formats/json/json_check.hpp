@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace mqb::file {
@@ -14,6 +15,8 @@ public:
 
     // One value, perhaps with white space around it, in UTF-8, at most 512 levels deep.
     bool is_json(std::string_view text);
+    // For a text that is not JSON: the cause, as a clause such as "it has a trailing comma at byte 7".
+    std::string why_not(std::string_view text);
 
 private:
     struct parser;

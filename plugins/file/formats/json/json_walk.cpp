@@ -1,5 +1,6 @@
 #include "json_walk.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "chunk16.hpp"
@@ -38,6 +39,19 @@ const char* behind_json_value(const char* at, const char* end) noexcept {
     constexpr std::string_view behind = ",]} \t\r\n";
     while (at < end && behind.find(*at) == std::string_view::npos) ++at;
     return at;
+}
+
+char* put_compact(char* to, std::string_view json) noexcept {
+    const char* const end = json.data() + json.size();
+    for (const char* at = json.data(); at < end;) {
+        if (*at == '"') {
+            const char* const behind = behind_json_string(at, end);
+            to = std::copy(std::exchange(at, behind), behind, to);
+        } else if (const char byte = *at++; byte != ' ' && byte != '\n' && byte != '\r' && byte != '\t') {
+            *to++ = byte;
+        }
+    }
+    return to;
 }
 
 json_walk::json_walk(std::string_view text) noexcept : at_(text.data()), end_(text.data() + text.size()) {

@@ -1,0 +1,346 @@
+"""Files as people save them: each gives the result of the clean file, or a message with the line, the cause and the option."""
+import json
+import os
+import signal
+import subprocess
+import time
+
+import bridge
+
+CLEAN = 'id,name,city\n1,"bolt, long",Zürich\n2,"two\nlines",€5\n'
+ROWS = [{"id": "1", "name": "bolt, long", "city": "Zürich"}, {"id": "2", "name": "two\nlines", "city": "€5"}]
+BOLT = [{"id": "1", "name": "bolt"}]
+
+
+def with_separator(separator):
+    return CLEAN.replace(",", separator).replace(f"bolt{separator}", "bolt,")
+
+
+def with_line_end(text, end):
+    return text.replace("\n", end).replace(f"two{end}", "two\n")
+
+
+SAVED_FORMS = {
+    "CR": with_line_end(CLEAN, "\r").encode(),
+    "CRLF": with_line_end(CLEAN, "\r\n").encode(),
+    "CR CR LF": with_line_end(CLEAN, "\r\r\n").encode(),
+    "semicolon": with_separator(";").encode(),
+    "semicolon and CR": with_line_end(with_separator(";"), "\r").encode(),
+    "tab": with_separator("\t").encode(),
+    "pipe": with_separator("|").encode(),
+    "sep=": ("sep=;\n" + with_separator(";")).encode(),
+    "BOM": CLEAN.encode("utf-8-sig"),
+    "Windows-1252": CLEAN.encode("cp1252"),
+    "UTF-16LE": with_line_end(with_separator("\t"), "\r\n").encode("utf-16"),
+    "UTF-16BE": ("\ufeff" + CLEAN).encode("utf-16-be"),
+    "titles": ("Stock report\nMarch\n\n" + CLEAN).encode(),
+    "title without a gap": ("Stock\n" + with_separator(";")).encode(),
+    "title with a comma": ("Stock, March\n\n" + CLEAN).encode(),
+    "padded title": ("Stock;;\n;;\n" + with_separator(";")).encode(),
+    "comments": ("# exported 2026, March\n# by the warehouse\n" + CLEAN).encode(),
+    "empty rows": (",,\n" + CLEAN + " \t\n\n").encode(),
+}
+
+
+class Files(bridge.Case):
+    def routes(self, source, target=None, **more):
+        route = {"input": {"file": {"path": "in"} | source}, "output": {"file": {"path": "out", "format": "raw"} | (target or {})}}
+        return self.write("r.json", json.dumps({"r": route | more}))
+
+    def drain(self, content, source, target=None, keep=False):
+        """The text of the output. The log is in self.log and the ledger in self.ledger."""
+        (self.folder / "in").write_bytes(content.encode() if isinstance(content, str) else content)
+        if not keep:
+            (self.folder / "out").unlink(missing_ok=True)
+        running = self.start("run", "--drain", self.routes(source, target))
+        self.code, self.log, self.ledger = running.end(), running.text, running.ledgers()["r"]
+        self.assert_exact(self.ledger)
+        return self.output()
+
+    def output(self):
+        return (self.folder / "out").read_bytes().decode() if (self.folder / "out").exists() else ""
+
+    def rows(self):
+        return [json.loads(line) for line in self.output().split("\n")[:-1]]
+
+    def read(self, content, format="csv", **options):
+        self.drain(content, {"format": format} | options)
+        return self.rows()
+
+    def warnings(self):
+        return [line for line in self.log.splitlines() if "warn" in line.lower() and "file " in line]
+
+    def assert_warns(self, *parts):
+        self.assertEqual(len([line for line in self.warnings() if all(part in line for part in parts)]), 1, self.log)
+
+    def letters(self):
+        return self.bridge("dlq", "list", "--json").stdout
+
+    def assert_rejected(self, count, *parts):
+        self.assertEqual(self.ledger["dead_lettered"], count, self.log)
+        for part in parts:
+            self.assertIn(json.dumps(part, ensure_ascii=False)[1:-1], self.letters())
+
+
+class Csv(Files):
+    def test_U01_U02_U03_U05_U07_saved_forms_equal_the_clean_file(self):
+        for name, content in SAVED_FORMS.items():
+            with self.subTest(name):
+                self.assertEqual(self.read(content), ROWS, self.log)
+                self.assertEqual(len(self.warnings()), int(name == "Windows-1252"), self.log)
+
+    def test_saved_forms_are_detected_in_a_pipe_that_delivers_single_bytes(self):
+        for name, content in SAVED_FORMS.items():
+            with self.subTest(name), subprocess.Popen(
+                    [bridge.BINARY, "copy", "-?format=csv", "-?format=raw", "--drain"], cwd=self.folder, env=bridge.environment(),
+                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
+                for byte in content:
+                    os.write(process.stdin.fileno(), bytes([byte]))
+                    time.sleep(0.001)
+                self.assertEqual([json.loads(line) for line in process.communicate(timeout=bridge.PATIENCE)[0].splitlines()], ROWS)
+
+    def test_a_group_resumes_every_saved_form_after_each_row(self):
+        for number, (name, content) in enumerate(SAVED_FORMS.items()):
+            encoding = {"UTF-16LE": "utf-16-le", "UTF-16BE": "utf-16-be"}.get(name, "ascii")
+            first_row_end = content.index('"two'.encode(encoding)) - len("2,".encode(encoding))
+            with self.subTest(name):
+                group = {"mode": "group_subscribe", "group_id": f"g{number}"}
+                self.assertEqual(self.read(content[:first_row_end], **group), ROWS[:1], self.log)
+                self.assertEqual(self.read(content, **group), ROWS[1:], self.log)
+                self.assertEqual(self.read(content, **group), [], self.log)
+
+    def test_a_subscriber_starts_at_the_end_of_every_kind_of_file(self):
+        for start, row, encoding in (("Stock\n\nid;name\n0;old\n", "1;bolt\n", "utf-8"), ("id;name\n", "1;bolt\n", "utf-8"),
+                                     ("id,name\r0,old\r", "1,bolt\r", "utf-8"), ("\ufeffid,name\n0,old\n", "1,bolt\n", "utf-16-le")):
+            with self.subTest(start):
+                (self.folder / "in").write_bytes(start.encode(encoding))
+                (self.folder / "out").unlink(missing_ok=True)
+                running = self.start("run", self.routes({"format": "csv", "mode": "subscribe"}))
+                self.until(lambda: '"state":"running"' in self.bridge("status", "--json").stdout)
+                with open(self.folder / "in", "ab") as file:
+                    file.write(row.encode(encoding))
+                self.until(self.rows)
+                running.process.send_signal(signal.SIGTERM)
+                self.assertEqual((running.end(), self.rows()), (0, BOLT))
+
+    def test_a_growing_file_waits_for_the_row_that_confirms_its_header(self):
+        self.write("in", "Stock report\nid,name\n")
+        running = self.start("run", self.routes({"format": "csv"}))
+        self.assertTrue(running.wait_for("waiting for more data"), running.text)
+        with open(self.folder / "in", "a") as file:
+            file.write("1,bolt\n")
+        self.until(self.rows)
+        self.assertEqual(self.rows(), BOLT)
+
+    def test_delete_keeps_the_header_of_a_detected_form(self):
+        self.assertEqual(self.read(SAVED_FORMS["UTF-16LE"], delete=True), ROWS)
+        self.assertEqual((self.folder / "in").read_bytes().decode("utf-16"), "id\tname\tcity\r\n")
+
+    def test_one_column_files_are_read_as_they_are(self):
+        for text in ("name\nbolt\nnut\n", "tags\na;b\nc;d\n", "my tags\na|b\nc|d\n", "a|b\nx\ny\n", "note\ngood\n\nfine; thanks\nok; bye\n"):
+            with self.subTest(text):
+                name, *values = [line for line in text.split("\n") if line]
+                self.assertEqual(self.read(text), [{name: value} for value in values])
+
+    def test_U01_a_configured_delimiter_is_not_overridden(self):
+        self.assertEqual(self.read("id,name\r1,bolt\r", delimiter="\n"), [])
+
+    def test_U02_detection_is_logged_and_never_overrides_or_guesses(self):
+        self.assertEqual(self.read("id;price\n1;12,50\n"), [{"id": "1", "price": "12,50"}])
+        self.assertEqual(self.log.count('detected the CSV separator ";"'), 1, self.log)
+        self.assertEqual(self.read("id;name\n1;bolt\n", csv={"separator": ","}), [{"id;name": "1;bolt"}])
+        self.assertEqual(self.read("a;b|c\n1;2|3\n"), [{"a;b|c": "1;2|3"}])
+        self.assert_warns('";" or "|"', "csv.separator")
+        self.read("id;price, EUR\n1;12,50\n")
+        self.assert_warns('";"', "csv.separator")
+
+    def test_U03_the_sep_line_sets_an_automatic_separator_only(self):
+        self.assertEqual(self.read("sep=;\nid;name\n1;bolt\n", csv={"separator": "auto"}), BOLT)
+        self.assertEqual(self.read("sep=;\nid,name\n1,bolt\n", csv={"separator": ","}), BOLT)
+
+    def test_U04_an_unclosed_quote_is_a_broken_record(self):
+        self.assertEqual(self.read('id,name\n1,"bolt\n2,nut\n3,"pin"\n4,cap\n'), [{"id": "4", "name": "cap"}])
+        self.assert_rejected(1, "line 2,", "the quote that opens field 2 is not closed")
+
+    def test_U05_encodings(self):
+        self.read(SAVED_FORMS["Windows-1252"])
+        self.assert_warns("line 2", "Windows-1252", "`encoding`")
+        for option, codec in (("windows-1252", "cp1252"), ("utf-16", "utf-16-le"), ("utf-16", "utf-16-be"), ("utf-16be", "utf-16-be")):
+            self.assertEqual((self.read(CLEAN.encode(codec), encoding=option), self.warnings()), (ROWS, []), codec)
+        self.assertEqual(self.read(b"a\n\xfc\x80\n", encoding="latin-1"), [{"a": "ü\x80"}])
+        self.assertEqual(self.read(b"a\n\xfc\n", encoding="utf-8"), [{"a": "\ufffd"}])
+        self.assertEqual(self.read(b"a,\xe4\n\xc3\xbc,\xfc\n"), [{"a": "ü", "ä": "ü"}])
+        for content, name in ((CLEAN.encode("utf-16-le"), "encoding: utf-16"), (b"PK\3\4\24\0", "ZIP"), (CLEAN.encode("utf-32"), "UTF-32")):
+            self.assertEqual((self.read(content), self.code), ([], 1))
+            self.assertIn(name, self.log)
+
+    def test_U06_dropped_cells_are_counted(self):
+        text = 'id,name\n"0\n",a,\n1,bolt, long\n2,nut,big\n'
+        self.assertEqual(len(self.read(text)), 3)
+        self.assert_warns("line 4", "csv.on_mismatch")
+        self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
+        self.assertEqual(len(self.read(text, csv={"on_mismatch": "fail"})), 1)
+        self.assert_rejected(2, "line 5,", "3 fields instead of 2")
+        self.drain('{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3,"note":"late"}\n', {"format": "raw"}, {"format": "csv"})
+        self.assert_warns("'note'", "record 2")
+        self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
+
+    def test_U06_strict_fails_only_when_cells_are_lost(self):
+        for text, source, target, code in (("id,name\n1,bolt, long\n", "csv", "raw", 3), ('{"id":1}\n{"id":2,"note":"x"}\n', "raw", "csv", 3),
+                                           ("id,name\n1\n", "csv", "raw", 0), ('{"id":1,"a":2}\n{"id":2}\n', "raw", "csv", 0)):
+            self.write("in", text)
+            done = self.bridge("copy", f"file:in?format={source}", f"-?format={target}", "--drain", "--strict")
+            self.assertEqual(done.returncode, code, done.stderr)
+
+    def test_U07_title_lines(self):
+        self.assertEqual(self.read("Stock report\n\nid,name\n1,bolt\n"), BOLT)
+        self.assertEqual(self.log.count("skipped 2 line(s)"), 1, self.log)
+        self.assertEqual(len(self.read("Report\nname;city\nAnn;Rome\n")), 2)
+        self.assert_warns("line 1 may not be the CSV header", "csv.skip_rows: 1")
+        self.assertEqual(self.read("Report\nname;city\nAnn;Rome\n", csv={"skip_rows": 1}), [{"name": "Ann", "city": "Rome"}])
+        self.assertEqual(self.read("Stock\n\nid,name\n1,bolt\n", csv={"skip_rows": 0}), [{"Stock": "id"}, {"Stock": "1"}])
+
+    def test_U08_spaces_after_separators(self):
+        text = 'id , name\t\n 1, " bolt,\nlong " \n'
+        self.read(text)
+        self.assert_warns("csv.trim")
+        self.assertEqual((self.read(text, csv={"trim": True}), self.warnings()), ([{"id": "1", "name": " bolt,\nlong "}], []))
+
+    def test_U09_empty_rows_and_columns(self):
+        text = "id,name,\n1,bolt,\n,,\n  \n"
+        self.assertEqual(self.read(text), [BOLT[0] | {"": ""}, {"id": "", "name": "", "": ""}])
+        self.assertEqual(len(self.warnings()), 1, self.log)
+        self.assert_warns("csv.drop_empty")
+        self.assertEqual((self.read(text, csv={"drop_empty": True}), self.warnings()), (BOLT, []))
+        self.assertEqual(self.read(",id,,name\n,1,,bolt\n", csv={"drop_empty": True, "types": {"id": "integer"}}), [{"id": 1, "name": "bolt"}])
+
+    def test_U10_booleans_in_any_case(self):
+        self.assertEqual(self.read("paid\nTRUE\nFalse\n", csv={"types": {"paid": "boolean"}}), [{"paid": True}, {"paid": False}])
+
+    def test_U11_U36_numbers(self):
+        self.assertEqual(self.read("qty\n12.0\n12.5\n1.000\n", csv={"types": {"qty": "integer"}}), [{"qty": 12}])
+        self.assert_rejected(2, "line 3, record 2", '"12.5" in column \'qty\' is not an integer')
+        text, types = "id;price\n1;12,50\n2;n/a\n3;1.234\n", {"types": {"price": "number"}}
+        self.assertEqual(self.read(text, csv=types), [{"id": "3", "price": 1.234}])
+        self.assert_rejected(2, "csv.decimal_mark", "csv.null_values")
+        self.assertEqual(self.read(text, csv=types | {"decimal_mark": ",", "null_values": ["n/a"]}),
+                         [{"id": "1", "price": 12.5}, {"id": "2", "price": None}])
+
+    def test_U18_formulas(self):
+        record, row = '{"a":"=1+1","b":"+41 00","c":"-x","d":"\\u0040SUM(A1)","=e":-5,"f":"-5","g":"-1.5e-3"}\n', "{0}=1+1,{0}+41 00,{0}-x,{0}@SUM(A1),-5,-5,-1.5e-3\n"
+        self.assertEqual(self.drain(record, {"format": "raw"}, {"format": "csv"}), "a,b,c,d,=e,f,g\n" + row.format(""))
+        self.assert_warns("csv.escape_formulas")
+        escaping = {"format": "csv", "csv": {"escape_formulas": True}}
+        self.drain(record, {"format": "raw"}, escaping)
+        self.assertEqual(self.drain(record, {"format": "raw"}, escaping, keep=True), "a,b,c,d,'=e,f,g\n" + row.format("'") * 2)
+        self.assertEqual(self.warnings(), [])
+
+    def test_U20_repeated_names_of_a_wide_sheet(self):
+        (row,) = self.read("id,_3" + "," * 100_000 + "\n1,x" + "," * 100_000 + "\n")
+        self.assertEqual(list(row), ["id", "_3", "", "_2"] + [f"_{n}" for n in range(4, 100_002)])
+
+    def test_U28_tsv(self):
+        self.assertEqual(self.drain("id\tname\n1\ta,b\n", {"format": "tsv"}, {"format": "tsv"}), "id\tname\n1\ta,b\n")
+        self.assertEqual(self.read("id\tname\n1\tbolt\n", "tsv"), BOLT)
+
+
+class Json(Files):
+    def test_json_lines_in_saved_forms(self):
+        clean = '{"a":"ü"}\n \n[2]\n'
+        for content in (clean.encode(), clean.encode("utf-8-sig"), clean.encode("utf-16"), clean.replace("\n", "\r").encode(),
+                        clean.replace("\n", "\r\n").encode(), clean.rstrip().encode()):
+            self.assertEqual(self.drain(content, {"format": "jsonl"}), '{"a":"ü"}\n[2]\n', content)
+
+    def test_U14_a_document_is_named_and_has_a_format(self):
+        document = '[\n  {"id": 1, "s": "a ]\\" }"},\n  {"id": [2, {}]}, 3, "x"\n]\n'
+        self.read(document.replace("  ", ""), "json_array")
+        self.assertEqual(self.output(), '{"id":1,"s":"a ]\\" }"}\n{"id":[2,{}]}\n3\n"x"\n')
+        self.assertEqual(self.read('{\n "id": 1\n}\n{"id": 2}', "json_array"), [{"id": 1}, {"id": 2}])
+        self.drain(document, {"format": "json"})
+        self.assert_warns("JSON document, not JSON Lines", "format: json_array")
+        self.assertEqual((self.read(document, "jsonl"), self.code), ([], 1))
+        self.assertIn("format: json_array", self.log)
+
+    def test_an_array_with_an_invalid_element_or_no_end(self):
+        self.assertEqual(self.read('[{"a":1},\n{"a":NaN},\n{"a":3},\n{"a"', "json_array"), [{"a": 1}, {"a": 3}])
+        self.assert_rejected(2, "line 2,", "NaN", "line 4,", "the file looks truncated")
+        self.assertEqual(self.read('[{"a":1},', "json_array"), [{"a": 1}])
+        self.assert_rejected(1)
+
+    def test_an_array_larger_than_a_block_is_resumed_by_a_group(self):
+        elements, group = [{"id": n, "list": [n] * 9} for n in range(20_000)], {"mode": "group_subscribe", "group_id": "g"}
+        text = json.dumps(elements, indent=1)
+        self.write("in", text[:text.index('{\n  "id": 15000')])
+        running = self.start("run", self.routes({"format": "json_array"} | group))
+        self.until(lambda: self.output().count("\n") == 15_000)
+        running.process.send_signal(signal.SIGTERM)
+        self.assertEqual(running.end(), 0)
+        self.drain(text, {"format": "json_array"} | group, keep=True)
+        self.assertEqual(self.rows(), elements)
+
+    def test_an_array_output_is_valid_after_each_run_and_after_a_crash(self):
+        def append(text):
+            return json.loads(self.drain(text, {"format": "raw"}, {"format": "json_array"}, keep=True))
+
+        self.assertEqual(append(""), [])
+        self.assertEqual(append("[1]\nnot json\n"), [[1]])
+        self.assert_rejected(1, "is not valid JSON")
+        self.assertEqual(append(""), [[1]])
+        self.write("in", "[2]\n")
+        running = self.start("run", self.routes({"format": "raw"}, {"format": "json_array"}))
+        self.until(lambda: "[2]" in self.output())
+        running.close()
+        self.assertEqual(append('{"a":3}\n'), [[1], [2], {"a": 3}])
+        self.write("out", "[1, 2]")
+        self.assertEqual((self.drain("3\n", {"format": "raw"}, {"format": "json_array"}, keep=True), self.code), ("[1, 2]", 1))
+
+    def test_U15_each_json_problem_has_its_cause(self):
+        causes = {"  ": "only white space", '{"id":NaN}': "NaN or Infinity", '{"id":1,}': "a trailing comma", '{"id":1} // x': "a comment",
+                  "[1]": "it is an array", '{"id":1}\r{"id":2}': "CR line ending", "[" * 600: "512 levels", '{"id":': "ends before"}
+        self.assertEqual(self.drain('{"id":1}\n' + "".join(line + "\n" for line in causes), {"format": "raw"}, {"format": "csv"}), "id\n1\n")
+        self.assert_rejected(len(causes), '`{"id":NaN}`', *causes.values())
+        self.assertEqual(self.read('{"id":1}\n\n{"id":1,}\n', "jsonl"), [{"id": 1}])
+        self.assert_rejected(1, "line 3,")
+
+    def test_U17_ignored_keys_of_an_envelope(self):
+        self.assertEqual(self.drain('{"message_id":"m-1","payload":"ok","customer":7,"x":1}\n' * 2, {}), "ok\nok\n")
+        self.assert_warns("'customer', 'x'", "format: raw")
+
+    def test_U22_a_payload_with_the_delimiter(self):
+        line = json.dumps({"message_id": "1", "payload": '{\n "id": 1\n}'}) + "\n"
+        self.assertEqual(self.drain(line * 2, {}), '{\n "id": 1\n}\n' * 2)
+        self.assert_warns("contains the record delimiter")
+        self.assertEqual(self.drain(line, {}, {"format": "jsonl"}), '{"id":1}\n')
+
+
+class Paths(Files):
+    def test_U19_values_in_file_names(self):
+        self.drain('{"k":"a\\nb"}\n{"k":"\\u001b"}\n{"k":"N/A"}\n{}\n{"k":"ok"}\n', {"format": "raw"}, {"path": "to/${payload:k}"})
+        self.assertEqual(os.listdir(self.folder / "to"), ["ok"])
+        self.assert_rejected(4, "${payload:k}")
+        self.assertEqual([self.letters().count(reason) for reason in ("control character", "contains a /")], [2, 1], self.letters())
+
+    def test_U28_a_csv_path_without_a_format(self):
+        self.write("a.CSV", "id\n1\n")
+        self.assertIn("format: csv", self.bridge("copy", "file:a.CSV", "null:", "--drain").stderr)
+        running = self.start("copy", "file:a.CSV?format=csv", "null:")
+        self.assertTrue(running.wait_for("waiting for more data"), running.text)
+
+    def test_U35_a_position_in_the_state_directory(self):
+        self.write("in", "a\n")
+        for path in ("in", "i?"):
+            group = {"path": path, "format": "raw", "mode": "group_subscribe", "group_id": "g", "position_in_state_dir": True}
+            self.assertEqual([self.drain("a\n", group), self.drain("a\nb\n", group)], ["a\n", "b\n"])
+        self.assertEqual(list(self.folder.glob("*.offset")) + list(self.folder.glob(".g.*")), [])
+
+    def test_U35_the_error_names_the_option(self):
+        self.write("n" * 228, "a\n")  # a file beside it gets too long a name, which even root cannot write
+        self.drain("", {"path": "n" * 228, "mode": "group_subscribe", "group_id": "group"})
+        self.assertIn("position_in_state_dir", self.log)
+
+    def test_U36_no_file_matches(self):
+        self.assertIn("no file matches", self.bridge("copy", "file:*.cvs", "-", "--drain").stderr)
+
+
+if __name__ == "__main__":
+    bridge.main()
