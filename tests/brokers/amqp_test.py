@@ -126,7 +126,7 @@ class Amqp(contract.Contract, routes.Case):
         rows = [("a", {"priority": "999", "amqp.expiration": "soon", "CC": "x"}), ("x" * 2000001, {}), ("h", {"h": "x" * 140000}), ("b", {})]
         self.append(json.dumps({"message_id": n + 1, "payload": payload, "metadata": metadata}) for n, (payload, metadata) in enumerate(rows))
         running = self.drain(file("in", format="text"), self.server.output(self.name))
-        self.assertRegex("|".join(sorted(letter["error"] for letter in self.dead_letters(running))), r"^2000001 bytes.*2000000\|its headers exceed[^|]*$")
+        self.assertRegex("|".join(sorted(letter["error"] for letter in self.dead_letters(running))), r"^2000001 bytes.*\(2000000\)\|its headers exceed[^|]*$")
         self.assert_all(self.received(self.server.input(self.name)), ["a", "b"], most_repeats=1)
 
     def test_a_broker_without_disk_holds_the_route_up_and_no_stop(self):

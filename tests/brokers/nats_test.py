@@ -138,7 +138,7 @@ class Nats(contract.Contract, routes.Case):
 
     def test_an_older_server_is_named(self):
         with servers.Nats("no_header_support: true") as server:
-            self.assertIn("needs NATS 2.2", self.send(["x"], server.output(self.name, no_jetstream=True), code=1).text)
+            self.assertIn("need NATS 2.2", self.send(["x"], server.output(self.name, no_jetstream=True), code=1).text)
 
     def templated_output(self, **more):
         return self.server.output(self.name, subject=self.name + ".${payload:app}", **more)

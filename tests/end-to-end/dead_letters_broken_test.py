@@ -34,7 +34,7 @@ class Broken(Letters):
             self.assertIn(f"at byte {at}", letter["error"])
             self.assertEqual(letter["source"]["mqb.src.file_record"], str(number))
             self.assertTrue(letter["source"]["mqb.src.file_path"].endswith("in.csv"))
-        self.assertIn("more than max_record_bytes (40); here are its first 40", long["error"])
+        self.assertIn("more than max_record_bytes (40); only its first 40 bytes are kept", long["error"])
         self.assertIn("ends inside a quoted field", cut["error"])
         self.assertEqual(self.payloads(), [LONG[:40], OPEN])
         self.assertNotIn("mqb.error", str(self.dlq("show", str(cut["id"]))["metadata"]))

@@ -185,11 +185,11 @@ class Marks(Files):
                 self.run_to_end()
                 self.assertEqual(self.out(), b'{"id":"1","name":"Anna"}\n{"id":"2","name":"B"}\n')
 
-    def test_C064_utf16_is_refused_by_its_name(self):
+    def test_C064_utf16_with_a_mark_is_read(self):
         self.put("in.csv", "\ufeffid,name\r\n1,Anna\r\n".encode("utf-16-le"))
         self.route("path: in.csv, format: csv")
-        self.assertIn("file source 'in.csv' is UTF-16LE by its byte order mark; only UTF-8 is read as `csv`", self.run_to_end(1).text)
-        self.assertEqual(self.out(), b"")
+        self.run_to_end()
+        self.assertEqual(self.out(), b'{"id":"1","name":"Anna"}\n')
 
     def test_C064_raw_keeps_the_bytes_of_a_line(self):
         self.put("in.txt", b"a\r\nb\xef\xbb\xbf\r\n")
@@ -227,11 +227,11 @@ class BadBytes(Files):
 
     def test_C066_a_row_of_bad_bytes_becomes_utf8(self):
         self.put("in.csv", b"a,b\n" + self.LINES[0] + b",\x00\nnext,row\n")
-        self.route("path: in.csv, format: csv")
+        self.route("path: in.csv, format: csv, encoding: utf-8")
         running = self.run_to_end()
         first, second = [json.loads(line) for line in self.out().decode("utf-8").splitlines()]
         self.assertEqual((first, second), ({"a": "a\ufffd(\ufffdb", "b": "\x00"}, {"a": "next", "b": "row"}))
-        self.assertEqual(running.text.count("bad bytes become U+FFFD"), 1)
+        self.assertEqual(running.text.count("invalid bytes become U+FFFD"), 1)
 
     def test_C066_an_error_about_bad_bytes_is_one_about_that_message_alone(self):
         self.put("in.txt", b"".join(line + b"\n" for line in self.LINES))

@@ -54,7 +54,7 @@ class CsvOutput(bridge.Case):
         self.assertEqual(self.out(), "a\n1\n")
         letters = json.loads(self.bridge("dlq", "list", "--json", "--state-dir", "state").stdout)
         place = "file target 'out.csv': "
-        self.assertEqual(sorted(letter["error"] for letter in letters),
+        self.assertEqual(sorted(letter["error"].split(", but ")[0] for letter in letters),
                          [place + "CSV format requires a non-empty JSON object payload"] * 3 + [place + "the key 'b' has no column"])
 
     def test_configured_columns_and_nested_json(self):

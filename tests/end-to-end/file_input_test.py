@@ -52,7 +52,7 @@ class FileInput(bridge.Case):
 
     def test_a_folder_that_is_empty_or_not_there(self):
         self.route("path: days/, format: raw")
-        self.assertIn("cannot read the folder 'days' of file source 'days/': No such file or directory", self.run_to_end(1).text)
+        self.assertIn("cannot read the directory 'days' of file source 'days/': No such file or directory", self.run_to_end(1).text)
         (self.folder / "days").mkdir()
         self.assert_delivered(self.run_to_end().ledgers()["flow"], 0)
         (self.folder / "days").rmdir()

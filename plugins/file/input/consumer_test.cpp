@@ -124,9 +124,10 @@ TEST_CASE("a record that is too long is given as a broken one with its beginning
             CHECK(all[2].payload == "ok2");
             for (const std::size_t i : {1, 3}) {
                 const std::string at = i == 1 ? "4" : "3145737";
+                const std::string line = format == "raw" ? "" : "line " + std::to_string(i + 1) + ", ";
                 CHECK(all[i].payload == large.substr(0, 1 << 20));
                 CHECK(all[i].metadata.starts_with(
-                    "mqb.error=file source '" + (dir / "in") + "': record " + std::to_string(i + 1) + ", at byte " + at +
+                    "mqb.error=file source '" + (dir / "in") + "': " + line + "record " + std::to_string(i + 1) + ", at byte " + at +
                     ", has 3145728 bytes, more than max_record_bytes (1048576); only its first 1048576 bytes are kept;mqb.src.file_path=" +
                     (dir / "in") + ";mqb.src.file_record="));
             }
