@@ -58,7 +58,7 @@ class FileInput(bridge.Case):
         (self.folder / "days").rmdir()
         self.route("path: days/, format: raw", drain=False)
         running = self.start("run", "routes.yaml")
-        running.wait_for("cannot read the folder 'days'")
+        running.wait_for("cannot read the directory 'days'")
         (self.folder / "days").mkdir()
         self.write("days/x", "1\n")
         self.until(lambda: self.out() == b"1\n")

@@ -185,6 +185,12 @@ class Csv(Files):
         self.assert_warns("'note'", "record 2")
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
 
+    def test_line_numbers_hold_across_blocks(self):
+        rows = "".join({0: '1,"a\nb"\n', 1: "\n", 2: " \r\n"}.get(n % 7000, "12345,bolt\n") for n in range(60_000))
+        text = "Stock\n\nid,name\n" + rows + "x,nut\n" + rows + "y,nut\n"
+        self.drain(text, {"format": "csv", "csv": {"types": {"id": "integer"}}})
+        self.assert_rejected(2, *(f"line {text.split(chr(10)).index(row) + 1}," for row in ("x,nut", "y,nut")))
+
     def test_U06_strict_fails_only_when_cells_are_lost(self):
         for text, source, target, code in (("id,name\n1,bolt, long\n", "csv", "raw", 3), ('{"id":1}\n{"id":2,"note":"x"}\n', "raw", "csv", 3),
                                            ("id,name\n1\n", "csv", "raw", 0), ('{"id":1,"a":2}\n{"id":2}\n', "raw", "csv", 0)):

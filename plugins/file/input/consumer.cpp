@@ -186,10 +186,12 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         files_->remember();
         if (broken_.whole && !put_aside(to, ends, call)) return;
         look seen;
+        const std::uint32_t before = to.size();
         if (knows_start(at_end)) seen = take(at_end, to, ends, call);
         if (seen.what == found::too_much) keep(seen);
         if (is_broken(seen.what)) set_aside(seen);
-        lines_ = line_at(seen.taken) - 1;
+        const bool has_only_messages = !intake_->took_extra_lines() && (seen.what == found::record || seen.what == found::more);
+        lines_ = has_only_messages ? lines_ + (to.size() - before) : line_at(seen.taken) - 1;
         block_.drop(seen.taken);
         if (broken_.whole) continue;
         if (seen.what == found::record) return;

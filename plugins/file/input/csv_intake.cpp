@@ -26,6 +26,7 @@ public:
     bool knows_columns() const override { return reader_ && reader_->knows_columns(); }
     std::string why_wrong() const override { return reader_->why_wrong(); }
     std::size_t wrong_at() const override { return reader_->wrong_at(); }
+    bool took_extra_lines() override { return !reader_ || std::exchange(is_new_reader_, false) || reader_->take_extra_lines(); }
     char line_end() const override { return layout_.cr_line_ends ? '\r' : dialect_.delimiter; }
 
     look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) override {
@@ -52,6 +53,7 @@ private:
         if (layout_.state == csv_layout::certainty::pending || (waits && !is_settled())) return false;
         if (!reader_) {
             reader_.emplace(with_layout(dialect_, layout_), longest_);
+            is_new_reader_ = true;
             to_skip_ = layout_.skip - std::min(layout_.skip, consumed_.size());
             if (layout_.skip < consumed_.size()) reader_->take_header_of(std::string_view(consumed_).substr(layout_.skip));
             if (!layout_.info.empty()) notices_.push_back({layout_.info, nullptr, false});
@@ -117,6 +119,7 @@ private:
     std::string layout_warning_;
     std::size_t examined_ = 0;
     std::size_t to_skip_ = 0;
+    bool is_new_reader_ = false;
 };
 
 }  // namespace

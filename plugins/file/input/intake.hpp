@@ -35,6 +35,8 @@ public:
     virtual std::string why_wrong() const { return {}; }
     // After wrong_type: the offset of the fault in its record.
     virtual std::size_t wrong_at() const { return 0; }
+    // After take(): whether the bytes that it took may contain lines other than one for each message.
+    virtual bool took_extra_lines() { return true; }
     // The byte by which lines are counted.
     virtual char line_end() const { return '\n'; }
 

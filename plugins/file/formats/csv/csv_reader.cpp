@@ -3,6 +3,7 @@
 #include "csv_reader.hpp"
 
 #include <algorithm>
+#include <type_traits>
 #include <utility>
 
 #include <mqb/sdk/text.hpp>
@@ -67,8 +68,9 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
                                          const Quoted& quoted) {
     const char separator = this->separator();
     const char delimiter = dialect_.delimiter;
-    const char second_delimiter = dialect_.any_line_end ? '\n' : delimiter;
-    const bool trim = dialect_.trim;
+    constexpr bool is_usual = std::is_same_v<Quoted, json_stops>;
+    const char second_delimiter = !is_usual && dialect_.any_line_end ? '\n' : delimiter;
+    const bool trim = !is_usual && dialect_.trim;
     const bool quotes = dialect_.quote.has_value();
     const char quote = dialect_.quote.value_or('"');
     const bool returns = delimiter == '\n';
@@ -100,15 +102,15 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
         char* const cell = o;
         if (trim) [[unlikely]]
             while (p < end && is_space_or_tab(*p) && *p != separator && *p != delimiter) ++p;
-        const char* const field = p;
         if (quotes && p < end && *p == quote) {
-            ++p;
+            const char* const field = p++;
             for (;;) {
                 p = copy_plain(p, stop, o, quoted, seen);
                 if (p >= stop) {
                     if (p >= end) return {step::cut, from};  // at the end of the file: an open quote
                     if (!go_on()) return {step::full, from};
                 } else if (*p != quote) {
+                    has_extra_lines_ = true;
                     o = put_escaped(o, *p++);
                 } else if (p + 1 == end) {
                     if (!at_end) return {step::cut, from};
@@ -122,6 +124,8 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
                     break;
                 }
             }
+            if (p < end && *p != separator && *p != delimiter && !is_wrong) [[unlikely]]
+                is_wrong = note_merged_rows({field, p}, {p, end}, column, static_cast<std::size_t>(field - from));
         }
         const char* const unquoted = p;
         for (;;) {  // outside quotes; also what stands behind a closing quote
@@ -146,15 +150,6 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
         }
         if (trim) [[unlikely]]
             for (const char* last = p; last > unquoted && is_space_or_tab(last[-1]); --last) o -= last[-1] == ' ' ? 1 : 2;
-        // A quote that was never closed swallows rows up to the next opening quote, after which text follows.
-        if (unquoted != field && p != unquoted && !is_wrong) [[unlikely]] {
-            is_wrong = std::any_of(field, unquoted, [this](char byte) { return is_line_end(byte) && (byte == '\n' || byte == '\r'); }) &&
-                       !std::all_of(unquoted, p, is_space_or_tab);
-            if (is_wrong)
-                note_wrong(sdk::join("the quote that opens field ", column + 1,
-                                     " is not closed on its line, and text follows the next quote. Close it, or set `csv.quote: none`"),
-                           static_cast<std::size_t>(field - from));
-        }
         if (column >= columns) [[unlikely]] {
             loses_data = loses_data || o != before;
             o = before;
@@ -176,7 +171,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
     if (p < end) ++p;
     if (is_wrong) return {step::wrong, p};
     if ((loses_data || column < columns) && dialect_.refuse_mismatch) {
-        note_wrong(sdk::join("the row has ", column, " fields instead of ", columns, ", and `csv.on_mismatch` is `fail`"), 0);
+        note_mismatch(column);
         return {step::wrong, p};
     }
     if (loses_data) oddities_ |= long_row;
@@ -195,7 +190,8 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
 csv_reader::progress csv_reader::convert(std::string_view row, bool at_end, output_room& out) {
     const char* const end = row.data() + row.size();
     if (out.left() < most_room(0)) return {step::full, row.data()};
-    if (dialect_.quote.value_or('"') == '"' && static_cast<unsigned char>(dialect_.delimiter) < 0x20)
+    if (dialect_.quote.value_or('"') == '"' && static_cast<unsigned char>(dialect_.delimiter) < 0x20 && !dialect_.trim &&
+        !dialect_.any_line_end)
         return convert(row.data(), end, at_end, out, stops_with_one(separator()), json_stops{});
     return convert(row.data(), end, at_end, out, stops_with_two(separator(), dialect_.delimiter),
                    stops_with_one(dialect_.quote.value_or('"')));
@@ -229,6 +225,22 @@ char* csv_reader::typed(char* cell, char* end, std::size_t column) const noexcep
 void csv_reader::note_wrong(std::string why, std::size_t at) {
     why_wrong_ = std::move(why);
     wrong_at_ = at;
+}
+
+// A quote that was never closed swallows rows up to the next opening quote, after which text follows.
+bool csv_reader::note_merged_rows(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at) {
+    const auto after = std::ranges::find_if(rest, [this](char byte) { return byte == separator() || !is_space_or_tab(byte); });
+    rest.remove_prefix(static_cast<std::size_t>(after - rest.begin()));
+    if (rest.empty() || rest.front() == separator() || is_line_end(rest.front()) || rest == "\r" || rest.starts_with("\r\n")) return false;
+    if (std::ranges::none_of(quoted, [this](char byte) { return is_line_end(byte) && (byte == '\n' || byte == '\r'); })) return false;
+    note_wrong(sdk::join("the quote that opens field ", column + 1,
+                         " is not closed on its line, and text follows the next quote. Close it, or set `csv.quote: none`"),
+               at);
+    return true;
+}
+
+void csv_reader::note_mismatch(std::size_t fields) {
+    note_wrong(sdk::join("the row has ", fields, " fields instead of ", keys_.count(), ", and `csv.on_mismatch` is `fail`"), 0);
 }
 
 void csv_reader::note_wrong_type(std::string_view cell, std::size_t column) {
@@ -306,7 +318,8 @@ bool csv_reader::is_skipped(std::string_view row) noexcept {
     return !has_separator || dialect_.drop_empty;
 }
 
-look csv_reader::next(std::string_view unread, bool at_end, output_room& out) {
+look csv_reader::next_not_skipped(std::string_view unread, bool at_end, output_room& out) {
+    has_extra_lines_ = has_extra_lines_ || !unread.empty();
     char* const before = out.at;
     for (std::size_t passed = 0;;) {
         const bool was_short = (oddities_ & short_row) != 0;

@@ -38,7 +38,14 @@ public:
 
     // Converts the next row of `unread`, which has chunk_padding readable bytes behind it. record: the JSON text is what was
     // written at out.at; begin and size tell of the row. Anything else: nothing was written. The header is taken on the way.
-    look next(std::string_view unread, bool at_end, output_room& out);
+    look next(std::string_view unread, bool at_end, output_room& out) {
+        const bool has_content = !wants_header_ && !unread.empty() && unread.front() > ' ' && unread.front() != separator() &&
+                                 unread.front() != dialect_.delimiter;
+        return has_content ? next_row(unread, at_end, out) : next_not_skipped(unread, at_end, out);
+    }
+
+    // False: each record since the last call was one line, and no other line was passed.
+    bool take_extra_lines() noexcept { return std::exchange(has_extra_lines_, false); }
 
     // For rows that do not follow the header at once: takes it from the beginning of the file. The size of all before the first row;
     // none: its end is not in there.
@@ -72,9 +79,12 @@ private:
     progress convert(const char* from, const char* end, bool at_end, output_room& out, const Plain& plain, const Quoted& quoted);
     progress convert(std::string_view row, bool at_end, output_room& out);
     look next_row(std::string_view unread, bool at_end, output_room& out);
+    look next_not_skipped(std::string_view unread, bool at_end, output_room& out);
     bool is_skipped(std::string_view row) noexcept;
     char* typed(char* cell, char* end, std::size_t column) const noexcept;
-    void note_wrong_type(std::string_view cell, std::size_t column);
+    [[gnu::cold]] bool note_merged_rows(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at);
+    [[gnu::cold]] void note_mismatch(std::size_t fields);
+    [[gnu::cold]] void note_wrong_type(std::string_view cell, std::size_t column);
     void note_wrong(std::string why, std::size_t at);
     bool is_line_end(char byte) const noexcept { return byte == dialect_.delimiter || (dialect_.any_line_end && byte == '\n'); }
     look next_by_its_end(std::string_view unread, std::size_t begin, bool at_end, output_room& out);
@@ -91,6 +101,7 @@ private:
     bool cut_ = false;         // the unread bytes begin with a row that was not whole
     std::size_t skipped_ = 0;  // so many bytes of a row that is too long have been taken already
     unsigned oddities_ = 0;
+    bool has_extra_lines_ = false;
     std::vector<std::string> null_cells_;  // null_values, escaped as cells are
     std::string why_wrong_;
     std::size_t wrong_at_ = 0;
