@@ -222,7 +222,9 @@ void renderer::put(task& t, const template_part& part, std::string_view text, bo
         if (text.empty() || (t.to.size() == t.begin && text.front() == '$') ||
             std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }) ||
             (!takes_separators && text.find_first_of(t.code.separators) != std::string_view::npos))
-            return t.lacks(lack::value, "it is not valid in a destination name");
+            return t.lacks(
+                lack::value,
+                "it is not valid in a destination name (it is empty, starts with $, or contains a separator or a control character)");
     }
     const bool escapes = t.code.escapes_json && !is_plain && part.through == token_filter::none;
     if (!t.has_room(escapes ? escaped_size(text) : text.size())) return;

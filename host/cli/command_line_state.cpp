@@ -25,7 +25,7 @@ void add_selection(CLI::App& command, letter_selection& into) {
     command.add_option("--id", into.ids, "Select the dead letter with this id (repeatable)")->type_name("ID")->allow_extra_args(false);
     command.add_option("--route", into.route, "Select dead letters of this route")->type_name("ROUTE");
     command.add_option("--endpoint", into.endpoint, "Select by where the message failed: input or output")->type_name("PATH");
-    command.add_option("--class", into.why, "Select by failure class: refused, exhausted or max_deliveries")
+    command.add_option("--class", into.why, "Select by failure class")
         ->type_name("CLASS")
         ->check(CLI::IsMember({"refused", "exhausted", "max_deliveries"}));
     command

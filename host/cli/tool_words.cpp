@@ -14,8 +14,9 @@ namespace {
 
 void add_copy(CLI::App& app, command_actions& to) {
     const auto into = std::make_shared<copy_options>();
-    CLI::App& command = add_command(app, "copy", "Copy messages between files or endpoints without a route file",
-                                    "mqbridge copy orders.csv orders.jsonl\n  mqbridge copy orders.jsonl kafka://localhost:9092/orders");
+    CLI::App& command =
+        add_command(app, "copy", "Copy messages between files or endpoints without a route file",
+                    "mqbridge copy orders.csv orders.jsonl\n  mqbridge copy orders.jsonl 'SCHEME://HOST:PORT?topic=orders'");
     command.add_option("source", into->source, "A file path, an endpoint URI, or - for standard input")->required()->type_name("SOURCE");
     command.add_option("target", into->target, "A file path, an endpoint URI, or - for standard output")->required()->type_name("TARGET");
     add_plugin_options(command, into->plugins);
@@ -77,8 +78,9 @@ void add_new_route(CLI::App& beginnings, command_actions& to) {
                                     "mqbridge new route orders --from dir_spool --to file");
     command.add_option("name", into->name, "The name of the route")->required()->type_name("NAME");
     command.add_option("file", into->file, "The file to create, or - for standard output (default: NAME.yaml)")->type_name("FILE");
-    command.add_option("--from", into->from, "The endpoint type of the input, such as kafka (default: file)")->type_name("TYPE");
-    command.add_option("--to", into->to, "The endpoint type of the output, such as amqp (default: file)")->type_name("TYPE");
+    command.add_option("--from", into->from, "The endpoint type of the input (default: file); `mqbridge plugins` lists the types")
+        ->type_name("TYPE");
+    command.add_option("--to", into->to, "The endpoint type of the output (default: file)")->type_name("TYPE");
     add_plugin_options(command, into->plugins);
     to.push_back({&command, [into] { return new_route(*into); }});
 }

@@ -69,7 +69,7 @@ void append_canonical(std::string& to, const adapter& value) {
 }
 
 std::shared_ptr<const re2::RE2> compile_pattern(std::string_view pattern) {
-    std::string translated;  // ECMA-262 writes \uXXXX for RE2's \x{XXXX}
+    std::string translated;  // ECMA-262 writes \u00e9 for RE2's \x{00e9}
     for (std::size_t i = 0; i < pattern.size(); ++i) {
         const std::string_view rest = pattern.substr(i);
         if (rest.starts_with("\\u") && rest.find_first_not_of("0123456789abcdefABCDEF", 2) >= 6 && rest.size() >= 6) {

@@ -47,6 +47,7 @@ struct config : broker::settings {
                        .required()
                        .not_empty()
                        .uri_driver()
+                       .suggested("tcp://localhost:5555")
                        .address("server")
                        .doc("`tcp://host:port` or `ipc:///path`. Separate several addresses with commas; the socket uses all of them."),
                    option("socket_type", &config::socket_type)

@@ -162,6 +162,17 @@ class Csv(Files):
         self.assertEqual(self.read('id,name\n1,"bolt\n2,nut\n3,"pin"\n4,cap\n'), [{"id": "4", "name": "cap"}])
         self.assert_rejected(1, "line 2,", "the quote that opens field 2 is not closed")
 
+    def test_quotes_that_may_be_data_give_a_warning(self):
+        for text, line in (('id\tsize\n1\t"Big" screen\n', "line 2"), ('id\tsize\n1\tx\n2\t"5 inch\n3\tpipe 3"\n', "line 3")):
+            self.read(text, "tsv")
+            self.assert_warns(line, "csv.quote: none")
+            self.assertEqual(self.read(text, "tsv", csv={"quote": "none"})[-1]["size"], text.split("\t")[-1].strip())
+
+    def test_U05_raw_names_the_option_for_utf16(self):
+        (self.folder / "a.txt").write_bytes("a\nZoë\n".encode("utf-16"))
+        self.assertIn("encoding: utf-16", self.bridge("copy", "a.txt", "null:").stderr)
+        self.assertEqual(self.bridge("copy", "a.txt?encoding=utf-16", "-").stdout, "a\nZoë\n")
+
     def test_U05_encodings(self):
         self.read(SAVED_FORMS["Windows-1252"])
         self.assert_warns("line 2", "Windows-1252", "`encoding`")
@@ -181,7 +192,8 @@ class Csv(Files):
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
         self.assertEqual(len(self.read(text, csv={"on_mismatch": "fail"})), 1)
         self.assert_rejected(2, "line 5,", "3 fields instead of 2")
-        self.drain('{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3,"note":"late"}\n', {"format": "raw"}, {"format": "csv"})
+        self.drain('{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3,"note":"late","more":1}\n', {"format": "raw"}, {"format": "csv"})
+        self.assert_warns("'more'", "record 3")
         self.assert_warns("'note'", "record 2")
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
 
@@ -343,6 +355,10 @@ class Paths(Files):
         self.write("n" * 228, "a\n")  # a file beside it gets too long a name, which even root cannot write
         self.drain("", {"path": "n" * 228, "mode": "group_subscribe", "group_id": "group"})
         self.assertIn("position_in_state_dir", self.log)
+
+    def test_a_copy_that_stops_at_a_record_names_the_state_directory(self):
+        self.write("a.jsonl", "x\n")
+        self.assertIn("pass --state-dir", self.bridge("copy", "a.jsonl", "null:").stderr)
 
     def test_U36_no_file_matches(self):
         self.assertIn("no file matches", self.bridge("copy", "file:*.cvs", "-", "--drain").stderr)

@@ -98,6 +98,11 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
     const auto watch = [&](supervisor& all) { return std::make_shared<copy_watch>(all, meter, progress, options.wait); };
     return run_plan(std::move(plan.routes), {types, progress, kept, watch}, [&](const std::vector<route_report>& routes) {
         progress.clear();
+        const std::string& cause = routes.front().snapshot.cause;
+        if (!kept &&
+            (cause.find(": refused a message") != std::string::npos || cause.find(": a record cannot be read") != std::string::npos))
+            lines.write(core::log_level::warning, "copy", "",
+                        "pass --state-dir DIR to store such records as dead letters and copy the others");
         const int code = tell_end(routes, {options.summary, options.strict}, clean, lines);
         const bool is_output_taken = is_data_on_output || options.summary == "-";
         if (!is_output_taken || !is_json) (is_output_taken ? std::cerr : std::cout) << result_text(routes.front().snapshot) << std::flush;

@@ -20,8 +20,6 @@ std::string starter_value(const config::property& field, const std::string& type
     if (field.what.standard) return *field.what.standard;
     if (!field.what.takes(config::is_string)) return "1";
     if (!field.what.choices.empty()) return config::json_string(field.what.choices.front());
-    // A ZeroMQ socket has no destination name, so its URL needs a port and has to differ between the input and the output.
-    if (type == "zeromq" && field.name == "url") return name.ends_with("_in") ? R"("tcp://localhost:5555")" : R"("tcp://localhost:5556")";
     if (field.what.uri == "driver") return config::json_string(type + "://localhost");
     return config::json_string(field.name == "url" ? "localhost" : name);
 }

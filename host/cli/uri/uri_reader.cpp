@@ -144,7 +144,7 @@ bool uri_reader::put_roles(const uri_endpoint& from, const schema& against, cons
     const config::property* path = field_of(against, "path");
     const config::property* driver = field_of(against, "driver");
     const config::property* destination = destination_of(against);
-    if (!path && authority && !driver) path = destination;  // kafka://host/orders
+    if (!path && authority && !driver) path = destination;  // scheme://host/orders
     if (from.scheme == "-") {
         if (!path) return complain("\"-\" requires the file endpoint"), false;
         return put(into, path->name, standard_stream(), false);

@@ -290,6 +290,9 @@ bool consumer::knows_start(bool at_end) {
     if (!start.problem.empty())
         throw sdk::bad_config(packed_ ? "the content of file source '" : "file source '", config_.path, "' ", start.problem);
     if (!start.known) return false;
+    if (start.is_undecoded_utf16)
+        host().warning("file source '", input().path(),
+                       "' starts with a UTF-16 byte order mark, but `raw` splits it as bytes; set `encoding: utf-16` to read its lines");
     block_.drop(start.skip);
     decoder_ = text_decoder(start.encoding);
     if (decoder_.converts()) {

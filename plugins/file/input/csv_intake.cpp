@@ -99,6 +99,9 @@ private:
         if ((odd & unknown_type) != 0) warn(unknown_type, nullptr, "csv.types: the file has no column '", reader_->unknown_column(), "'");
         warn(empty_parts, nullptr,
              "the file has empty rows or unnamed columns, which are delivered; set `csv.drop_empty: true` to drop them");
+        warn(literal_quotes, row,
+             "a field starts with a quote that may be data, so quotes may have been removed or rows merged. Set `csv.quote: none` if the "
+             "file does not use quoting");
         warn(short_row, row, "a CSV row has fewer fields than there are columns: the missing ones are empty. Check `csv.separator`");
         warn(
             long_row, row,
@@ -106,7 +109,7 @@ private:
             reader_->columns().size() > 2 ? "" : ". If line 1 is a title and not the header, set `csv.skip_rows`");
         warn(not_utf8, row,
              dialect_.assume_windows
-                 ? "the CSV text up to here is not all UTF-8: such cells are read as Windows-1252. Set `encoding` to confirm or change that"
+                 ? "this row or the header is not UTF-8: such cells are read as Windows-1252. Set `encoding` to confirm or change that"
                  : "a CSV row is not UTF-8: invalid bytes become U+FFFD. Check `encoding`");
     }
 

@@ -16,6 +16,7 @@ struct file_start {
     std::size_t skip = 0;  // the mark
     std::string problem;   // not empty: this file cannot be read so
     text_encoding encoding = text_encoding::utf8;
+    bool is_undecoded_utf16 = false;
 };
 
 // A byte order mark takes precedence over the configured encoding.

@@ -25,16 +25,6 @@ std::string_view why_no_path(std::string_view path) {
     return {};
 }
 
-// The host writes the reason for a rejected template in place of the text.
-std::string why_not_rendered(sdk::host_ref host, sdk::template_field field, const mqb_message& message) {
-    std::string why(1024, '\0');
-    std::size_t size = why.size();
-    const mqb_status answer = host.raw()->table->render(host.raw(), field.number.value_or(UINT32_MAX), &message, why.data(), &size);
-    if (answer != MQB_REJECTED || size == 0 || size >= why.size()) return "a value in its path is missing or cannot be used in a file name";
-    why.resize(size);
-    return why;
-}
-
 // What the publisher of one file is asked, and what it says.
 struct part_call : mqb_send {
     part_call(std::vector<mqb_message>& sent, std::vector<mqb_outcome>& results,
@@ -136,7 +126,9 @@ target::group& target::group_of(const std::string& path) {
 
 std::string_view target::fault_of(const mqb_message& message) {
     if (host().render(config_.path.tokens(), message, path_)) return why_no_path(path_);
-    return path_ = why_not_rendered(host(), config_.path.tokens(), message);
+    path_ = host().why_not_rendered(config_.path.tokens(), message);
+    if (path_.empty()) return "a value in its path is missing or cannot be used in a file name";
+    return path_;
 }
 
 std::pair<sdk::status, std::string> target::write(group& g) {

@@ -94,7 +94,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
 
     chunk16 seen = chunk16::none();
     std::size_t column = 0;
-    bool is_wrong = false, loses_data = false;
+    bool is_wrong = false, loses_data = false, is_doubtful = false;
     for (;;) {  // a field
         char* const before = o;
         if (column < columns) [[likely]]
@@ -104,6 +104,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
             while (p < end && is_space_or_tab(*p) && *p != separator && *p != delimiter) ++p;
         if (quotes && p < end && *p == quote) {
             const char* const field = p++;
+            bool has_tab_separator = false;
             for (;;) {
                 p = copy_plain(p, stop, o, quoted, seen);
                 if (p >= stop) {
@@ -111,6 +112,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
                     if (!go_on()) return {step::full, from};
                 } else if (*p != quote) {
                     has_extra_lines_ = true;
+                    has_tab_separator = has_tab_separator || *p == separator;
                     o = put_escaped(o, *p++);
                 } else if (p + 1 == end) {
                     if (!at_end) return {step::cut, from};
@@ -124,8 +126,11 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
                     break;
                 }
             }
-            if (p < end && *p != separator && *p != delimiter && !is_wrong) [[unlikely]]
-                is_wrong = note_merged_rows({field, p}, {p, end}, column, static_cast<std::size_t>(field - from));
+            if (((p < end && *p != separator && *p != delimiter) || has_tab_separator) && !is_wrong) [[unlikely]] {
+                const quoting found = check_quoted({field, p}, {p, end}, column, static_cast<std::size_t>(field - from));
+                is_wrong = found == quoting::merged_rows;
+                is_doubtful = is_doubtful || found == quoting::doubtful;
+            }
         }
         const char* const unquoted = p;
         for (;;) {  // outside quotes; also what stands behind a closing quote
@@ -175,6 +180,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
         return {step::wrong, p};
     }
     if (loses_data) oddities_ |= long_row;
+    if (is_doubtful) oddities_ |= literal_quotes;
     if (column < columns) {
         oddities_ |= short_row;
         for (; column < columns; ++column) {
@@ -228,15 +234,20 @@ void csv_reader::note_wrong(std::string why, std::size_t at) {
 }
 
 // A quote that was never closed swallows rows up to the next opening quote, after which text follows.
-bool csv_reader::note_merged_rows(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at) {
+csv_reader::quoting csv_reader::check_quoted(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at) {
     const auto after = std::ranges::find_if(rest, [this](char byte) { return byte == separator() || !is_space_or_tab(byte); });
     rest.remove_prefix(static_cast<std::size_t>(after - rest.begin()));
-    if (rest.empty() || rest.front() == separator() || is_line_end(rest.front()) || rest == "\r" || rest.starts_with("\r\n")) return false;
-    if (std::ranges::none_of(quoted, [this](char byte) { return is_line_end(byte) && (byte == '\n' || byte == '\r'); })) return false;
+    const bool has_text =
+        !rest.empty() && rest.front() != separator() && !is_line_end(rest.front()) && rest != "\r" && !rest.starts_with("\r\n");
+    const bool has_tabs = separator() == '\t' && quoted.find('\t') != std::string_view::npos;
+    if (!has_text && !has_tabs) return quoting::regular;
+    if (std::ranges::none_of(quoted, [this](char byte) { return is_line_end(byte) && (byte == '\n' || byte == '\r'); }))
+        return has_text ? quoting::doubtful : quoting::regular;
+    if (!has_text) return quoting::doubtful;
     note_wrong(sdk::join("the quote that opens field ", column + 1,
                          " is not closed on its line, and text follows the next quote. Close it, or set `csv.quote: none`"),
                at);
-    return true;
+    return quoting::merged_rows;
 }
 
 void csv_reader::note_mismatch(std::size_t fields) {

@@ -29,7 +29,8 @@ enum csv_oddity : unsigned {
     repeated_column = 8,
     unknown_type = 16,
     padded_name = 32,
-    empty_parts = 64,  // a row of separators only, or a column without a name
+    empty_parts = 64,      // a row of separators only, or a column without a name
+    literal_quotes = 128,  // text after a closing quote, or a quoted TSV field that contains whole rows
 };
 
 class csv_reader {
@@ -70,6 +71,7 @@ public:
 
 private:
     enum class step { whole, cut, full, wrong };
+    enum class quoting { regular, doubtful, merged_rows };
     struct progress {
         step ended;
         const char* at;  // behind the row and its line end
@@ -82,7 +84,7 @@ private:
     look next_not_skipped(std::string_view unread, bool at_end, output_room& out);
     bool is_skipped(std::string_view row) noexcept;
     char* typed(char* cell, char* end, std::size_t column) const noexcept;
-    [[gnu::cold]] bool note_merged_rows(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at);
+    [[gnu::cold]] quoting check_quoted(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at);
     [[gnu::cold]] void note_mismatch(std::size_t fields);
     [[gnu::cold]] void note_wrong_type(std::string_view cell, std::size_t column);
     void note_wrong(std::string why, std::size_t at);

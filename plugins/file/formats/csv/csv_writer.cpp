@@ -11,6 +11,8 @@
 namespace mqb::file {
 namespace {
 
+constexpr std::size_t max_named_keys = 10;
+
 bool starts_formula(char byte) noexcept { return byte == '=' || byte == '+' || byte == '-' || byte == '@' || byte == '\t' || byte == '\r'; }
 
 // Whether a spreadsheet would evaluate this cell. A signed number is harmless.
@@ -126,12 +128,11 @@ bool csv_writer::fill(std::string_view payload) {
         const std::size_t column = columns_.find(leaves_.path());
         if (column == csv_columns::none) {
             is_lossy_ = is_lossy_ || (!chosen_ && leaves_.value() != "null");
-            if (!chosen_ && !told_extra_ &&
-                !mismatch(told_extra_, sdk::join("the key '", leaves_.path(), "' has no column",
-                                                 strict_ ? ""
-                                                         : sdk::join(", so its value is dropped (record ", row_,
-                                                                     "). List all keys in `csv.columns`, or set `csv.on_mismatch: fail`"))))
-                return false;
+            if (chosen_) continue;
+            if (strict_) return refuse(sdk::join("the key '", leaves_.path(), "' has no column"));
+            if (dropped_keys_.size() < max_named_keys && dropped_keys_.insert(excerpt(leaves_.path())).second)
+                warnings_.push_back(sdk::join("the key '", excerpt(leaves_.path()), "' has no column, so its value is dropped (record ",
+                                              row_, "). List all keys in `csv.columns`, or set `csv.on_mismatch: fail`"));
             continue;
         }
         cell& one = cells_[column];

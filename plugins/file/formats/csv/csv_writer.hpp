@@ -5,6 +5,7 @@
 // their own, named `parent.child`.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -68,7 +69,8 @@ private:
     std::uint64_t row_ = 0;
     std::string why_;
     std::vector<std::string> warnings_;
-    bool told_missing_ = false, told_extra_ = false, told_twice_ = false;
+    bool told_missing_ = false, told_twice_ = false;
+    std::set<std::string> dropped_keys_;
     bool warned_formula_ = false;
     bool is_lossy_ = false;  // the current row
     std::int64_t lossy_rows_ = 0;

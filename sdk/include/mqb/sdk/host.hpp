@@ -98,6 +98,14 @@ public:
         }
         return out.clear(), false;
     }
+    // After render() returned false: the token and the reason. Empty if the host does not report it.
+    std::string why_not_rendered(template_field field, const mqb_message& message) const {
+        std::string why(1024, '\0');
+        std::size_t size = why.size();
+        const mqb_status answer = raw_->table->render(raw_, field.number.value_or(UINT32_MAX), &message, why.data(), &size);
+        why.resize(answer == MQB_REJECTED && size < why.size() ? size : 0);
+        return why;
+    }
 
 private:
     void raise(std::int32_t kind, std::string_view text, std::int64_t number, std::span<const std::uint64_t> lanes = {},

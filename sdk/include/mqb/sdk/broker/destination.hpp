@@ -34,9 +34,10 @@ public:
     const std::string& of(message_view message) {
         if (!template_) return name_;
         if (constexpr std::size_t max_kept = 4096; name_.capacity() > max_kept) std::string().swap(name_);
-        if (!host_.render(template_, message.raw(), name_))
-            throw rejected(option_, ": the message has no valid value for the template: a field is missing or empty, ",
-                           "or contains a separator, a control character or a leading $");
+        if (!host_.render(template_, message.raw(), name_)) {
+            const std::string why = host_.why_not_rendered(template_, message.raw());
+            throw rejected(option_, ": the message has no valid value for the template", why.empty() ? "" : ": ", why);
+        }
         return name_;
     }
     // Rejects the message of the last call.
