@@ -1,6 +1,6 @@
 // floor_loop WORK WHERE NAME COUNT: bare loops over messages of 199 bytes, in batches of 512.
 //   insert URL COLLECTION   libmongoc, documents as the format `normal` has them
-//   spread URL TOPIC        librdkafka, to the topics TOPIC_0 to TOPIC_99 in turn, idempotent and compressed like the plugin
+//   spread URL TOPIC        librdkafka, to the topics TOPIC_0 to TOPIC_99 in turn, with the settings, key and headers that the plugin uses
 //   push|pull URL -         libzmq
 //   put|get - QUEUE         the MQI, under syncpoint
 #include "plugins/ibmmq/field.hpp"
@@ -50,8 +50,12 @@ bool spread(const char* url, const std::string& name, long count) {
     rd_kafka_topic_t* topics[100];
     for (int n = 0; n < 100; ++n) topics[n] = rd_kafka_topic_new(producer, (name + '_' + std::to_string(n)).c_str(), nullptr);
     for (long n = 0; n < count; ++n) {
-        while (rd_kafka_produce(topics[n % 100], RD_KAFKA_PARTITION_UA, RD_KAFKA_MSG_F_COPY, payload, sizeof payload, nullptr, 0,
-                                nullptr) != 0)
+        char id[37];
+        std::snprintf(id, sizeof id, "%036ld", n);
+        while (rd_kafka_producev(producer, RD_KAFKA_V_RKT(topics[n % 100]), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
+                                 RD_KAFKA_V_VALUE(payload, sizeof payload), RD_KAFKA_V_KEY(id + 20, 16),
+                                 RD_KAFKA_V_HEADER("mq_bridge.message_id", id, 36),
+                                 RD_KAFKA_V_HEADER("mq_bridge.original_format", "raw", 3), RD_KAFKA_V_END) != RD_KAFKA_RESP_ERR_NO_ERROR)
             rd_kafka_poll(producer, 1);
         if (n % batch == 0) rd_kafka_poll(producer, 0);
     }

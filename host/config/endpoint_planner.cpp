@@ -342,6 +342,10 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     }
     warn_of_content(what, out, to_);
     if (what.config) warn_of_options(*what.config, **schema, where, accepts_loss_, to_);
+    if (what.config && where.side == core::publisher_side)
+        for (const entry& one : what.config->entries)
+            if (const property* option = (*schema)->find(one.key); option && one.value->text.find("${") != std::string::npos)
+                out_.send_window = std::max(out_.send_window, option->what.send_window);
     if ((*schema)->rereads_secrets && !secret_files.empty()) out.insert(1, R"("x-mqb-secret-files":{)" + secret_files + "},");
     return out;
 }

@@ -35,6 +35,7 @@ struct planned_ends {
     chain_promises output_chain;
     std::vector<response_place> responses;  // what they answer goes to the input
     std::string broken;                     // a plugin that is needed cannot be used, and why
+    std::uint32_t send_window = 0;          // what an output asks for; 0: nothing
     bool has_one_stack = false;             // as in the definition of a route
     bool lacks_output = false;              // it is missing or empty, so messages are discarded
     bool is_complete = true;                // everything that the chains of promises need is there

@@ -26,6 +26,7 @@ struct route_options {
     std::optional<typed_config> handler;
     std::vector<nested_value> endpoints;  // at "/input", "/output" and "/dead_letters/endpoint"
     bool has_shutdown_timeout = false;
+    bool has_send_window = false;
 };
 
 [[nodiscard]] const schema& route_schema();

@@ -115,6 +115,8 @@ void read_extensions(const json::object& from, schema& to) {
     if (const json::value* sides = from.if_contains("x-mqb-sides")) to.sides = sides_of(*sides);
     if (const json::value* aliases = from.if_contains("x-mqb-aliases")) to.aliases = texts_of(*aliases);
     if (const json::value* role = from.if_contains("x-mqb-address")) to.address = text_of(*role);
+    if (const json::value* value = from.if_contains("x-mqb-send-window"); value && value->is_int64())
+        to.send_window = static_cast<std::uint32_t>(std::clamp<std::int64_t>(value->get_int64(), 0, 65536));
     if (const json::value* value = from.if_contains("x-mqb-suggested")) to.suggested = text_of(*value);
     if (const json::value* rules = from.if_contains("x-mqb-warnings"))
         for (const json::value& one : rules->as_array()) to.warnings.push_back(read_warning(one.as_object()));

@@ -61,6 +61,7 @@ struct schema {
     std::vector<std::string> aliases;
     std::string address;  // the option's role in the address of an endpoint
     std::vector<warning_rule> warnings;
+    std::uint32_t send_window = 0;         // the default of a route whose output has a template here; 0: none
     std::optional<std::string> suggested;  // for a generated route
     bool rereads_secrets = false;
 

@@ -5,7 +5,6 @@
 #include <iconv.h>
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <cstdint>
 #include <utility>
 
@@ -44,7 +43,7 @@ const char* wide_encoding(std::string_view bytes) {
 
 std::optional<std::string> to_utf8(std::string bytes, const char* encoding) {
     iconv_t converter = ::iconv_open("UTF-8", encoding);
-    if (std::bit_cast<std::intptr_t>(converter) == -1) return std::nullopt;
+    if (reinterpret_cast<std::intptr_t>(converter) == -1) return std::nullopt;
     std::string text(bytes.size() * 3, '\0');
     char* in = bytes.data();
     char* out = text.data();

@@ -34,6 +34,8 @@ struct config : broker::settings {
                             option("topic", &config::topic)
                                 .or_list()
                                 .destination()
+                                // librdkafka sends one request per partition, so many topics need more records in flight to fill them.
+                                .templated_send_window("128")
                                 .address("names")
                                 .doc("The topic; the default is the route's name. An output takes a template. An input takes a list, "
                                      "comma-separated names or `^regex`."),

@@ -169,7 +169,8 @@ class GeneratedRoutes(CliCase):
                 self.require_plugin(kind)
                 text = self.generate(kind, kind)
                 report = json.loads(self.succeed("check", "r.yaml", "--json").stdout)
-                self.assertEqual(report["findings"], [])
+                # A ZeroMQ socket has no destination name, so both ends get the same suggested address.
+                self.assertEqual(["feeds its own input" in one["text"] for one in report["findings"]], [True] * (kind == "zeromq"))
                 self.assertEqual(report["routes"][0]["delivery"], "at most once" if kind == "zeromq" else "at least once")
                 self.assertEqual("# at most once with these options" in text, kind == "zeromq")
                 self.assertEqual('\n        group_id: "r_in"' in text, kind == "kafka")

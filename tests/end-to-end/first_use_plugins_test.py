@@ -48,5 +48,14 @@ class Brokers(bridge.Case):
         self.assert_reason("zeromq", "tcp://{}", "connection refused or host unreachable")
 
 
+class SendWindow(bridge.Case):
+    def test_a_templated_kafka_topic_raises_the_default(self):
+        def window(topic, more=""):
+            self.write("r.yaml", f"r: {{input: {{static: x}}, output: {{kafka: {{url: '127.0.0.1:1', topic: '{topic}'}}}}{more}}}")
+            return json.loads(self.bridge("explain", "r.yaml", "--json").stdout)["routes"]["r"]["max_being_sent"] // 512
+
+        self.assertEqual([window("t_${payload:k}"), window("t"), window("t_${payload:k}", ", send_window: 4")], [128, 8, 4])
+
+
 if __name__ == "__main__":
     bridge.main()

@@ -52,7 +52,7 @@ TEST_CASE("the first record names the columns, and its values stand as written")
                                                                "all keys in `csv.columns`, or set `csv.on_mismatch: fail`",
                                                                "the column 'o.x' has no value"});
     CHECK(s({R"({"id":3,"o":5,"s":"line\nbreak"})"}) == "3,,,\"line\nbreak\",,,\n");
-    CHECK(s.writer.take_warnings().empty());  // said once
+    REQUIRE(s.writer.take_warnings().size() == 1);  // only for the new key
 }
 
 TEST_CASE("numbers keep every digit, booleans are words, arrays are JSON, null is as if it was not there") {

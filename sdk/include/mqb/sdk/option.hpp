@@ -56,6 +56,7 @@ struct option_traits {
     std::array<named_value, most_values> values{};
     std::size_t value_count = 0;
     std::string_view separators, address_role, warning_rules, suggestion;
+    std::string_view send_window;  // a JSON integer
     bool is_destination = false, takes_list = false;
 };
 
@@ -189,6 +190,10 @@ struct option : option_traits {
     // The value that `mqbridge new route` writes, where that differs from the default.
     constexpr option suggested(std::string_view value) const {
         return with([&](option& o) { o.suggestion = value; });
+    }
+    // The route's default `send_window` when this option of its output contains a template token.
+    constexpr option templated_send_window(std::string_view batches) const {
+        return with([&](option& o) { o.send_window = batches; });
     }
     // The members of a schema object for a json_value, such as R"("type":["string","object"])".
     constexpr option schema(std::string_view members) const {

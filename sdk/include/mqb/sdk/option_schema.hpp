@@ -199,6 +199,7 @@ constexpr void write_option(schema_writer& out, const option_traits& traits) {
     if (!traits.side.empty()) comma(), out.put(R"("x-mqb-sides":[)"), out.quoted(traits.side), out.put(']');
     if (!traits.address_role.empty()) comma(), out.put(R"("x-mqb-address":)"), out.quoted(traits.address_role);
     if (!traits.warning_rules.empty()) comma(), out.put(R"("x-mqb-warnings":)"), out.put(traits.warning_rules);
+    if (!traits.send_window.empty()) comma(), out.put(R"("x-mqb-send-window":)"), out.put(traits.send_window);
     if (!traits.suggestion.empty()) comma(), out.put(R"("x-mqb-suggested":)"), out.quoted(traits.suggestion);
     if (traits.alias_count) {
         comma(), out.put(R"("x-mqb-aliases":[)");

@@ -41,7 +41,7 @@ public:
         return name_;
     }
     // Rejects the message of the last call.
-    [[noreturn]] void reject(std::string_view reason) const { throw rejected(option_, ": ", quoted(name_), ' ', reason); }
+    [[noreturn]] void reject(std::string_view reason) const { throw rejected(option_, ": ", broker::quoted(name_), ' ', reason); }
 
 private:
     host_ref host_;
@@ -78,7 +78,7 @@ public:
         if (entries_.size() >= capacity_ && swept_.is_due(std::chrono::seconds(1)))
             std::erase_if(entries_, [oldest = clock::now() - idle_time](const auto& one) { return one.second.used_at < oldest; });
         if (entries_.size() >= capacity_)
-            throw rejected(quoted(name), " would exceed the limit of ", capacity_, " active destinations: raise max_destinations");
+            throw rejected(broker::quoted(name), " would exceed the limit of ", capacity_, " active destinations: raise max_destinations");
         return entries_.emplace(name, entry{open(), clock::now()}).first->second.handle;
     }
     void erase(const std::string& name) { entries_.erase(name); }
