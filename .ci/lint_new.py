@@ -83,11 +83,19 @@ def tidy_commands(files: list[str], build: Path) -> list[Command]:
     return commands + [[*tidy, "-p", str(build), str(path)] for path in sorted(unbuilt) + alone]
 
 
-def passes(command: Command) -> bool:
+def is_about_exempt_files(output: str, files: list[str]) -> bool:
+    """The static analyzer ignores the header filter, and reports in an exempt header when a new file calls it."""
+    errors = [line for line in output.splitlines() if "error: " in line]
+    found = [re.match(r"(.+?):\d+:\d+: error: .*\[clang-analyzer-", line) for line in errors]
+    return bool(found) and all(one and os.path.relpath(one[1], ROOT) not in files for one in found)
+
+
+def passes(command: Command, files: list[str]) -> bool:
     done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-    if done.returncode != 0:
-        print(f"lint: {Path(command[0]).name} failed:\n{done.stdout}", flush=True)
-    return done.returncode == 0
+    if done.returncode == 0 or (done.returncode == 1 and is_about_exempt_files(done.stdout, files)):
+        return True
+    print(f"lint: {Path(command[0]).name} failed:\n{done.stdout}", flush=True)
+    return False
 
 
 def main(build: Path) -> int:
@@ -106,7 +114,7 @@ def main(build: Path) -> int:
     mypy = [str(tools / "mypy"), "--strict", "--follow-imports=silent", f"--cache-dir={build / 'mypy'}"]
     commands += [[*mypy, name] for name in typed]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        failures = list(pool.map(passes, commands)).count(False)
+        failures = list(pool.map(lambda command: passes(command, files), commands)).count(False)
     print(f"lint: {len(files)} new files, {len(commands)} linter runs, {failures} with findings")
     return int(failures > 0)
 

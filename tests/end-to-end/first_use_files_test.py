@@ -137,7 +137,8 @@ class Csv(Files):
         self.assertEqual((self.folder / "in").read_bytes().decode("utf-16"), "id\tname\tcity\r\n")
 
     def test_one_column_files_are_read_as_they_are(self):
-        for text in ("name\nbolt\nnut\n", "tags\na;b\nc;d\n", "my tags\na|b\nc|d\n", "a|b\nx\ny\n", "note\ngood\n\nfine; thanks\nok; bye\n"):
+        for text in ("name\nbolt\nnut\n", "tags\na;b\nc;d\n", "my tags\na|b\nc|d\n", "a|b\nx\ny\n",
+                     "note\ngood\n\nfine; thanks\nok; bye\n"):
             with self.subTest(text):
                 name, *values = [line for line in text.split("\n") if line]
                 self.assertEqual(self.read(text), [{name: value} for value in values])
@@ -204,7 +205,8 @@ class Csv(Files):
         self.assert_rejected(2, *(f"line {text.split(chr(10)).index(row) + 1}," for row in ("x,nut", "y,nut")))
 
     def test_U06_strict_fails_only_when_cells_are_lost(self):
-        for text, source, target, code in (("id,name\n1,bolt, long\n", "csv", "raw", 3), ('{"id":1}\n{"id":2,"note":"x"}\n', "raw", "csv", 3),
+        for text, source, target, code in (("id,name\n1,bolt, long\n", "csv", "raw", 3),
+                                           ('{"id":1}\n{"id":2,"note":"x"}\n', "raw", "csv", 3),
                                            ("id,name\n1\n", "csv", "raw", 0), ('{"id":1,"a":2}\n{"id":2}\n', "raw", "csv", 0)):
             self.write("in", text)
             done = self.bridge("copy", f"file:in?format={source}", f"-?format={target}", "--drain", "--strict")
@@ -230,7 +232,8 @@ class Csv(Files):
         self.assertEqual(len(self.warnings()), 1, self.log)
         self.assert_warns("csv.drop_empty")
         self.assertEqual((self.read(text, csv={"drop_empty": True}), self.warnings()), (BOLT, []))
-        self.assertEqual(self.read(",id,,name\n,1,,bolt\n", csv={"drop_empty": True, "types": {"id": "integer"}}), [{"id": 1, "name": "bolt"}])
+        self.assertEqual(self.read(",id,,name\n,1,,bolt\n", csv={"drop_empty": True, "types": {"id": "integer"}}),
+                         [{"id": 1, "name": "bolt"}])
 
     def test_U10_booleans_in_any_case(self):
         self.assertEqual(self.read("paid\nTRUE\nFalse\n", csv={"types": {"paid": "boolean"}}), [{"paid": True}, {"paid": False}])
@@ -245,7 +248,8 @@ class Csv(Files):
                          [{"id": "1", "price": 12.5}, {"id": "2", "price": None}])
 
     def test_U18_formulas(self):
-        record, row = '{"a":"=1+1","b":"+41 00","c":"-x","d":"\\u0040SUM(A1)","=e":-5,"f":"-5","g":"-1.5e-3"}\n', "{0}=1+1,{0}+41 00,{0}-x,{0}@SUM(A1),-5,-5,-1.5e-3\n"
+        record = '{"a":"=1+1","b":"+41 00","c":"-x","d":"\\u0040SUM(A1)","=e":-5,"f":"-5","g":"-1.5e-3"}\n'
+        row = "{0}=1+1,{0}+41 00,{0}-x,{0}@SUM(A1),-5,-5,-1.5e-3\n"
         self.assertEqual(self.drain(record, {"format": "raw"}, {"format": "csv"}), "a,b,c,d,=e,f,g\n" + row.format(""))
         self.assert_warns("csv.escape_formulas")
         escaping = {"format": "csv", "csv": {"escape_formulas": True}}
@@ -313,8 +317,9 @@ class Json(Files):
         self.assertEqual((self.drain("3\n", {"format": "raw"}, {"format": "json_array"}, keep=True), self.code), ("[1, 2]", 1))
 
     def test_U15_each_json_problem_has_its_cause(self):
-        causes = {"  ": "only white space", '{"id":NaN}': "NaN or Infinity", '{"id":1,}': "a trailing comma", '{"id":1} // x': "a comment",
-                  "[1]": "it is an array", '{"id":1}\r{"id":2}': "CR line ending", "[" * 600: "512 levels", '{"id":': "ends before"}
+        causes = {"  ": "only white space", '{"id":NaN}': "NaN or Infinity", '{"id":1,}': "a trailing comma",
+                  '{"id":1} // x': "a comment", "[1]": "it is an array",
+                  '{"id":1}\r{"id":2}': "CR line ending", "[" * 600: "512 levels", '{"id":': "ends before"}
         self.assertEqual(self.drain('{"id":1}\n' + "".join(line + "\n" for line in causes), {"format": "raw"}, {"format": "csv"}), "id\n1\n")
         self.assert_rejected(len(causes), '`{"id":NaN}`', *causes.values())
         self.assertEqual(self.read('{"id":1}\n\n{"id":1,}\n', "jsonl"), [{"id": 1}])

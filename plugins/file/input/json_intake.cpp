@@ -120,7 +120,7 @@ private:
 
 class json_lines_intake : public line_intake {
 public:
-    explicit json_lines_intake(const config& c) : line_intake(c), path_(c.path) {}
+    explicit json_lines_intake(const config& c) : line_intake(c), path_(c.path.data(), c.path.size()) {}
 
     bool resume(std::string_view start) override {
         is_first_ = false;
