@@ -320,7 +320,8 @@ class Json(Files):
         causes = {"  ": "only white space", '{"id":NaN}': "NaN or Infinity", '{"id":1,}': "a trailing comma",
                   '{"id":1} // x': "a comment", "[1]": "it is an array",
                   '{"id":1}\r{"id":2}': "CR line ending", "[" * 600: "512 levels", '{"id":': "ends before"}
-        self.assertEqual(self.drain('{"id":1}\n' + "".join(line + "\n" for line in causes), {"format": "raw"}, {"format": "csv"}), "id\n1\n")
+        text = '{"id":1}\n' + "".join(line + "\n" for line in causes)
+        self.assertEqual(self.drain(text, {"format": "raw"}, {"format": "csv"}), "id\n1\n")
         self.assert_rejected(len(causes), '`{"id":NaN}`', *causes.values())
         self.assertEqual(self.read('{"id":1}\n\n{"id":1,}\n', "jsonl"), [{"id": 1}])
         self.assert_rejected(1, "line 3,")
