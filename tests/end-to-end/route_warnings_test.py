@@ -71,7 +71,8 @@ class Cycles(Case):
                   "there": {"input": memory("a") | {"middlewares": count}, "output": {"fanout": [memory("b"), file("seen")]}},
                   "back": {"input": memory("b"), "output": back}}
         running = self.start("run", self.write("routes.json", json.dumps(routes)))
-        self.until(lambda: (self.folder / "seen").exists() and (self.folder / "seen").stat().st_size)
+        # A second lap shows that both routes are connected. A stop before that leaves the messages in a channel, with a warning.
+        self.until(lambda: (self.folder / "seen").exists() and '{"n":2}' in (self.folder / "seen").read_text())
         running.process.terminate()
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual((self.folder / "out").read_text(), '{"n":3000}\n' * 3)
