@@ -51,7 +51,7 @@ if(TARGET mqbridge)
     install(FILES "${PROJECT_SOURCE_DIR}/packaging/mqbridge.service" DESTINATION lib/systemd/system)
     install(FILES "${PROJECT_SOURCE_DIR}/packaging/mqbridge.conf" DESTINATION lib/sysusers.d)
 endif()
-install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DOCDIR}")
+install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" "${PROJECT_SOURCE_DIR}/packaging/THIRD-PARTY-NOTICES" DESTINATION "${CMAKE_INSTALL_DOCDIR}")
 
 if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
     mqb_export(mqbridge-sdk mqb_plugin_api mqb_sdk)
