@@ -38,10 +38,10 @@ sidecar read_sidecar(const std::filesystem::path& library, const elf_facts& fact
         return out;
     };
     if (in.is_other()) return ignored("it is not a regular file");
-    std::string text(longest_index + 1, '\0');
-    const std::optional<std::size_t> size = in.read(text.data(), text.size());
+    const auto buffer = std::make_unique_for_overwrite<char[]>(longest_index + 1);
+    const std::optional<std::size_t> size = in.read(buffer.get(), longest_index + 1);
     if (!size) return ignored("it cannot be read");
-    text.resize(*size);
+    const std::string text(buffer.get(), *size);
     if (text.size() > longest_index) return ignored("it is too long");
     boost::system::error_code e;
     const json::value index = json::parse(text, e);
