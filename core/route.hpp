@@ -9,6 +9,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <map>
@@ -145,6 +146,9 @@ struct route_environment {
     dead_letter_stores* dead_letters = nullptr;  // none: a message that cannot be delivered stops its route
     instance_directories directory_of = {};
     std::function<std::unique_ptr<timers>(mailbox&)> clocks = {};  // none: the real one
+    // Counts the routes that start together and have not connected yet. Each waits briefly for the others before it reads, so that a
+    // channel between them has all its readers and writers. Null: the route does not wait.
+    std::shared_ptr<std::atomic<std::size_t>> unconnected_routes = {};
 
     // For a route or one of its workers.
     [[nodiscard]] std::unique_ptr<timers> clock_for(mailbox& box) const;

@@ -95,9 +95,12 @@ boost::asio::awaitable<void> running_route::run(std::shared_ptr<running_route> s
         const bool made = co_await self->make_chains();
         if (made) {
             const bool connected = co_await self->connect_all();
+            if (self->in_.unconnected_routes) --*self->in_.unconnected_routes;
+            if (connected && self->in_.unconnected_routes) co_await self->wait_for_other_routes();
             if (connected && !self->definition_.connect_only) co_await self->move_messages();
             clean = co_await self->come_to_rest();
         } else {
+            if (self->in_.unconnected_routes) --*self->in_.unconnected_routes;
             self->stop_links();
             clean = self->stuck_.empty();
         }
@@ -146,6 +149,16 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     if (connected) lost_cause_.clear();
     update_state();
     co_return connected;
+}
+
+boost::asio::awaitable<void> running_route::wait_for_other_routes() {
+    constexpr std::uint64_t longest_wait_ns = 1'000'000'000, interval_ns = 1'000'000;
+    const std::uint64_t until = later(clock_.now_steady(), longest_wait_ns);
+    while (*in_.unconnected_routes != 0 && !stop_requested_ && !failing_ && clock_.now_steady() < until) {
+        poll_.pending = true;
+        clock_.wait_until(later(clock_.now_steady(), interval_ns), poll_);
+        while (poll_.pending) co_await until_mail();
+    }
 }
 
 boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* p, const std::string& path) {

@@ -123,6 +123,7 @@ private:
     void set_up();
     boost::asio::awaitable<bool> pause_after(failure why, std::uint64_t pause_ns);
     boost::asio::awaitable<bool> connect_all();
+    boost::asio::awaitable<void> wait_for_other_routes();
     boost::asio::awaitable<bool> connect_one(consumer* c, publisher* p, const std::string& path);
     boost::asio::awaitable<void> move_messages();
     boost::asio::awaitable<bool> come_to_rest();

@@ -19,6 +19,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
         return;
     }
     route.has = guarantee_of(ends.input_chain, ends.output_chain, route.definition);
+    route.is_drained_at_stop = ends.input_chain.front().has.has(core::promises::emptied_at_stop);
     for (const requirement& wanted : from.options.require) {
         const std::string text = shortfall(wanted.what, *route.has);
         if (!text.empty()) to.error(wanted.at, wanted.path, text);

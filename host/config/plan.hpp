@@ -17,6 +17,7 @@ struct planned_route {
     bool is_enabled = true;
     std::string broken;  // a plugin that it needs cannot be used, and why; then it fails without a start
     std::optional<guarantee> has;
+    bool is_drained_at_stop = false;  // its input keeps messages in the process, so it may depend on another route
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

@@ -46,7 +46,11 @@ void supervisor::run() {
          [this](std::string_view route, std::string_view cause) {
              boost::asio::post(control_, [this, name = std::string{route}, text = std::string{cause}] { set_blocked(name, text); });
          }}};
+    if (std::ranges::any_of(routes_, [](const auto& w) { return w->plan.is_drained_at_stop; }))
+        unconnected_routes_ = std::make_shared<std::atomic<std::size_t>>(
+            static_cast<std::size_t>(std::ranges::count_if(routes_, [](const auto& w) { return w->plan.broken.empty(); })));
     for (const auto& w : routes_) start(*w);
+    unconnected_routes_.reset();
     while (!all_ended()) control_.run_one();
     if (gave_up_) leave_();
 }
@@ -63,6 +67,7 @@ void supervisor::start(watched& w) {
 
 void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints) {
     core::route_environment in{endpoints, types_.middlewares, log_, pool_.executor()};
+    in.unconnected_routes = unconnected_routes_;
     if (kept_) {
         in.dead_letters = kept_->letters.get();
         in.directory_of = kept_->instance_directories(log_);

@@ -110,6 +110,7 @@ private:
     std::optional<clock::time_point> asked_to_stop_;  // by the first SIGTERM or SIGINT
     bool gave_up_ = false;                            // some thread will never come back
     std::vector<std::unique_ptr<watched>> routes_;
+    std::shared_ptr<std::atomic<std::size_t>> unconnected_routes_;  // see route_environment; set only while the first routes start
     thread_pool pool_;
 };
 

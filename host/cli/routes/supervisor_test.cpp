@@ -7,6 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include <atomic>
 #include <chrono>
 #include <csignal>
 #include <functional>
@@ -43,6 +44,31 @@ private:
     int sends_ = 0;
 };
 
+std::atomic<bool> is_slow_output_connected = false;
+
+// "slow" takes a while to connect. "witness" rejects what arrives before that.
+class ordered_publisher final : public core::publisher {
+public:
+    explicit ordered_publisher(bool is_slow) : is_slow_(is_slow) {}
+    core::status connect(core::call&) override {
+        if (!is_slow_) return core::status::ok;
+        std::this_thread::sleep_for(std::chrono::milliseconds(100));
+        is_slow_output_connected = true;
+        return core::status::ok;
+    }
+    core::status send(core::send_call& c) override {
+        const auto result = is_slow_output_connected ? core::send_result::done : core::send_result::refused;
+        for (std::uint32_t i = 0; i < c.outcomes.count; ++i) c.outcomes[i].set(result);
+        return core::status::ok;
+    }
+    void cancel(core::call&) override {}
+    core::status close(core::call&) override { return core::status::ok; }
+    void listen(core::event_sink*) override {}
+
+private:
+    bool is_slow_;
+};
+
 class alarm_factory final : public core::endpoint_factory {
 public:
     [[nodiscard]] std::uint32_t sides() const noexcept override { return core::publisher_side; }
@@ -51,7 +77,9 @@ public:
     boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> make_consumer(core::instance_context, std::string) override {
         co_return core::failure{core::status::unsupported, "an output only"};
     }
-    boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> make_publisher(core::instance_context, std::string) override {
+    boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> make_publisher(core::instance_context,
+                                                                                          std::string config) override {
+        if (config != "{}") co_return std::unique_ptr<core::publisher>{std::make_unique<ordered_publisher>(config == R"("slow")")};
         co_return std::unique_ptr<core::publisher>{std::make_unique<alarm_publisher>()};
     }
 };
@@ -101,6 +129,15 @@ TEST_CASE("routes run to their ends, one that is broken fails alone, one that is
     CHECK(ended.at("b").totals.delivered == 512);
     CHECK(ended.at("c").state == core::route_state::failed);
     CHECK(ended.at("c").cause == "no such library");
+}
+
+TEST_CASE("routes that may share a channel all connect before one of them reads") {
+    std::vector<config::planned_route> plan{planned("a", R"("x")", "alarm", true), planned("b", R"("x")", "alarm", true)};
+    plan[0].definition.output.config = R"("witness")";
+    plan[1].definition.output.config = R"("slow")";
+    plan[1].is_drained_at_stop = true;
+    bool has_left = false;
+    CHECK(run(std::move(plan), has_left).at("a").totals.delivered == 512);
 }
 
 TEST_CASE("a signal stops endless routes and what they had is settled") {
