@@ -84,7 +84,7 @@ private:
             const auto size = static_cast<std::size_t>(out.at - start);
             if (!to.takes(call, size)) return {found::no_room, 0, 0, seen.begin};
             to.add_part(to.keep(size), size).lane(lane_);
-            if ((odd & long_row) != 0) ++lossy_rows_;
+            if ((odd & (long_row | unnamed_data)) != 0) ++lossy_rows_;
             return seen;
         }
     }
@@ -107,6 +107,8 @@ private:
             long_row, row,
             "a CSV row has more fields than there are columns: the extra ones are dropped. Set `csv.on_mismatch: fail` to reject such rows",
             reader_->columns().size() > 2 ? "" : ". If line 1 is a title and not the header, set `csv.skip_rows`");
+        warn(unnamed_data, row,
+             "`csv.drop_empty` drops data in a column that has no name. Name it with `csv.columns`, or unset the option");
         warn(not_utf8, row,
              dialect_.assume_windows
                  ? "this row or the header is not UTF-8: such cells are read as Windows-1252. Set `encoding` to confirm or change that"

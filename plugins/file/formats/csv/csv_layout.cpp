@@ -1,6 +1,7 @@
 #include "csv_layout.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 #include <vector>
 
@@ -26,11 +27,15 @@ bool starts_like_number(std::string_view cell) {
     return at != std::string_view::npos && cell[at] >= '0' && cell[at] <= '9';
 }
 
+bool is_letter(char byte) { return (byte | 0x20) >= 'a' && (byte | 0x20) <= 'z'; }
+
 // One line, split on one separator.
 struct split_line {
     std::size_t width = 0, filled = 0;
+    std::size_t used = 0;  // the width without empty cells at the end
     bool has_number = false, starts_with_number = false;
-    bool has_padding = false;  // as prose has after a comma
+    bool has_plain_number = false;  // unlike `4k` or `2nd`
+    bool has_padding = false;       // as prose has after a comma
 };
 
 class layout_detector {
@@ -50,8 +55,13 @@ public:
         if (is_complete_) layout_.state = certainty::settled;
         if (layout_.skip > 0 && !detect_.skip_rows) {
             const std::string_view skipped = text_.substr(0, layout_.skip);
-            add_info(sdk::join("skipped ", std::count(skipped.begin(), skipped.end(), dialect_.delimiter),
-                               " line(s) above the CSV header (set `csv.skip_rows` to override)"));
+            const auto count = std::count(skipped.begin(), skipped.end(), dialect_.delimiter);
+            const std::string text = sdk::join("skipped ", count, " line(s) above the CSV header");
+            if (skips_titles_)
+                layout_.warning =
+                    sdk::join(text, ". Set `csv.skip_rows: ", count, "` to confirm this, or `csv.skip_rows: 0` to keep line 1");
+            else
+                add_info(text + " (set `csv.skip_rows` to override)");
         }
         return layout_;
     }
@@ -117,7 +127,9 @@ private:
         for (const std::string& cell : csv_fields(lines_[index].text, dialect_)) {
             if (result.width++ == 0) result.starts_with_number = starts_like_number(cell);
             result.filled += cell.empty() ? 0 : 1;
+            if (!cell.empty()) result.used = result.width;
             result.has_number = result.has_number || starts_like_number(cell);
+            result.has_plain_number = result.has_plain_number || (starts_like_number(cell) && std::ranges::none_of(cell, is_letter));
             result.has_padding = result.has_padding || cell.starts_with(' ');
         }
         return result;
@@ -202,6 +214,19 @@ private:
 
     bool is_set_apart(std::size_t index) const { return lines_[index].follows_blank || lines_[index - 1].is_comment(); }
 
+    // If the file can be read with line 1 as its header without losing a cell, the signs of a table must outnumber the doubts.
+    bool outweighs_first_line(std::size_t index, char separator, std::size_t titles) {
+        const split_line first = split(0, layout_.separator);
+        if (split(index, layout_.separator).used > first.width) return true;
+        if (first.used > 1 && !lines_[0].is_comment()) return false;
+        const split_line header = split(index, separator);
+        const bool contrasts = !header.has_number && has_line(index + 1) && split(index + 1, separator).has_plain_number;
+        const bool is_one_word = lines_[0].text.find(' ') == std::string_view::npos;
+        const bool has_columns = first.width > 1 && !first.has_padding;
+        return std::ranges::count(std::array{contrasts, is_set_apart(index), header.used > 2}, true) >
+               std::ranges::count(std::array{is_one_word, has_columns, titles > 1}, true);
+    }
+
     // Values of a one-column file can contain separators too, so even rows alone are not enough.
     bool is_clearly_header(std::size_t index, char separator) {
         const split_line header = split(index, separator);
@@ -227,14 +252,15 @@ private:
                 } else if (separator != separators_[0] || !is_set_apart(index)) {
                     continue;
                 }
-                if (is_clearly_header(index, separator)) {
+                if (is_clearly_header(index, separator) && outweighs_first_line(index, separator, titles)) {
+                    skips_titles_ = titles > 0;
                     layout_.skip = lines_[index].begin;
                     use_separator(separator);
                 } else {
                     const std::string_view above = text_.substr(0, lines_[index].begin);
                     const auto count = std::count(above.begin(), above.end(), dialect_.delimiter);
                     layout_.warning = sdk::join("line 1 may not be the CSV header, because line ", count + 1,
-                                                " starts a wider table. Set `csv.skip_rows: ", count,
+                                                " looks like the start of a table. Set `csv.skip_rows: ", count,
                                                 "` to read that table, or `csv.skip_rows: 0` to keep line 1");
                 }
                 return certainty::settled;
@@ -251,7 +277,7 @@ private:
     std::string separators_;  // the candidates; the default is first
     std::vector<line> lines_;
     std::size_t next_ = 0;
-    bool after_blank_ = false;
+    bool after_blank_ = false, skips_titles_ = false;
     csv_layout layout_;
 };
 

@@ -94,7 +94,8 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
 
     chunk16 seen = chunk16::none();
     std::size_t column = 0;
-    bool is_wrong = false, loses_data = false, is_doubtful = false;
+    bool is_wrong = false, loses_data = false;
+    unsigned odd = 0;
     for (;;) {  // a field
         char* const before = o;
         if (column < columns) [[likely]]
@@ -129,7 +130,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
             if (((p < end && *p != separator && *p != delimiter) || has_tab_separator) && !is_wrong) [[unlikely]] {
                 const quoting found = check_quoted({field, p}, {p, end}, column, static_cast<std::size_t>(field - from));
                 is_wrong = found == quoting::merged_rows;
-                is_doubtful = is_doubtful || found == quoting::doubtful;
+                if (found == quoting::doubtful) odd |= literal_quotes;
             }
         }
         const char* const unquoted = p;
@@ -159,6 +160,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
             loses_data = loses_data || o != before;
             o = before;
         } else if (keys_.type(column) != csv_type::text) {
+            if (keys_.type(column) == csv_type::dropped && o != cell) odd |= unnamed_data;
             if (char* const behind = typed(cell, o, column); behind != nullptr) [[likely]] {
                 o = behind;
             } else if (!std::exchange(is_wrong, true)) {
@@ -180,7 +182,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
         return {step::wrong, p};
     }
     if (loses_data) oddities_ |= long_row;
-    if (is_doubtful) oddities_ |= literal_quotes;
+    oddities_ |= odd;
     if (column < columns) {
         oddities_ |= short_row;
         for (; column < columns; ++column) {
@@ -333,12 +335,12 @@ look csv_reader::next_not_skipped(std::string_view unread, bool at_end, output_r
     has_extra_lines_ = has_extra_lines_ || !unread.empty();
     char* const before = out.at;
     for (std::size_t passed = 0;;) {
-        const bool was_short = (oddities_ & short_row) != 0;
+        const unsigned of_this_row = (short_row | long_row | unnamed_data) & ~oddities_;
         look row = next_row(unread.substr(passed), at_end, out);
         row.begin += passed;
         row.taken += passed;
         if ((row.what != found::record && row.what != found::wrong_type) || !is_skipped(unread.substr(row.begin, row.size))) return row;
-        if (!was_short) oddities_ &= ~unsigned{short_row};
+        oddities_ &= ~of_this_row;
         out.at = before;
         passed = row.taken;
     }

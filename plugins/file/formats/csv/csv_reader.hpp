@@ -31,6 +31,7 @@ enum csv_oddity : unsigned {
     padded_name = 32,
     empty_parts = 64,      // a row of separators only, or a column without a name
     literal_quotes = 128,  // text after a closing quote, or a quoted TSV field that contains whole rows
+    unnamed_data = 256,    // in a column that `drop_empty` drops
 };
 
 class csv_reader {
