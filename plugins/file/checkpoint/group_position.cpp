@@ -31,8 +31,9 @@ bool is_record_start(int file, std::uint64_t offset, std::uint64_t size, char de
 
 }  // namespace
 
-group_position::group_position(std::string sidecar, std::string remedy)
-    : sidecar_(std::move(sidecar)), fingerprint_file_(sidecar_ + ".fingerprint"), remedy_(std::move(remedy)), lock_(sidecar_ + ".lock") {}
+group_position::group_position(std::string sidecar, std::string remedy, bool has_trailer)
+    : sidecar_(std::move(sidecar)), fingerprint_file_(sidecar_ + ".fingerprint"), remedy_(std::move(remedy)), lock_(sidecar_ + ".lock"),
+      has_trailer_(has_trailer) {}
 
 void group_position::forget() noexcept {
     ::unlink(sidecar_.c_str());
@@ -150,7 +151,7 @@ void group_position::start_without_file(std::int64_t beside) {
 
 void group_position::know(const input_file& file, std::uint64_t place) {
     const std::string_view head = file.mark().head();
-    if (head.size() <= known_) return;
+    if (has_trailer_ || head.size() <= known_) return;
     if (place > head.size()) {
         save(file, place);
         return;
@@ -195,7 +196,7 @@ group_position::fingerprint group_position::empty_print(const input_file& file, 
 std::optional<group_position::fingerprint> group_position::look_at(const input_file& file, std::uint64_t to) const {
     // Of a file of which nothing is dealt with yet the first bytes are known all the same.
     fingerprint print = empty_print(file, to);
-    print.head_size = std::min(std::max(to, file.size()), most_head);
+    print.head_size = std::min(has_trailer_ ? to : std::max(to, file.size()), most_head);
     const auto head = checksum_of(file.descriptor(), 0, print.head_size);
     const auto tail = checksum_of(file.descriptor(), to - print.tail_size, print.tail_size);
     if (!head || !tail) return std::nullopt;

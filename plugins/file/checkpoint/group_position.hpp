@@ -14,8 +14,9 @@ namespace mqb::file {
 // One thread at a time. Every failure is thrown as sdk::failure.
 class group_position {
 public:
-    // `remedy`: what to do when it has another reader.
-    group_position(std::string sidecar, std::string remedy);
+    // `remedy`: what to do when it has another reader. `has_trailer`: appending rewrites the end of the file, as with a JSON array, so
+    // only bytes before the position identify it.
+    group_position(std::string sidecar, std::string remedy, bool has_trailer = false);
 
     // Keeps every other reader of the group away for as long as this lives; the second time it does nothing. Throws bad_config where there is
     // one. Not empty: why it cannot be done here.
@@ -82,7 +83,8 @@ private:
     void write_fingerprint(const fingerprint& print);
 
     std::string sidecar_, fingerprint_file_, remedy_;
-    held_file lock_;           // <sidecar>.lock, with the process id of the reader
+    held_file lock_;  // <sidecar>.lock, with the process id of the reader
+    bool has_trailer_;
     std::uint64_t saved_ = 0;  // what the sidecar says
     std::uint64_t from_ = 0;   // the same place, in the file that is read now
     std::int64_t beside_ = 0;

@@ -87,9 +87,9 @@ std::optional<std::pair<file_identity, saved_place>> parse(std::string_view line
 
 }  // namespace
 
-saved_place print_of(const input_file& file, std::uint64_t place) {
+saved_place print_of(const input_file& file, std::uint64_t place, bool has_trailer) {
     // Of a file of which nothing is dealt with yet the first bytes are known all the same.
-    const std::string head = bytes_at(file.descriptor(), 0, std::min(std::max(place, file.size()), most_head));
+    const std::string head = bytes_at(file.descriptor(), 0, std::min(has_trailer ? place : std::max(place, file.size()), most_head));
     const std::uint64_t tail_size = std::min(place, most_tail);
     const std::string tail = bytes_at(file.descriptor(), place - tail_size, tail_size);
     return {place, head.size(), checksum(head), tail.size(), checksum(tail), file.path(), file.born()};
@@ -106,7 +106,7 @@ bool is_in(const saved_place& place, const input_file& file) {
 
 bool is_as_old(const saved_place& place, const input_file& file) { return !is_another(place.born, file.born()); }
 
-place_table::place_table(const std::string& file) : path_(file), lock_(file + ".lock") {}
+place_table::place_table(const std::string& file, bool has_trailer) : path_(file), lock_(file + ".lock"), has_trailer_(has_trailer) {}
 
 place_table::~place_table() {
     if (journal_ >= 0) ::close(journal_);
@@ -203,7 +203,7 @@ void place_table::forget(const file_identity& of) {
 }
 
 bool place_table::save(const input_file& file, std::uint64_t place) {
-    const saved_place saved = print_of(file, place);
+    const saved_place saved = print_of(file, place, has_trailer_);
     // Looked at afterwards: if it still is what was read, these were its bytes.
     if (saved.tail_size != std::min(place, most_tail) || !file.mark().holds_in(file.descriptor())) return false;
     const file_identity of{file.device(), file.inode()};

@@ -26,7 +26,8 @@ struct saved_place {
     std::uint64_t born = 0;  // when the file was made, ns since 1970; 0: that is not known
 };
 
-saved_place print_of(const input_file& file, std::uint64_t place);
+// `has_trailer`: as for group_position.
+saved_place print_of(const input_file& file, std::uint64_t place, bool has_trailer = false);
 bool is_in(const saved_place& place, const input_file& file);
 // It may be the file itself, as far as it was made then.
 bool is_as_old(const saved_place& place, const input_file& file);
@@ -34,7 +35,7 @@ bool is_as_old(const saved_place& place, const input_file& file);
 // One thread at a time. Failures are thrown as sdk::failure.
 class place_table {
 public:
-    explicit place_table(const std::string& file);
+    explicit place_table(const std::string& file, bool has_trailer = false);
     place_table(const place_table&) = delete;
     place_table& operator=(const place_table&) = delete;
     ~place_table();
@@ -68,6 +69,7 @@ private:
 
     std::string path_;
     held_file lock_;
+    bool has_trailer_;
     int journal_ = -1;
     bool has_begun_ = false;
     std::uint64_t lines_ = 0;

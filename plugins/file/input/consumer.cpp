@@ -70,7 +70,7 @@ void consumer::begin_file() {
     file_ended_ = false;
     ended_ = false;
     begin_ = position;
-    records_ = lines_ = 0;
+    records_ = lines_ = undecoded_size_ = 0;
     decoder_ = text_decoder();
     epoch_ = std::max(host().wall() / 1'000'000, epoch_ + 1);
     // A record has the same number in each run only where reading begins with the first byte of what the path has named at the start.
@@ -162,6 +162,12 @@ void consumer::decode_into_block(std::string_view bytes) {
     decoded_.clear();
     decoder_.append(bytes, decoded_);
     block_.append(decoded_);
+    undecoded_size_ += bytes.size();
+}
+
+void consumer::drop_from_block(std::size_t size) {
+    if (decoder_.converts()) undecoded_size_ -= decoder_.source_size(block_.unread().substr(0, size));
+    block_.drop(size);
 }
 
 // The line, from 1, of this offset in the block. Lines of raw records are not counted.
@@ -192,7 +198,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (is_broken(seen.what)) set_aside(seen);
         const bool has_only_messages = !intake_->took_extra_lines() && (seen.what == found::record || seen.what == found::more);
         lines_ = has_only_messages ? lines_ + (to.size() - before) : line_at(seen.taken) - 1;
-        block_.drop(seen.taken);
+        drop_from_block(seen.taken);
         if (broken_.whole) continue;
         if (seen.what == found::record) return;
         if (at_end) {
@@ -227,7 +233,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
 // Of a file that was cut, what was unpacked of its last member may be half of a record that comes again.
 void consumer::end_packed() {
     if (files_->current().lost)
-        block_.drop(block_.unread().size());
+        drop_from_block(block_.unread().size());
     else
         packed_->end();
 }

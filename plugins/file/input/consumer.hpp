@@ -66,7 +66,7 @@ private:
     look take(bool at_end, sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);
     input_file& input() noexcept { return files_->current().bytes; }
     std::uint64_t reached() noexcept { return files_->current().removed + position() - unread_in_file(); }
-    std::uint64_t unread_in_file() const noexcept { return decoder_.source_size(block_.unread()) + decoder_.held_back(); }
+    std::uint64_t unread_in_file() const noexcept { return decoder_.converts() ? undecoded_size_ : block_.unread().size(); }
     std::uint64_t place_of(std::size_t offset) noexcept { return reached() + decoder_.source_size(block_.unread().substr(0, offset)); }
     // What was read of a record that is not whole.
     std::uint64_t unfinished() const noexcept { return unread_in_file() + broken_.passed; }
@@ -79,6 +79,7 @@ private:
     void name_source(sdk::added_message message, std::uint64_t number) const;
     void pass_on_warnings();
     std::size_t read_into_block();
+    void drop_from_block(std::size_t size);
     void decode_into_block(std::string_view bytes);
     std::uint64_t line_at(std::size_t offset) const;
     std::string line_name(std::uint64_t line) const;
@@ -89,8 +90,9 @@ private:
     std::unique_ptr<file_order> files_;
     std::optional<packed_input> packed_;  // of the current file; none: the text is the file itself
     text_decoder decoder_;
-    std::string decoded_;  // scratch
-    block block_;          // always UTF-8 once the start of the file is known
+    std::string decoded_;               // scratch
+    block block_;                       // always UTF-8 once the start of the file is known
+    std::uint64_t undecoded_size_ = 0;  // if the decoder converts: the size in the file of the block and of what is held back
     std::unique_ptr<intake> intake_;
     sdk::batch_pool<given> batches_;
     std::uint64_t lane_ = 0;     // another one after a batch was freed unsettled

@@ -23,13 +23,6 @@ constexpr std::string_view utf16le_mark = "\xff\xfe"sv, utf16be_mark = "\xfe\xff
 // As much of `text` as is there agrees with the beginning of `bytes`.
 bool may_begin(std::string_view text, std::string_view bytes) { return bytes.starts_with(text.substr(0, bytes.size())); }
 
-// Two Latin characters in UTF-16 have a zero in every other byte.
-std::optional<text_encoding> unmarked_utf16(std::string_view bytes) {
-    if (bytes.size() < 4 || (bytes[0] == 0) != (bytes[2] == 0) || (bytes[1] == 0) != (bytes[3] == 0) || (bytes[0] == 0) == (bytes[1] == 0))
-        return std::nullopt;
-    return bytes[0] == 0 ? text_encoding::utf16be : text_encoding::utf16le;
-}
-
 file_start look_at_text(std::string_view bytes, std::optional<text_encoding> configured) {
     for (const magic& m : not_text)
         if (bytes.starts_with(m.bytes)) return {true, 0, "is " + std::string(m.name) + ", not text; unpack it or export it as CSV"};
@@ -44,6 +37,12 @@ file_start look_at_text(std::string_view bytes, std::optional<text_encoding> con
 }
 
 }  // namespace
+
+std::optional<text_encoding> unmarked_utf16(std::string_view bytes) {
+    if (bytes.size() < 4 || (bytes[0] == 0) != (bytes[2] == 0) || (bytes[1] == 0) != (bytes[3] == 0) || (bytes[0] == 0) == (bytes[1] == 0))
+        return std::nullopt;
+    return bytes[0] == 0 ? text_encoding::utf16be : text_encoding::utf16le;
+}
 
 file_start look_at_start(std::string_view bytes, bool at_end, record_format format, std::optional<text_encoding> configured) {
     const bool is_sealed = looks_sealed(bytes);

@@ -19,6 +19,9 @@ struct file_start {
     bool is_undecoded_utf16 = false;
 };
 
+// The byte order of text that starts with two Latin characters in UTF-16, which have a zero in every other byte.
+std::optional<text_encoding> unmarked_utf16(std::string_view bytes);
+
 // A byte order mark takes precedence over the configured encoding.
 file_start look_at_start(std::string_view bytes, bool at_end, record_format format, std::optional<text_encoding> configured = {});
 

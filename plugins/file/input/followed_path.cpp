@@ -1,6 +1,7 @@
 #include "followed_path.hpp"
 
 #include "csv_intake.hpp"
+#include "file_start.hpp"
 #include "small_file.hpp"
 
 #include <sys/stat.h>
@@ -15,6 +16,10 @@ namespace {
 
 constexpr int most_attempts = 8;                            // while another process renames or truncates the files
 constexpr std::uint64_t pause_between_lists = 100'000'000;  // ns, while there is no next file
+
+file_start start_of(int opened, const config& chosen) {
+    return look_at_start(bytes_at(opened, 0, 4), true, chosen.format, chosen.encoding);
+}
 
 }  // namespace
 
@@ -285,7 +290,7 @@ std::uint64_t followed_path::behind(std::uint64_t place) {
 
 followed_path::followed_path(const config& chosen, sdk::host_ref host, bool drains) : config_(chosen), host_(host), drains_(drains) {
     if (chosen.is_group())
-        place_.emplace(chosen.position_file(), "a group allows one reader; use another `group_id`");
+        place_.emplace(chosen.position_file(), "a group allows one reader; use another `group_id`", chosen.is_array());
     else if (chosen.remove && chosen.mode == read_mode::consume)
         place_.emplace(chosen.path + ".consumed", "`delete` allows one reader");
 }
@@ -465,12 +470,17 @@ followed_path::~followed_path() {
     try {
         delete_settled(current(), shared_front::when::now);
         take_over_late_bytes(current());
-        if (place_ && reading_ == 0 && current().settled - current().removed <= header_size(current().bytes.descriptor())) place_->forget();
+        const std::uint64_t position = current().settled - current().removed;
+        if (place_ && reading_ == 0 && (position == 0 || position <= header_size(current().bytes.descriptor()))) place_->forget();
     } catch (const std::exception& failed) { host_.warning("file source '", config_.path, "': ", failed.what()); }
 }
 
 void followed_path::share_front(read_file& of) {
     if (of.front) return;
+    // A subscriber starts after the last line feed, which is the first byte of a UTF-16LE character.
+    if (of.settled % 2 != 0 && config_.mode == read_mode::subscribe &&
+        start_of(of.bytes.descriptor(), config_).encoding == text_encoding::utf16le)
+        ++of.settled;
     of.front = shared_front::of(of.bytes);
     // What was there before a subscriber came is not its to delete.
     of.removed = of.front->join(&of, of.settled, config_.mode == read_mode::subscribe);
@@ -521,7 +531,11 @@ bool followed_path::follow_front(read_file& of) {
 
 std::uint64_t followed_path::header_size(int opened) const {
     constexpr std::size_t most_header = 1 << 20;
-    if (!is_table(config_.format)) return 0;
+    if (!is_table(config_.format)) {
+        // The byte order mark stays if the rest would be decoded differently without it.
+        const file_start start = start_of(opened, config_);
+        return config_.encoding || start.encoding != text_encoding::utf8 ? start.skip : 0;
+    }
     return csv_header_size(config_, bytes_at(opened, 0, most_header)).value_or(std::numeric_limits<std::uint64_t>::max());
 }
 

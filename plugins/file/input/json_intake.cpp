@@ -24,7 +24,9 @@ std::string invalid_json(json_check& check, std::string_view text) {
     return sdk::join("`", excerpt(text), "` is not valid JSON: ", check.why_not(text));
 }
 
-// Splits lines on LF, or on CR if the first line is a JSON object or array that ends with a lone CR.
+std::size_t first_line_end(std::string_view text) { return text.find_first_of("\r\n", text.find_first_not_of(" \t\r\n")); }
+
+// Splits lines on LF, or on CR if has_cr_json_lines() says so.
 class line_intake : public intake {
 public:
     explicit line_intake(const config& c)
@@ -48,14 +50,11 @@ private:
         constexpr std::size_t window = 1 << 20;
         if (!detects_) return true;
         start = start.substr(0, window);
-        const std::size_t end = start.find_first_of("\r\n", start.find_first_not_of(" \t\r\n"));
-        const bool is_known = end != std::string_view::npos && (start[end] == '\n' || end + 1 < start.size());
+        const std::size_t end = first_line_end(start);
+        const bool is_known = start.find_first_not_of('\r', end) != std::string_view::npos;
         if (!is_known && !at_end && start.size() < window) return false;
         detects_ = false;
-        if (end == std::string_view::npos || start[end] == '\n' || start.substr(end).starts_with("\r\n") ||
-            start.substr(end).starts_with("\r\r\n"))
-            return true;
-        if (const std::string_view first = trimmed(start.substr(0, end)); first.starts_with('{') || first.starts_with('[')) {
+        if (has_cr_json_lines(start)) {
             line_end_ = '\r';
             splitter_ = line_splitter(line_end_, longest_, false);
         }
@@ -162,7 +161,7 @@ private:
 
 class json_array_intake : public intake {
 public:
-    explicit json_array_intake(const config& c) : splitter_(c.max_record_bytes) {}
+    explicit json_array_intake(const config& c) : splitter_(c.max_record_bytes), is_group_(c.is_group()) {}
 
     bool resume(std::string_view start) override {
         splitter_.resume(start);
@@ -173,6 +172,10 @@ public:
     look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) override {
         return take_all(unread, 0, to, call, [&](std::string_view rest) -> look {
             look seen = splitter_.next(rest, at_end);
+            if (is_group_ && seen.what == found::open_quote && seen.size == 0) {
+                warn_once(1, "the JSON array has no closing bracket; the file is still being written or is truncated");
+                seen.what = found::more;
+            }
             if (seen.what != found::record) return seen;
             const std::string_view element = rest.substr(seen.begin, seen.size);
             if (!check_.is_json(element)) {
@@ -190,11 +193,20 @@ public:
 
 private:
     json_array_splitter splitter_;
+    bool is_group_;  // the next run continues after the last element
     json_check check_;
     std::string why_wrong_;
 };
 
 }  // namespace
+
+bool has_cr_json_lines(std::string_view start) {
+    constexpr std::size_t lookahead = 4096;
+    const std::size_t end = first_line_end(start);
+    if (end == std::string_view::npos || start.substr(end, lookahead).find('\n') != std::string_view::npos) return false;
+    const std::string_view first = trimmed(start.substr(0, end));
+    return (first.starts_with('{') || first.starts_with('[')) && json_check().is_json(first);
+}
 
 std::unique_ptr<intake> make_json_intake(const config& chosen) {
     if (chosen.format == record_format::jsonl) return std::make_unique<json_lines_intake>(chosen);

@@ -23,7 +23,7 @@ constexpr auto identity_of = [](const input_file& file) { return file_identity{f
 
 matched_files::matched_files(const config& chosen, sdk::host_ref host, bool drains)
     : config_(chosen), host_(host), drains_(drains), is_packed_(!chosen.packed().is_plain()) {
-    if (chosen.is_group()) table_.emplace(chosen.position_file(true));
+    if (chosen.is_group()) table_.emplace(chosen.position_file(true), chosen.is_array());
 }
 
 bool matched_files::open() {
