@@ -1,6 +1,7 @@
 """Files as people save them: each gives the result of the clean file, or a message with the line, the cause and the option."""
 import json
 import os
+import resource
 import signal
 import subprocess
 import time
@@ -10,6 +11,7 @@ import bridge
 CLEAN = 'id,name,city\n1,"bolt, long",Zürich\n2,"two\nlines",€5\n'
 ROWS = [{"id": "1", "name": "bolt, long", "city": "Zürich"}, {"id": "2", "name": "two\nlines", "city": "€5"}]
 BOLT = [{"id": "1", "name": "bolt"}]
+GROUP = {"mode": "group_subscribe", "group_id": "g"}
 
 
 def with_separator(separator):
@@ -87,7 +89,7 @@ class Csv(Files):
         for name, content in SAVED_FORMS.items():
             with self.subTest(name):
                 self.assertEqual(self.read(content), ROWS, self.log)
-                self.assertEqual(len(self.warnings()), int(name == "Windows-1252"), self.log)
+                self.assertEqual(len(self.warnings()), int(name == "Windows-1252" or "title" in name), self.log)
 
     def test_saved_forms_are_detected_in_a_pipe_that_delivers_single_bytes(self):
         for name, content in SAVED_FORMS.items():
@@ -142,6 +144,29 @@ class Csv(Files):
             with self.subTest(text):
                 name, *values = [line for line in text.split("\n") if line]
                 self.assertEqual(self.read(text), [{name: value} for value in values])
+
+    def test_rows_that_look_like_a_header_are_not_taken_for_one(self):
+        for text in ("tags\nred\ngreen\nblue;cyan\nvideo;4k\nblack\nwhite\n", "my tags\nred\ngreen\nblue;cyan\nvideo;4\nblack\n",
+                     "comment\nfine\n\nok;thanks\nlate;sorry\ngood\n", "your comment\nfine\n\nok;thanks\nlate;sorry\ngood\n",
+                     ",count\napple,NA\npear,3\nplum,4\n", "name,\nalice,admin\nbob,2nd\n", "full name,\nalice,admin\nbob,2\n",
+                     "id,name\n\nal,x,\nbo,y,\n", "#tags\na;b\nc;d\n"):
+            with self.subTest(text):
+                names, *lines = [line.split(",") for line in text.split("\n") if line]
+                rows = [dict(zip(names, line, strict=False)) for line in lines]
+                self.assertEqual(self.read(text), rows)
+                self.assert_warns("line 1 may not be the CSV header", "csv.skip_rows")
+                self.write("in.g.offset", f"{len(text):020}")
+                (self.folder / "in.g.offset.fingerprint").unlink(missing_ok=True)
+                self.assertEqual(self.read(text + text.splitlines(keepends=True)[-1], **GROUP), rows[-1:])
+
+    def test_decoding_takes_linear_time_with_small_batches(self):
+        def cpu_seconds(codec):
+            (self.folder / "a.csv").write_bytes(("id\n" + "1\n" * 100_000).encode(codec))
+            before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
+            self.assertEqual(self.bridge("copy", "a.csv", "-", "--batch-size", "1").stdout.count("1"), 100_000)
+            return resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
+
+        self.assertLess(cpu_seconds("utf-16"), 5 * cpu_seconds("utf-8") + 0.5)
 
     def test_U01_a_configured_delimiter_is_not_overridden(self):
         self.assertEqual(self.read("id,name\r1,bolt\r", delimiter="\n"), [])
@@ -215,6 +240,7 @@ class Csv(Files):
     def test_U07_title_lines(self):
         self.assertEqual(self.read("Stock report\n\nid,name\n1,bolt\n"), BOLT)
         self.assertEqual(self.log.count("skipped 2 line(s)"), 1, self.log)
+        self.assert_warns("skipped 2 line(s)", "csv.skip_rows: 2")
         self.assertEqual(len(self.read("Report\nname;city\nAnn;Rome\n")), 2)
         self.assert_warns("line 1 may not be the CSV header", "csv.skip_rows: 1")
         self.assertEqual(self.read("Report\nname;city\nAnn;Rome\n", csv={"skip_rows": 1}), [{"name": "Ann", "city": "Rome"}])
@@ -234,6 +260,14 @@ class Csv(Files):
         self.assertEqual((self.read(text, csv={"drop_empty": True}), self.warnings()), (BOLT, []))
         self.assertEqual(self.read(",id,,name\n,1,,bolt\n", csv={"drop_empty": True, "types": {"id": "integer"}}),
                          [{"id": 1, "name": "bolt"}])
+
+    def test_drop_empty_counts_the_data_that_it_drops(self):
+        self.assertEqual(self.read("a,,b\n1,,3\n , , , \n4,5,6\n7,,9\n", csv={"drop_empty": True}),
+                         [{"a": "1", "b": "3"}, {"a": "4", "b": "6"}, {"a": "7", "b": "9"}])
+        self.assertEqual(len(self.warnings()), 1, self.log)
+        self.assert_warns("line 4", "csv.drop_empty")
+        self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 1})
+        self.assertEqual(self.bridge("copy", "file:in?format=csv&csv.drop_empty=true", "-", "--drain", "--strict").returncode, 3)
 
     def test_U10_booleans_in_any_case(self):
         self.assertEqual(self.read("paid\nTRUE\nFalse\n", csv={"types": {"paid": "boolean"}}), [{"paid": True}, {"paid": False}])
@@ -272,6 +306,77 @@ class Json(Files):
         for content in (clean.encode(), clean.encode("utf-8-sig"), clean.encode("utf-16"), clean.replace("\n", "\r").encode(),
                         clean.replace("\n", "\r\n").encode(), clean.rstrip().encode()):
             self.assertEqual(self.drain(content, {"format": "jsonl"}), '{"a":"ü"}\n[2]\n', content)
+
+    def test_a_lone_cr_in_a_file_with_line_feeds_is_data(self):
+        for first in ("[INFO] 10%\r[INFO] 100%", "[1]\r[2]", "[INFO] 10%\r" + "." * 5000):
+            text = first + "\nline two\nline three\n"
+            self.assertEqual((self.drain(text, {}), self.ledger["delivered"]), (text, 3))
+
+    def test_delete_keeps_a_byte_order_mark_that_decides_the_encoding(self):
+        for codec, options in (("utf-16-be", "raw&encoding=utf-16"), ("utf-16-le", "jsonl"), ("utf-8", "raw&encoding=windows-1252")):
+            with self.subTest(codec):
+                second = '"日"\n' if options == "jsonl" else "日本\n"
+                (self.folder / "in").write_bytes(f'\ufeff"a"\n{second}"ü"\n'.encode(codec))
+                copy = ("copy", f"file:in?delete=true&format={options}", "-?format=raw", "--drain")
+                self.assertEqual(self.bridge(*copy, "--limit", "1", "--batch-size", "1").stdout, '"a"\n')
+                self.assertEqual(self.bridge(*copy).stdout, second + '"ü"\n')
+                self.assertEqual((self.folder / "in").read_bytes(), "\ufeff".encode(codec))
+
+    def test_a_deleting_subscriber_leaves_whole_utf16_characters(self):
+        old = "\ufeff1\n".encode("utf-16-le")
+        (self.folder / "in").write_bytes(old)
+        running = self.start("run", self.routes({"format": "jsonl", "mode": "subscribe", "delete": True}))
+        self.until(lambda: '"state":"running"' in self.bridge("status", "--json").stdout)
+        with open(self.folder / "in", "ab") as file:
+            file.write("2\n".encode("utf-16-le"))
+        self.until(self.rows)
+        running.process.send_signal(signal.SIGTERM)
+        self.assertEqual((running.end(), self.rows(), (self.folder / "in").read_bytes()), (0, [2], old))
+
+    def test_a_group_resumes_a_short_array_after_an_append(self):
+        for path in ("in", "i?"):
+            with self.subTest(path):
+                for text, new in (("[\n]\n", []), ("[\n 1\n]\n", [1]), ("[\n 1\n,2\n]\n", [2]), ("[\n 7\n,2\n]\n", [7, 2])):
+                    self.assertEqual(self.read(text, "json_array", path=path, **GROUP), new, self.log)
+
+    def test_a_group_warns_about_an_array_that_is_still_open(self):
+        for text, new in (('[\n {"a":1}\n', [{"a": 1}]), ('[\n {"a":1}\n', []), ('[\n {"a":1}\n,2\n', [2])):
+            self.assertEqual((self.read(text, "json_array", **GROUP), self.ledger["dead_lettered"]), (new, 0))
+            self.assert_warns("no closing bracket")
+
+    def test_an_array_is_appended_to_correctly_or_refused(self):
+        long = list(range(30_000))
+        for text, elements in (('[\n {"a":1}\n]\n\n', [{"a": 1}]), ('[\n  {"a":1}\n] \n', [{"a": 1}]), ("[\n\n]\n", []), ("[]", []),
+                               ("[\n", []), ("[\n [1]\n", [[1]]), ("[\n 1\n,[2]\n", [1, [2]]), (f"[\n 1\n,{long}\n", [1, long]),
+                               ('[\n {"a":1}]\n', None), ("[\n 1\n,[2]]\n", None), ("[\n 1,\n", None), ("[\n [\n  1\n", None),
+                               ("[\n 1\n ]\n", None), ("[\n 1", None), ("[", None)):
+            with self.subTest(text[:30]):
+                self.write("out", text)
+                output = self.drain("3\n", {"format": "raw"}, {"format": "json_array"}, keep=True)
+                if elements is None:
+                    self.assertEqual((self.code, output), (1, text))
+                else:
+                    self.assertEqual((self.code, json.loads(output)), (0, [*elements, 3]))
+
+    def test_a_target_that_an_append_would_damage_is_refused(self):
+        self.write("a.jsonl", '{"a":3}\n')
+        for name, content, cause in (("o.jsonl", '{"a":1}\n'.encode("utf-16"), "UTF-16"), ("o.csv", "a\n1\n".encode("utf-16-be"), "UTF-16"),
+                                     ("o.txt", "a\n".encode("utf-16"), "UTF-16"), ("o.jsonl", b'{"a":1}\r{"a":2}\r', "CR line endings"),
+                                     ("o.csv", b"a,b\r1,2\r", "CR line endings")):
+            with self.subTest(content):
+                (self.folder / name).write_bytes(content)
+                done = self.bridge("copy", "a.jsonl", name, "--append")
+                self.assertEqual((done.returncode, (self.folder / name).read_bytes()), (1, content))
+                self.assertIn(cause, done.stderr)
+
+    def test_appends_that_give_a_correct_file_are_not_refused(self):
+        wide = "a\n".encode("utf-16-be")
+        for before, new, target, added in ((b"\xfe\xff" + wide, wide, {}, wide), (b"[1]\r", b"[2]\n", {"format": "jsonl"}, b"\n[2]\n"),
+                                           (b"[1]\r[2]\r", b"[3]\n", {"format": "jsonl", "delimiter": "0x0d"}, b"[3]\r")):
+            (self.folder / "in").write_bytes(new)
+            (self.folder / "out").write_bytes(before)
+            done = self.bridge("run", "--drain", self.routes({"format": "raw"}, target))
+            self.assertEqual((done.returncode, (self.folder / "out").read_bytes()), (0, before + added), done.stderr)
 
     def test_U14_a_document_is_named_and_has_a_format(self):
         document = '[\n  {"id": 1, "s": "a ]\\" }"},\n  {"id": [2, {}]}, 3, "x"\n]\n'

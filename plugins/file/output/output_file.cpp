@@ -12,7 +12,6 @@
 
 #include <mqb/sdk/status.hpp>
 
-#include "checkpoint/read_mark.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file {
@@ -218,14 +217,11 @@ int output_file::write(std::string_view text) {
     return 0;
 }
 
-bool output_file::cut_suffix(std::string_view suffix, std::optional<char> before) {
-    const std::string end = before ? sdk::join(*before, suffix) : std::string(suffix);
-    if (begin_ < end.size() || bytes_at(descriptor_, begin_ - end.size(), end.size()) != end) return false;
-    if (::ftruncate(descriptor_, static_cast<off_t>(begin_ - suffix.size())) != 0)
+void output_file::truncate(std::uint64_t size) {
+    if (::ftruncate(descriptor_, static_cast<off_t>(size)) != 0)
         throw sdk::retry_later("cannot truncate file target '", path_, "': ", reason(errno));
-    begin_ -= suffix.size();
+    begin_ = size;
     if (claim_.held()) claim_from(begin_, durable_);
-    return true;
 }
 
 bool output_file::take_back() {

@@ -54,8 +54,8 @@ public:
     // 0, or errno; then `written` says how much of the batch is in the file.
     int write(std::string_view text);
     std::uint64_t written() const noexcept { return written_; }
-    // Removes this text if the file ends with it, after `before` if that is given. Not inside a batch.
-    bool cut_suffix(std::string_view suffix, std::optional<char> before);
+    // Not inside a batch. Throws sdk::failure.
+    void truncate(std::uint64_t size);
     // Cuts the file to where the batch began. False: that is not possible, and what was written stays.
     bool take_back();
     // 0, or errno. Standard output is never synchronised.

@@ -3,9 +3,13 @@
 #include <algorithm>
 #include <cerrno>
 #include <system_error>
+#include <utility>
 
 #include "formats/csv/csv_file_header.hpp"
+#include "formats/csv/csv_layout.hpp"
 #include "formats/packed_input.hpp"
+#include "input/file_start.hpp"
+#include "input/json_intake.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file {
@@ -13,6 +17,34 @@ namespace {
 
 // Of the batch that a sealed file begins with, which is opened as a whole for its header.
 constexpr std::uint64_t longest_first_record = 1 << 30;
+
+// Where the next element goes in a file that starts with `[`; 0 if the array is empty. None: appending could give invalid JSON.
+std::optional<std::uint64_t> end_of_elements(int file, std::uint64_t size) {
+    constexpr std::uint64_t piece = 64 << 10;
+    constexpr std::string_view white = " \t\r\n";
+    const std::uint64_t tail_at = size - std::min(size, piece);
+    const std::string tail = bytes_at(file, tail_at, size - tail_at);
+    const std::size_t last = tail.find_last_not_of(white);
+    if (last == std::string::npos) return std::nullopt;
+    if (tail_at == 0 && (tail == "[\n" || (tail[last] == ']' && tail.find_first_not_of(white, 1) == last))) return 0;
+    const std::string start = bytes_at(file, 0, 3);
+    if (!start.starts_with("[\n") || start == "[\n]") return std::nullopt;
+    const std::size_t line = tail.rfind('\n', last) + 1;
+    if (line == last && line > 0 && tail[last] == ']') return tail_at + last;
+    if (!tail.ends_with('\n')) return std::nullopt;
+    // The closing bracket is missing. Unless the last line is one that this writer produces, the whole file is validated.
+    json_check check;
+    if (line > 0 && tail[line] == ',' && check.is_json(std::string_view(tail).substr(line + 1))) return size;
+    std::uint64_t next = 0;
+    const auto with_bracket = [&] {
+        const std::uint64_t at = std::exchange(next, next + piece);
+        return at < size ? bytes_at(file, at, piece) + (next >= size ? "]" : "") : std::string();
+    };
+    return check.is_json_stream(with_bracket) ? std::optional(size) : std::nullopt;
+}
+
+// The host stops a replay whose error contains this text, because the paused route would hold the lock forever.
+constexpr std::string_view has_other_publisher = "is open in another publisher";
 
 }  // namespace
 
@@ -70,7 +102,8 @@ void publisher::open_file() {
     if (packer_) check_packed(is);
     mend_ = is.unended;
     starts_ = false;
-    if (config_.format == record_format::json_array) reopen_array(is);
+    if (!packer_ && config_.path != standard_output) check_text();
+    if (config_.is_array()) reopen_array(is);
     if (rolling_) rolling_->opened(is.modified_ms);
     if (is.cut != 0) host().warning("file target '", config_.path, "': ", is.cut, " bytes of a partial record were removed from its end");
     if (is.unclaimed == EWOULDBLOCK)
@@ -87,8 +120,8 @@ void publisher::check_packed(const output_file::opened& is) {
     const int error = is.uncut != 0 ? is.uncut : is.unclaimed;
     if (error == 0) return;
     if (error == EWOULDBLOCK && is.uncut == 0)
-        throw sdk::retry_later("file target '", config_.path,
-                               "' is open in another publisher; a compressed or encrypted file allows one at a time");
+        throw sdk::retry_later("file target '", config_.path, "' ", has_other_publisher,
+                               "; a compressed or encrypted file allows one at a time");
     const std::string why = std::generic_category().message(error);
     throw sdk::failure(may_pass(error) ? sdk::status::retry : sdk::status::bad_config,
                        is.uncut != 0
@@ -97,24 +130,39 @@ void publisher::check_packed(const output_file::opened& is) {
                                        "; a compressed or encrypted file needs it to be repaired after a crash"));
 }
 
+// UTF-8 records that end with a line feed cannot be appended to text in UTF-16 or with CR line endings.
+void publisher::check_text() {
+    std::string text = output_.start(mend_ ? longest_csv_header : 4).value_or("");
+    const bool is_marked = look_at_start(text, true, record_format::raw).is_undecoded_utf16;
+    if (is_marked && records_.is_plain() && !mend_)  // the payloads may be UTF-16 too, or binary
+        host().warning("file target '", config_.path,
+                       "' starts with a UTF-16 byte order mark, but payloads are appended without conversion");
+    else if (is_marked || (!records_.is_plain() && delimiter_ == '\n' && unmarked_utf16(text)))
+        throw sdk::bad_config("file target '", config_.path,
+                              "' is UTF-16, so nothing can be appended; convert it to UTF-8 or use another path");
+    if (!config_.detects_line_ends()) return;
+    text.erase(text.find_last_not_of('\r') + 1);  // the added line feed makes this CR LF
+    text.erase(0, look_at_start(text, true, config_.format).skip);
+    if (is_table(config_.format) ? records_.wants_start() && text.find('\n') == std::string::npos &&
+                                       detect_layout(text, true, config_.dialect(), {true, false, true, 0}).cr_line_ends
+                                 : has_cr_json_lines(text))
+        throw sdk::bad_config("file target '", config_.path,
+                              "' has CR line endings; set `delimiter: \"0x0d\"` to append to it, or use another path");
+}
+
 // Elements are appended to an array whose brackets have their own lines. After a crash the closing bracket is missing.
 void publisher::reopen_array(const output_file::opened& is) {
     if (is.unclaimed == EWOULDBLOCK)
-        throw sdk::retry_later("file target '", config_.path, "' is open in another publisher; a JSON array allows one at a time");
+        throw sdk::retry_later("file target '", config_.path, "' ", has_other_publisher, "; a JSON array allows one at a time");
     starts_ = config_.path == standard_output;
     if (!starts_ && !output_.is_empty()) {
-        const std::string start = output_.start(5).value_or("");
-        if (start == "[\n" || start == "[\n]\n" || start == "[]" || start == "[]\n")
-            output_.cut_suffix(start, std::nullopt);
-        else if (!start.starts_with("[\n") || start.starts_with("[\n]"))
+        const bool is_array = output_.start(1) == "[";
+        const std::optional<std::uint64_t> end = is_array ? end_of_elements(output_.descriptor(), output_.position()) : std::nullopt;
+        if (!end)
             throw sdk::bad_config(
                 "file target '", config_.path,
                 "' is not a JSON array with its brackets on their own lines, so nothing can be appended; use another path");
-        else if (output_.cut_suffix("]\n", '\n') || output_.cut_suffix("]", '\n'))
-            mend_ = false;
-        else if (mend_)
-            throw sdk::bad_config("file target '", config_.path,
-                                  "' does not end with `]` on its own line, so nothing can be appended; use another path");
+        if (*end < output_.position()) output_.truncate(*end);
         mend_ = false;
     }
     array_is_open_ = true;

@@ -52,6 +52,7 @@ private:
     void open();
     void open_file();
     void check_packed(const output_file::opened& is);
+    void check_text();
     void open_again();
     void close();
     void reopen_array(const output_file::opened& is);

@@ -66,6 +66,14 @@ bool json_check::is_json(std::string_view text) {
     return parser_->basic.write_some(false, text.data(), text.size(), error) == text.size() && !error;
 }
 
+bool json_check::is_json_stream(const std::function<std::string()>& next_piece) {
+    json::error_code error;
+    parser_->basic.reset();
+    for (std::string piece = next_piece(); !piece.empty(); piece = next_piece())
+        if (parser_->basic.write_some(true, piece.data(), piece.size(), error) != piece.size() || error) return false;
+    return parser_->basic.done();
+}
+
 std::string json_check::why_not(std::string_view text) {
     constexpr std::string_view white = " \t\r\n";
     if (text.find_first_not_of(white) == std::string_view::npos) return text.empty() ? "it is empty" : "it contains only white space";

@@ -1,6 +1,7 @@
 // Json check: is a text JSON? Boost.JSON's parser with nobody listening.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -15,6 +16,8 @@ public:
 
     // One value, perhaps with white space around it, in UTF-8, at most 512 levels deep.
     bool is_json(std::string_view text);
+    // The same for a text in pieces. An empty piece ends it.
+    bool is_json_stream(const std::function<std::string()>& next_piece);
     // For a text that is not JSON: the cause, as a clause such as "it has a trailing comma at byte 7".
     std::string why_not(std::string_view text);
 
