@@ -153,6 +153,20 @@ class Replay(Route):
         self.stop(running)
         self.assertEqual(self.output(), CARD)
 
+    def test_a_replay_to_an_output_that_the_running_route_has_locked_fails_and_resumes_the_route(self):
+        for options in ("path: a, format: json_array", "path: b, compression: gzip", 'path: "${payload:id}", format: json_array'):
+            with self.subTest(options):
+                self.configure(output=TINY)
+                self.drain(CARD)
+                self.write("r.yaml", f"r: {{input: {{file: {{path: in, format: raw}}}}, output: {{file: {{{options}}}}}}}\n")
+                running = self.start("run", "r.yaml")
+                self.until(lambda: re.search(r" running +\S+ +1 +1 ", self.bridge("status").stdout))
+                self.assertIn("stop the host and replay with the route file", self.replay(code=1))
+                self.until(lambda: " running " in self.bridge("status").stdout)
+                self.stop(running)
+                self.assertEqual(self.payloads(), [CARD.strip().encode()])
+                self.assertEqual(self.replay(), "r: 1 of 1 replayed\n")
+
 
 class Log(Route):
     def test_U30_a_dead_letter_is_logged_with_its_reason(self):

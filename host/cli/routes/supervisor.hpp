@@ -95,6 +95,7 @@ private:
     [[nodiscard]] core::result<watched*> find_living(const std::string& route) const;
     [[nodiscard]] watched* replay_that_runs(const watched& of) const;
     void start_replay_when_quiet(watched& w);
+    void stop_replay_if_locked_out(const watched& of);
     void end_replay(watched& w);
     void tell_end_of_replay(watched& w);
     void forget(const watched& w);

@@ -133,7 +133,25 @@ result<void> supervisor::replay(const std::string& route, replay_options options
         of.route->pause();
     }
     start_replay_when_quiet(made);
+    stop_replay_if_locked_out(of);
     return {};
+}
+
+// The paused route keeps its locks, so a replay that waits for one would never end. A file output reports that wait with this text,
+// when it connects or, for a templated path, when it sends.
+void supervisor::stop_replay_if_locked_out(const watched& of) {
+    watched* replay = replay_that_runs(of);
+    if (!replay || !replay->plan.definition.borrows_output || replay->is_stopped) return;
+    if (const std::string cause = report_of(*replay).snapshot.cause; cause.find("is open in another publisher") != std::string::npos) {
+        replay->plan.broken = cause + "; stop the host and replay with the route file";
+        log_.write(core::log_level::error, replay->plan.definition.name, "", "failed: " + replay->plan.broken);
+        stop(*replay);
+        return look_at_limits();
+    }
+    auto timer = std::make_shared<boost::asio::steady_timer>(control_, 10 * look_again);
+    timer->async_wait([this, &of, timer](const boost::system::error_code& failed) {
+        if (!failed) stop_replay_if_locked_out(of);
+    });
 }
 
 void supervisor::start_replay_when_quiet(watched& w) {
