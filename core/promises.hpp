@@ -23,7 +23,8 @@ struct promises {
         emptied_at_stop = 1024,
         keeps_position = 2048,
         unconfirmed = 4096,
-        all_flags = 8191,
+        returns_failures = 8192,
+        all_flags = 16383,
     };
     std::uint32_t struct_size = sizeof(promises);
     std::uint32_t flags = 0;

@@ -44,6 +44,8 @@ void ledger::nacked(ledger_batch& b, const settle_entry& entry) {
     const std::uint64_t earlier = policy_.counts_source_deliveries ? std::max(b.messages[index].delivery_count, 1u) - 1 : 0;
     if (was_tried && policy_.max_deliveries && earlier + r.presentations >= policy_.max_deliveries)
         return die(b, index, death::max_deliveries);
+    if (was_tried && promised_.has(promises::returns_failures) && (promised_.dispositions & bit(disposition::nack)))
+        return decide(b, entry, fate::nacked);
     const std::uint64_t pause = std::max(entry.delay_ns, pause_before(r.presentations));
     if (was_tried) ++r.presentations;
     wait_for_again(b, index, pause);

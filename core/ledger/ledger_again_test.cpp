@@ -174,6 +174,22 @@ TEST_CASE("messages that are due are presented though the source gives no more o
     CHECK(b.leaf->asked.size() == 1);
 }
 
+TEST_CASE("a source that returns failures gets a NACK after a failed attempt, but not for a message that was not tried") {
+    ledger_bench b{settle_unit::message};
+    b.promised.flags = promises::returns_failures;
+    auto made = std::make_unique<hand_leaf>();
+    b.leaf = made.get();
+    b.book = std::make_unique<ledger>(std::move(made), b.promised, b.counters, b.box, b.clock);
+    void* batch = b.receive({1, 1});
+    b.book->note(b.upper.messages[1], {});
+    b.settle(batch, {0, 1}, disposition::nack, "busy");
+    b.book->free_batch(batch);
+    b.until_retry();
+    CHECK(b.counters.nacked.get() == 1);
+    REQUIRE(b.book->receive(b.upper) == status::ok);
+    CHECK(b.upper.messages.count == 1);
+}
+
 TEST_CASE("an end for good is told when nothing can come again") {
     ledger_bench b{settle_unit::message, bit(disposition::ack)};
     b.leaf->at_once = true;

@@ -26,6 +26,7 @@ constexpr flag_name flag_names[] = {{core::promises::acknowledges, "acknowledges
                                     {core::promises::transactional, "transactional"},
                                     {core::promises::emptied_at_stop, "emptied_at_stop"},
                                     {core::promises::keeps_position, "keeps_position"},
+                                    {core::promises::returns_failures, "returns_failures"},
                                     {core::promises::unconfirmed, "unconfirmed"}};
 
 std::vector<std::string> names_of(const core::promises& of) {

@@ -35,6 +35,7 @@ void add_costs(const station_line& line, std::uint64_t copies, route_facts& to) 
 
 std::string after_a_crash(const promises& source, const promises& output, const config::guarantee& has, std::uint64_t being_sent) {
     if (has.how == config::delivery::at_most_once) return "messages in flight can be lost: " + has.weakness;
+    if (source.has(promises::returns_failures)) return "a sender that has received no confirmation must send its message again";
     if (source.has(promises::emptied_at_stop))
         return "messages queued in the input are lost with the process, unless their sender waits for an acknowledgement";
     std::string out = "no messages are lost, provided that the output has stored those that it confirmed; ";

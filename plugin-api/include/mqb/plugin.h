@@ -30,6 +30,7 @@ enum {
     MQB_EMPTIED_AT_STOP = 1024, /* what is not received before free is lost: the host that stops receives with drain until END or
                                    the end of its shutdown time */
     MQB_KEEPS_POSITION = 2048, /* what is acknowledged does not come again in a later process */
+    MQB_RETURNS_FAILURES = 8192, /* the sender retries: after a failed attempt the host settles with NACK instead of retrying. Needs NACK */
     /* publisher */
     MQB_RESPONDS = 16,         /* uses `answer` */
     MQB_ORDERED = 32,          /* messages arrive in the order in which their sends were started */

@@ -27,6 +27,7 @@ struct promises : mqb_promises {
     constexpr promises& needs_polling() noexcept { return set(MQB_NEEDS_POLLING); }
     constexpr promises& emptied_at_stop() noexcept { return set(MQB_EMPTIED_AT_STOP); }
     constexpr promises& keeps_position() noexcept { return set(MQB_KEEPS_POSITION); }
+    constexpr promises& returns_failures() noexcept { return takes(MQB_NACK).set(MQB_RETURNS_FAILURES); }
     constexpr promises& unsettled(std::uint32_t messages, std::uint32_t batches) noexcept {
         max_unsettled_messages = messages, max_unsettled_batches = batches;
         return *this;
