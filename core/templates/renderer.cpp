@@ -204,6 +204,7 @@ void renderer::write_metadata(task& t, const template_part& part) {
 }
 
 void renderer::put(task& t, const template_part& part, std::string_view text, bool is_plain) {
+    if (t.code.is_url) return put_url_value(t, part, text);
     if (part.through == token_filter::base64) {
         if (text.size() <= longest_text && t.has_room((text.size() + 2) / 3 * 4)) return append_base64(t.to, text);
         t.result = {rendered::too_long};
@@ -232,6 +233,27 @@ void renderer::put(task& t, const template_part& part, std::string_view text, bo
         expressions::append_escaped(t.to, text);
     else
         t.to += text;
+}
+
+// With `| raw`, a value may span several path segments.
+void renderer::put_url_value(task& t, const template_part& part, std::string_view text) {
+    if (text.empty() && t.to.find('?', t.begin) == std::string::npos) return t.lacks(lack::value, "a value in a URL path cannot be empty");
+    if (!t.has_room(5 * text.size())) return;
+    std::string encoded;
+    if (part.through == token_filter::base64) {
+        append_base64(encoded, text);
+        text = encoded;
+    }
+    for (const char c : text) {
+        const bool is_alphanumeric = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+        if (is_alphanumeric || c == '-' || c == '.' || c == '_' || c == '~' || (c == '/' && part.through == token_filter::raw)) {
+            t.to += c;
+        } else {
+            constexpr std::string_view digits = "0123456789ABCDEF";
+            const auto byte = static_cast<unsigned char>(c);
+            t.to += {'%', digits[byte >> 4], digits[byte & 15]};
+        }
+    }
 }
 
 // A string with a quote in it always stays a string, so that it cannot add keys, such as query operators, to the document.

@@ -56,6 +56,7 @@ private:
     void put(task& t, const template_part& part, std::string_view text, bool is_plain = false);
     // Writes a string where a JSON template needs a whole value.
     void put_json_value(task& t, std::string_view text);
+    static void put_url_value(task& t, const template_part& part, std::string_view text);
     // Of a path: a name ends there, and the next one begins behind it.
     static void end_name(task& t, std::size_t end);
     [[nodiscard]] bool read_payload(task& t);

@@ -189,6 +189,17 @@ TEST_CASE("U16: outside the quotes of a JSON template a token is exactly one JSO
     CHECK(trial{"a,b"}("[${message:payload}]", escaping::json) == R"(["a,b"])");
 }
 
+TEST_CASE("in a URL a value is percent-encoded and cannot set the origin") {
+    trial t{R"({"a":"é /?#%&=~","empty":"","bits":"~~~"})"};
+    const auto url = [&](std::string_view source) { return t(source, escaping::url); };
+    CHECK(url("http://h/${payload:a}?e=${payload:empty}") == "http://h/%C3%A9%20%2F%3F%23%25%26%3D~?e=");
+    CHECK(url("http://h/${payload:a | raw}") == "http://h/%C3%A9%20/%3F%23%25%26%3D~");
+    CHECK(url("http://h?b=${payload:bits | base64}") == "http://h?b=fn5%2B");
+    CHECK(url("http://h/${payload:empty}") == "http://h/ (${payload:empty} has no value: a value in a URL path cannot be empty)");
+    for (const char* source : {"${payload:a}", "http${payload:a}://h/", "http://${payload:a}/", "http://h:${payload:a}"})
+        CHECK_FALSE(compile(source, escaping::url));
+}
+
 TEST_CASE("in a path a value is a part of one name") {
     trial t{R"({"a":"DE","slash":"../x","deep":"a/b","dot":".","dots":"..","empty":"","zero":"a\u0000b","o":{"k":"a/b"},"n":1.5})"};
     const auto path = [&](std::string_view source) { return t(source, escaping::path); };

@@ -49,6 +49,7 @@ struct template_code {
     std::string constant;              // where there is nothing but a literal
     bool escapes_json = false;
     bool is_path = false;
+    bool is_url = false;
     bool is_destination = false;
     std::string separators;  // of a destination
     bool reads_message = false;

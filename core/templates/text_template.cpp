@@ -13,10 +13,24 @@ const std::string& text_template::constant() const noexcept { return code_->cons
 bool text_template::reads_message() const noexcept { return code_->reads_message; }
 bool text_template::generates() const noexcept { return code_->generates; }
 
+namespace {
+
+bool has_whole_origin(std::string_view url) noexcept {
+    const std::size_t scheme_end = url.find("://");
+    return scheme_end != std::string_view::npos && url.find_first_of("/?", scheme_end + 3) != std::string_view::npos;
+}
+
+}  // namespace
+
+escaping escaping_named(std::string_view name) noexcept {
+    return name == "json" ? escaping::json : name == "path" ? escaping::path : name == "url" ? escaping::url : escaping::none;
+}
+
 expressions::outcome<text_template> compile(std::string_view source, escaping how) {
     auto made = std::make_shared<template_code>();
     made->escapes_json = how == escaping::json;
     made->is_path = how == escaping::path;
+    made->is_url = how == escaping::url;
     return text_template::parse(source, std::move(made));
 }
 
@@ -37,6 +51,13 @@ expressions::outcome<text_template> text_template::parse(std::string_view source
     if (!made->reads_message && !made->generates) {
         if (!made->parts.empty()) made->constant = std::move(made->parts.front().text);
         made->parts.clear();
+    }
+    if (made->is_url && !made->parts.empty()) {
+        const bool starts_with_literal = made->parts.front().from == token_source::literal;
+        const template_part& token = made->parts[starts_with_literal ? 1 : 0];
+        if (!starts_with_literal || !has_whole_origin(made->parts.front().text))
+            return expressions::mistake{token.offset, token.length,
+                                        "a token cannot set the scheme, host or port of a URL; use it in the path or the query"};
     }
     return text_template{std::move(made)};
 }

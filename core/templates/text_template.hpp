@@ -17,7 +17,11 @@ namespace mqb::core::templates {
 // json: what comes from the message is put into a JSON text. Inside of quotes all of it is escaped, outside of them texts are.
 // path: the text is the path of a file, whose folders stand in the template. A value is a part of one name: it has no value where it is
 // empty, has a `/` or a U+0000, or makes a name `.` or `..`.
-enum class escaping { none, json, path };
+// url: values are percent-encoded, and tokens may appear only after the host and port. A value in the path must not be empty.
+enum class escaping { none, json, path, url };
+
+// For the value of the schema keyword x-mqb-template.
+[[nodiscard]] escaping escaping_named(std::string_view name) noexcept;
 
 // More is a mistake.
 constexpr std::size_t longest_template = 16u << 20;

@@ -22,7 +22,7 @@ using templates_list = std::vector<core::templates::text_template>;
 
 struct template_field {
     std::uint32_t place;            // in the document
-    std::string_view kind;          // "path", "json", "optional", or empty
+    std::string_view kind;          // "path", "url", "json", "optional", or empty
     const json::value* separators;  // null: it names no destination
 };
 
@@ -101,18 +101,15 @@ core::result<prepared_config> prepare_templates(std::string_view schema, std::st
     std::size_t done = 0;
     for (const template_field& f : fields.found) {
         const std::string text = search::text_of(document.at(f.place));
-        using core::templates::escaping;
         auto made = f.separators && f.separators->is_string()
                         ? core::templates::compile_destination(text, f.separators->get_string().c_str())
-                        : core::templates::compile(text, f.kind == "path"   ? escaping::path
-                                                         : f.kind == "json" ? escaping::json
-                                                                            : escaping::none);
+                        : core::templates::compile(text, core::templates::escaping_named(f.kind));
         if (!made) return core::failure{core::status::bad_config, made.error().text, core::expressions::excerpt(text, made.error())};
         const std::string_view raw = document.raw(f.place);
         const auto begin = static_cast<std::size_t>(raw.data() - config.data());
         out.json += config.substr(done, begin - done);
         done = begin + raw.size();
-        if ((f.kind == "path" || f.kind == "optional") && made->is_constant()) {
+        if ((f.kind == "path" || f.kind == "url" || f.kind == "optional") && made->is_constant()) {
             core::expressions::append_json(out.json, made->constant());
         } else {
             out.json += std::to_string(all->size());
