@@ -82,13 +82,19 @@ void feeder::deliver(std::vector<letter> left) {
         const auto out = through_.finish(s, through_.q().patience);
         if (!goes_on) return;
         std::vector<letter> again;
+        auto retry_at = std::chrono::steady_clock::now();
         for (std::size_t i = 0; i < out.size(); ++i) {
+            if (out[i].result == MQB_REFUSED && expects_refusals_) continue;
+            if (out[i].result == MQB_AGAIN)
+                retry_at = std::max(retry_at, std::chrono::steady_clock::now() + 1ns * std::int64_t(out[i].number));
             require(out[i].result != MQB_REFUSED, rules::send, "message " + std::to_string(i) + " was REFUSED: " + s.op->why());
             if (out[i].result != MQB_DONE) again.push_back(left[i]);
         }
         left = std::move(again);
         if (s.op->status() == MQB_DISCONNECTED && !connects_again()) return;
         if (!left.empty() && !waits()) return;
+        while (std::chrono::steady_clock::now() < retry_at)
+            if (!waits()) return;
     }
 }
 

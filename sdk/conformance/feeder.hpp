@@ -21,6 +21,8 @@ public:
     void close_when_done();
     // Fails the case where a send has failed.
     void check();
+    // The case rejects messages, which a transport without a broker reports to their sender.
+    void expect_refusals() { expects_refusals_ = true; }
 
 private:
     void run();
@@ -34,6 +36,7 @@ private:
     std::deque<std::vector<letter>> waiting_;
     std::exception_ptr failed_;
     bool closes_ = false, stops_ = false;
+    std::atomic<bool> expects_refusals_{false};
     std::thread thread_;
 };
 

@@ -44,6 +44,8 @@ const std::vector<one>& table() {
         {"max_payload", "1048576", "The size of the largest test payload, in bytes.", into<n>(&quirks::max_payload)},
         {"consumer_first", "false", "A message reaches only consumers that connected before it was sent.",
          into<bool>(&quirks::consumer_first)},
+        {"consumer_listens", "false", "The publisher connects to the consumer, so each case opens a consumer first.",
+         into<bool>(&quirks::consumer_listens)},
         {"drain_waits_for_publisher", "false", "A drain ends only after the publishers in this process are freed.",
          into<bool>(&quirks::drain_waits_for_publisher)},
         {"redelivers", "true", "Set to false if the suite cannot trigger redelivery, for example because a lease lasts minutes.",

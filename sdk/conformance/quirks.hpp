@@ -26,6 +26,7 @@ struct quirks {
     bool passes = true;                    // a middleware, or an endpoint that nests others, gives on every message, one for one
     // How it behaves.
     bool consumer_first = false;               // a message reaches only consumers that are connected when it is sent
+    bool consumer_listens = false;             // the publisher connects to the consumer
     bool drain_waits_for_publisher = false;    // with drain, END comes only after the publishers of this process are freed
     bool redelivers = true;                    // false: what is freed unsettled comes again only after something that the kit cannot do
     bool sends_wait_for_consumer = false;      // a send stays pending until somebody receives

@@ -46,9 +46,18 @@ recipe stage::recipe_for(std::uint32_t side, bool drain) {
     return r;
 }
 
-consumer& stage::make_consumer() { return *consumers_.emplace_back(std::make_unique<consumer>(recipe_for(MQB_SIDE_CONSUMER))); }
+void stage::listen_for_publisher() {
+    if (q().consumer_listens && std::ranges::none_of(consumers_, [](const auto& c) { return c->self() != nullptr; }))
+        listener_ = &open_consumer();
+}
+
+consumer& stage::make_consumer() {
+    if (listener_) std::exchange(listener_, nullptr)->close();  // the new one needs its address
+    return *consumers_.emplace_back(std::make_unique<consumer>(recipe_for(MQB_SIDE_CONSUMER)));
+}
 publisher& stage::make_publisher() {
     const bool handler = about.kind == MQB_HANDLER;
+    listen_for_publisher();
     return *publishers_.emplace_back(std::make_unique<publisher>(recipe_for(handler ? 0u : std::uint32_t(MQB_SIDE_PUBLISHER))));
 }
 consumer& stage::open_consumer() {
@@ -112,6 +121,9 @@ void stage::feed(const std::vector<letter>& letters, bool beside) {
 }
 void stage::check_feeder() {
     if (beside_) beside_->check();
+}
+void stage::expect_refusals() {
+    if (beside_) beside_->expect_refusals();
 }
 void stage::close_feeder() {
     if (beside_)

@@ -22,6 +22,8 @@ public:
     bool round_trips() const { return has_consumer() && has_publisher() && q().round_trip; }
 
     recipe recipe_for(std::uint32_t side, bool drain = false);
+    // With the quirk consumer_listens: opens a consumer unless one is open. It is closed when the case makes its own.
+    void listen_for_publisher();
     consumer& make_consumer();
     publisher& make_publisher();
     consumer& open_consumer();
@@ -38,6 +40,7 @@ public:
     letter next_letter();
     std::string common_metadata() const;  // that every letter has
     // Frees the publisher through which the kit feeds the source; where its sends wait for the consumer, when they have been settled.
+    void expect_refusals();
     void close_feeder();
     // Fails the case if a send in the background has failed.
     void check_feeder();
@@ -66,6 +69,7 @@ private:
     void prepare_once();
     void write_prepared(std::uint32_t n);
     std::vector<std::unique_ptr<consumer>> consumers_;
+    consumer* listener_ = nullptr;  // from listen_for_publisher
     std::vector<std::unique_ptr<publisher>> publishers_;
     publisher* feeder_ = nullptr;
     std::unique_ptr<feeder> beside_;  // for sends that wait for the consumer

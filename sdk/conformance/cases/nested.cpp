@@ -1,6 +1,7 @@
 // The case of what a configuration nests: the kit lends it.
 #include "../nested.hpp"
 #include "../catalog.hpp"
+#include "taker.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -30,6 +31,8 @@ void closed_well(const std::vector<lent_part>& lent) {
 void nested_in_publisher(stage& s, const json::object& schema) {
     recipe r = s.recipe_for(s.about.kind == MQB_HANDLER ? 0u : std::uint32_t{MQB_SIDE_PUBLISHER});
     const std::vector<lent_part> lent = nest(s, schema, r);
+    const taker all(s);
+    s.listen_for_publisher();
     publisher outer(std::move(r));
     outer.connect();
     std::vector<letter> letters;

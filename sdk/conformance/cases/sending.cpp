@@ -1,5 +1,6 @@
 // Cases of send.
 #include "../catalog.hpp"
+#include "taker.hpp"
 
 namespace mqb::conformance::cases {
 namespace {
@@ -8,33 +9,6 @@ std::vector<letter> letters_of(stage& s, std::uint32_t n) {
     for (std::uint32_t i = 0; i < std::min(n, s.q().feed); ++i) out.push_back(s.next_letter());
     return out;
 }
-// A consumer that takes everything away, where sends wait for one.
-class taker {
-public:
-    explicit taker(stage& s) {
-        if (!s.q().sends_wait_for_consumer || !s.has_consumer()) return;
-        consumer& c = s.open_consumer();
-        thread_ = std::thread([this, &c, &s] {
-            this_thread_is_the_kits();
-            try {
-                while (!stop_) {
-                    auto b = c.receive(50ms);
-                    if (!b) continue;
-                    c.settle_all(*b);
-                    c.free_batch(*b);
-                }
-            } catch (...) { (void)s; }
-        });
-    }
-    ~taker() {
-        stop_ = true;
-        if (thread_.joinable()) thread_.join();
-    }
-
-private:
-    std::atomic<bool> stop_{false};
-    std::thread thread_;
-};
 }  // namespace
 
 void send(stage& s) {

@@ -20,6 +20,7 @@ void settle_dispositions(stage& s) {
     for (std::int32_t d : {MQB_ACK, MQB_REJECT, MQB_RELEASED, MQB_REPLY, MQB_NACK}) {
         if (!(declared & MQB_BIT(d))) continue;
         consumer& c = s.source_with(2);
+        if (d == MQB_REJECT) s.expect_refusals();
         auto got = c.collect(1, s.q().patience);
         require(!got.empty(), rules::receive, "no message arrived for disposition " + std::to_string(d));
         for (batch& b : got) {
