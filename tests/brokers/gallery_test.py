@@ -1,18 +1,19 @@
 """Each example of the gallery, as it stands there: its tests, its drawing, and a run against servers."""
 import functools
+import hmac
 import json
 import os
 import shutil
 
 import bridge
-import routes
 import servers
+import web
 from routes import file, route
 
 GALLERY = servers.HERE / "../../examples/gallery"
 
 
-class Gallery(routes.Case):
+class Gallery(web.Case):
     @classmethod
     @functools.cache
     def up(cls, kind):
@@ -40,7 +41,7 @@ class Gallery(routes.Case):
 
     def test_none_is_left_out(self):
         names = [one.name for one in GALLERY.iterdir() if (one / "README.md").exists()]
-        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 10)
+        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 13)
 
     def test_etl_dead_letters(self):
         good, bad = self.drained("orders.jsonl", "rejected.jsonl")
@@ -70,6 +71,30 @@ class Gallery(routes.Case):
         for payment in "aab":
             self.send([json.dumps({"payment_id": payment})], {"request": {"to": caller, "forward_to": file("out")}})
         self.assertEqual(self.lines(), ["done 0", "done 0", "done 1"])
+
+    def test_webhook_to_kafka(self):
+        kafka, body = self.up(servers.Kafka), b'{"repository":{"full_name":"acme/shop"}}'
+        os.environ["LISTEN"] = f"127.0.0.1:{self.port}"
+        self.until_state(self.example(), name="webhooks")
+        headers = {"x-github-event": "push", "x-hub-signature-256": "sha256=" + hmac.digest(b"example-secret", body, "sha256").hex()}
+        self.assertEqual([self.post(one, headers, "/github").status for one in (body, body + b" ")], [202, 401])
+        self.assertEqual([one["metadata"]["key"] for one in self.received(kafka.input("github-events"), "json")], ["acme/shop"])
+
+    def test_rabbitmq_to_rest(self):
+        answers = {"/orders/1": [503, 200], "/orders/2": [400]}
+        os.environ["API_URL"] = self.stub(lambda h: h.reply(answers[h.path].pop(0))).url
+        self.send(['{"id":1}', '{"id":2}'], self.up(servers.Rabbit).output("placed-orders"))
+        running = self.example("--drain")
+        self.assertEqual((running.end(), running.ledgers()["orders"]["delivered"]), (0, 1), running.text)
+        self.assertEqual(["status 400" in one["error"] for one in self.dead_letters(running)], [True])
+
+    def test_http_to_nats(self):
+        os.environ["LISTEN"] = f"127.0.0.1:{self.port}"
+        nats = self.up(servers.Nats)
+        self.until_state(self.example(), name="quotes")
+        self.assertEqual(self.post(b"{}", {}, "/quote").status, 500)
+        self.service(nats.input("prices", subject="prices.quote", no_jetstream=True))
+        self.assertEqual(self.post(b"{}", {}, "/quote").body, b"done 0")
 
     def test_idempotent_load(self):
         loaded = self.up(servers.MongoDb).input("invoices", database="shop", consume="snapshot")

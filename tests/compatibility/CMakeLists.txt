@@ -1,5 +1,5 @@
 # compatibility: the route files of mq-bridge and all that was observed of it, on the real program; docs/compatibility.md is the result.
-foreach(target IN ITEMS mqbridge plugin_file plugin_zeromq)
+foreach(target IN ITEMS mqbridge plugin_file plugin_http plugin_zeromq)
     if(NOT TARGET ${target})
         return()
     endif()

@@ -20,6 +20,7 @@ WARNINGS = {
     "14-memory-forms.yaml": ["b.output: is missing or empty, so all messages will be acknowledged and discarded"],
     "16-fanout-switch.yaml": ["spread.output.fanout[2].middlewares[0].metrics: exports nothing"],
     "26-pace-and-observe.yaml": [f"slow.{place}.metrics: exports nothing" for place in ("input.middlewares[0]", "output.middlewares[3]")],
+    "32-http-echo.yaml": ["echo.input.http.workers: has no effect", "echo.input.http.inline_response_fast_path: has no effect"],
     "33-brokers-kafka-nats.yaml": [
         "k2n.output.nats.delayed_ack: has no effect",
         "k2n.output.nats.shared: has no effect",
@@ -46,6 +47,7 @@ WARNINGS = {
     ],
     "36-ibmmq-aws-grpc-ws.yaml": [
         "i.input.ibmmq.internal_buffer_size: has no effect",
+        "w.input.websocket.execution_mode: has no effect",
     ],
     "38-cdc-and-reader.yaml": [
         'named.input.ref: there is no "some_registered_endpoint" under "endpoints"',
@@ -68,11 +70,10 @@ MISSING = {
     "29-sqlite.yaml": {"sqlite", "sqlx"},
     "30-sqlite-source.yaml": {"sqlx"},
     "31-sled.yaml": {"sled"},
-    "32-http-echo.yaml": {"http"},
     "35-stores-mongo-redis-click.yaml": {"click_house", "clickhouse", "redis", "redis_streams"},
-    "36-ibmmq-aws-grpc-ws.yaml": {"aws", "grpc", "websocket"},
-    "37-http-client-bulk.yaml": {"elasticsearch", "http", "http-bulk", "http_bulk", "meilisearch", "qdrant", "typesense"},
-    "38-cdc-and-reader.yaml": {"http", "postgres", "postgres_cdc"},
+    "36-ibmmq-aws-grpc-ws.yaml": {"aws", "grpc"},
+    "37-http-client-bulk.yaml": {"elasticsearch", "http-bulk", "http_bulk", "meilisearch", "qdrant", "typesense"},
+    "38-cdc-and-reader.yaml": {"postgres", "postgres_cdc"},
 }
 # Each bad file: how its one finding begins; … stands for any text.
 BAD = {

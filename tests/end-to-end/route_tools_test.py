@@ -103,7 +103,7 @@ class Outlines(bridge.Case):
 
 class NewRoute(bridge.Case):
     def test_it_passes_check_and_its_own_test_with_every_endpoint(self):
-        for kind in ("amqp", "dir_spool", "file", "ibmmq", "kafka", "memory", "mongodb", "mqtt", "nats", "zeromq"):
+        for kind in ("amqp", "dir_spool", "file", "http", "ibmmq", "kafka", "memory", "mongodb", "mqtt", "nats", "websocket", "zeromq"):
             if (bridge.PLUGINS / f"libmqb_{kind}.so").exists():
                 with self.subTest(kind):
                     for command in (("new", "route", kind, "--from", kind, "--to", kind), ("check", f"{kind}.yaml"), ("test", f"{kind}.yaml")):

@@ -60,6 +60,7 @@ endif()
 if(TARGET plugin_split)
     mqb_add_fuzz(split SOURCES split.cpp ../../plugins/split/elements.cpp LIBS simdjson::simdjson)
 endif()
+mqb_add_fuzz(items SOURCES items.cpp ../../plugins/http/item_splitter.cpp LIBS mqb::sdk)
 mqb_add_fuzz(broker_options SOURCES broker_options.cpp LIBS mqb::sdk)
 
 get_property(programs GLOBAL PROPERTY MQB_FUZZERS)

@@ -21,6 +21,8 @@ public:
 
     virtual ~decompressor() = default;
 
+    // Before the first member: a member that needs a window of more than 2^bits bytes is broken. Only zstd has such windows.
+    virtual void limit_window(int /*bits*/) {}
     // At the first byte of a member.
     virtual void begin() = 0;
     // Goes on as far as input and room allow; when it neither takes nor gives, it needs more input. Throws broken, after it has given

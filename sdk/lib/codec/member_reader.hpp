@@ -16,6 +16,7 @@ namespace mqb::codec {
 class member_reader {
 public:
     explicit member_reader(compression kind) : kind_(kind), decompressor_(make_decompressor(kind)) {}
+    void limit_window(int bits) { decompressor_->limit_window(bits); }
 
     struct progress {
         std::size_t taken = 0;  // of the input

@@ -57,6 +57,7 @@ public:
         ::ZSTD_DCtx_setParameter(context_.get(), ZSTD_d_windowLogMax, largest_window);
     }
 
+    void limit_window(int bits) override { ::ZSTD_DCtx_setParameter(context_.get(), ZSTD_d_windowLogMax, bits); }
     void begin() override { ::ZSTD_DCtx_reset(context_.get(), ZSTD_reset_session_only); }
     progress run(std::string_view from, std::span<char> to) override {
         ZSTD_inBuffer in{from.data(), from.size(), 0};

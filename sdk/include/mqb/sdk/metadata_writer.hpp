@@ -104,6 +104,7 @@ public:
             if (!drop(one.key())) entry(one);
         return *this;
     }
+    void reserve(std::size_t bytes) { data_.reserve(bytes); }
     void clear() noexcept { data_.clear(); }
     bool empty() const noexcept { return data_.empty(); }
     // Without owner: valid until the block changes.

@@ -32,6 +32,11 @@ void assign_at(Member& to, std::string_view pointer, const std::string& text) {
     [[maybe_unused]] const std::string_view rest = pointer.substr(pointer.empty() ? 0 : step.size() + 1);
     if constexpr (std::same_as<Member, std::string>) {
         to = text;
+    } else if constexpr (std::same_as<Member, json_value>) {
+        if (to.is(json_kind::text)) to.text = text;
+        if (const auto index = number_in<std::size_t>(step); index && *index < to.items.size()) assign_at(to.items[*index], rest, text);
+        for (json_member& member : to.members)
+            if (member.name == step) assign_at(member.value, rest, text);
     } else if constexpr (sdk::detail::is_optional<Member>::value) {
         if (to) assign_at(*to, pointer, text);
     } else if constexpr (sdk::detail::is_vector<Member>::value) {

@@ -1,0 +1,175 @@
+#include "client/request_builder.hpp"
+
+#include "client/session.hpp"
+
+#include <boost/json/monotonic_resource.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/parse.hpp>
+#include <boost/url/rfc/pchars.hpp>
+
+namespace mqb::http {
+
+namespace {
+
+// Some servers decode a path before they normalize it, take a backslash for a slash, or ignore what follows a semicolon.
+bool has_dot_segment(std::string_view decoded_path) noexcept {
+    while (!decoded_path.empty()) {
+        const std::string_view segment = decoded_path.substr(0, decoded_path.find_first_of("/\\;"));
+        if (segment == "." || segment == "..") return true;
+        decoded_path.remove_prefix(std::min(segment.size() + 1, decoded_path.size()));
+    }
+    return false;
+}
+
+// Escapes that the value has already are kept. The setters of boost::urls::url are not used, because they insert "/." into some paths.
+std::string percent_encoded(std::string_view key, std::string_view value, const boost::urls::grammar::lut_chars& allowed) {
+    if (!boost::urls::make_pct_string_view(value))
+        throw sdk::rejected("the metadata ", key, " has an invalid percent-encoding: ", sdk::broker::quoted(value));
+    return boost::urls::encode(value, boost::urls::pchars + allowed + '%');
+}
+
+void require_json(std::string_view payload) {
+    boost::json::monotonic_resource memory;
+    boost::json::parse_options options;
+    options.max_depth = 128;
+    boost::system::error_code error;
+    (void)boost::json::parse(payload, error, &memory, options);
+    if (error) throw sdk::rejected("batch_format needs a JSON payload with at most 128 levels of nesting: ", error.message());
+}
+
+std::string_view guessed_content_type(std::string_view payload) noexcept {
+    return payload.starts_with('{') || payload.starts_with('[') ? "application/json" : "application/octet-stream";
+}
+
+}  // namespace
+
+request_builder::request_builder(sdk::host_ref host, const config& with)
+    : settings_(with), method_(net::upper_case(with.method.value_or(""))), fixed_url_(configured_url(with)), url_(host, "url", with.url),
+      left_out_(host) {
+    net::assign_lower_case(id_header_, with.message_id_header);
+    is_path_open_ = is_query_open_ = with.allow_metadata_override;
+    if (const auto url = boost::urls::parse_uri(fixed_url_)) {
+        is_path_open_ = is_path_open_ || (!with.path && url->encoded_path().size() <= 1);
+        is_query_open_ = is_query_open_ || !url->has_query();
+    }
+    for (const auto& [name, value] : with.custom_headers) {
+        custom_headers_.push_back({{}, {host, "custom_headers." + name, value}});
+        net::assign_lower_case(custom_headers_.back().name, name);
+    }
+}
+
+std::uint32_t request_builder::build(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, http_client::request& to,
+                                     std::string& storage) {
+    const sdk::message_view message = call[begin];
+    set_target(message, to);
+    std::string_view content_type;
+    if (settings_.batch == batch_format::none) {
+        end = begin + 1;
+        to.body = message.text();
+        add_metadata(message, to);
+        content_type = content_type_of(message.metadata());
+    } else {
+        end = join_payloads(call, begin, end, to, storage);
+        to.body = storage;
+        content_type = settings_.batch == batch_format::ndjson ? "application/x-ndjson" : "application/json";
+    }
+    if (to.method == "GET" || to.method == "HEAD") return end;
+    if (!is_custom("content-type")) to.headers.text("content-type", content_type.empty() ? guessed_content_type(to.body) : content_type);
+    const bool is_gzip = settings_.compression == codec::compression::none && settings_.compression_enabled;
+    const codec::compression coding = is_gzip ? codec::compression::gzip : settings_.compression;
+    if (coding != codec::compression::none && to.body.size() >= settings_.compression_threshold_bytes &&
+        !to.headers.view().get("content-encoding")) {
+        to.body = storage = encoder_.compress(coding, to.body);
+        to.headers.text("content-encoding", codec::name_of(coding));
+    }
+    return end;
+}
+
+void request_builder::set_target(sdk::message_view message, http_client::request& to) {
+    const bool is_method_open = settings_.batch == batch_format::none && (method_.empty() || settings_.allow_metadata_override);
+    const std::string_view method = is_method_open ? net::value_of(message.metadata(), keys::method) : std::string_view();
+    if (!method.empty() &&
+        (!net::is_token(method) || net::equals_ignoring_case(method, "CONNECT") || net::equals_ignoring_case(method, "TRACE")))
+        throw sdk::rejected("the metadata http_method is not a supported method: ", sdk::broker::quoted(method));
+    to.method = !method.empty() ? net::upper_case(method) : method_.empty() ? "POST" : method_;
+    if (to.method != method_ && (to.method == "GET" || to.method == "HEAD") && !message.text().empty())
+        throw sdk::rejected("the metadata http_method is ", to.method, ", which would not send the payload; set `method`");
+    to.url = url_for(message);
+    to.headers.clear();
+    to.headers.reserve(256);
+    for (auto& [name, value] : custom_headers_) {
+        const std::string& text = value.of(message);
+        if (!net::is_header_value(text)) throw sdk::rejected("custom_headers.", name, ": the value contains a control character");
+        if (text.size() > (32U << 10)) throw sdk::rejected("custom_headers.", name, ": the value exceeds 32 KiB");
+        to.headers.text(name, text);
+    }
+}
+
+std::string request_builder::url_for(sdk::message_view message) {
+    const std::string_view path = is_path_open_ ? net::value_of(message.metadata(), keys::path) : std::string_view();
+    const std::string_view query = is_query_open_ ? net::value_of(message.metadata(), keys::query) : std::string_view();
+    if (!url_.is_templated() && path.empty() && query.empty()) return fixed_url_;
+    const auto parsed = boost::urls::parse_uri(url_.is_templated() ? url_.of(message) : fixed_url_);
+    if (!parsed)
+        throw sdk::rejected("url: the template does not give a valid URL; percent-encode the special characters in its fixed parts");
+
+    if (settings_.tls.required && parsed->scheme_id() != boost::urls::scheme::https)
+        throw sdk::rejected("tls.required is set, but url does not start with https://");
+    if (!path.empty() && !path.starts_with('/'))
+        throw sdk::rejected("the metadata http_path does not start with /: ", sdk::broker::quoted(path));
+    const std::string whole_path = path.empty() ? std::string(parsed->encoded_path()) : percent_encoded(keys::path, path, "/");
+    if (has_dot_segment(boost::urls::pct_string_view(whole_path).decode()))
+        throw sdk::rejected("the message would put a . or .. segment into the path of the URL");
+    std::string url = sdk::join(parsed->encoded_origin(), whole_path);
+    if (!query.empty() || parsed->has_query())
+        url += '?' + (query.empty() ? std::string(parsed->encoded_query()) : percent_encoded(keys::query, query, "/?"));
+    if (url.size() > (32U << 10)) throw sdk::rejected("the URL exceeds 32 KiB");
+    return url;
+}
+
+// A configured header wins over metadata with its name.
+void request_builder::add_metadata(sdk::message_view message, http_client::request& to) {
+    if (settings_.metadata_headers && !message.metadata().empty()) {
+        sdk::metadata_block headers;
+        add_outgoing_headers(headers, message.metadata(), {}, left_out_);
+        to.headers.append_without(headers.view(), [this](std::string_view name) { return is_custom(name); });
+    }
+    if (id_header_.empty() || !message.has_id() || to.headers.view().get(id_header_)) return;
+    std::array<char, sdk::uuid_text_size> id;
+    sdk::put_uuid(id.data(), message.id().data());
+    to.headers.text(id_header_, {id.data(), id.size()});
+}
+
+// Takes messages until one has another target or cannot be sent; that one starts the next request.
+std::uint32_t request_builder::join_payloads(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end,
+                                             const http_client::request& first, std::string& to) {
+    const bool is_array = settings_.batch == batch_format::json_array;
+    http_client::request next;
+    to.clear();
+    std::uint32_t index = begin;
+    for (; index < end; ++index) {
+        const sdk::message_view message = call[index];
+        try {
+            require_json(message.text());
+            if (index != begin) set_target(message, next);
+        } catch (const sdk::failure&) {
+            if (index == begin) throw;
+            break;
+        }
+        if (index != begin && (next.url != first.url || sdk::view(next.headers.buffer()) != sdk::view(first.headers.buffer()))) break;
+        if (is_array) to += index == begin ? '[' : ',';
+        // In valid JSON, a line break can only be white space.
+        std::ranges::replace_copy_if(
+            message.text(), std::back_inserter(to), [](char c) { return c == '\n' || c == '\r'; }, ' ');
+        if (!is_array) to += '\n';
+    }
+    if (is_array) to += ']';
+    return index;
+}
+
+bool request_builder::is_custom(std::string_view name) const noexcept {
+    return std::ranges::find(custom_headers_, name, &custom_header::name) != custom_headers_.end();
+}
+
+}  // namespace mqb::http

@@ -1,0 +1,285 @@
+// The options of the http endpoint.
+#pragma once
+
+#include "codec/compression.hpp"
+#include "http_client/oauth2.hpp"
+#include "net/listen_address.hpp"
+#include "net/settings.hpp"
+
+namespace mqb::http {
+
+enum class input_mode { listen, poll, sse };
+enum class protocols { both, http1, http2 };
+enum class batch_format { none, ndjson, json_array };
+enum class signature_scheme { body, stripe, slack, standard_webhooks };
+
+struct hmac_settings {
+    std::string secret, header, algorithm, encoding;
+    signature_scheme scheme = signature_scheme::body;
+    std::uint32_t tolerance_ms = 0;
+
+    static constexpr auto options() {
+        using sdk::option;
+        using self = hmac_settings;
+        return sdk::options(
+            option("secret", &self::secret).required().not_empty().secret().doc("The signing secret."),
+            option("scheme", &self::scheme)
+                .by_default("body")
+                .value("body", signature_scheme::body)
+                .value("stripe", signature_scheme::stripe)
+                .value("slack", signature_scheme::slack)
+                .value("standard_webhooks", signature_scheme::standard_webhooks)
+                .doc("What is signed. `body` is the body alone, as GitHub and Shopify sign it. The others also sign a timestamp."),
+            option("header", &self::header)
+                .by_default("x-hub-signature-256")
+                .doc("The header that holds the signature of the scheme `body`, optionally after a prefix such as `sha256=`."),
+            option("algorithm", &self::algorithm)
+                .by_default("sha256")
+                .value("sha1")
+                .value("sha256")
+                .value("sha512")
+                .doc("The hash function of the scheme `body`."),
+            option("encoding", &self::encoding)
+                .by_default("hex")
+                .value("hex")
+                .value("base64")
+                .doc("The signature's encoding in the scheme `body`."),
+            option("tolerance_ms", &self::tolerance_ms)
+                .by_default(300000)
+                .doc("How far a signed timestamp may differ from the current time."));
+    }
+};
+
+struct config : net::settings {
+    sdk::name_field url;
+    std::optional<std::string> path, method;
+    std::map<std::string, sdk::name_field> custom_headers;
+    std::string message_id_header;
+    std::uint32_t request_timeout_ms = 0;
+    bool pass_through_status = false, compression_enabled = false;
+    std::uint64_t compression_threshold_bytes = 0;
+
+    input_mode mode = input_mode::listen;
+    protocols server_protocol = protocols::both;
+    std::optional<hmac_settings> hmac;
+    bool fire_and_forget = false, receive_streamable = false, inline_response_fast_path = false;
+    std::uint32_t internal_buffer_size = 0, concurrency_limit = 0, max_connections = 0, workers = 0;
+    std::uint32_t header_read_timeout_ms = 0, idle_timeout_ms = 0, interval_ms = 0;
+    std::uint64_t max_body_bytes = 0;
+
+    std::optional<http_client::oauth2_settings> oauth2;
+    std::optional<std::string> proxy, no_proxy;
+    std::uint32_t connect_timeout_ms = 0, tcp_keepalive_ms = 0, pool_idle_timeout_ms = 0, batch_concurrency = 0;
+    std::uint64_t max_response_bytes = 0;
+    std::vector<std::uint16_t> retry_statuses;
+    codec::compression compression = codec::compression::none;
+    batch_format batch = batch_format::none;
+    bool metadata_headers = false, allow_metadata_override = false, shared = false;
+    sdk::child_field stream_response_to;
+    sdk::json_value secret_files = {};  // for reread_secrets
+
+    static constexpr std::string_view listener_only =
+        R"([{"with":{"mode":"poll"},"text":"has no effect with mode: poll"},{"with":{"mode":"sse"},"text":"has no effect with mode: sse"}])";
+    static constexpr std::string_view client_only = R"([{"sides":["consumer"],"without":["mode"],"text":"has no effect on a listener"},)"
+                                                    R"({"with":{"mode":"listen"},"text":"has no effect on a listener"}])";
+
+    static constexpr auto common_options() {
+        using sdk::option;
+        return sdk::options(
+            option("url", &config::url)
+                .required()
+                .not_empty()
+                .url()
+                .uri_driver()
+                .suggested("http://127.0.0.1:8080/")
+                .doc("For a listener, its address, such as `0.0.0.0:8080`. Otherwise the URL to request, which on an output may be a "
+                     "template."),
+            option("path", &config::path).doc("The only path that a listener accepts, or the path to request if `url` has none."),
+            option("method", &config::method)
+                .doc("The only method that a listener accepts, or the method to send. The default is POST on an output and GET on an "
+                     "input."),
+            option("custom_headers", &config::custom_headers)
+                .secret()
+                .doc("Headers that are added to each request or, on a listener, to each response. An output takes templates."),
+            option("message_id_header", &config::message_id_header)
+                .by_default("message-id")
+                .doc("The header that carries the message id. An empty name disables it."),
+            option("request_timeout_ms", &config::request_timeout_ms)
+                .by_default(30000)
+                .at_least(1)
+                .doc("How long a listener waits for the route, or a client for the response. For a stream it limits the time without "
+                     "progress."),
+            option("pass_through_status", &config::pass_through_status)
+                .by_default(false)
+                .warns(listener_only)
+                .doc("On an output, a response with any status counts as delivered. On a listener, a failed delivery gives 502 instead of "
+                     "500."),
+            option("compression_enabled", &config::compression_enabled)
+                .by_default(false)
+                .warns(listener_only)
+                .doc("A listener compresses replies if the client accepts that. An output compresses requests with gzip."),
+            option("compression_threshold_bytes", &config::compression_threshold_bytes)
+                .by_default(1024)
+                .size()
+                .warns(listener_only)
+                .doc("Smaller bodies are not compressed."));
+    }
+
+    static constexpr auto input_options() {
+        using sdk::option;
+        const auto listener_option = [](std::string_view name, auto member) {
+            return option(name, member).consumer_only().warns(listener_only);
+        };
+        return sdk::options(
+            option("mode", &config::mode)
+                .by_default("listen")
+                .value("listen", input_mode::listen)
+                .value("poll", input_mode::poll)
+                .value("sse", input_mode::sse)
+                .consumer_only()
+                .warns(R"([{"is":"poll","loss":true,"text":"a response that is lost in a crash is not requested again"}])")
+                .doc("`listen` accepts requests, `poll` requests `url` at an interval, and `sse` reads server-sent events from it."),
+            option("interval_ms", &config::interval_ms)
+                .by_default(3000)
+                .at_least(100)
+                .consumer_only()
+                .warns(client_only)
+                .doc("The time between two polls, or before an event stream is reopened."),
+            option("receive_streamable", &config::receive_streamable)
+                .by_default(false)
+                .consumer_only()
+                .doc("Makes each line of an NDJSON body and each event of an SSE body a message."),
+            option("fire_and_forget", &config::fire_and_forget)
+                .by_default(false)
+                .consumer_only()
+                .warns(R"([{"is":"true","loss":true,"text":"requests are answered before their messages are delivered"}])")
+                .doc("Answers 202 as soon as a request is queued, which is at most once."),
+            listener_option("hmac", &config::hmac).doc("Requires a webhook signature on each request."),
+            listener_option("server_protocol", &config::server_protocol)
+                .by_default("auto")
+                .value("auto", protocols::both)
+                .value("http1_only", protocols::http1)
+                .value("http2_only", protocols::http2)
+                .doc("The HTTP versions to accept. Without TLS, an HTTP/2 client needs prior knowledge."),
+            listener_option("concurrency_limit", &config::concurrency_limit)
+                .by_default(100)
+                .at_least(1)
+                .doc("How many requests the route processes at once."),
+            listener_option("internal_buffer_size", &config::internal_buffer_size)
+                .by_default(100)
+                .at_least(1)
+                .doc("How many requests may wait for the route. Further ones get 503 unless there is room within a second."),
+            listener_option("max_body_bytes", &config::max_body_bytes)
+                .by_default("256 MiB")
+                .size()
+                .at_least(1)
+                .doc("The limit for a request body, or for one item of a stream, before and after decompression."),
+            listener_option("header_read_timeout_ms", &config::header_read_timeout_ms)
+                .by_default(10000)
+                .at_least(1)
+                .doc("The time limit for the TLS handshake and for the header of a request."),
+            listener_option("idle_timeout_ms", &config::idle_timeout_ms)
+                .by_default(120000)
+                .at_least(1)
+                .doc("Closes a connection that sends no request, or does not read its response, for this long."),
+            listener_option("max_connections", &config::max_connections)
+                .by_default(16384)
+                .at_least(1)
+                .doc("The number of connections above which requests get 503."),
+            option("workers", &config::workers)
+                .consumer_only()
+                .without_effect()
+                .doc("Accepted for compatibility with mq-bridge and has no effect. One thread serves each port."),
+            option("inline_response_fast_path", &config::inline_response_fast_path)
+                .consumer_only()
+                .without_effect()
+                .doc("Accepted for compatibility with mq-bridge and has no effect. Every request passes through the route."));
+    }
+
+    static constexpr auto client_options() {
+        using sdk::option;
+        const auto client_option = [](std::string_view name, auto member) { return option(name, member).warns(client_only); };
+        return sdk::options(
+            client_option("oauth2", &config::oauth2).doc("Gets a bearer token by the OAuth 2.0 client credentials grant."),
+            client_option("proxy", &config::proxy)
+                .secret()
+                .doc("The URL of an HTTP or SOCKS proxy. The default comes from `http_proxy` and `https_proxy`; an empty string disables "
+                     "that."),
+            client_option("no_proxy", &config::no_proxy).doc("Hosts that are reached without the proxy, separated by commas."),
+            client_option("connect_timeout_ms", &config::connect_timeout_ms)
+                .by_default(4000)
+                .at_least(1)
+                .doc("The time limit for connecting, including TLS."),
+            client_option("tcp_keepalive_ms", &config::tcp_keepalive_ms)
+                .by_default(60000)
+                .doc("The idle time before TCP keepalive probes. 0 disables them."),
+            client_option("pool_idle_timeout_ms", &config::pool_idle_timeout_ms)
+                .by_default(90000)
+                .doc("A connection that has been idle for longer is not reused."),
+            client_option("max_response_bytes", &config::max_response_bytes)
+                .by_default("64 MiB")
+                .size()
+                .at_least(1)
+                .doc("The limit for a decompressed response body, or for one item of a stream."),
+            client_option("retry_statuses", &config::retry_statuses)
+                .at_least(300)
+                .at_most(499)
+                .doc("Statuses that are retried in addition to 408, 429 and 5xx."));
+    }
+
+    static constexpr auto output_options() {
+        using sdk::option;
+        const auto output_option = [](std::string_view name, auto member) { return option(name, member).publisher_only(); };
+        return sdk::options(
+            output_option("batch_concurrency", &config::batch_concurrency)
+                .by_default(20)
+                .at_least(1)
+                .at_most(10000)
+                .doc("How many requests are in flight at once. With 1 they are sent in order."),
+            output_option("batch_format", &config::batch)
+                .by_default("none")
+                .value("none", batch_format::none)
+                .value("ndjson", batch_format::ndjson)
+                .value("json_array", batch_format::json_array)
+                .doc("Sends the JSON payloads of a batch in one request. With `none`, each message is a request."),
+            output_option("compression", &config::compression)
+                .by_default("none")
+                .value("none", codec::compression::none)
+                .value("gzip", codec::compression::gzip)
+                .value("zstd", codec::compression::zstd)
+                .value("lz4", codec::compression::lz4)
+                .doc("The compression of request bodies."),
+            output_option("metadata_headers", &config::metadata_headers)
+                .by_default(true)
+                .doc("Sends a message's metadata as request headers."),
+            output_option("allow_metadata_override", &config::allow_metadata_override)
+                .by_default(false)
+                .doc("Lets the metadata `http_method`, `http_path` and `http_query` replace a configured method, path or query."),
+            output_option("stream_response_to", &config::stream_response_to)
+                .child_publisher()
+                .doc("An endpoint that receives the items of NDJSON and SSE responses."),
+            output_option("shared", &config::shared)
+                .without_effect()
+                .doc("Accepted for compatibility with mq-bridge and has no effect. Each endpoint has its own connection pool."));
+    }
+
+    static constexpr auto options() {
+        return common_options() + net::settings::options() + input_options() + client_options() + output_options();
+    }
+
+    // Both throw bad_config.
+    void check(std::uint32_t side) const;
+    // With `path` filled in from either option.
+    net::listen_address address() const;
+
+    // For the bodies that a listener is receiving, has queued or is sending.
+    std::uint64_t memory_budget() const noexcept { return std::max<std::uint64_t>(max_body_bytes, 64 << 20); }
+    bool is_retryable(int status) const noexcept;
+    std::chrono::milliseconds request_timeout() const noexcept { return std::chrono::milliseconds(request_timeout_ms); }
+
+private:
+    void check_listener() const;
+    void check_client() const;
+};
+
+}  // namespace mqb::http

@@ -1,0 +1,213 @@
+#include "server/listener.hpp"
+
+#include <ctime>
+
+namespace mqb::http {
+
+namespace {
+
+constexpr int listen_backlog = 4096;
+constexpr std::size_t max_surplus_connections = 256;  // further ones are closed without a response
+
+const std::string_view* alpn_list(protocols accepted) {
+    static constexpr std::string_view both = "\x02h2\x08http/1.1", http1 = "\x08http/1.1", http2 = "\x02h2";
+    return accepted == protocols::both ? &both : accepted == protocols::http1 ? &http1 : &http2;
+}
+
+// The first option of a port in which two routes differ, or an empty string.
+std::string_view port_conflict(const config& first, const config& second) {
+    if (first.tls.cert_file != second.tls.cert_file || first.tls.ca_file != second.tls.ca_file) return "tls";
+    if (first.server_protocol != second.server_protocol) return "server_protocol";
+    if (first.header_read_timeout_ms != second.header_read_timeout_ms) return "header_read_timeout_ms";
+    if (first.idle_timeout_ms != second.idle_timeout_ms) return "idle_timeout_ms";
+    return first.max_connections != second.max_connections ? "max_connections" : "";
+}
+
+bool takes_same_requests(const service& first, const service& second) {
+    return first.path() == second.path() && first.method() == second.method();
+}
+
+// A target may also be a whole URL.
+std::string_view without_origin(std::string_view target) {
+    const std::size_t scheme_end = target.starts_with('/') ? std::string_view::npos : target.find("://");
+    return scheme_end == std::string_view::npos ? target
+                                                : target.substr(std::min(target.find_first_of("/?", scheme_end + 3), target.size()));
+}
+
+}  // namespace
+
+std::shared_ptr<listener> listener::join(const std::shared_ptr<service>& one) {
+    struct registry {
+        std::mutex mutex;
+        std::map<std::string, std::weak_ptr<listener>> by_address;
+    };
+    static auto* const all = new registry;  // never destroyed: an endpoint may be freed during exit
+    std::shared_ptr<listener> found;
+    {
+        const std::lock_guard lock(all->mutex);
+        std::erase_if(all->by_address, [](const auto& entry) { return entry.second.expired(); });
+        std::weak_ptr<listener>& entry = all->by_address[one->settings().address().text()];
+        found = entry.lock();
+        if (!found) entry = found = std::make_shared<listener>();
+    }
+    found->add_service(one);
+    return found;
+}
+
+listener::listener()
+    : acceptor_(loop_.context(),
+                {[this](net::tcp_socket socket) { accept(std::move(socket)); }, [this](std::string_view text) { warn(text); }}) {
+    update_date();
+}
+
+listener::~listener() {
+    if (!loop_.is_running()) return;
+    // The last responses get a moment to be written.
+    const auto deadline = net::clock::now() + std::chrono::milliseconds(500);
+    while (open_connections_ > 0 && net::clock::now() < deadline) std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    loop_.call([this] {
+        for (const auto& one : connections_) one->close();
+    });
+    loop_.stop();
+}
+
+void listener::add_service(const std::shared_ptr<service>& one) {
+    const std::lock_guard lock(services_mutex_);
+    std::erase_if(services_, [&](const auto& old) { return old->is_closed() && takes_same_requests(*old, *one); });
+    services_.push_back(one);
+}
+
+std::vector<std::shared_ptr<service>> listener::services() const {
+    const std::lock_guard lock(services_mutex_);
+    return services_;
+}
+
+void listener::open(service& one) {
+    {
+        const std::lock_guard lock(start_mutex_);
+        loop_.start({[this](net::clock::time_point now) { tick(now); },
+                     [this](std::string_view text) { warn(sdk::join("internal error: ", text)); }});
+    }
+    loop_.call([&] {
+        if (acceptor_.is_open())
+            check_sharing(one);
+        else
+            listen(one.settings());
+        one.open(loop_);
+    });
+}
+
+void listener::listen(const config& with) {
+    settings_ = with;
+    tls_.reset();
+    if (with.tls.cert_file) tls_.emplace(with.tls, alpn_list(with.server_protocol));
+    acceptor_.open(with.address(), listen_backlog);
+}
+
+void listener::check_sharing(const service& one) const {
+    const std::string address = settings_.address().text();
+    if (const std::string_view option = port_conflict(settings_, one.settings()); !option.empty())
+        throw sdk::bad_config("another route listens on ", address, " with a different `", option,
+                              "`; routes that share a port must agree in it");
+    for (const auto& other : services())
+        if (other.get() != &one && other->is_open() && takes_same_requests(*other, one))
+            throw sdk::bad_config("the route \"", other->route(), "\" already listens on ", address,
+                                  " for the same path and method; change one of them");
+}
+
+void listener::stop(const std::shared_ptr<service>& one) {
+    loop_.post([this, one] {
+        one->stop();
+        close_if_unused();
+    });
+}
+
+void listener::leave(service& one) {
+    const std::lock_guard lock(start_mutex_);
+    if (!loop_.is_running()) return one.close();
+    loop_.call([&] {
+        one.close();
+        close_if_unused();
+    });
+}
+
+void listener::close_if_unused() {
+    if (!acceptor_.is_open() || std::ranges::any_of(services(), [](const auto& one) { return one->is_open(); })) return;
+    acceptor_.close();
+    for (const auto& one : connections_) one->shut_down();
+}
+
+void listener::accept(net::tcp_socket socket) {
+    if (open_connections_ >= settings_.max_connections + max_surplus_connections) return;
+    auto stream = std::make_unique<net::stream>(std::move(socket), tls_ ? tls_->context() : nullptr);
+    add(make_http1_connection(*this, std::move(stream), open_connections_ >= settings_.max_connections));
+}
+
+void listener::add(const std::shared_ptr<connection>& one) {
+    connections_.push_back(one);
+    ++open_connections_;
+    one->start();
+    if (!acceptor_.is_open()) one->shut_down();
+}
+
+void listener::on_closed() { --open_connections_; }
+
+// A route with this path hides those without one, and among the rest a route with this method hides the one without.
+std::shared_ptr<exchange> listener::begin(const request_head& head, responder& to, std::int32_t stream) {
+    const std::string_view target = without_origin(head.target);
+    const std::size_t path_size = std::min(target.find('?'), target.size());
+    const std::string_view path = path_size == 0 ? "/" : target.substr(0, path_size),
+                           query = target.substr(std::min(path_size + 1, target.size()));
+    std::shared_ptr<service> chosen;
+    std::string allowed;
+    {
+        const std::lock_guard lock(services_mutex_);
+        const bool has_own_route = std::ranges::any_of(services_, [&](const auto& one) { return one->path() == path; });
+        for (const auto& one : services_) {
+            if (one->path() != (has_own_route ? path : std::string_view())) continue;
+            const auto rank = [](const service& of) { return std::pair(!of.method().empty(), of.is_open()); };
+            if (!one->method().empty() && one->method() != head.method)
+                allowed += (allowed.empty() ? "" : ", ") + one->method();
+            else if (!chosen || rank(*one) > rank(*chosen))
+                chosen = one;
+        }
+    }
+    if (chosen) return chosen->begin(head, path, query, to, stream);
+    response refused =
+        allowed.empty() ? text_response(404, "No route has this path") : text_response(405, "The route does not accept this method");
+    if (!allowed.empty()) refused.headers.text("allow", allowed);
+    to.respond(stream, std::move(refused));
+    return nullptr;
+}
+
+void listener::tick(net::clock::time_point now) {
+    const std::time_t before = date_time_;
+    update_date();
+    acceptor_.tick();
+    std::erase_if(connections_, [](const auto& one) { return !one->is_open(); });
+    for (const auto& one : connections_) one->tick(now);
+    for (const auto& one : services()) one->tick(now);
+    try {
+        if (tls_ && date_time_ != before) tls_->refresh();
+    } catch (const sdk::failure& error) { warn(sdk::join(error.what(), "; the previous certificate stays in use")); }
+}
+
+// strftime would use the names of the locale.
+void listener::update_date() {
+    const std::time_t now = std::time(nullptr);
+    if (std::exchange(date_time_, now) == now) return;
+    std::tm parts{};
+    ::gmtime_r(&now, &parts);
+    std::array<char, 64> text{};
+    std::snprintf(text.data(), text.size(), "%.3s, %02d %.3s %d %02d:%02d:%02d GMT", &"SunMonTueWedThuFriSat"[3 * parts.tm_wday],
+                  parts.tm_mday, &"JanFebMarAprMayJunJulAugSepOctNovDec"[3 * parts.tm_mon], parts.tm_year + 1900, parts.tm_hour,
+                  parts.tm_min, parts.tm_sec);
+    date_ = text.data();
+}
+
+void listener::warn(std::string_view text) const {
+    for (const auto& one : services())
+        if (one->is_open()) return one->warn(text);
+}
+
+}  // namespace mqb::http

@@ -1,0 +1,173 @@
+#include "server/service.hpp"
+
+#include "content_coding.hpp"
+#include "mapping.hpp"
+
+#include <openssl/ssl.h>
+
+namespace mqb::http {
+
+service::service(sdk::host_ref host, std::string route, config with)
+    : host_(host), settings_(std::move(with)), route_(std::move(route)), path_(settings_.address().path),
+      authorizations_(settings_.authorizations()), method_(net::upper_case(settings_.method.value_or(""))) {
+    net::assign_lower_case(id_header_, settings_.message_id_header);
+    if (settings_.hmac) signatures_.emplace(*settings_.hmac);
+    std::string lower;
+    for (const auto& [name, value] : settings_.custom_headers) {
+        net::assign_lower_case(lower, name);
+        custom_headers_.text(lower, value);
+    }
+}
+
+void service::open(net::event_loop& loop) {
+    loop_ = &loop;
+    is_open_ = true;
+    last_request_ = net::clock::now();
+}
+
+void service::stop() {
+    is_open_ = false;
+    report_counts();
+    queue_.set_exhausted(true);
+}
+
+void service::close() {
+    is_open_ = false;
+    is_closed_ = true;
+    for (const auto& queued : queue_.take_if([](std::size_t, const receipt&) { return true; }))
+        if (queued.receipt.from) queued.receipt.from->finish(stopping());
+    for (const auto& one : deferred_) one->finish(stopping());
+}
+
+void service::tick(net::clock::time_point now) {
+    if (is_closed_) return;
+    shed_load(now);
+    report_counts();
+    // A drain ends after a second without requests.
+    if (std::exchange(had_request_, false) || receiving_bytes_ > 0) last_request_ = now;
+    if (is_open_) queue_.set_exhausted(now - last_request_ >= std::chrono::seconds(1));
+}
+
+void service::shed_load(net::clock::time_point now) {
+    const auto timeout = settings_.request_timeout();
+    const auto longest_wait = std::min<std::chrono::milliseconds>(std::chrono::seconds(1), timeout / 2);
+    const auto is_shed = [&](std::size_t position, const receipt& one) {
+        const bool is_beyond_buffer = !one.item && position >= settings_.internal_buffer_size;
+        return one.from && (one.from->is_withdrawn() || (is_beyond_buffer && now - (one.deadline - timeout) >= longest_wait));
+    };
+    for (const auto& shed : queue_.take_if(is_shed)) shed.receipt.from->finish(overloaded());
+}
+
+void service::report_counts() {
+    static constexpr std::array<std::string_view, counter_count> names{"requests_refused", "requests_timed_out", "requests_incomplete",
+                                                                       "late_replies"};
+    for (std::size_t i = 0; i < names.size(); ++i)
+        if (counts_[i] != 0) host_.count(names[i], std::exchange(counts_[i], 0));
+}
+
+std::shared_ptr<exchange> service::begin(const request_head& head, std::string_view path, std::string_view query, responder& to,
+                                         std::int32_t stream) {
+    const sdk::metadata_view headers = head.headers.view();
+    const auto format = settings_.receive_streamable ? item_format_of(net::value_of(headers, "content-type")) : std::nullopt;
+    if (std::optional<response> refused = refusal(head, format.has_value())) return respond(to, stream, std::move(*refused)), nullptr;
+    had_request_ = true;
+    if (headers.get("expect")) to.send_continue(stream);
+    exchange::setup with{shared_from_this(), &to, stream, message_of(head, path, query),
+                         *coding_named(net::value_of(headers, "content-encoding"))};
+    return format ? make_streamed_request(std::move(with), head, *format) : make_whole_request(std::move(with), head);
+}
+
+std::optional<response> service::refusal(const request_head& head, bool is_stream) const {
+    const sdk::metadata_view headers = head.headers.view();
+    if (!is_open_) return stopping();
+    if (!authorizations_.empty() && !net::is_authorized(net::value_of(headers, "authorization"), authorizations_)) {
+        response refused = text_response(401, "The credentials are missing or wrong");
+        refused.headers.text("www-authenticate", net::challenge_for(authorizations_));
+        return refused;
+    }
+    if (const auto expect = headers.get("expect"); expect && !net::equals_ignoring_case(expect->value(), "100-continue"))
+        return text_response(417, "Only Expect: 100-continue is supported");
+    if (!coding_named(net::value_of(headers, "content-encoding"))) {
+        response refused = text_response(415, "The Content-Encoding is not supported");
+        refused.headers.text("accept-encoding", "gzip, zstd, lz4");
+        return refused;
+    }
+    if (!is_stream && head.content_length > settings_.max_body_bytes) return too_large();
+    if (is_overloaded()) return overloaded();
+    return std::nullopt;
+}
+
+net::incoming service::message_of(const request_head& head, std::string_view path, std::string_view query) const {
+    net::incoming message;
+    sdk::metadata_block& metadata = message.metadata;
+    metadata.reserve(head.headers.buffer().size + head.target.size() + 128);
+    for (const sdk::metadata_entry header : head.headers.view()) {
+        if (header.key() == id_header_ && !header.value().empty()) message.id = sdk::id_from_text(header.value());
+        if (header.key() != "content-encoding") add_incoming_header(metadata, header.key(), header.value());
+    }
+    metadata.text(keys::method, head.method);
+    net::add_value(metadata, keys::path, path);
+    net::add_value(metadata, keys::query, query);
+    metadata.text(keys::version, head.version);
+    if (head.tls != nullptr)
+        metadata.text("tls_protocol_version", SSL_get_version(head.tls)).text("tls_cipher_suite", SSL_get_cipher_name(head.tls));
+    return message;
+}
+
+void service::respond(responder& to, std::int32_t stream, response answer) {
+    if (answer.status >= 400) count(answer.status == 504 ? requests_timed_out : requests_refused);
+    if (!custom_headers_.empty()) {
+        sdk::metadata_block headers;
+        headers.append_without(answer.headers.view(), [&](std::string_view name) { return custom_headers_.view().get(name).has_value(); });
+        answer.headers = std::move(headers.append(custom_headers_.view()));
+    }
+    if (const std::size_t size = answer.body.size(); size > 4096) {
+        sending_bytes_ += size;
+        answer.share = std::shared_ptr<void>(nullptr, [self = shared_from_this(), size](void* /*none*/) { self->sending_bytes_ -= size; });
+    }
+    to.respond(stream, std::move(answer));
+}
+
+// The flush runs after the other connections that are ready, so their requests share the batch.
+void service::enqueue(net::incoming message, receipt with) {
+    if (queue_.push(std::move(message), std::move(with))) loop_->post([self = shared_from_this()] { self->queue_.flush(); });
+}
+
+bool service::change_share(std::size_t before, std::size_t after) noexcept {
+    const std::size_t others = receiving_bytes_ - before + queue_.bytes() + sending_bytes_;
+    if (after > before && others > 0 && others + after > settings_.memory_budget()) return false;
+    receiving_bytes_ = receiving_bytes_ - before + after;
+    return true;
+}
+
+void service::defer(std::shared_ptr<exchange> one) {
+    deferred_.push_back(std::move(one));
+    if (deferred_.size() == 1) loop_->post([self = shared_from_this()] { self->run_deferred(); });
+}
+
+void service::run_deferred() {
+    const std::shared_ptr<exchange> first = deferred_.front();
+    try {
+        if (first->work()) deferred_.pop_front();
+    } catch (const std::exception&) { first->finish(overloaded()); }
+    if (!deferred_.empty()) loop_->post([self = shared_from_this()] { self->run_deferred(); });
+}
+
+void service::warn(std::string_view text) const {
+    if (!is_closed_) host_.warn(text);
+}
+
+void service::warn_of_garbage() {
+    if (!std::exchange(has_warned_of_garbage_, true))
+        warn("a request has bytes after its compressed data, which are ignored; this is reported once");
+}
+
+response service::undecodable(codec::compression coding, const std::exception& error) {
+    return text_response(400, sdk::join("The body is not valid ", codec::name_of(coding), ": ", error.what()));
+}
+
+response service::too_large() const {
+    return text_response(413, sdk::join("The body exceeds the limit of ", settings_.max_body_bytes, " bytes"));
+}
+
+}  // namespace mqb::http

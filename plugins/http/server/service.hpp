@@ -1,0 +1,89 @@
+// One route's share of a listener: it admits requests and queues their messages.
+#pragma once
+
+#include "server/exchange.hpp"
+#include "server/signature.hpp"
+
+namespace mqb::http {
+
+struct receipt {
+    std::shared_ptr<exchange> from;     // null if the request has been answered already
+    std::optional<std::uint64_t> item;  // its index in a streamed request
+    net::clock::time_point deadline;
+    codec::compression reply_coding = codec::compression::none;
+};
+
+// Threads: that of the listener, except for the queue and the functions that return settings.
+class service : public std::enable_shared_from_this<service> {
+public:
+    enum counter { requests_refused, requests_timed_out, requests_incomplete, late_replies, counter_count };
+
+    // Throws bad_config.
+    service(sdk::host_ref host, std::string route, config with);
+
+    const config& settings() const noexcept { return settings_; }
+    const std::string& route() const noexcept { return route_; }
+    const std::string& path() const noexcept { return path_; }      // empty: any
+    const std::string& method() const noexcept { return method_; }  // empty: any
+    const std::string& id_header() const noexcept { return id_header_; }
+    const std::optional<signature_check>& signatures() const noexcept { return signatures_; }
+    net::inbox<receipt>& queue() noexcept { return queue_; }
+
+    void open(net::event_loop& loop);
+    // Refuses new requests. The queued ones can still be received.
+    void stop();
+    // Refuses the queued requests too, and no longer uses the host.
+    void close();
+    bool is_open() const noexcept { return is_open_; }
+    bool is_closed() const noexcept { return is_closed_; }
+    void tick(net::clock::time_point now);
+
+    // Null if the request has been answered.
+    std::shared_ptr<exchange> begin(const request_head& head, std::string_view path, std::string_view query, responder& to,
+                                    std::int32_t stream);
+
+    // For exchanges.
+    void respond(responder& to, std::int32_t stream, response answer);
+    bool has_room() const noexcept { return queue_.size() < settings_.internal_buffer_size; }
+    bool is_overloaded() const noexcept { return queue_.bytes() + sending_bytes_ > settings_.memory_budget(); }
+    void enqueue(net::incoming message, receipt with);
+    // False if the memory budget does not allow it.
+    bool change_share(std::size_t before, std::size_t after) noexcept;
+    void defer(std::shared_ptr<exchange> one);
+    void count(counter which) noexcept { ++counts_[which]; }
+    void warn(std::string_view text) const;
+    void warn_of_garbage();
+
+    static response accepted() { return text_response(202, "Message accepted for processing"); }
+    static response overloaded() { return unavailable("The route is overloaded"); }
+    static response stopping() { return unavailable("The route is not running"); }
+    static response undecodable(codec::compression coding, const std::exception& error);
+    response too_large() const;
+
+private:
+    std::optional<response> refusal(const request_head& head, bool is_stream) const;
+    net::incoming message_of(const request_head& head, std::string_view path, std::string_view query) const;
+    void run_deferred();
+    void shed_load(net::clock::time_point now);
+    void report_counts();
+
+    const sdk::host_ref host_;
+    const config settings_;
+    const std::string route_, path_;
+    const std::vector<std::string> authorizations_;
+    std::string method_, id_header_;
+    std::optional<signature_check> signatures_;
+    sdk::metadata_block custom_headers_;
+    net::inbox<receipt> queue_;
+
+    net::event_loop* loop_ = nullptr;
+    std::atomic<bool> is_closed_{false};  // also read by a route that replaces this one
+    bool is_open_ = false, has_warned_of_garbage_ = false;
+    std::size_t receiving_bytes_ = 0, sending_bytes_ = 0;
+    std::deque<std::shared_ptr<exchange>> deferred_;
+    std::array<std::int64_t, counter_count> counts_{};  // not yet reported
+    bool had_request_ = false;                          // since the last tick
+    net::clock::time_point last_request_;
+};
+
+}  // namespace mqb::http

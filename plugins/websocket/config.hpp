@@ -1,0 +1,102 @@
+// The options of the websocket endpoint.
+#pragma once
+
+#include "net/listen_address.hpp"
+#include "net/settings.hpp"
+
+namespace mqb::websocket {
+
+struct remote_url {
+    std::string host, port, authority, target;
+    bool is_tls = false;
+};
+
+struct config : net::settings {
+    std::string url, mode, message_id_header, execution_mode;
+    std::optional<std::string> path, subprotocol;
+    std::map<std::string, std::string> custom_headers;
+    std::vector<std::string> on_connect, allowed_origins;
+    std::uint32_t routed_queue_capacity = 0, max_connections = 0, ping_interval_ms = 0, connect_timeout_ms = 0;
+    int backlog = 0;
+    std::uint64_t max_message_bytes = 0;
+    sdk::json_value secret_files = {};  // for reread_secrets
+
+    static constexpr auto options() {
+        using sdk::option;
+        constexpr std::string_view server_only = R"([{"with":{"mode":"connect"},"text":"has no effect with mode: connect"}])";
+        return sdk::options(
+                   option("url", &config::url)
+                       .required()
+                       .not_empty()
+                       .uri_driver()
+                       .suggested("ws://127.0.0.1:8080/")
+                       .doc("For a server, its address, such as `0.0.0.0:8080`. For a client, the `ws://` or `wss://` URL to connect to."),
+                   option("mode", &config::mode)
+                       .by_default("listen")
+                       .value("listen")
+                       .value("connect")
+                       .consumer_only()
+                       .doc("Whether an input is a server or a client. An output is always a client."),
+                   option("path", &config::path).doc("The only path that a server accepts, or the path to connect to if `url` has none."),
+                   option("subprotocol", &config::subprotocol)
+                       .doc("The subprotocol that a client requests, or that a server confirms if it is requested."),
+                   option("custom_headers", &config::custom_headers).secret().doc("Headers that are added to this side of the handshake."),
+                   option("on_connect", &config::on_connect)
+                       .doc("Text messages that are sent first on each connection, such as a subscription."),
+                   option("ping_interval_ms", &config::ping_interval_ms)
+                       .by_default(30000)
+                       .at_least(200)
+                       .doc("A connection that is silent for this long is pinged. After twice as long it is closed."),
+                   option("connect_timeout_ms", &config::connect_timeout_ms)
+                       .by_default(10000)
+                       .at_least(1)
+                       .doc("The time limit for opening a connection, including both handshakes."),
+                   option("max_message_bytes", &config::max_message_bytes)
+                       .by_default("64 MiB")
+                       .size()
+                       .at_least(1)
+                       .doc("The limit for a received message. A larger one closes its connection with code 1009."),
+                   option("routed_queue_capacity", &config::routed_queue_capacity)
+                       .by_default(100)
+                       .at_least(1)
+                       .consumer_only()
+                       .doc("How many messages may wait for the route before reading stops."),
+                   option("message_id_header", &config::message_id_header)
+                       .by_default("message-id")
+                       .consumer_only()
+                       .warns(server_only)
+                       .doc("A handshake header that gives the id of the connection's first message. The ids of later ones are derived "
+                            "from it."),
+                   option("allowed_origins", &config::allowed_origins)
+                       .consumer_only()
+                       .warns(server_only)
+                       .doc("If set, a browser may connect only from these origins, such as `https://example.com`."),
+                   option("max_connections", &config::max_connections)
+                       .by_default(16384)
+                       .at_least(1)
+                       .consumer_only()
+                       .warns(server_only)
+                       .doc("The number of connections above which handshakes get 503."),
+                   option("backlog", &config::backlog)
+                       .by_default(4096)
+                       .at_least(1)
+                       .consumer_only()
+                       .warns(server_only)
+                       .doc("The length of the kernel's queue of new connections."),
+                   option("execution_mode", &config::execution_mode)
+                       .value("auto")
+                       .value("direct_only")
+                       .value("routed")
+                       .consumer_only()
+                       .without_effect()
+                       .doc("Accepted for compatibility with mq-bridge and has no effect. Every message passes through the route.")) +
+               net::settings::options();
+    }
+
+    // All throw bad_config.
+    void check(std::uint32_t side) const;
+    net::listen_address local() const;  // with `path` filled in from either option
+    remote_url remote() const;
+};
+
+}  // namespace mqb::websocket

@@ -1,0 +1,72 @@
+// Runs HTTP transfers on a thread of its own, with a pool of connections. It never follows a redirect.
+#pragma once
+
+#include "http_client/transfer.hpp"
+
+#include <mqb/sdk/broker/doorbell.hpp>
+
+#include <poll.h>
+
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <thread>
+
+namespace mqb::http_client {
+
+struct client_options {
+    std::optional<std::string> ca_file, cert_file, key_file, key_password;
+    bool verifies_server = true;
+    std::optional<std::string> proxy, no_proxy;  // unset: as in the environment
+    std::chrono::milliseconds connect_timeout{4000}, tcp_keepalive{60000}, pool_idle_timeout{90000};
+    long max_idle_connections = 32;
+    std::function<void(clock::time_point)> on_tick = [](clock::time_point) {};  // every 100 ms
+    std::function<void(std::string_view)> on_exception = [](std::string_view) {};
+};
+
+// Threads: post from any; open and close one at a time, and not on the client's thread. Everything else, and every callback, runs on it.
+class client {
+public:
+    // Throws retry_later.
+    explicit client(client_options options);
+    client(const client&) = delete;
+    client& operator=(const client&) = delete;
+    ~client();
+
+    // Starts the thread, unless it is running.
+    void open();
+    // Ends the thread after the work that is posted, and drops running transfers without calling on_done.
+    void close();
+    void post(std::function<void()> work);
+
+    void start(transfer& one);
+    // Calls on_done before it returns. Does nothing if the transfer is not running.
+    void cancel(transfer& one);
+    void resume(transfer& one);
+
+private:
+    void run();
+    void wait_and_act();
+    void run_posted();
+    void finish_ended();
+    void expire(clock::time_point now);
+    void finish(transfer& one, CURLcode result);
+    CURL* detach(transfer& one) noexcept;
+    CURL* take_handle();
+    static int watch_socket(CURL* handle, curl_socket_t socket, int what, void* self, void* unused) noexcept;
+    static int set_timer(CURLM* multi, long milliseconds, void* self) noexcept;
+
+    const client_options options_;
+    sdk::broker::doorbell wake_;
+    CURLM* multi_ = nullptr;
+    std::vector<CURL*> idle_handles_;
+    std::vector<transfer*> running_;
+    std::vector<pollfd> watched_, ready_;  // the doorbell is the first that is watched
+    clock::time_point curl_deadline_ = clock::time_point::max(), next_tick_;
+    bool is_stopping_ = false;
+    std::mutex mutex_;
+    std::vector<std::function<void()>> posted_;
+    std::thread thread_;
+};
+
+}  // namespace mqb::http_client

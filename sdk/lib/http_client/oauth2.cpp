@@ -1,0 +1,82 @@
+#include "http_client/oauth2.hpp"
+
+#include <mqb/sdk/base64.hpp>
+
+#include <algorithm>
+
+namespace mqb::http_client {
+
+namespace {
+
+std::string form_encoded(const std::string& text) {
+    const std::unique_ptr<char, decltype(&curl_free)> encoded(curl_easy_escape(nullptr, text.c_str(), 0), curl_free);
+    if (!encoded) throw std::bad_alloc();
+    return encoded.get();
+}
+
+bool is_printable(std::string_view text) {
+    return !text.empty() && std::ranges::all_of(text, [](char c) { return c >= ' ' && c < 0x7f; });
+}
+
+}  // namespace
+
+token_source::token_source(const oauth2_settings& settings, std::chrono::milliseconds timeout, callback on_token)
+    : settings_(settings), on_token_(std::move(on_token)) {
+    request.method = "POST";
+    request.timeout = timeout;
+    request.max_response_bytes = 1 << 20;
+}
+
+void token_source::get(client& through) {
+    if (!authorization_.empty() && clock::now() < renew_at_) return on_token_(authorization_, {});
+    if (is_running()) return;
+    const std::string id = form_encoded(settings_.client_id), secret = form_encoded(settings_.client_secret);
+    request.url = settings_.token_url;
+    request.headers.clear();
+    request.headers.text("content-type", "application/x-www-form-urlencoded").text("accept", "application/json");
+    form_ = "grant_type=client_credentials";
+    if (settings_.scope) form_ += "&scope=" + form_encoded(*settings_.scope);
+    for (const auto& [name, value] : settings_.parameters) form_ += sdk::join('&', form_encoded(name), '=', form_encoded(value));
+    if (settings_.client_auth == "body") {
+        form_ += sdk::join("&client_id=", id, "&client_secret=", secret);
+    } else {
+        std::string basic = "Basic ";
+        sdk::append_base64(basic, sdk::join(id, ':', secret));
+        request.headers.text("authorization", basic);
+    }
+    request.body = form_;
+    through.start(*this);
+}
+
+void token_source::invalidate(const std::string& authorization) {
+    if (authorization == authorization_) authorization_.clear();
+}
+
+void token_source::on_done() {
+    authorization_.clear();
+    const std::string problem = read_response();
+    on_token_(authorization_, problem.empty() ? problem : "cannot get an OAuth2 token: " + problem);
+}
+
+// Returns what is wrong. Of the body, only the error code is repeated, because the rest may contain credentials.
+std::string token_source::read_response() {
+    if (response.failure != fault::none) return response.error;
+    sdk::json_value body;
+    try {
+        body = sdk::parse_json(response.body);
+    } catch (const sdk::json_error&) { return sdk::join("status ", response.status, " with a body that is not JSON"); }
+    if (!response.is_success()) {
+        const sdk::json_value* const code = body.find("error");
+        return sdk::join("status ", response.status, code != nullptr && is_printable(code->text) ? ": " + code->text.substr(0, 80) : "");
+    }
+    const sdk::json_value* const token = body.find("access_token");
+    if (token == nullptr || !is_printable(token->text)) return "the response has no valid access_token";
+    const sdk::json_value* const expires_in = body.find("expires_in");
+    const long seconds = expires_in != nullptr ? std::strtol(expires_in->text.c_str(), nullptr, 10) : 0;  // some servers send a string
+    const std::chrono::milliseconds lifetime = std::chrono::seconds(seconds > 0 ? std::min(seconds, 86400L) : 3600);
+    renew_at_ = clock::now() + lifetime - std::min<std::chrono::milliseconds>(lifetime / 2, std::chrono::minutes(1));
+    authorization_ = "Bearer " + token->text;
+    return {};
+}
+
+}  // namespace mqb::http_client

@@ -1,0 +1,132 @@
+#include "http_client/transfer.hpp"
+
+#include <mqb/sdk/status.hpp>
+
+#include <algorithm>
+#include <system_error>
+
+namespace mqb::http_client {
+
+namespace {
+
+constexpr std::size_t max_response_header_bytes = 256 << 10;
+
+long number_info(CURL* handle, CURLINFO which) noexcept {
+    long value = 0;
+    curl_easy_getinfo(handle, which, &value);
+    return value;
+}
+
+}  // namespace
+
+bool transfer::on_data(std::string_view data) {
+    response.body += data;
+    return true;
+}
+
+void transfer::restart_limits() noexcept {
+    deadline_ = clock::now() + request.timeout;
+    received_ = 0;
+}
+
+// A handle is reused, so every option that can differ between requests is set here.
+void transfer::begin(CURL* handle) {
+    header_lines_.assign("Expect:\0", 8);  // removes a header that libcurl would add
+    for (const sdk::metadata_entry header : request.headers.view())
+        header_lines_.append(header.key()).append(header.value().empty() ? ";" : ": ").append(header.value()).push_back('\0');
+    header_list_.clear();
+    for (std::size_t at = 0; at < header_lines_.size(); at = header_lines_.find('\0', at) + 1)
+        header_list_.push_back({&header_lines_[at], nullptr});
+    for (std::size_t i = 1; i < header_list_.size(); ++i) header_list_[i - 1].next = &header_list_[i];
+
+    handle_ = handle;
+    response = {};
+    is_paused_ = false;
+    restart_limits();
+    const bool is_head = request.method == "HEAD", has_body = !is_head && request.method != "GET";
+    curl_easy_setopt(handle, CURLOPT_URL, request.url.c_str());
+    curl_easy_setopt(handle, CURLOPT_HTTPHEADER, header_list_.data());
+    curl_easy_setopt(handle, CURLOPT_HTTPGET, 1L);
+    curl_easy_setopt(handle, CURLOPT_CUSTOMREQUEST, has_body && request.method != "POST" ? request.method.c_str() : nullptr);
+    if (is_head) curl_easy_setopt(handle, CURLOPT_NOBODY, 1L);
+    if (has_body) {
+        curl_easy_setopt(handle, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
+        curl_easy_setopt(handle, CURLOPT_POSTFIELDS, request.body.empty() ? "" : request.body.data());
+    }
+    // A paused HTTP/2 or compressed transfer would keep buffering inside libcurl.
+    curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, long{request.is_stream ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS});
+    curl_easy_setopt(handle, CURLOPT_ACCEPT_ENCODING, request.is_stream ? nullptr : "gzip");
+    curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, request.only_connects ? 1L : 0L);
+    curl_easy_setopt(handle, CURLOPT_PRIVATE, this);
+    curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, write_header);
+    curl_easy_setopt(handle, CURLOPT_HEADERDATA, this);
+    curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, write_body);
+    curl_easy_setopt(handle, CURLOPT_WRITEDATA, this);
+}
+
+void transfer::end(CURLcode result) {
+    curl_off_t retry_after = 0;
+    curl_easy_getinfo(handle_, CURLINFO_RETRY_AFTER, &retry_after);
+    response.retry_after = std::chrono::seconds(std::clamp<curl_off_t>(retry_after, 0, 3600));
+    if (result == CURLE_OK || response.failure != fault::none) return;
+    curl_off_t sending_began = 0;
+    curl_easy_getinfo(handle_, CURLINFO_PRETRANSFER_TIME_T, &sending_began);
+    const bool was_sent = response.status != 0 || (sending_began > 0 && number_info(handle_, CURLINFO_REQUEST_SIZE) > 0);
+    response.failure = was_sent ? fault::interrupted : fault::not_connected;
+    const auto system_error = static_cast<int>(number_info(handle_, CURLINFO_OS_ERRNO));
+    if (result == CURLE_OPERATION_TIMEDOUT)
+        response.error = was_sent ? sdk::join("no complete response within ", request.timeout.count(), " ms") : "the connection timed out";
+    else if (result == CURLE_COULDNT_CONNECT && system_error != 0)
+        response.error = "cannot connect: " + std::generic_category().message(system_error);
+    else
+        response.error = curl_easy_strerror(result);
+}
+
+void transfer::add_header(std::string_view line) {
+    line = line.substr(0, line.find_last_not_of("\r\n \t") + 1);
+    if (response.status != 0) return;  // a trailer
+    if (line.empty()) {
+        const auto status = static_cast<int>(number_info(handle_, CURLINFO_RESPONSE_CODE));
+        if (status < 200) return response.headers.clear();
+        const long version = number_info(handle_, CURLINFO_HTTP_VERSION);
+        response.status = status;
+        response.version = version == CURL_HTTP_VERSION_2_0 ? "HTTP/2.0" : version == CURL_HTTP_VERSION_1_0 ? "HTTP/1.0" : "HTTP/1.1";
+        received_ = 0;
+        return;
+    }
+    const std::size_t colon = line.find_first_of(": ");
+    if (!request.keeps_headers || colon == 0 || colon > 1024 || line[colon] != ':') return;
+    std::string name(line.substr(0, colon));
+    std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+    if (name == "content-encoding" && !request.is_stream) return;
+    response.headers.raw_bytes(name, line.substr(std::min(line.find_first_not_of(" \t", colon + 1), line.size())));
+}
+
+std::size_t transfer::write_header(char* data, std::size_t /*one*/, std::size_t size, void* self) noexcept {
+    auto& that = *static_cast<transfer*>(self);
+    constexpr std::size_t least_per_header = 256;  // bounds their number too
+    try {
+        that.received_ += std::max(size, least_per_header);
+        if (that.response.status != 0 || that.received_ <= max_response_header_bytes) return that.add_header({data, size}), size;
+        that.response.failure = fault::too_large;
+        that.response.error = "the response has more than 1000 headers or 256 KiB of them";
+    } catch (const std::bad_alloc&) {}
+    return 0;
+}
+
+std::size_t transfer::write_body(char* data, std::size_t /*one*/, std::size_t size, void* self) noexcept {
+    auto& that = *static_cast<transfer*>(self);
+    try {
+        that.received_ += size;
+        if (that.received_ > that.request.max_response_bytes)
+            throw sdk::rejected("the response exceeds the limit of ", that.request.max_response_bytes, " bytes");
+        that.is_paused_ = !that.on_data({data, size});
+        return that.is_paused_ ? CURL_WRITEFUNC_PAUSE : size;
+    } catch (const std::exception& error) {
+        that.response.failure = fault::too_large;
+        that.response.error = error.what();
+    }
+    return 0;
+}
+
+}  // namespace mqb::http_client

@@ -1,0 +1,88 @@
+// One HTTP request with its response.
+#pragma once
+
+#include <mqb/sdk/metadata_writer.hpp>
+
+#include <curl/curl.h>
+
+#include <chrono>
+#include <memory>
+#include <string>
+
+namespace mqb::http_client {
+
+using clock = std::chrono::steady_clock;
+
+struct request {
+    std::string method = "GET", url;
+    sdk::metadata_block headers;  // strings with valid names and values
+    std::string_view body;        // borrowed until the transfer ends; not sent with GET and HEAD
+    std::chrono::milliseconds timeout{30000};
+    std::uint64_t max_response_bytes = 16 << 20;  // after decompression
+    bool is_stream = false;                       // the response may be paused, so it gets its own connection and no compression
+    bool keeps_headers = true;                    // of the response
+    bool only_connects = false;                   // nothing is sent
+};
+
+enum class fault {
+    none,
+    not_connected,  // the server has not seen the request
+    interrupted,    // the server may have processed it
+    too_large,
+    cancelled
+};
+
+struct response {
+    int status = 0;  // set as soon as the final header is complete, even if the body then fails
+    std::string_view version;
+    sdk::metadata_block headers;  // names in lower case, values as bytes; without Content-Encoding if the body was decompressed
+    std::string body;
+    std::chrono::seconds retry_after{0};
+    fault failure = fault::none;
+    std::string error;  // describes the failure, without the path or query of the URL
+
+    bool is_success() const noexcept { return status >= 200 && status < 300; }
+};
+
+// Owned by the caller, which keeps it in place from client::start until on_done. Threads: that of the client.
+class transfer {
+public:
+    transfer() = default;
+    transfer(const transfer&) = delete;
+    transfer& operator=(const transfer&) = delete;
+    virtual ~transfer() = default;
+
+    http_client::request request;
+    http_client::response response;
+
+    bool is_running() const noexcept { return handle_ != nullptr; }
+
+protected:
+    // Takes part of the body. False pauses the transfer and its timeout, and client::resume offers the same data again. It must not
+    // call the client. An exception ends the transfer as fault::too_large, with the exception's text.
+    virtual bool on_data(std::string_view data);
+    // May destroy or restart the transfer.
+    virtual void on_done() = 0;
+
+    // For streams, which have no end: the timeout and the size limit start again.
+    void restart_limits() noexcept;
+
+private:
+    friend class client;
+
+    void begin(CURL* handle);
+    void end(CURLcode result);
+    void add_header(std::string_view line);
+    static std::size_t write_header(char* data, std::size_t one, std::size_t size, void* self) noexcept;
+    static std::size_t write_body(char* data, std::size_t one, std::size_t size, void* self) noexcept;
+
+    CURL* handle_ = nullptr;
+    std::string header_lines_;
+    std::vector<curl_slist> header_list_;  // points into header_lines_
+    clock::time_point deadline_;
+    std::uint64_t received_ = 0;
+    std::size_t position_ = 0;  // among the client's running transfers
+    bool is_paused_ = false;
+};
+
+}  // namespace mqb::http_client

@@ -1,0 +1,46 @@
+#include "net/event_loop.hpp"
+
+#include <mqb/sdk/thread.hpp>
+
+#include <future>
+
+namespace mqb::net {
+
+void event_loop::start(callbacks with) {
+    if (is_running()) return;
+    callbacks_ = std::move(with);
+    schedule_tick();
+    thread_ = sdk::start_thread([this] { run(); });
+}
+
+void event_loop::stop() {
+    if (!is_running()) return;
+    context_.stop();
+    thread_.join();
+}
+
+void event_loop::call(const std::function<void()>& work) {
+    std::packaged_task<void()> task(work);
+    std::future<void> result = task.get_future();
+    post([task = std::move(task)]() mutable { task(); });
+    result.get();
+}
+
+void event_loop::run() {
+    while (!context_.stopped()) {
+        try {
+            context_.run();
+        } catch (const std::exception& error) { callbacks_.on_exception(error.what()); }
+    }
+}
+
+void event_loop::schedule_tick() {
+    timer_.expires_after(std::chrono::milliseconds(100));
+    timer_.async_wait([this](const error_code& cancelled) {
+        if (cancelled) return;
+        schedule_tick();
+        callbacks_.on_tick(clock::now());
+    });
+}
+
+}  // namespace mqb::net

@@ -1,0 +1,86 @@
+#include "net/settings.hpp"
+
+#include "net/headers.hpp"
+
+#include <mqb/sdk/base64.hpp>
+
+#include <openssl/crypto.h>
+#include <boost/url/parse.hpp>
+
+#include <algorithm>
+
+namespace mqb::net {
+
+void tls_settings::check_server(bool has_tls_scheme) const {
+    if ((required || has_tls_scheme || ca_file || cert_file || key_file) && !(cert_file && key_file))
+        throw sdk::bad_config("tls: a listener with TLS needs cert_file and key_file");
+    if (accept_invalid_certs) throw sdk::bad_config("tls.accept_invalid_certs applies only to clients; remove it");
+}
+
+void tls_settings::check_client(bool has_tls_scheme) const {
+    if (cert_file.has_value() != key_file.has_value()) throw sdk::bad_config("tls: cert_file and key_file must be set together");
+    if (!has_tls_scheme && (required || ca_file || cert_file))
+        throw sdk::bad_config("tls is configured, but the URL has no TLS scheme; use https:// or wss://");
+}
+
+std::vector<std::string> settings::authorizations() const {
+    std::vector<std::string> all;
+    if (!basic_auth.is(sdk::json_kind::null)) {
+        const bool is_pair = basic_auth.items.size() == 2;
+        const sdk::json_value* const user = is_pair ? basic_auth.items.data() : basic_auth.find("0");
+        const sdk::json_value* const password = is_pair ? &basic_auth.items[1] : basic_auth.find("1");
+        if (user == nullptr || password == nullptr) throw sdk::bad_config("basic_auth: expected [user, password]");
+        all.push_back(basic_authorization(user->text, password->text));
+    }
+    if (bearer_token) {
+        if (!is_header_value(*bearer_token)) throw sdk::bad_config("bearer_token: the token contains a control character");
+        all.push_back("Bearer " + *bearer_token);
+    }
+    return all;
+}
+
+void settings::warn_of_risks(sdk::host_ref log, std::string_view host, bool exposes_credentials) const {
+    if (tls.accept_invalid_certs)
+        log.warning("tls.accept_invalid_certs disables certificate verification, so any server can impersonate ", host);
+    if (exposes_credentials && host != "localhost" && !host.starts_with("127.") && host != "::1")
+        log.warning("credentials are sent to ", host, " without TLS; use https:// or wss:// to encrypt them");
+}
+
+void check_path(std::string_view path) {
+    if (!path.starts_with('/') || path.find('?') != std::string_view::npos || !boost::urls::parse_origin_form(path))
+        throw sdk::bad_config("path: expected a path that starts with /, without a query and with special characters percent-encoded");
+}
+
+void check_custom_header(std::string_view name, std::string_view value) {
+    std::string lower;
+    assign_lower_case(lower, name);
+    if (!is_token(name)) throw sdk::bad_config("custom_headers: \"", name, "\" is not a valid header name");
+    if (lower != "host" && is_connection_header(lower))
+        throw sdk::bad_config("custom_headers: ", name, " is set by the endpoint; remove it");
+    if (!is_header_value(value) || value.size() > (32U << 10))
+        throw sdk::bad_config("custom_headers.", name, ": the value contains a control character or exceeds 32 KiB");
+}
+
+std::string basic_authorization(std::string_view user, std::string_view password) {
+    std::string value = "Basic ";
+    sdk::append_base64(value, sdk::join(user, ':', password));
+    return value;
+}
+
+bool equals_secret(std::string_view given, std::string_view secret) noexcept {
+    return given.size() == secret.size() && CRYPTO_memcmp(given.data(), secret.data(), secret.size()) == 0;
+}
+
+bool is_authorized(std::string_view header, const std::vector<std::string>& accepted) noexcept {
+    return accepted.empty() || std::ranges::any_of(accepted, [&](std::string_view expected) {
+               const std::size_t space = expected.find(' ');
+               return equals_ignoring_case(header.substr(0, space), expected.substr(0, space)) &&
+                      equals_secret(header.substr(space), expected.substr(space));
+           });
+}
+
+std::string_view challenge_for(const std::vector<std::string>& accepted) noexcept {
+    return accepted.front().starts_with("Basic") ? R"(Basic realm="mqbridge")" : "Bearer";
+}
+
+}  // namespace mqb::net

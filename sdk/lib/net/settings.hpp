@@ -1,0 +1,78 @@
+// Options that HTTP and WebSocket endpoints share: TLS for servers and clients, and authentication.
+#pragma once
+
+#include <mqb/sdk/option.hpp>
+
+namespace mqb::net {
+
+struct tls_settings {
+    bool required = false, accept_invalid_certs = false;
+    std::optional<std::string> ca_file, cert_file, key_file, cert_password;
+
+    static constexpr auto options() {
+        using sdk::option;
+        using self = tls_settings;
+        return sdk::options(
+            option("required", &self::required)
+                .by_default(false)
+                .doc("Refuses to run without TLS. A listener enables TLS with `cert_file`, and a client with the scheme of its URL."),
+            option("ca_file", &self::ca_file)
+                .doc(
+                    "A PEM file with CA certificates. A listener then requires client certificates that they signed. A client verifies the "
+                    "server with them instead of the system's trust store."),
+            option("cert_file", &self::cert_file).doc("A PEM file with this endpoint's certificate chain."),
+            option("key_file", &self::key_file).doc("A PEM file with the certificate's private key."),
+            option("cert_password", &self::cert_password).secret().doc("The password of the private key."),
+            option("accept_invalid_certs", &self::accept_invalid_certs)
+                .by_default(false)
+                .doc("Makes a client skip the verification of the server's certificate and host name."));
+    }
+    bool operator==(const tls_settings&) const = default;
+
+    // Both throw bad_config.
+    void check_server(bool has_tls_scheme) const;
+    void check_client(bool has_tls_scheme) const;
+};
+
+struct settings {
+    tls_settings tls;
+    sdk::json_value basic_auth;
+    std::optional<std::string> bearer_token;
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(
+            option("tls", &settings::tls)
+                .doc("TLS settings: `required`, `ca_file`, `cert_file`, `key_file`, `cert_password` and `accept_invalid_certs`."),
+            option("basic_auth", &settings::basic_auth)
+                .schema(R"("type":["array","object"],"items":{"type":"string"},"additionalProperties":{"type":"string"})")
+                .secret()
+                .doc("`[user, password]` for basic authentication. A listener requires them, and a client sends them."),
+            option("bearer_token", &settings::bearer_token)
+                .not_empty()
+                .secret()
+                .doc("A token for bearer authentication. A listener requires it, and a client sends it."));
+    }
+
+    // The values of the Authorization header for the configured credentials. Throws bad_config.
+    std::vector<std::string> authorizations() const;
+    // For a client that connects to `host`.
+    void warn_of_risks(sdk::host_ref log, std::string_view host, bool exposes_credentials) const;
+};
+
+// For the options `path` and `custom_headers`. Both throw bad_config.
+void check_path(std::string_view path);
+void check_custom_header(std::string_view name, std::string_view value);
+
+std::string basic_authorization(std::string_view user, std::string_view password);
+
+// Compares in a time that does not depend on the content.
+bool equals_secret(std::string_view given, std::string_view secret) noexcept;
+
+// True if `accepted` is empty or contains the value of this Authorization header. The scheme's letter case does not matter.
+bool is_authorized(std::string_view header, const std::vector<std::string>& accepted) noexcept;
+
+// The value of WWW-Authenticate for a request that is not authorized.
+std::string_view challenge_for(const std::vector<std::string>& accepted) noexcept;
+
+}  // namespace mqb::net

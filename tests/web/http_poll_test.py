@@ -1,0 +1,82 @@
+"""The http input as a client: polling a URL and reading server-sent events."""
+import json
+
+import bridge
+import web
+from routes import file, numbers, route
+from web import envelopes
+
+SSE = ("content-type", "text/event-stream")
+
+
+def source(stub, mode, **options):
+    return {"http": {"url": stub.url + "/feed", "mode": mode, "interval_ms": 100} | options}
+
+
+class Polling(web.Case):
+    def test_a_changed_resource_is_a_message_and_an_outage_is_waited_out(self):
+        steps = [(200, b"1", ("etag", '"a"'), ("set-cookie", "s=1")), (304,), (503,), (404,), (200, b"2", ("etag", '"b"'))]
+        stub = self.stub(lambda h: h.reply(*(steps.pop(0) if steps else (304,))))
+        running = self.host(r=route(source(stub, "poll", bearer_token="t0ken", custom_headers={"X-A": "b"}), envelopes()))
+        self.until(lambda: len(stub.requests) > 5)
+        self.until_state(running)
+        self.stop(running)
+        self.assertEqual([(one["payload"], one["metadata"]["etag"], one["metadata"].get("set-cookie")) for one in self.messages()],
+                         [(1, '"a"', None), (2, '"b"', None)])
+        self.assertEqual([one.headers["if-none-match"] for one in stub.requests[:6]], [None, *['"a"'] * 4, '"b"'])
+        self.assertEqual({(one.method, one.target, one.headers["authorization"], one.headers["x-a"]) for one in stub.requests},
+                         {("GET", "/feed", "Bearer t0ken", "b")})
+        self.assertIn("status 503", running.text)
+
+    def test_a_drain_fetches_once_and_can_split_the_body(self):
+        lines = [json.dumps("x" * 100 + n) for n in numbers(100000)]
+        stub = self.stub(lambda h: h.reply(200, "\n".join(lines).encode(), ("content-type", "application/x-ndjson")))
+        self.assertTrue(self.received(source(stub, "poll", receive_streamable=True, max_response_bytes=1 << 20)) == lines)
+        self.assertEqual(len(stub.requests), 1)
+
+    def test_a_url_that_has_never_worked_fails_the_route(self):
+        for mode, reply, text in (("poll", (404, b"gone"), "status 404: gone"), ("sse", (200, b"<html>"), "is not an event stream"),
+                                  ("poll", (200, bytes(2000)), "raise max_response_bytes")):
+            running = self.host(r=route(source(self.stub(lambda h, reply=reply: h.reply(*reply)), mode, max_response_bytes=1000), None))
+            self.assertEqual(running.end(), 1)
+            self.assertIn(text, running.text)
+
+
+class Events(web.Case):
+    def test_a_broken_stream_resumes_after_its_last_complete_event(self):
+        steps = [b"id: 1\ndata: 10\n\nid: 2\nevent: e\ndata: 20\n\nid: 3\ndata: cut", b"id: 3\ndata: 30\n\n"]
+        stub = self.stub(lambda h: h.reply(200, steps.pop(0), SSE, length=False) if steps else h.hang())
+        running = self.host(r=route(source(stub, "sse"), envelopes()))
+        self.until(lambda: len(stub.requests) == 3 and len(self.lines()) == 3)
+        self.stop(running)
+        self.assertEqual([(one["payload"], one["metadata"]["sse_id"], one["metadata"].get("sse_event")) for one in self.messages()],
+                         [(10, "1", None), (20, "2", "e"), (30, "3", None)])
+        self.assertEqual([one.headers["last-event-id"] for one in stub.requests], [None, "2", "3"])
+
+    def test_a_restart_resumes_after_the_last_settled_event(self):
+        def events(handler):
+            first = int(handler.headers.get("last-event-id", 0)) + 1
+            handler.reply(200, b"".join(b"id: %d\ndata: %d\n\n" % (n, n) for n in range(first, 6)), SSE, length=False)
+            handler.hang()
+
+        stub, backend = self.stub(events), self.stub(lambda h: h.hang() if h.seen.body == b"3" else h.reply())
+
+        def start(output, *options):
+            routes = json.dumps({"r": route(source(stub, "sse"), output, batch_size=1)})
+            return self.start("run", self.write("routes.json", routes), *options)
+
+        running = start({"http": {"url": backend.url}})
+        self.until(lambda: len(backend.requests) == 5 and any(one.read_text().endswith("\n2\n") for one in self.folder.rglob("last-event-id")))
+        running.close()
+        self.assertEqual(start(file("out"), "--drain").end(), 0)
+        self.assertEqual(self.lines(), ["3", "4", "5"])
+
+    def test_a_silent_stream_is_reopened_and_events_without_ids_are_reported(self):
+        stub = self.stub(lambda h: (h.reply(200, b"data: 1\n\n", SSE, length=False), h.hang()))
+        running = self.host(r=route(source(stub, "sse", request_timeout_ms=500), file("out")))
+        self.until(lambda: len(self.lines()) >= 2)
+        self.assertTrue(running.wait_for("delivery is not at least once: the server sends events without an id"))
+
+
+if __name__ == "__main__":
+    bridge.main()
