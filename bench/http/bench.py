@@ -3,6 +3,7 @@
 usage: bench.py MQBRIDGE [WORK...]   with the works echo, echo-h2, kafka, client and idle; the default is all
 MQB_BENCH_PEERS names a directory with the programs mq-bridge-app and bento. Needs wrk and h2load.
 """
+
 import contextlib
 import dataclasses
 import json
@@ -62,7 +63,9 @@ def command_for(program: str, ends: Config, bento: Config) -> list[str]:
         pathlib.Path(file).write_text(json.dumps({"http": {"enabled": False}} | bento))
         return [program, "-c", file]
     pathlib.Path(file).write_text(json.dumps({"routes": {"r": ends}}))
-    return [program, "run", file, "--state-dir", file + ".state"] if name == "mqbridge" else [program, "-c", file, "--no-ui", "--no-metrics"]
+    return (
+        [program, "run", file, "--state-dir", file + ".state"] if name == "mqbridge" else [program, "-c", file, "--no-ui", "--no-metrics"]
+    )
 
 
 @contextlib.contextmanager
@@ -94,8 +97,11 @@ def h2load(url: str, seconds: int) -> Result:
 def measure_server(program: str, output: Config, bento_output: Config, is_http2: bool = False) -> Result:
     address = f"127.0.0.1:{free_port()}"
     tls = {"cert_file": "server.pem", "key_file": "server.key"} if is_http2 else {}
-    command = command_for(program, {"input": {"http": {"url": address, "tls": tls | {"required": is_http2}}}, "output": output},
-                          {"input": {"http_server": {"address": address, "path": "/"} | tls}, "output": bento_output})
+    command = command_for(
+        program,
+        {"input": {"http": {"url": address, "tls": tls | {"required": is_http2}}}, "output": output},
+        {"input": {"http_server": {"address": address, "path": "/"} | tls}, "output": bento_output},
+    )
     url, load = (f"https://{address}/", h2load) if is_http2 else (f"http://{address}/", wrk)
     with serving(command, url) as process:
         load(url, 1)
@@ -111,9 +117,13 @@ def measure_client(program: str, mqbridge: str) -> Result:
     url, received = f"http://{address}/", pathlib.Path("received")
     received.unlink(missing_ok=True)
     receiver = command_for(mqbridge, {"input": {"http": {"url": address}}, "output": {"file": {"path": "received", "format": "raw"}}}, {})
-    command = command_for(program, {"input": {"file": {"path": "lines", "format": "raw"}}, "output": {"http": {"url": url}}},
-                          {"input": {"file": {"paths": ["lines"]}}, "output": {"http_client": {"url": url, "max_in_flight": 20}}})
+    command = command_for(
+        program,
+        {"input": {"file": {"path": "lines", "format": "raw"}}, "output": {"http": {"url": url}}},
+        {"input": {"file": {"paths": ["lines"]}}, "output": {"http_client": {"url": url, "max_in_flight": 20}}},
+    )
     with serving(receiver, url), subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+
         def wait_for(lines: int) -> float:
             deadline = time.monotonic() + 120
             while received.stat().st_size < (lines + 1) * (len(BODY) + 1):
@@ -134,13 +144,25 @@ def compare(title: str, programs: list[str], measure: Callable[[str], Result]) -
     print(f"{title}, median of {ROUNDS}")
     rows = []
     for program, results in zip(programs, zip(*rounds, strict=True), strict=True):
-        rows.append([statistics.median(values) for values in
-                     zip(*((one.requests / one.cpu_seconds, one.requests / one.seconds, one.p99_ms or 0) for one in results), strict=True)])
+        rows.append(
+            [
+                statistics.median(values)
+                for values in zip(
+                    *((one.requests / one.cpu_seconds, one.requests / one.seconds, one.p99_ms or 0) for one in results), strict=True
+                )
+            ]
+        )
         per_cpu, rate, p99 = rows[-1]
-        print(f"  {os.path.basename(program):14} {per_cpu:9.0f} per CPU second {rate:9.0f} per second" + (f"   p99 {p99:6.2f} ms" if p99 else ""))
+        print(
+            f"  {os.path.basename(program):14} {per_cpu:9.0f} per CPU second {rate:9.0f} per second"
+            + (f"   p99 {p99:6.2f} ms" if p99 else "")
+        )
     if len(rows) > 1:
-        print(f"  against the better one: {rows[0][0] / max(row[0] for row in rows[1:]):.2f} per CPU second, "
-              f"{rows[0][1] / max(row[1] for row in rows[1:]):.2f} per second", flush=True)
+        print(
+            f"  against the better one: {rows[0][0] / max(row[0] for row in rows[1:]):.2f} per CPU second, "
+            f"{rows[0][1] / max(row[1] for row in rows[1:]):.2f} per second",
+            flush=True,
+        )
 
 
 def compare_kafka(programs: list[str]) -> None:
@@ -177,13 +199,28 @@ def main() -> None:
         "echo-h2": lambda: compare("echo, HTTP/2 with TLS", programs, lambda program: measure_server(program, *echo, is_http2=True)),
         "kafka": lambda: compare_kafka(programs),
         "client": lambda: compare("file to HTTP/1.1", programs, lambda program: measure_client(program, mqbridge)),
-        "idle": lambda: measure_idle(mqbridge)}
+        "idle": lambda: measure_idle(mqbridge),
+    }
     with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):
         pathlib.Path("body").write_text(BODY)
         pathlib.Path("lines").write_text(f"{BODY}\n" * FILE_LINES)
-        pathlib.Path("post.lua").write_text(f'wrk.method = "POST"\nwrk.body = [[{BODY}]]\n'
-                                            'function done(summary, latency) print("p99 " .. latency:percentile(99)) end\n')
-        output_of("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost", "-keyout", "server.key", "-out", "server.pem")
+        pathlib.Path("post.lua").write_text(
+            f'wrk.method = "POST"\nwrk.body = [[{BODY}]]\nfunction done(summary, latency) print("p99 " .. latency:percentile(99)) end\n'
+        )
+        output_of(
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-subj",
+            "/CN=localhost",
+            "-keyout",
+            "server.key",
+            "-out",
+            "server.pem",
+        )
         for name in sys.argv[2:] or works:
             works[name]()
 

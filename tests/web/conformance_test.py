@@ -1,4 +1,5 @@
 """The conformance suite on each plugin, with its output sending to its input."""
+
 import subprocess
 
 import bridge
@@ -10,8 +11,14 @@ class Suite(web.Case):
     def run_suite(self, name):
         text = (servers.HERE / "../../plugins" / name / "conformance.json").read_text()
         config = self.write("conformance.json", text.replace("${PORT}", str(self.port)))
-        done = subprocess.run([bridge.BINARY, "conformance", bridge.PLUGINS / f"libmqb_{name}.so", "--config", config, "--limit", "90000"],
-                              cwd=self.folder, env=bridge.environment(), stdout=subprocess.PIPE, text=True, check=False)
+        done = subprocess.run(
+            [bridge.BINARY, "conformance", bridge.PLUGINS / f"libmqb_{name}.so", "--config", config, "--limit", "90000"],
+            cwd=self.folder,
+            env=bridge.environment(),
+            stdout=subprocess.PIPE,
+            text=True,
+            check=False,
+        )
         print(done.stdout)
         self.assertEqual(done.returncode, 0)
         self.assertGreaterEqual(sum(line.startswith("pass") for line in done.stdout.splitlines()), 30)

@@ -1,4 +1,5 @@
 """A small HTTP/2 client on the h2 library, for one connection."""
+
 import dataclasses
 
 import h2.connection

@@ -1,4 +1,5 @@
 """The http input in front of real brokers: outages, request and reply, and kills of the bridge."""
+
 import collections
 import concurrent.futures
 import contextlib
@@ -87,7 +88,7 @@ class Nats(web.Case):
             for line in lines:
                 words = line.split()
                 if words[0] == b"HMSG":
-                    body = lines.read(int(words[5]) + 2)[int(words[4]):-2]
+                    body = lines.read(int(words[5]) + 2)[int(words[4]) : -2]
                     for delay in delays.get(int(body), []):
                         threading.Timer(delay, publish, (words[3], body)).start()
                 elif words[0] == b"PONG":
@@ -108,8 +109,12 @@ class Nats(web.Case):
 
         def call(numbers):
             streams = [client.send(client.begin(("correlation_id", f"c{n}"), ("message-id", str(n + 1))), b"%d" % n) for n in numbers]
-            return [(one.status, one.body, one.headers["correlation_id"], int(one.headers["message-id"].replace("-", ""), 16))
-                    if one.status == 200 else one.status for one in map(client.response, streams)]
+            return [
+                (one.status, one.body, one.headers["correlation_id"], int(one.headers["message-id"].replace("-", ""), 16))
+                if one.status == 200
+                else one.status
+                for one in map(client.response, streams)
+            ]
 
         def answered(n):
             return 200, b"%d" % n, f"c{n}", n + 1
@@ -119,8 +124,10 @@ class Nats(web.Case):
             self.assertEqual(call(range(first, first + 50)), [answered(n) for n in range(first, first + 50)])
         self.until(lambda: self.status(running).get("in_flight") == 0)
         self.stop(running)
-        self.assertEqual({key: self.counts(running).get(key) for key in ("requests_timed_out", "late_replies")},
-                         {"requests_timed_out": 50, "late_replies": 25})
+        self.assertEqual(
+            {key: self.counts(running).get(key) for key in ("requests_timed_out", "late_replies")},
+            {"requests_timed_out": 50, "late_replies": 25},
+        )
 
 
 if __name__ == "__main__":

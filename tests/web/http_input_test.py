@@ -1,4 +1,5 @@
 """The http input as a listener: statuses, metadata, authentication, TLS, compression and streamed bodies."""
+
 import base64
 import concurrent.futures
 import gzip
@@ -30,10 +31,28 @@ class Requests(web.Case):
         headers = {"X-Req": "a", "Authorization": "secret", "Cookie": "s=1", "Message-Id": ID, "http_path": "/forged", "mqb.error": "x"}
         response = self.post(b'{"n":1}', headers, "/orders/1?a=b%20c", "PUT")
         self.assertEqual((response.status, response.body, response.headers["message-id"]), (202, b"Message processed", ID))
-        self.assertEqual(self.messages(), [{"message_id": ID, "payload": {"n": 1}, "metadata": {
-            "host": f"127.0.0.1:{self.port}", "accept-encoding": "identity", "content-length": "7", "x-req": "a", "message-id": ID,
-            "http.header.http_path": "/forged", "http.header.mqb.error": "x",
-            "http_method": "PUT", "http_path": "/orders/1", "http_query": "a=b%20c", "http_version": "HTTP/1.1"}}])
+        self.assertEqual(
+            self.messages(),
+            [
+                {
+                    "message_id": ID,
+                    "payload": {"n": 1},
+                    "metadata": {
+                        "host": f"127.0.0.1:{self.port}",
+                        "accept-encoding": "identity",
+                        "content-length": "7",
+                        "x-req": "a",
+                        "message-id": ID,
+                        "http.header.http_path": "/forged",
+                        "http.header.mqb.error": "x",
+                        "http_method": "PUT",
+                        "http_path": "/orders/1",
+                        "http_query": "a=b%20c",
+                        "http_version": "HTTP/1.1",
+                    },
+                }
+            ],
+        )
 
     def test_golden_32_echoes_the_body_but_not_the_headers(self):
         golden = (servers.HERE / "../golden/32-http-echo.yaml").read_text().replace("18032", str(self.port))
@@ -43,21 +62,44 @@ class Requests(web.Case):
         headers = {"Authorization": "Basic dXNlcjpwYXNz", "Content-Type": "text/x", "X-Req": "a", "Accept-Encoding": "gzip", "X-Id": ID}
         response = self.post(b"y" * 200, headers, "/echo")
         self.assertEqual((response.status, gzip.decompress(response.body)), (200, b"y" * 200))
-        self.assertEqual([response.headers[name] for name in ("content-type", "x-req", "x-served-by", "x-id")], ["text/x", None, "golden", ID])
+        self.assertEqual(
+            [response.headers[name] for name in ("content-type", "x-req", "x-served-by", "x-id")], ["text/x", None, "golden", ID]
+        )
         self.assertEqual(self.post(b"small", headers, "/echo").body, b"small")
-        refused = [self.post(b"x", headers, "/other"), self.post(None, headers, "/echo", "GET"), self.post(b"x", {}, "/echo"),
-                   self.post(b"x" * 10001, headers, "/echo")]
+        refused = [
+            self.post(b"x", headers, "/other"),
+            self.post(None, headers, "/echo", "GET"),
+            self.post(b"x", {}, "/echo"),
+            self.post(b"x" * 10001, headers, "/echo"),
+        ]
         self.assertEqual([one.status for one in refused], [404, 405, 401, 413])
         self.assertEqual((refused[1].headers["allow"], refused[2].headers["www-authenticate"]), ("POST", 'Basic realm="mqbridge"'))
 
     def test_a_reply_sets_status_headers_cookies_and_trailers_but_cannot_add_a_line(self):
-        metadata = {"http_status_code": "201", "X-A": "b", "set-cookie": "a=1\nb=2", "http_trailer.sum": "7", "x-bad": "a\r\nx-evil: 1",
-                    "content-length": "1", "content_type": "text/html"}
+        metadata = {
+            "http_status_code": "201",
+            "X-A": "b",
+            "set-cookie": "a=1\nb=2",
+            "http_trailer.sum": "7",
+            "x-bad": "a\r\nx-evil: 1",
+            "content-length": "1",
+            "content_type": "text/html",
+        }
         running = self.listen({"static": {"body": "made", "raw": True, "metadata": metadata}})
         head, body = self.exchange(b"POST / HTTP/1.1\r\nconnection: close\r\n\r\n").split(b"\r\n\r\n", 1)
         lines = [line for line in head.decode().split("\r\n") if not line.startswith(("date: ", "message-id: "))]
-        self.assertEqual(sorted(lines), ["HTTP/1.1 201 Created", "connection: close", "content-type: text/html", "set-cookie: a=1",
-                                         "set-cookie: b=2", "transfer-encoding: chunked", "x-a: b"])
+        self.assertEqual(
+            sorted(lines),
+            [
+                "HTTP/1.1 201 Created",
+                "connection: close",
+                "content-type: text/html",
+                "set-cookie: a=1",
+                "set-cookie: b=2",
+                "transfer-encoding: chunked",
+                "x-a: b",
+            ],
+        )
         self.assertEqual(body, b"4\r\nmade\r\n0\r\nsum: 7\r\n\r\n")
         response = http2.Client(self.connect()).post(b"x")
         self.assertEqual((response.status, response.body, response.trailers), (201, b"made", {"sum": "7"}))
@@ -65,8 +107,10 @@ class Requests(web.Case):
 
     def test_head_http_1_0_and_pipelining(self):
         self.listen()
-        data = self.exchange(b"HEAD / HTTP/1.1\r\ncontent-length: 3\r\n\r\nabc\r\nPOST / HTTP/1.1\r\ncontent-length: 3\r\n\r\ndef"
-                             b"POST http://other/x HTTP/1.0\r\ncontent-length: 3\r\n\r\nghi")
+        data = self.exchange(
+            b"HEAD / HTTP/1.1\r\ncontent-length: 3\r\n\r\nabc\r\nPOST / HTTP/1.1\r\ncontent-length: 3\r\n\r\ndef"
+            b"POST http://other/x HTTP/1.0\r\ncontent-length: 3\r\n\r\nghi"
+        )
         self.assertEqual([part.split(b"\r\n\r\n")[1] for part in data.split(b"HTTP/1.1 200 OK")[1:]], [b"", b"def", b"ghi"])
 
     def test_a_dead_letter_gets_422(self):
@@ -87,8 +131,10 @@ class Requests(web.Case):
         self.until(lambda: stub.requests)
         self.assertEqual({self.post(b"fail").status for _ in range(150)}, {500})  # more than concurrency_limit
         with concurrent.futures.ThreadPoolExecutor(20) as pool:
-            self.assertEqual([(one.status, one.body) for one in pool.map(self.post, (b"B%d" % n for n in range(20)))],
-                             [(200, b"B%d" % n) for n in range(20)])
+            self.assertEqual(
+                [(one.status, one.body) for one in pool.map(self.post, (b"B%d" % n for n in range(20)))],
+                [(200, b"B%d" % n) for n in range(20)],
+            )
         self.assertEqual(stub.bodies().count("fail"), 150)
 
     def test_C077_only_the_delivered_messages_of_a_batch_succeed(self):
@@ -141,14 +187,18 @@ class Requests(web.Case):
 
     def test_mistakes_in_the_configuration(self):
         address = {"url": "127.0.0.1:1"}
-        self.assert_check_refuses("http", [
-            ("input", {"url": "https://example.com/feed"}, "To read from a remote URL, set `mode`"),
-            ("input", address | {"path": "orders"}, "path: expected a path that starts with /"),
-            ("input", address | {"tls": {"required": True}}, "a listener with TLS needs cert_file and key_file"),
-            ("input", address | {"basic_auth": ["ada"]}, "expected [user, password]"),
-            ("input", address | {"custom_headers": {"a b": "c"}}, "is not a valid header name"),
-            ("input", address | {"hmac": {"secret": "top"}, "receive_streamable": True}, "hmac cannot be used with receive_streamable"),
-            ("input", address | {"hmac": {"secret": "top", "scheme": "standard_webhooks"}}, "needs a base64 secret")])
+        self.assert_check_refuses(
+            "http",
+            [
+                ("input", {"url": "https://example.com/feed"}, "To read from a remote URL, set `mode`"),
+                ("input", address | {"path": "orders"}, "path: expected a path that starts with /"),
+                ("input", address | {"tls": {"required": True}}, "a listener with TLS needs cert_file and key_file"),
+                ("input", address | {"basic_auth": ["ada"]}, "expected [user, password]"),
+                ("input", address | {"custom_headers": {"a b": "c"}}, "is not a valid header name"),
+                ("input", address | {"hmac": {"secret": "top"}, "receive_streamable": True}, "hmac cannot be used with receive_streamable"),
+                ("input", address | {"hmac": {"secret": "top", "scheme": "standard_webhooks"}}, "needs a base64 secret"),
+            ],
+        )
         warned = self.check({"http": address | {"proxy": "http://p", "workers": 2}}, None).stderr
         self.assertRegex(warned, r"(?s)(?=.*proxy: .*has no effect on a listener)(?=.*workers: .*has no effect)")
 
@@ -159,13 +209,19 @@ class SharedPort(web.Case):
 
     def test_routes_are_chosen_by_path_and_method(self):
         down = {"memory": {"topic": "unix:///nowhere/socket"}}
-        running = self.host(get=self.reply("get", path="/a", method="get"), any=self.reply("any", path="/a"),
-                            put=self.reply("put", path="/b", method="PUT"), rest=self.reply("rest"),
-                            down=route(self.listener(path="/down"), down))
+        running = self.host(
+            get=self.reply("get", path="/a", method="get"),
+            any=self.reply("any", path="/a"),
+            put=self.reply("put", path="/b", method="PUT"),
+            rest=self.reply("rest"),
+            down=route(self.listener(path="/down"), down),
+        )
         for name in ("get", "any", "put", "rest"):
             self.until_state(running, name=name)
-        seen = [self.post(None, {}, path, method) for method, path in
-                (("GET", "/a?x"), ("POST", "/a"), ("PUT", "/b"), ("PUT", "/c"), ("GET", "/b"), ("POST", "/down"))]
+        seen = [
+            self.post(None, {}, path, method)
+            for method, path in (("GET", "/a?x"), ("POST", "/a"), ("PUT", "/b"), ("PUT", "/c"), ("GET", "/b"), ("POST", "/down"))
+        ]
         self.assertEqual([one.body.decode() if one.status == 200 else one.status for one in seen], ["get", "any", "put", "rest", 405, 503])
 
     def test_conflicting_routes_fail(self):
@@ -205,12 +261,21 @@ class Authentication(web.Case):
         schemes = {
             "stripe": ({}, lambda t: {"stripe-signature": f"t={t},v1=00,v1={digest(f'{t}.body').hex()},v0=00"}),
             "slack": ({}, lambda t: {"x-slack-request-timestamp": t, "x-slack-signature": "v0=" + digest(f"v0:{t}:body").hex()}),
-            "standard_webhooks": ({"secret": "whsec_" + b64(b"key bytes")}, lambda t: {
-                "webhook-id": "m1", "webhook-timestamp": t, "webhook-signature": "v1,AA== v1," + b64(digest(f"m1.{t}.body"))}),
-            "body": ({"header": "X-Sig", "algorithm": "sha512", "encoding": "base64"},
-                     lambda _: {"x-sig": b64(digest("body", hashlib.sha512))})}
-        running = self.host(**{name: route(self.listener(path=f"/{name}", hmac={"secret": "key bytes", "scheme": name} | options), ECHO)
-                               for name, (options, _) in schemes.items()})
+            "standard_webhooks": (
+                {"secret": "whsec_" + b64(b"key bytes")},
+                lambda t: {"webhook-id": "m1", "webhook-timestamp": t, "webhook-signature": "v1,AA== v1," + b64(digest(f"m1.{t}.body"))},
+            ),
+            "body": (
+                {"header": "X-Sig", "algorithm": "sha512", "encoding": "base64"},
+                lambda _: {"x-sig": b64(digest("body", hashlib.sha512))},
+            ),
+        }
+        running = self.host(
+            **{
+                name: route(self.listener(path=f"/{name}", hmac={"secret": "key bytes", "scheme": name} | options), ECHO)
+                for name, (options, _) in schemes.items()
+            }
+        )
         now, old = str(int(time.time())), str(int(time.time()) - 400)
         for name, (_, sign) in schemes.items():
             self.until_state(running, name=name)
@@ -220,16 +285,25 @@ class Authentication(web.Case):
 
 class Protocols(web.Case):
     def curl(self, *words):
-        done = subprocess.run(["curl", "-s", "--noproxy", "*", "-w", " %{http_version}", *words], cwd=self.folder, capture_output=True, text=True)
+        done = subprocess.run(
+            ["curl", "-s", "--noproxy", "*", "-w", " %{http_version}", *words], cwd=self.folder, capture_output=True, text=True, check=False
+        )
         return done.stdout if done.returncode == 0 else None
 
     def test_tls_with_client_certificates_and_both_versions(self):
         self.listen(envelopes(), tls=self.certificates("server") | {"ca_file": "ca.pem"})
         words = ["--cacert", "ca.pem", "-d", "1", f"https://localhost:{self.port}/"]
-        self.assertEqual([self.curl(*words, *more) for more in (["-E", "client.both"], ["-E", "client.both", "--http1.1"], [], ["-E", "stranger.both"])],
-                         ["Message processed 2", "Message processed 1.1", None, None])
-        self.assertEqual([(one["metadata"]["http_version"], one["metadata"]["tls_protocol_version"], one["metadata"]["tls_cipher_suite"][:4])
-                          for one in self.messages()], [("HTTP/2.0", "TLSv1.3", "TLS_"), ("HTTP/1.1", "TLSv1.3", "TLS_")])
+        self.assertEqual(
+            [self.curl(*words, *more) for more in (["-E", "client.both"], ["-E", "client.both", "--http1.1"], [], ["-E", "stranger.both"])],
+            ["Message processed 2", "Message processed 1.1", None, None],
+        )
+        self.assertEqual(
+            [
+                (one["metadata"]["http_version"], one["metadata"]["tls_protocol_version"], one["metadata"]["tls_cipher_suite"][:4])
+                for one in self.messages()
+            ],
+            [("HTTP/2.0", "TLSv1.3", "TLS_"), ("HTTP/1.1", "TLSv1.3", "TLS_")],
+        )
 
     def test_a_renewed_certificate_is_used_without_a_restart(self):
         running = self.listen(tls=self.certificates("server"))
@@ -245,8 +319,10 @@ class Protocols(web.Case):
     def test_server_protocol_restricts_the_versions(self):
         for only, expected in (("auto", ["1 1.1", "1 2"]), ("http1_only", ["1 1.1", None]), ("http2_only", [None, "1 2"])):
             running = self.listen(server_protocol=only)
-            self.assertEqual([self.curl("-d", "1", version, f"http://127.0.0.1:{self.port}/")
-                              for version in ("--http1.1", "--http2-prior-knowledge")], expected)
+            self.assertEqual(
+                [self.curl("-d", "1", version, f"http://127.0.0.1:{self.port}/") for version in ("--http1.1", "--http2-prior-knowledge")],
+                expected,
+            )
             self.stop(running)
 
     def test_http2_echoes_large_bodies_on_concurrent_streams(self):
@@ -271,7 +347,9 @@ class Compression(web.Case):
     def test_C067_members_padding_garbage_and_truncation(self):
         running = self.listen()
         both = gzip.compress(b"hello\n") + gzip.compress(b"world\n")
-        seen = [self.post(body, {"content-encoding": "gzip"}) for body in (both, both + bytes(9), both + b"garbage", both[:-5], b"plain text")]
+        seen = [
+            self.post(body, {"content-encoding": "gzip"}) for body in (both, both + bytes(9), both + b"garbage", both[:-5], b"plain text")
+        ]
         self.assertEqual([one.body if one.status == 200 else one.status for one in seen], [b"hello\nworld\n"] * 3 + [400, 400])
         self.assertTrue(running.wait_for("bytes after its compressed data"))
 
@@ -280,15 +358,27 @@ class Streams(web.Case):
     def test_items_are_delivered_while_the_body_is_open(self):
         self.listen(envelopes(), receive_streamable=True)
         link = self.connect()
-        link.sendall(b"POST / HTTP/1.1\r\ncontent-type: text/event-stream\r\ncorrelation_id: c1\r\nconnection: close\r\ncontent-length: 33\r\n\r\n"
-                     b"id: 7\nevent: e\ndata: 1\n\ndat")
+        link.sendall(
+            b"POST / HTTP/1.1\r\ncontent-type: text/event-stream\r\ncorrelation_id: c1\r\nconnection: close\r\ncontent-length: 33\r\n\r\n"
+            b"id: 7\nevent: e\ndata: 1\n\ndat"
+        )
         self.until(self.lines)
         link.sendall(b"a: 2\n\n")
         self.assertTrue(web.read_to_end(link).endswith(b"2 messages processed"))
-        shared = {"correlation_id": "c1", "http_stream_id": "c1", "http_stream_format": "sse", "connection": "close",
-                  "http_method": "POST", "http_path": "/", "http_query": "", "http_version": "HTTP/1.1"}
-        self.assertEqual([(one["payload"], one["metadata"]) for one in self.messages()],
-                         [(1, shared | {"http_stream_index": "0", "sse_id": "7", "sse_event": "e"}), (2, shared | {"http_stream_index": "1"})])
+        shared = {
+            "correlation_id": "c1",
+            "http_stream_id": "c1",
+            "http_stream_format": "sse",
+            "connection": "close",
+            "http_method": "POST",
+            "http_path": "/",
+            "http_query": "",
+            "http_version": "HTTP/1.1",
+        }
+        self.assertEqual(
+            [(one["payload"], one["metadata"]) for one in self.messages()],
+            [(1, shared | {"http_stream_index": "0", "sse_id": "7", "sse_event": "e"}), (2, shared | {"http_stream_index": "1"})],
+        )
 
     def test_a_long_stream_arrives_whole_and_in_order(self):
         self.listen(file("out"), receive_streamable=True, max_body_bytes=1000)

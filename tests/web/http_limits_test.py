@@ -1,4 +1,5 @@
 """The listener's limits: malformed, oversized, slow and surplus requests are refused, and other requests go on."""
+
 import concurrent.futures
 import gzip
 import os
@@ -44,11 +45,19 @@ class Malformed(web.Case):
         data = self.exchange(CHUNKED + b"\r\n1\r\na\r\n1;ext=1\r\nb\r\n2\r\ncd\r\n0\r\nx-trailer: 1\r\n\r\n" + NEXT)
         self.assertEqual(web.statuses_in(data), [202, 202])
         body = b"\r\n1\r\na\r\n0\r\n\r\n"
-        for request in (CHUNKED + b"content-length: 4\r\n" + body, POST + b"content-length: 4\r\ntransfer-encoding: chunked\r\n" + body,
-                        POST + b"content-length: 1\r\ncontent-length: 2\r\n\r\nab", POST + b"content-length: -1\r\n\r\n",
-                        POST + b"transfer-encoding: gzip\r\n\r\n", POST + b"transfer-encoding: gzip, chunked\r\n" + body,
-                        POST + b"content-length : 1\r\n\r\na", CHUNKED + b"\r\nzz\r\n", CHUNKED + b"\r\n1;" + b"e" * 200000,
-                        b"POST / HTTP/1.0\r\nconnection: keep-alive\r\ntransfer-encoding: chunked\r\n" + body, b"\x16\x03\x01\r\n\r\n"):
+        for request in (
+            CHUNKED + b"content-length: 4\r\n" + body,
+            POST + b"content-length: 4\r\ntransfer-encoding: chunked\r\n" + body,
+            POST + b"content-length: 1\r\ncontent-length: 2\r\n\r\nab",
+            POST + b"content-length: -1\r\n\r\n",
+            POST + b"transfer-encoding: gzip\r\n\r\n",
+            POST + b"transfer-encoding: gzip, chunked\r\n" + body,
+            POST + b"content-length : 1\r\n\r\na",
+            CHUNKED + b"\r\nzz\r\n",
+            CHUNKED + b"\r\n1;" + b"e" * 200000,
+            b"POST / HTTP/1.0\r\nconnection: keep-alive\r\ntransfer-encoding: chunked\r\n" + body,
+            b"\x16\x03\x01\r\n\r\n",
+        ):
             self.assertEqual(web.statuses_in(self.exchange(request + NEXT)), [400], request[:90])
         link = self.connect()
         link.sendall(CHUNKED + b"\r\n3\r\ncut\r\n")
@@ -74,29 +83,39 @@ class Malformed(web.Case):
     def test_C098_compression_bombs(self):
         limit = 32 * MIB
         running = self.listen(max_body_bytes=limit)
-        bombs = {"gzip": gzip.compress(bytes(16 * MIB)) * 64,
-                 "zstd": subprocess.run(["zstd", "-c"], input=bytes(16 * MIB), capture_output=True, check=True).stdout * 64}
+        bombs = {
+            "gzip": gzip.compress(bytes(16 * MIB)) * 64,
+            "zstd": subprocess.run(["zstd", "-c"], input=bytes(16 * MIB), capture_output=True, check=True).stdout * 64,
+        }
         before = self.peak_memory_of(running)
         for coding, bomb in bombs.items():
             with concurrent.futures.ThreadPoolExecutor(10) as pool:
                 seen = [pool.submit(self.post, bomb, {"content-encoding": coding}) for _ in range(10)]
                 self.assertEqual(self.post(b"fine").body, b"fine")
-            self.assertEqual({(one.result().status, one.result().body) for one in seen}, {(413, b"The body exceeds the limit of 33554432 bytes")})
+            self.assertEqual(
+                {(one.result().status, one.result().body) for one in seen}, {(413, b"The body exceeds the limit of 33554432 bytes")}
+            )
         self.assertLess((self.peak_memory_of(running) - before) * MEASURES_MEMORY, 2 * limit // 1024)
         huge_window = b"\x28\xb5\x2f\xfd\x00\x88\x01\x00\x00"  # an empty frame that asks for 128 MiB
         self.assertEqual(self.post(huge_window, {"content-encoding": "zstd"}).status, 400)
 
     def test_mutated_requests_leave_the_listener_working(self):
         running = self.listen(receive_streamable=True)
-        seeds = [NEXT, CHUNKED + b"content-type: text/event-stream\r\nexpect: 100-continue\r\n\r\n9\r\ndata: 1\n\n\r\n0\r\na: b\r\n\r\n",
-                 POST + b"content-encoding: gzip\r\ncontent-type: application/jsonl\r\ncontent-length: 22\r\n\r\n" + gzip.compress(b"1\n", mtime=0),
-                 b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + bytes.fromhex("000000 0400 00000000 000006 0104 00000001 838684010161 000001 0001 00000001 78")]
+        seeds = [
+            NEXT,
+            CHUNKED + b"content-type: text/event-stream\r\nexpect: 100-continue\r\n\r\n9\r\ndata: 1\n\n\r\n0\r\na: b\r\n\r\n",
+            POST
+            + b"content-encoding: gzip\r\ncontent-type: application/jsonl\r\ncontent-length: 22\r\n\r\n"
+            + gzip.compress(b"1\n", mtime=0),
+            b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+            + bytes.fromhex("000000 0400 00000000 000006 0104 00000001 838684010161 000001 0001 00000001 78"),
+        ]
         chance = random.Random(22)
         for _ in range(1500):
             data = bytearray(chance.choice(seeds) + chance.choice(seeds))
             for _ in range(chance.randrange(4)):
                 at = chance.randrange(len(data))
-                data[at:at + chance.randrange(3)] = chance.randbytes(chance.randrange(3))
+                data[at : at + chance.randrange(3)] = chance.randbytes(chance.randrange(3))
             with socket.create_connection(("127.0.0.1", self.port), bridge.PATIENCE) as link:
                 link.sendall(data)
                 if chance.random() < 0.3:
@@ -147,7 +166,9 @@ class Overload(web.Case):
         self.listen(self.blocked_output(), concurrency_limit=2, internal_buffer_size=3)
         client = http2.Client(self.connect())
         streams = [client.send(client.begin(), b"%d" % n) for n in range(8)]
-        self.assertEqual([(client.response(one).status, client.response(one).headers["retry-after"]) for one in streams[5:]], [(503, "1")] * 3)
+        self.assertEqual(
+            [(client.response(one).status, client.response(one).headers["retry-after"]) for one in streams[5:]], [(503, "1")] * 3
+        )
         self.release.set()
         self.assertEqual([client.response(one).status for one in streams[:5]], [200] * 5)
         self.assertEqual(sorted(self.backend.bodies()), list("01234"))

@@ -1,4 +1,5 @@
 """The http output: requests, statuses, templates, batches, credentials and streamed responses."""
+
 import base64
 import gzip
 import json
@@ -43,15 +44,37 @@ class Requests(Case):
 
     def test_metadata_becomes_headers_but_cannot_add_a_line(self):
         stub = self.stub()
-        metadata = {"X-A": "1", "x-b": "theirs", "host": "evil", "content-length": "1", "authorization": "theirs", "x-bad": "a\r\nx-evil: 1",
-                    "bad name": "1", "http_version": "HTTP/1.0", "content_type": "text/x", "x-empty": ""}
+        metadata = {
+            "X-A": "1",
+            "x-b": "theirs",
+            "host": "evil",
+            "content-length": "1",
+            "authorization": "theirs",
+            "x-bad": "a\r\nx-evil: 1",
+            "bad name": "1",
+            "http_version": "HTTP/1.0",
+            "content_type": "text/x",
+            "x-empty": "",
+        }
         target = http(stub, custom_headers={"X-B": "ours ${payload:n}"}, bearer_token="t0ken")
         running = self.drain(self.from_messages(({"n": 1}, metadata), ({"n": "\r\nx-evil: 1"}, {})), target)
         (request,) = stub.requests
-        self.assertEqual({name.lower(): value for name, value in request.headers.items()}, {
-            "host": stub.url[7:], "user-agent": "mqbridge", "accept": "*/*", "accept-encoding": "gzip", "content-length": "7", "x-a": "1",
-            "x-b": "ours 1", "x-empty": "", "authorization": "Bearer t0ken", "content-type": "text/x",
-            "message-id": "00000000-0000-0000-0000-000000000001"})
+        self.assertEqual(
+            {name.lower(): value for name, value in request.headers.items()},
+            {
+                "host": stub.url[7:],
+                "user-agent": "mqbridge",
+                "accept": "*/*",
+                "accept-encoding": "gzip",
+                "content-length": "7",
+                "x-a": "1",
+                "x-b": "ours 1",
+                "x-empty": "",
+                "authorization": "Bearer t0ken",
+                "content-type": "text/x",
+                "message-id": "00000000-0000-0000-0000-000000000001",
+            },
+        )
         self.assertEqual(self.counts(running), {"headers_left_out": 2})
         self.assertIn("custom_headers.x-b: the value contains a control character", self.errors(running)[0])
         self.drain(self.from_messages(({}, metadata)), http(stub, metadata_headers=False, message_id_header=""))
@@ -70,11 +93,17 @@ class Requests(Case):
     def test_metadata_fills_only_what_the_configuration_leaves_open(self):
         stub = self.stub()
         source = self.from_messages(({}, {"http_method": "DELETE", "http_path": "//evil/a b", "http_query": "x=1#y"}))
-        for target in (http(stub), http(stub, "/ours?q", method="PUT"), {"http": {"url": stub.url, "path": "/ours"}},
-                       http(stub, "/ours?q", method="PUT", allow_metadata_override=True)):
+        for target in (
+            http(stub),
+            http(stub, "/ours?q", method="PUT"),
+            {"http": {"url": stub.url, "path": "/ours"}},
+            http(stub, "/ours?q", method="PUT", allow_metadata_override=True),
+        ):
             self.drain(source, target)
         theirs = ("DELETE", "/evil/a%20b?x=1%23y")  # the stub merges leading slashes
-        self.assertEqual([(one.method, one.target) for one in stub.requests], [theirs, ("PUT", "/ours?q"), ("DELETE", "/ours?x=1%23y"), theirs])
+        self.assertEqual(
+            [(one.method, one.target) for one in stub.requests], [theirs, ("PUT", "/ours?q"), ("DELETE", "/ours?x=1%23y"), theirs]
+        )
         bad = [{"http_path": "@evil/"}, {"http_path": "/a/%2e%2e/b"}, {"http_query": "%zz"}, {"http_method": "GET / HTTP/1.1\r\n"}]
         running = self.drain(self.from_messages(*[({}, one) for one in bad]), http(stub))
         self.assertEqual((len(self.errors(running)), len(stub.requests)), (4, 4))
@@ -88,7 +117,10 @@ class Requests(Case):
     def test_a_batch_is_one_request_for_each_target(self):
         stub = self.stub()
         lines = ['{"t":"a"}', '{"t":"a","n":2}', '{"t":"a"},{"t":"forged"}', '{"t":"b"}']
-        for form, bodies in (("ndjson", ['{"t":"a"}\n{"t":"a","n":2}\n', '{"t":"b"}\n']), ("json_array", ['[{"t":"a"},{"t":"a","n":2}]', '[{"t":"b"}]'])):
+        for form, bodies in (
+            ("ndjson", ['{"t":"a"}\n{"t":"a","n":2}\n', '{"t":"b"}\n']),
+            ("json_array", ['[{"t":"a"},{"t":"a","n":2}]', '[{"t":"b"}]']),
+        ):
             stub.requests.clear()
             running = self.send(lines, http(stub, "/${payload:t}", batch_format=form, batch_concurrency=1))
             self.assertEqual((stub.bodies(), [one.target for one in stub.requests], len(self.errors(running))), (bodies, ["/a", "/b"], 1))
@@ -103,19 +135,25 @@ class Requests(Case):
         stub = self.stub()
         done = self.bridge("copy", self.write("in.jsonl", '{"a":1}\n'), stub.url + "/in?key=1&method=PUT")
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual([(one.method, one.target, one.headers["content-type"], one.body) for one in stub.requests],
-                         [("PUT", "/in?key=1", "application/json", b'{"a":1}')])
+        self.assertEqual(
+            [(one.method, one.target, one.headers["content-type"], one.body) for one in stub.requests],
+            [("PUT", "/in?key=1", "application/json", b'{"a":1}')],
+        )
 
     def test_mistakes_in_the_configuration(self):
         url = {"url": "http://127.0.0.1:1/a"}
-        self.assert_check_refuses("http", [
-            ("output", {"url": "example.com/a"}, "expected a URL such as"),
-            ("output", {"url": "http://${payload:host}/a"}, "a token cannot set the scheme, host or port"),
-            ("output", {"url": "http://example.com${payload:path}"}, "a token cannot set the scheme, host or port"),
-            ("output", url | {"path": "/b"}, "url already has a path"),
-            ("output", url | {"tls": {"required": True}}, "the URL has no TLS scheme"),
-            ("output", url | {"basic_auth": ["ada", "pass"], "bearer_token": "t0ken"}, "set only one of"),
-            ("output", url | {"custom_headers": {"Content-Length": "77"}}, "is set by the endpoint")])
+        self.assert_check_refuses(
+            "http",
+            [
+                ("output", {"url": "example.com/a"}, "expected a URL such as"),
+                ("output", {"url": "http://${payload:host}/a"}, "a token cannot set the scheme, host or port"),
+                ("output", {"url": "http://example.com${payload:path}"}, "a token cannot set the scheme, host or port"),
+                ("output", url | {"path": "/b"}, "url already has a path"),
+                ("output", url | {"tls": {"required": True}}, "the URL has no TLS scheme"),
+                ("output", url | {"basic_auth": ["ada", "pass"], "bearer_token": "t0ken"}, "set only one of"),
+                ("output", url | {"custom_headers": {"Content-Length": "77"}}, "is set by the endpoint"),
+            ],
+        )
 
     def test_check_connect_sends_no_request(self):
         stub = self.stub()
@@ -137,16 +175,31 @@ class Failures(Case):
             handler.wfile.write(b"HTTP/1.1 200 OK\r\ncontent-length: 100\r\n\r\nshort")
             handler.close_connection = True
 
-        steps = {b"1": [lambda h: h.reply(408), lambda h: h.reply(429, b"", ("retry-after", "2")), lambda h: h.reply(503), reset, web.Handler.reply],
-                 b"2": [lambda h: h.reply(400, b"e" * 1024 + b"TAIL")], b"3": [lambda h: h.reply(401)], b"4": [lambda h: h.reply(301)], b"5": [cut]}
+        steps = {
+            b"1": [
+                lambda h: h.reply(408),
+                lambda h: h.reply(429, b"", ("retry-after", "2")),
+                lambda h: h.reply(503),
+                reset,
+                web.Handler.reply,
+            ],
+            b"2": [lambda h: h.reply(400, b"e" * 1024 + b"TAIL")],
+            b"3": [lambda h: h.reply(401)],
+            b"4": [lambda h: h.reply(301)],
+            b"5": [cut],
+        }
         stub = self.stub(lambda h: steps[h.seen.body].pop(0)(h))
-        running = self.send("12345", with_middlewares(http(stub, "/secret-path"), {"retry": {"max_attempts": 6, "initial_interval_ms": 10}}))
+        running = self.send(
+            "12345", with_middlewares(http(stub, "/secret-path"), {"retry": {"max_attempts": 6, "initial_interval_ms": 10}})
+        )
         self.assertEqual(sorted(stub.bodies()), list("111112345"))
         first = [one.at for one in stub.requests if one.body == b"1"]
         self.assertGreaterEqual(first[2] - first[1], 2)
         self.assertEqual(running.ledgers()["r"]["delivered"], 2)
-        self.assertEqual(sorted(error.split(f"{stub.url}: ")[1] for error in self.errors(running)),
-                         ["status 301 (redirects are not followed)", "status 400: " + "e" * 1024, "status 401"])
+        self.assertEqual(
+            sorted(error.split(f"{stub.url}: ")[1] for error in self.errors(running)),
+            ["status 301 (redirects are not followed)", "status 400: " + "e" * 1024, "status 401"],
+        )
         self.assertNotIn("secret-path", running.text)
 
     def test_retry_statuses_and_pass_through_status(self):
@@ -181,9 +234,14 @@ class Failures(Case):
 
         target = asked(http(self.stub(script), request_timeout_ms=2000, max_response_bytes=100000))
         self.send(["silent", "bomb", "body", "headers"], target)
-        self.assertEqual([one["metadata"]["mqb.request.error"].rsplit(": ", 1)[1] for one in self.messages()],
-                         ["no complete response within 2000 ms", *["the response exceeds the limit of 100000 bytes"] * 2,
-                          "the response has more than 1000 headers or 256 KiB of them"])
+        self.assertEqual(
+            [one["metadata"]["mqb.request.error"].rsplit(": ", 1)[1] for one in self.messages()],
+            [
+                "no complete response within 2000 ms",
+                *["the response exceeds the limit of 100000 bytes"] * 2,
+                "the response has more than 1000 headers or 256 KiB of them",
+            ],
+        )
 
     def test_C109_a_stop_cancels_requests_that_are_never_answered(self):
         stub = self.stub(web.Handler.hang)
@@ -223,20 +281,28 @@ class Credentials(Case):
         self.assertEqual((running.ledgers()["r"]["delivered"], len(issuer.requests)), (60, 3))
         self.assertIn("cannot get an OAuth2 token: status 500: busy", running.text)
         self.assertEqual(base64.b64decode(issuer.requests[0].headers["authorization"][6:]), b"id%201:s%26cret")
-        self.assertEqual(urllib.parse.parse_qs(issuer.bodies()[0]), {"grant_type": ["client_credentials"], "scope": ["a b"], "audience": ["x"]})
+        self.assertEqual(
+            urllib.parse.parse_qs(issuer.bodies()[0]), {"grant_type": ["client_credentials"], "scope": ["a b"], "audience": ["x"]}
+        )
 
     def test_a_rotated_token_file_is_read_after_a_401(self):
         token = self.write("token", "old-token")
-        stub = self.stub(lambda h: h.reply() if h.headers["authorization"] == "Bearer new-token" else (token.write_text("new-token"), h.reply(401)))
+        stub = self.stub(
+            lambda h: h.reply() if h.headers["authorization"] == "Bearer new-token" else (token.write_text("new-token"), h.reply(401))
+        )
         routes = json.dumps({"r": route(self.append("1"), http(stub, bearer_token=f"${{file:{token}}}"))})
         running = self.start("run", "--drain", self.write("routes.json", routes))
         self.assertEqual((running.end(), running.ledgers()["r"]["delivered"], len(stub.requests)), (0, 1, 2))
 
     def test_a_proxy(self):
         proxy = self.stub()
-        self.send("1", {"http": {"url": f"http://127.0.0.1:{self.port}/in", "proxy": proxy.url.replace("//", "//ada:pass@"), "no_proxy": ""}})
-        self.assertEqual([(one.target, one.headers["proxy-authorization"]) for one in proxy.requests],
-                         [(f"http://127.0.0.1:{self.port}/in", "Basic YWRhOnBhc3M=")])
+        self.send(
+            "1", {"http": {"url": f"http://127.0.0.1:{self.port}/in", "proxy": proxy.url.replace("//", "//ada:pass@"), "no_proxy": ""}}
+        )
+        self.assertEqual(
+            [(one.target, one.headers["proxy-authorization"]) for one in proxy.requests],
+            [(f"http://127.0.0.1:{self.port}/in", "Basic YWRhOnBhc3M=")],
+        )
 
     def test_tls_with_a_client_certificate(self):
         stub = self.stub(tls=self.server_tls())
@@ -251,17 +317,32 @@ class Credentials(Case):
         server = self.listen(envelopes(), tls=self.certificates("server"))
         self.send(numbers(200), {"https": {"url": f"https://localhost:{self.port}", "tls": {"ca_file": "ca.pem"}}})
         self.stop(server)
-        self.assertEqual(sorted((one["payload"], one["metadata"]["http_version"]) for one in self.messages()), [(n, "HTTP/2.0") for n in range(200)])
+        self.assertEqual(
+            sorted((one["payload"], one["metadata"]["http_version"]) for one in self.messages()), [(n, "HTTP/2.0") for n in range(200)]
+        )
 
 
 class Responses(Case):
     def test_request_forwards_the_response(self):
-        stub = self.stub(lambda h: h.reply(201, gzip.compress(b'{"ok":1}'), ("X-A", "b"), ("content-encoding", "gzip"), ("http_status_code", "500")))
+        stub = self.stub(
+            lambda h: h.reply(201, gzip.compress(b'{"ok":1}'), ("X-A", "b"), ("content-encoding", "gzip"), ("http_status_code", "500"))
+        )
         self.drain(self.from_messages(({}, {"correlation_id": "c1"})), asked(http(stub)))
         (message,) = self.messages()
         metadata = {key: value for key, value in message["metadata"].items() if key not in ("date", "server")}
-        self.assertEqual((message["payload"], metadata), ({"ok": 1}, {
-            "x-a": "b", "http.header.http_status_code": "500", "http_status_code": "201", "http_version": "HTTP/1.1", "correlation_id": "c1"}))
+        self.assertEqual(
+            (message["payload"], metadata),
+            (
+                {"ok": 1},
+                {
+                    "x-a": "b",
+                    "http.header.http_status_code": "500",
+                    "http_status_code": "201",
+                    "http_version": "HTTP/1.1",
+                    "correlation_id": "c1",
+                },
+            ),
+        )
 
     def test_lookup(self):
         stub = self.stub(lambda h: h.reply(200, b'{"name":"Ada"}') if h.path == "/users/1" else h.reply(404, b"no"))
@@ -284,11 +365,19 @@ class Responses(Case):
             self.until(self.lines)
             handler.wfile.write(b"data: 20\n\n")
 
-        running = self.host("--drain", r=route(self.from_messages(({}, {"correlation_id": "c1"})), self.streaming(script, {"stream_buffer": {"topic": "s"}})),
-                            reader=route({"stream_buffer": {"topic": "s", "correlation_id": "c1"}}, envelopes()))
+        running = self.host(
+            "--drain",
+            r=route(self.from_messages(({}, {"correlation_id": "c1"})), self.streaming(script, {"stream_buffer": {"topic": "s"}})),
+            reader=route({"stream_buffer": {"topic": "s", "correlation_id": "c1"}}, envelopes()),
+        )
         self.assertEqual(running.end(), 0, running.text)
-        self.assertEqual([(one["payload"], *(one["metadata"].get(key) for key in ("http_stream_index", "http_stream_end", "sse_id")))
-                          for one in self.messages()], [(10, "0", "false", "1"), (20, "1", "false", None), ([], "2", "true", None)])
+        self.assertEqual(
+            [
+                (one["payload"], *(one["metadata"].get(key) for key in ("http_stream_index", "http_stream_end", "sse_id")))
+                for one in self.messages()
+            ],
+            [(10, "0", "false", "1"), (20, "1", "false", None), ([], "2", "true", None)],
+        )
 
     def test_a_busy_target_pauses_the_response(self):
         line, count, is_blocked, release = b'"' + b"x" * 65533 + b'"\n', 1000, threading.Event(), threading.Event()
@@ -299,7 +388,7 @@ class Responses(Case):
             while data:
                 handler.connection.settimeout(None if is_blocked.is_set() else 1)
                 try:
-                    data = data[handler.connection.send(data):]
+                    data = data[handler.connection.send(data) :]
                 except TimeoutError:
                     is_blocked.set()
 
@@ -319,8 +408,10 @@ class Responses(Case):
             handler.close_connection = True
 
         running = self.send("1", self.streaming(script, envelopes()))
-        self.assertEqual([(one["metadata"].get("http_stream_error"), one["metadata"]["http_stream_end"]) for one in self.messages()],
-                         [(None, "false"), ("true", "false"), (None, "true")])
+        self.assertEqual(
+            [(one["metadata"].get("http_stream_error"), one["metadata"]["http_stream_end"]) for one in self.messages()],
+            [(None, "false"), ("true", "false"), (None, "true")],
+        )
         self.assertEqual((self.messages()[0]["payload"], len(self.errors(running)), bodies), (1, 1, []))
 
     def test_a_stop_cancels_a_stream_whose_target_is_blocked(self):

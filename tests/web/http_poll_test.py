@@ -1,4 +1,5 @@
 """The http input as a client: polling a URL and reading server-sent events."""
+
 import json
 
 import bridge
@@ -21,11 +22,15 @@ class Polling(web.Case):
         self.until(lambda: len(stub.requests) > 5)
         self.until_state(running)
         self.stop(running)
-        self.assertEqual([(one["payload"], one["metadata"]["etag"], one["metadata"].get("set-cookie")) for one in self.messages()],
-                         [(1, '"a"', None), (2, '"b"', None)])
+        self.assertEqual(
+            [(one["payload"], one["metadata"]["etag"], one["metadata"].get("set-cookie")) for one in self.messages()],
+            [(1, '"a"', None), (2, '"b"', None)],
+        )
         self.assertEqual([one.headers["if-none-match"] for one in stub.requests[:6]], [None, *['"a"'] * 4, '"b"'])
-        self.assertEqual({(one.method, one.target, one.headers["authorization"], one.headers["x-a"]) for one in stub.requests},
-                         {("GET", "/feed", "Bearer t0ken", "b")})
+        self.assertEqual(
+            {(one.method, one.target, one.headers["authorization"], one.headers["x-a"]) for one in stub.requests},
+            {("GET", "/feed", "Bearer t0ken", "b")},
+        )
         self.assertIn("status 503", running.text)
 
     def test_a_drain_fetches_once_and_can_split_the_body(self):
@@ -35,8 +40,11 @@ class Polling(web.Case):
         self.assertEqual(len(stub.requests), 1)
 
     def test_a_url_that_has_never_worked_fails_the_route(self):
-        for mode, reply, text in (("poll", (404, b"gone"), "status 404: gone"), ("sse", (200, b"<html>"), "is not an event stream"),
-                                  ("poll", (200, bytes(2000)), "raise max_response_bytes")):
+        for mode, reply, text in (
+            ("poll", (404, b"gone"), "status 404: gone"),
+            ("sse", (200, b"<html>"), "is not an event stream"),
+            ("poll", (200, bytes(2000)), "raise max_response_bytes"),
+        ):
             running = self.host(r=route(source(self.stub(lambda h, reply=reply: h.reply(*reply)), mode, max_response_bytes=1000), None))
             self.assertEqual(running.end(), 1)
             self.assertIn(text, running.text)
@@ -49,8 +57,10 @@ class Events(web.Case):
         running = self.host(r=route(source(stub, "sse"), envelopes()))
         self.until(lambda: len(stub.requests) == 3 and len(self.lines()) == 3)
         self.stop(running)
-        self.assertEqual([(one["payload"], one["metadata"]["sse_id"], one["metadata"].get("sse_event")) for one in self.messages()],
-                         [(10, "1", None), (20, "2", "e"), (30, "3", None)])
+        self.assertEqual(
+            [(one["payload"], one["metadata"]["sse_id"], one["metadata"].get("sse_event")) for one in self.messages()],
+            [(10, "1", None), (20, "2", "e"), (30, "3", None)],
+        )
         self.assertEqual([one.headers["last-event-id"] for one in stub.requests], [None, "2", "3"])
 
     def test_a_restart_resumes_after_the_last_settled_event(self):
@@ -66,7 +76,9 @@ class Events(web.Case):
             return self.start("run", self.write("routes.json", routes), *options)
 
         running = start({"http": {"url": backend.url}})
-        self.until(lambda: len(backend.requests) == 5 and any(one.read_text().endswith("\n2\n") for one in self.folder.rglob("last-event-id")))
+        self.until(
+            lambda: len(backend.requests) == 5 and any(one.read_text().endswith("\n2\n") for one in self.folder.rglob("last-event-id"))
+        )
         running.close()
         self.assertEqual(start(file("out"), "--drain").end(), 0)
         self.assertEqual(self.lines(), ["3", "4", "5"])

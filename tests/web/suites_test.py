@@ -1,4 +1,5 @@
 """The protocol test suites h2spec and Autobahn against echo routes. install-suites.sh installs them."""
+
 import collections
 import json
 import re
@@ -14,8 +15,10 @@ PROGRAMS = f"{servers.CACHE}/suites/bin"
 
 class Suites(web.Case):
     def h2spec(self, *options):
-        done = subprocess.run([f"{PROGRAMS}/h2spec", "-h", "127.0.0.1", "-p", str(self.port), *options], capture_output=True, text=True, check=False)
-        print(done.stdout[done.stdout.find("Failures:"):] if "Failures:" in done.stdout else done.stdout[-100:])
+        done = subprocess.run(
+            [f"{PROGRAMS}/h2spec", "-h", "127.0.0.1", "-p", str(self.port), *options], capture_output=True, text=True, check=False
+        )
+        print(done.stdout[done.stdout.find("Failures:") :] if "Failures:" in done.stdout else done.stdout[-100:])
         total, passed = map(int, re.search(r"(\d+) tests, (\d+) passed", done.stdout).groups())
         self.assertEqual(total, 145)
         self.assertGreaterEqual(passed, 144)  # nghttp2 ignores a stream id that is smaller than an earlier one
@@ -35,9 +38,20 @@ class Suites(web.Case):
     def test_autobahn(self):
         self.until_state(self.host(r=route({"websocket": {"url": f"127.0.0.1:{self.port}"}}, web.ECHO)))
         compression = ["12.*", "13.*"]  # it is not offered
-        self.write("spec.json", json.dumps({"outdir": "report", "servers": [{"agent": "mqbridge", "url": f"ws://127.0.0.1:{self.port}"}],
-                                            "cases": ["*"], "exclude-cases": compression}))
-        subprocess.run([f"{PROGRAMS}/wstest", "-m", "fuzzingclient", "-s", "spec.json"], cwd=self.folder, stdout=subprocess.DEVNULL, check=True)
+        self.write(
+            "spec.json",
+            json.dumps(
+                {
+                    "outdir": "report",
+                    "servers": [{"agent": "mqbridge", "url": f"ws://127.0.0.1:{self.port}"}],
+                    "cases": ["*"],
+                    "exclude-cases": compression,
+                }
+            ),
+        )
+        subprocess.run(
+            [f"{PROGRAMS}/wstest", "-m", "fuzzingclient", "-s", "spec.json"], cwd=self.folder, stdout=subprocess.DEVNULL, check=True
+        )
         cases = json.loads((self.folder / "report/index.json").read_text())["mqbridge"]
         print(collections.Counter(one["behavior"] for one in cases.values()))
         good = {"OK", "NON-STRICT", "INFORMATIONAL"}

@@ -1,4 +1,5 @@
 """Listeners of mqbridge, clients for them, and a scripted HTTP server."""
+
 import contextlib
 import dataclasses
 import email.message
@@ -44,6 +45,7 @@ def statuses_in(data):
 @dataclasses.dataclass
 class Seen:
     """A request that the stub has received, or a response of the bridge."""
+
     headers: email.message.Message
     body: bytes
     method: str = ""
@@ -86,6 +88,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 class Stub(http.server.ThreadingHTTPServer):
     """`script` gets a Handler for each request."""
+
     request_queue_size = 512
 
     def __init__(self, script, tls=None):
@@ -150,8 +153,10 @@ class Case(routes.Case):
 
     def from_messages(self, *messages):
         """An input of (payload, metadata) pairs."""
-        lines = [json.dumps({"message_id": n + 1, "payload": payload, "metadata": more}, separators=",:") + "\n"
-                 for n, (payload, more) in enumerate(messages)]
+        lines = [
+            json.dumps({"message_id": n + 1, "payload": payload, "metadata": more}, separators=",:") + "\n"
+            for n, (payload, more) in enumerate(messages)
+        ]
         return file(self.write("messages", "".join(lines)), format="json")
 
     def peak_memory_of(self, running):

@@ -1,4 +1,5 @@
 """The websocket endpoint against the websockets library."""
+
 import asyncio
 import os
 import socket
@@ -11,8 +12,10 @@ import websockets
 from routes import file, numbers, route
 from web import ECHO, envelopes
 
-HANDSHAKE = (b"GET / HTTP/1.1\r\nhost: bridge\r\nupgrade: websocket\r\nconnection: upgrade\r\nsec-websocket-version: 13\r\n"
-             b"sec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
+HANDSHAKE = (
+    b"GET / HTTP/1.1\r\nhost: bridge\r\nupgrade: websocket\r\nconnection: upgrade\r\nsec-websocket-version: 13\r\n"
+    b"sec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
+)
 
 
 class Case(web.Case):
@@ -30,6 +33,7 @@ class Case(web.Case):
     def wait(self, make):
         async def run():
             return await make()
+
         return asyncio.run_coroutine_threadsafe(run(), self.loop).result(bridge.PATIENCE)
 
     def listener(self, **options):
@@ -61,9 +65,13 @@ class Server(Case):
             self.wait(lambda message=message: link.send(message))
         self.until(lambda: len(self.lines()) == 3)
         messages = self.messages()
-        self.assertEqual([(one["payload"], one["metadata"]["ws_message_type"]) for one in messages], [(1, "text"), (2, "binary"), (34, "text")])
-        self.assertEqual([messages[0]["metadata"].get(key) for key in ("ws_path", "ws_peer_addr", "ws_header.x-a", "ws_header.authorization")],
-                         ["/in", f"127.0.0.1:{link.local_address[1]}", "b", None])
+        self.assertEqual(
+            [(one["payload"], one["metadata"]["ws_message_type"]) for one in messages], [(1, "text"), (2, "binary"), (34, "text")]
+        )
+        self.assertEqual(
+            [messages[0]["metadata"].get(key) for key in ("ws_path", "ws_peer_addr", "ws_header.x-a", "ws_header.authorization")],
+            ["/in", f"127.0.0.1:{link.local_address[1]}", "b", None],
+        )
         self.assertEqual((messages[0]["message_id"][-3:], len({one["message_id"] for one in messages})), ("007", 3))
         self.stop(running)
         self.wait(link.wait_closed)
@@ -79,8 +87,10 @@ class Server(Case):
                 await link.send(f"{name} {n}")
             return [await link.recv() for _ in range(300)]
 
-        self.assertEqual(self.wait(lambda: asyncio.gather(*(converse(*one) for one in enumerate(links)))),
-                         [[f"{name} {n}" for n in range(300)] for name in range(5)])
+        self.assertEqual(
+            self.wait(lambda: asyncio.gather(*(converse(*one) for one in enumerate(links)))),
+            [[f"{name} {n}" for n in range(300)] for name in range(5)],
+        )
         for message in ("", b"", "ü" * 70000, os.urandom(5 << 20)):
             self.assertTrue(self.ask(links[0], message) == message)
 
@@ -114,8 +124,7 @@ class Server(Case):
 
     def test_an_endless_handshake_and_an_endless_message_are_dropped(self):
         self.listen(ping_interval_ms=300, connect_timeout_ms=600000)
-        for start, piece, pause in ((b"GET / HTTP/1.1\r\nx", b": " + b"y" * 1000 + b"\r\nx", 0.001),
-                                    (HANDSHAKE, b"\x8a\x80mask", 0.05)):
+        for start, piece, pause in ((b"GET / HTTP/1.1\r\nx", b": " + b"y" * 1000 + b"\r\nx", 0.001), (HANDSHAKE, b"\x8a\x80mask", 0.05)):
             link = self.connect()
             link.sendall(start)
             if start == HANDSHAKE:
@@ -138,7 +147,7 @@ class Server(Case):
         link.settimeout(1)
         with self.assertRaises(TimeoutError):
             while data:
-                data = data[link.send(data):]
+                data = data[link.send(data) :]
         release.set()
         link.settimeout(bridge.PATIENCE)
         link.sendall(data)
@@ -150,11 +159,15 @@ class Server(Case):
         self.assertRaises((OSError, websockets.InvalidMessage), self.dial, ssl=self.client_tls())
 
     def test_mistakes_in_the_configuration(self):
-        self.assert_check_refuses("websocket", [
-            ("input", {"url": "wss://example.com/feed"}, "To read from a remote URL, set `mode`"),
-            ("output", {"url": "http://example.com"}, "expected a URL such as wss://"),
-            ("output", {"url": "ws://ada:S3cr3t@example.com"}, "move the user and password to basic_auth"),
-            ("output", {"url": "ws://example.com", "tls": {"required": True}}, "the URL has no TLS scheme")])
+        self.assert_check_refuses(
+            "websocket",
+            [
+                ("input", {"url": "wss://example.com/feed"}, "To read from a remote URL, set `mode`"),
+                ("output", {"url": "http://example.com"}, "expected a URL such as wss://"),
+                ("output", {"url": "ws://ada:S3cr3t@example.com"}, "move the user and password to basic_auth"),
+                ("output", {"url": "ws://example.com", "tls": {"required": True}}, "the URL has no TLS scheme"),
+            ],
+        )
 
 
 class Client(Case):
@@ -177,7 +190,9 @@ class Client(Case):
         self.until(lambda: len(self.seen) == 2003)
         self.assertEqual(self.seen, ["hello", *numbers(2000), b"\xff", b"1"])
         first = self.links[0]
-        self.assertEqual((first.path, first.request_headers["authorization"], first.request_headers["x-a"]), ("/feed?q", "Bearer t0ken", "b"))
+        self.assertEqual(
+            (first.path, first.request_headers["authorization"], first.request_headers["x-a"]), ("/feed?q", "Bearer t0ken", "b")
+        )
 
     def test_a_drain_ends_only_when_a_slow_server_has_read_everything(self):
         seen = []

@@ -11,5 +11,5 @@ routes:
       middlewares:
         - filter: "meta['x-github-event'] != 'ping'"
     output:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: github-events, key: "${payload:repository.full_name}"}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: github-events, partition_key: "${payload:repository.full_name}"}
     require: [at_least_once]
