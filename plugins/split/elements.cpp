@@ -10,6 +10,8 @@ namespace ondemand = simdjson::ondemand;
 
 constexpr std::size_t max_kept_capacity = 1 << 20;
 
+std::string_view without_byte_order_mark(std::string_view text) { return text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0); }
+
 simdjson::error_code text_of(ondemand::value& element, std::string_view& text) {
     const simdjson::error_code error = simdjson::to_json_string(element).get(text);
     text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
@@ -20,8 +22,10 @@ simdjson::error_code text_of(ondemand::value& element, std::string_view& text) {
 
 std::vector<std::string_view> lines_of(std::string_view text) {
     std::vector<std::string_view> lines;
+    text = without_byte_order_mark(text);
+    const char line_end = text.find('\n') == std::string_view::npos ? '\r' : '\n';
     while (!text.empty()) {
-        std::string_view line = text.substr(0, text.find('\n'));
+        std::string_view line = text.substr(0, text.find(line_end));
         text.remove_prefix(std::min(text.size(), line.size() + 1));
         if (line.ends_with('\r')) line.remove_suffix(1);
         if (!line.empty()) lines.push_back(line);
@@ -42,6 +46,7 @@ array_reader::~array_reader() = default;
 
 // Only the structure is checked: converting numbers would reject those that are too large for a machine type.
 std::string array_reader::read(std::string_view json, std::vector<std::string_view>& elements) {
+    json = without_byte_order_mark(json);
     if (!parsers_ || parsers_->padded.capacity() > std::max(max_kept_capacity, 4 * json.size())) parsers_ = std::make_unique<parsers>();
     std::string& padded = parsers_->padded;
     padded.assign(json).append(simdjson::SIMDJSON_PADDING, ' ');

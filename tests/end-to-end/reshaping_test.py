@@ -42,6 +42,10 @@ class Split(Case):
         got = self.run_through(["a\r\n\nb\nc", "\n"], {"split": {"format": "lines"}})
         self.assertEqual(([row["payload"] for row in got], self.ledger["filtered"]), (["a", "b", "c"], 1))
 
+    def test_a_byte_order_mark_and_cr_line_endings(self):
+        for form, payload in (("lines", "\ufeff1\r2\r"), ("json", "\ufeff[1,2]")):
+            self.assertEqual([row["payload"] for row in self.run_through([payload], {"split": {"format": form}})], ["1", "2"])
+
     def test_F06_the_source_message_is_settled_after_its_last_element(self):
         self.write("script.json", json.dumps([{}, {"answer": "refused"}, {}]))
         self.run_through(["[1,2,3]"], {"split": {}}, output={"scripted": {"script": "script.json", "log": "script.log"}}, batch_size=1)
