@@ -185,7 +185,9 @@ TEST_CASE("a source that returns failures gets a NACK after a failed attempt, bu
     b.settle(batch, {0, 1}, disposition::nack, "busy");
     b.book->free_batch(batch);
     b.until_retry();
-    CHECK(b.counters.nacked.get() == 1);
+    REQUIRE(b.leaf->settles.size() == 1);
+    CHECK(b.leaf->settles[0].text == "0n");
+    b.leaf->answer(0, "o");
     REQUIRE(b.book->receive(b.upper) == status::ok);
     CHECK(b.upper.messages.count == 1);
 }

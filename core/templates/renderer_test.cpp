@@ -197,7 +197,7 @@ TEST_CASE("in a URL a value is percent-encoded and cannot set the origin") {
     CHECK(url("http://h?b=${payload:bits | base64}") == "http://h?b=fn5%2B");
     CHECK(url("http://h/${payload:empty}") == "http://h/ (${payload:empty} has no value: a value in a URL path cannot be empty)");
     for (const char* source : {"${payload:a}", "http${payload:a}://h/", "http://${payload:a}/", "http://h:${payload:a}"})
-        CHECK_FALSE(compile(source, escaping::url));
+        CHECK(compile(source, escaping::url).has_error());
 }
 
 TEST_CASE("in a path a value is a part of one name") {

@@ -4,6 +4,7 @@ import hmac
 import json
 import os
 import shutil
+from unittest import mock
 
 import bridge
 import servers
@@ -21,12 +22,13 @@ class Gallery(web.Case):
         os.environ[f"{kind.type.upper()}_URL"] = server.url()
         return server
 
-    def example(self, *options):
+    def example(self, *options, **environ):
         """That of the name of the test."""
         shutil.copytree(GALLERY / self.id().split(".test_")[-1].replace("_", "-"), self.folder, dirs_exist_ok=True)
         tested, drawn = self.bridge("test", "routes.yaml"), self.bridge("graph", "routes.yaml", "--format", "svg")
         self.assertEqual((tested.returncode, tested.stderr + drawn.stderr), (0, ""), tested.stdout)
         self.assertEqual(drawn.stdout, (self.folder / "routes.svg").read_text())
+        self.enterContext(mock.patch.dict(os.environ, environ))  # the drawing shows the defaults
         running = self.start("run", "routes.yaml", *options)
         running.state = "state"
         return running
@@ -74,24 +76,22 @@ class Gallery(web.Case):
 
     def test_webhook_to_kafka(self):
         kafka, body = self.up(servers.Kafka), b'{"repository":{"full_name":"acme/shop"}}'
-        os.environ["LISTEN"] = f"127.0.0.1:{self.port}"
-        self.until_state(self.example(), name="webhooks")
+        self.until_state(self.example(LISTEN=f"127.0.0.1:{self.port}"), name="webhooks")
         headers = {"x-github-event": "push", "x-hub-signature-256": "sha256=" + hmac.digest(b"example-secret", body, "sha256").hex()}
         self.assertEqual([self.post(one, headers, "/github").status for one in (body, body + b" ")], [202, 401])
         self.assertEqual([one["metadata"]["key"] for one in self.received(kafka.input("github-events"), "json")], ["acme/shop"])
 
     def test_rabbitmq_to_rest(self):
         answers = {"/orders/1": [503, 200], "/orders/2": [400]}
-        os.environ["API_URL"] = self.stub(lambda h: h.reply(answers[h.path].pop(0))).url
+        service = self.stub(lambda h: h.reply(answers[h.path].pop(0)))
         self.send(['{"id":1}', '{"id":2}'], self.up(servers.Rabbit).output("placed-orders"))
-        running = self.example("--drain")
+        running = self.example("--drain", API_URL=service.url)
         self.assertEqual((running.end(), running.ledgers()["orders"]["delivered"]), (0, 1), running.text)
         self.assertEqual(["status 400" in one["error"] for one in self.dead_letters(running)], [True])
 
     def test_http_to_nats(self):
-        os.environ["LISTEN"] = f"127.0.0.1:{self.port}"
         nats = self.up(servers.Nats)
-        self.until_state(self.example(), name="quotes")
+        self.until_state(self.example(LISTEN=f"127.0.0.1:{self.port}"), name="quotes")
         self.assertEqual(self.post(b"{}", {}, "/quote").status, 500)
         self.service(nats.input("prices", subject="prices.quote", no_jetstream=True))
         self.assertEqual(self.post(b"{}", {}, "/quote").body, b"done 0")

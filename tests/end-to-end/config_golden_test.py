@@ -49,6 +49,7 @@ WARNINGS = {
         "i.input.ibmmq.internal_buffer_size: has no effect",
         "w.input.websocket.execution_mode: has no effect",
     ],
+    "37-http-client-bulk.yaml": ["client.output.http.shared: has no effect"],
     "38-cdc-and-reader.yaml": [
         'named.input.ref: there is no "some_registered_endpoint" under "endpoints"',
         'named.output.my_sink: no plugin offers the endpoint "my_sink"',

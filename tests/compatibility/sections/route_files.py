@@ -87,7 +87,7 @@ RUNS = {
     27: (looked_up, LOOKED_UP),
     28: (aggregated, list(map(aggregate_of, IN, [[150], [60], [150, 20.5], [120], [150, 20.5, 99]]))),
 }
-NEED_SERVERS = {33, 34}
+NEED_SERVERS = {32, 33, 34}  # 32 needs a client; tests/web runs it
 DIFFERS = {
     5: "`consumers` and `publishers` are refused, with the advice to write them as routes",
     24: "both routes end; in mq-bridge the second one never does",
