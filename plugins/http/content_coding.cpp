@@ -26,7 +26,7 @@ codec::compression preferred_coding(std::string_view accepted) noexcept {
 }
 
 std::string body_encoder::compress(codec::compression kind, std::string_view body) {
-    struct collector final : codec::sink {
+    struct collector final : codec::sink {  // NOLINT(cppcoreguidelines-virtual-class-destructor): the class is final
         int take(std::string_view piece) override { return bytes += piece, 0; }
         std::string bytes;
     } result;

@@ -14,13 +14,14 @@ namespace mqb::websocket {
 // A derived class calls stop() first in its destructor.
 class hub : protected channel_observer {
 public:
+    virtual ~hub() = default;
+
     // Threads: the host's.
     sdk::status connect(sdk::connect_call& call);
 
 protected:
     // `with_server` makes it listen. Throws bad_config.
     hub(sdk::host_ref host, config with, bool with_server);
-    ~hub() = default;
 
     void cancel_connect(std::uint64_t operation);
     // Closes the connections, waiting at most a second for their handshakes, and ends the thread.

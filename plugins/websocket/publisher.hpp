@@ -12,7 +12,7 @@ namespace mqb::websocket {
 class publisher final : public sdk::publisher, public hub {
 public:
     publisher(const sdk::context& made, const config& with) : sdk::publisher(made), hub(made.host(), with, false) {}
-    ~publisher() { stop(); }
+    ~publisher() override { stop(); }
     // The protocol has no confirmations.
     static sdk::promises promise(const config& /*with*/) { return sdk::promises().unconfirmed().ordered(); }
 

@@ -140,7 +140,7 @@ void session::probe_call::on_result() {
 }
 
 std::string configured_url(const config& with) {
-    if (!with.path) return with.url;
+    if (!with.path) return std::string(std::string_view(with.url));
     const boost::urls::url_view url(with.url);
     return sdk::join(url.encoded_origin(), *with.path, url.has_query() ? "?" : "", url.encoded_query());
 }
