@@ -69,6 +69,8 @@ void round_trip(stage& s) {
 void round_trip_null(stage& s) {
     must_round_trip(s);
     if (!s.q().keeps_null && !s.q().keeps_empty) skip("conformance.json: neither null nor empty payloads are kept");
+    // One consumer serves both payloads: without a broker, a message could be sent to the connection of one that has just closed.
+    consumer* const first = s.q().consumer_first ? &s.open_consumer() : nullptr;
     for (const bool null : {true, false}) {
         if (null ? !s.q().keeps_null : !s.q().keeps_empty) continue;
         letter l = s.next_letter();
@@ -76,7 +78,6 @@ void round_trip_null(stage& s) {
             l.payload = std::nullopt;
         else
             l.payload = "";
-        consumer* first = s.q().consumer_first ? &s.open_consumer() : nullptr;
         s.feed({l});
         consumer& c = first ? *first : s.open_consumer();
         auto b = c.receive(s.q().patience);
@@ -84,7 +85,8 @@ void round_trip_null(stage& s) {
                 null ? "a message with a null payload did not arrive" : "a message with an empty payload did not arrive");
         same_payload(l, b->messages[0], null ? "the null payload" : "the empty payload");
         c.settle_all(*b);
-        c.close();
+        c.free_batch(*b);
+        if (!first) c.close();
     }
 }
 
