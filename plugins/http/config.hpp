@@ -74,7 +74,7 @@ struct config : net::settings {
     std::vector<std::uint16_t> retry_statuses;
     codec::compression compression = codec::compression::none;
     batch_format batch = batch_format::none;
-    bool metadata_headers = false, allow_metadata_override = false, shared = false;
+    bool metadata_headers = false, allow_metadata_override = false, ignore_response = false, shared = false;
     sdk::child_field stream_response_to;
     sdk::json_value secret_files = {};  // for reread_secrets
 
@@ -255,6 +255,9 @@ struct config : net::settings {
             output_option("allow_metadata_override", &config::allow_metadata_override)
                 .by_default(false)
                 .doc("Lets the metadata `http_method`, `http_path` and `http_query` replace a configured method, path or query."),
+            output_option("ignore_response", &config::ignore_response)
+                .by_default(false)
+                .doc("Uses only the status of a response, so that it is not sent as a reply to the input."),
             output_option("stream_response_to", &config::stream_response_to)
                 .child_publisher()
                 .doc("An endpoint that receives the items of NDJSON and SSE responses."),
@@ -274,6 +277,7 @@ struct config : net::settings {
 
     // For the bodies that a listener is receiving, has queued or is sending.
     std::uint64_t memory_budget() const noexcept { return std::max<std::uint64_t>(max_body_bytes, 64 << 20); }
+    bool returns_responses() const noexcept { return batch == batch_format::none && !ignore_response; }
     bool is_retryable(int status) const noexcept;
     std::chrono::milliseconds request_timeout() const noexcept { return std::chrono::milliseconds(request_timeout_ms); }
 

@@ -8,6 +8,7 @@ routes:
         method: PUT   # repeating it is harmless
         bearer_token: "${API_TOKEN:-example-token}"
         request_timeout_ms: 5000
+        ignore_response: true   # the orders expect no reply
       middlewares:
         - retry: {max_attempts: 5, initial_interval_ms: 500}
     max_deliveries: 1   # when `retry` gives up, store a dead letter

@@ -27,7 +27,7 @@ publisher::publisher(const sdk::context& made, const config& with)
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all;
     all.concurrent();
-    if (with.batch == batch_format::none) all.responds();
+    if (with.returns_responses()) all.responds();
     return with.batch_concurrency == 1 ? all.ordered() : all;
 }
 
@@ -80,7 +80,7 @@ void publisher::start_request() {
         conclude(one.messages, keep_outcome);
         return running_.pop_back();
     }
-    one.wants_response = call.raw().answer != nullptr && with.batch == batch_format::none;
+    one.wants_response = call.raw().answer != nullptr && with.returns_responses();
     one.request.timeout = with.request_timeout();
     one.request.max_response_bytes = with.max_response_bytes;
     one.request.is_stream = stream_target_ != nullptr;
