@@ -68,6 +68,7 @@ creation create(const recipe& r, fake_host& host) {
     c.concurrency = 1;
     c.batch_messages = 128;
     c.byte_budget = 64u << 20;
+    c.shutdown_timeout_ms = 10000;
     c.route = texts[1].text();
     c.path = texts[2].text();
     c.instance = texts[3].text();
