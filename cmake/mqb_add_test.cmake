@@ -8,7 +8,8 @@ if(MQB_BUILD_TESTS)
     endif()
     # Optimising a test takes longer than running it.
     set(MQB_TEST_COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Og> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
-        $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>) # only Clang includes this in -Wconversion
+        # Only Clang warns of these in the released tests.
+        $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion> $<$<CXX_COMPILER_ID:Clang>:-Wno-pessimizing-move>)
     # The tests of the engine, the loader and the SDK have the label `engine`, and this target builds them. Every CI run sanitizes them.
     set(MQB_ENGINE_DIRECTORIES "^(core|host/loading|plugin-api|sdk|tests/(boundary|scripted|sdk|shapes))(/|$)")
     add_custom_target(engine_tests)

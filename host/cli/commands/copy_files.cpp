@@ -119,7 +119,7 @@ copy_argument read_copy_argument(const std::string& text) {
     const std::size_t length = plain_path_length(text);
     if (length == 0 || starts_with_name_and(text, ':')) return {text, std::nullopt, false};
     copy_argument out{"file:", text.substr(0, length), false};
-    for (const unsigned char c : *out.path) out.uri += fmt::format("%{:02X}", c);
+    for (const char c : *out.path) out.uri += fmt::format("%{:02X}", static_cast<unsigned char>(c));
     out.uri += text.substr(length);
     return out;
 }

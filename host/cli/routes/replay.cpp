@@ -10,7 +10,6 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -38,7 +37,7 @@ boost::json::value option_of(const core::middleware_definition& middleware, cons
 class replay_screen {
 public:
     replay_screen(const core::endpoint_definition& input, bool is_route_running) {
-        for (const core::middleware_definition& middleware : std::views::reverse(input.middlewares)) {
+        for (const core::middleware_definition& middleware : input.middlewares) {
             const bool counts = middleware.type == "aggregate" && option_of(middleware, "read_only") != true;
             stages_.push_back({middleware.type + ": ", counts});
             if (counts && is_route_running && option_of(middleware, "consistency") == "single_writer") has_other_writer_ = true;
@@ -75,11 +74,10 @@ private:
 
     [[nodiscard]] std::string_view why_skipped(const state::letter& record) const {
         const bool is_at_input = record.endpoint == "input";
-        // Searched from the end: if two middlewares have the same name, the message may have reached the later one.
-        const auto reversed = std::views::reverse(stages_);
+        // If two middlewares have the same name, the message may have reached the later one, which this finds.
         const auto failed =
-            std::ranges::find_if(reversed, [&](const stage& s) { return is_at_input && record.error.starts_with(s.error_prefix); });
-        const bool names_stage = failed != reversed.end();
+            std::ranges::find_if(stages_, [&](const stage& s) { return is_at_input && record.error.starts_with(s.error_prefix); });
+        const bool names_stage = failed != stages_.end();
         if (is_at_input) {
             const std::optional<bool> unreadable = state::is_unreadable(record);
             if (unreadable.value_or(is_old_file_error(record.error)))
@@ -89,7 +87,7 @@ private:
                 return "it was stored by an earlier version and may be a record that the input could not parse (inspect it with `mqbridge "
                        "dlq show`, then use --force or --unchanged)";
         }
-        if (std::any_of(names_stage ? std::next(failed) : reversed.begin(), reversed.end(), [](const stage& s) { return s.counts; }))
+        if (std::any_of(names_stage ? std::next(failed) : stages_.begin(), stages_.end(), [](const stage& s) { return s.counts; }))
             return "the input's aggregate middleware may have counted it already (use --force to count it again, or --unchanged to bypass "
                    "the input middlewares)";
         if (has_other_writer_)
@@ -102,7 +100,7 @@ private:
         return error.starts_with("file source '") || error.starts_with("csv: file source '");
     }
 
-    std::vector<stage> stages_;  // in the order in which a message passes them
+    std::vector<stage> stages_;  // from the last that a message passes to the first
     bool has_other_writer_ = false;
     mutable std::mutex mutex_;
     std::map<std::string_view, tally> skipped_;  // by reason

@@ -144,8 +144,9 @@ TEST_CASE("a signal stops endless routes and what they had is settled") {
     bool has_left = false;
     const auto ended = run({planned("a", R"("x")", "alarm", false), planned("b", R"("x")", "null", false)}, has_left);
     CHECK_FALSE(has_left);
-    for (const auto& [name, snapshot] : ended) {
-        CAPTURE(name);
+    for (const auto& route : ended) {
+        const core::route_snapshot& snapshot = route.second;
+        CAPTURE(route.first);
         CHECK(snapshot.state == core::route_state::stopped);
         CHECK(snapshot.totals.is_exact());
         CHECK(snapshot.totals.in_flight == 0);

@@ -266,11 +266,11 @@ TEST_CASE("of a file that is cut while a group starts, what is saved stays") {
     file.open(true);
     file.go_to(8);
     write_file(dir / "in", "another one, which is longer\n");
-    mqb::file::group_position group(dir / "in.g.offset", "");
-    group.start_at(file, 8, 0, true);
+    mqb::file::group_position again(dir / "in.g.offset", "");
+    again.start_at(file, 8, 0, true);
     CHECK(sidecar(dir) == position);
     CHECK(content_of(dir / "in.g.offset.fingerprint") == print);
-    CHECK(group.load(file, '\n').is_other);
+    CHECK(again.load(file, '\n').is_other);
 }
 
 TEST_CASE("what is freed unsettled comes again in another lane, and nothing behind it is saved before") {
