@@ -4,6 +4,7 @@ import base64
 import gzip
 import json
 import os
+import re
 import socket
 import struct
 import threading
@@ -65,7 +66,6 @@ class Requests(Case):
                 "host": stub.url[7:],
                 "user-agent": "mqbridge",
                 "accept": "*/*",
-                "accept-encoding": "gzip",
                 "content-length": "7",
                 "x-a": "1",
                 "x-b": "ours 1",
@@ -221,6 +221,58 @@ class Failures(Case):
         stub = self.stub(lambda h: (h.reply(), setattr(h, "close_connection", True)))
         self.send(numbers(40), http(stub, batch_concurrency=2))
         self.assert_all(stub.bodies(), numbers(40))
+
+    def test_responses_are_framed_and_matched_to_their_requests(self):
+        responses = {
+            b"chunked": b"HTTP/1.1 400 Bad\r\ntransfer-encoding: chunked\r\n\r\n2;x=y\r\nab\r\n1\r\nc\r\n0\r\ntrailer: 1\r\n\r\n",
+            b"interim": b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Hints\r\nlink: x\r\n\r\nHTTP/1.1 404 No\r\ncontent-length: 1\r\n\r\nd",
+            b"surplus": b"HTTP/1.1 204 None\r\n\r\nHTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n",
+            b"until the end": b"HTTP/1.0 410 Gone\r\n\r\nef",
+            b"x" * 8_000_000: b"HTTP/1.1 201 Created\r\ncontent-length: 0\r\n\r\n",
+        }
+
+        def script(handler):
+            data = responses[handler.seen.body]
+            for part in [data] if handler.seen.body == b"surplus" else re.findall(b".{1,7}", data, re.S):
+                handler.wfile.write(part)
+            handler.close_connection = data.startswith(b"HTTP/1.0")
+
+        stub = self.stub(script)
+        running = self.send([body.decode() for body in responses], http(stub, batch_concurrency=1))
+        self.assertEqual(
+            [error.split(f"{stub.url}: ")[1] for error in self.errors(running)], ["status 400: abc", "status 404: d", "status 410: ef"]
+        )
+        self.assertEqual((running.ledgers()["r"]["delivered"], len(stub.requests)), (2, 5))
+
+    def test_a_server_with_sloppy_responses_still_gets_everything(self):
+        for response, repeats in ((b"HTTP/1.1 200\r\ncontent-length: 0\r\n\r\n", 0), (b"HTTP/1.1 200 OK\ncontent-length: 0\n\n", 1)):
+            with self.subTest(response):
+                stub = self.stub(lambda h, response=response: h.wfile.write(response))
+                self.send(numbers(20), http(stub, batch_concurrency=1, request_timeout_ms=2000))
+                self.assert_all(stub.bodies(), numbers(20), repeats)
+
+    def test_a_success_that_arrives_early_does_not_cut_the_request_short(self):
+        server, size = self.enterContext(socket.create_server(("127.0.0.1", self.port))), 12_000_000
+        server.settimeout(bridge.PATIENCE)
+        running = self.host("--drain", r=route(self.append(["#" * size]), {"http": {"url": f"http://127.0.0.1:{self.port}"}}))
+        link = self.enterContext(server.accept()[0])
+        head = link.recv(1000)
+        link.sendall(b"HTTP/1.1 202 Accepted\r\ncontent-length: 0\r\n\r\n")
+        self.assertEqual(self.status(running)["delivered"], 0)
+        self.assertEqual((head + web.read_to_end(link)).count(b"#"), size)
+        self.assertEqual(running.end(), 0, running.text)
+
+    def test_endless_responses_that_nobody_reads_are_cut_off(self):
+        starts = {b"body": b"\r\n", b"headers": b"", b"chunk": b"transfer-encoding: chunked\r\n\r\n1;"}
+
+        def script(handler):
+            handler.wfile.write(b"HTTP/1.1 200 OK\r\n" + starts[handler.seen.body])
+            while True:
+                handler.wfile.write(b"x" * 6000 if handler.seen.body == b"chunk" else b"x: y\r\n" * 1000)
+
+        running = self.send(["body", "headers", "chunk"], http(self.stub(script), max_response_bytes=100000))
+        self.assertEqual(running.ledgers()["r"]["delivered"], 2)
+        self.assertRegex("".join(self.errors(running)), "more than 1000 headers or 256 KiB")
 
     def test_a_server_that_never_answers_or_never_ends(self):
         def script(handler):

@@ -3,23 +3,36 @@
 #include <mqb/sdk/thread.hpp>
 
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 namespace mqb::http_client {
 
 namespace {
 
-int close_on_exec(void* /*unused*/, curl_socket_t socket, curlsocktype /*purpose*/) {
+// libcurl keeps an HTTP/2 connection after a timeout, and TCP would take a quarter of an hour to give up on a peer that has vanished.
+int set_up_socket(void* options, curl_socket_t socket, curlsocktype /*purpose*/) {
     ::fcntl(socket, F_SETFD, FD_CLOEXEC);
+    const auto limit_ms = std::max(60'000U, static_cast<unsigned>(static_cast<const client_options*>(options)->tcp_keepalive.count()));
+    ::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
     return CURL_SOCKOPT_OK;
 }
 
 long whole_seconds(std::chrono::milliseconds time) { return std::chrono::ceil<std::chrono::seconds>(time).count(); }
 
+bool may_use_proxy(const client_options& options) {
+    if (options.proxy) return !options.proxy->empty();
+    return std::ranges::any_of(std::array{"http_proxy", "all_proxy", "ALL_PROXY"},
+                               [](const char* name) { return std::getenv(name) != nullptr; });
+}
+
 }  // namespace
 
-client::client(client_options options) : options_(std::move(options)), watched_{{wake_.descriptor(), POLLIN, 0}} {
+client::client(client_options options)
+    : options_(std::move(options)), uses_plain_connections_(!may_use_proxy(options_)), watched_{{wake_.descriptor(), POLLIN, 0}} {
     static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
     if (initialized == CURLE_OK) multi_ = curl_multi_init();
     if (multi_ == nullptr) throw sdk::retry_later("cannot initialize libcurl");
@@ -45,7 +58,8 @@ void client::close() {
     post([this] { is_stopping_ = true; });
     thread_.join();
     is_stopping_ = false;
-    while (!running_.empty()) curl_easy_cleanup(detach(*running_.back()));
+    while (!running_.empty()) detach(*running_.back(), false);
+    plain_connections_.clear();
 }
 
 // The doorbell rings under the lock, because the posted work may lead to the client's destruction.
@@ -56,10 +70,61 @@ void client::post(std::function<void()> work) {
 }
 
 void client::start(transfer& one) {
-    one.begin(take_handle());
+    one.reset();
+    const std::string_view authority = uses_plain_connections_ ? plain_connection::authority_if_suitable(one.request) : "";
+    const auto idle = std::ranges::find_if(plain_connections_, [&](const auto& each) { return each->is_idle_for(authority); });
+    if (idle == plain_connections_.end()) {
+        start_with_curl(one, !authority.empty());
+    } else {
+        (*idle)->begin(one);
+        one.connection_ = idle->get();
+    }
     one.position_ = running_.size();
     running_.push_back(&one);
+}
+
+void client::start_with_curl(transfer& one, bool opens_plain_connection) {
+    one.opens_plain_connection_ = opens_plain_connection;
+    one.begin(take_handle());
     if (curl_multi_add_handle(multi_, one.handle_) != CURLM_OK) one.deadline_ = {};
+}
+
+bool client::continue_on_plain_connection(transfer& one) {
+    curl_socket_t connected = CURL_SOCKET_BAD;
+    curl_easy_getinfo(one.handle_, CURLINFO_ACTIVESOCKET, &connected);
+    sdk::unique_fd socket(::fcntl(connected, F_DUPFD_CLOEXEC, 0));
+    if (!socket) return false;
+    plain_connections_.push_back(
+        std::make_unique<plain_connection>(std::move(socket), plain_connection::authority_if_suitable(one.request)));
+    plain_connections_.back()->begin(one);
+    one.connection_ = plain_connections_.back().get();
+    curl_multi_remove_handle(multi_, one.handle_);
+    curl_easy_cleanup(std::exchange(one.handle_, nullptr));
+    return true;
+}
+
+// The connection is looked up, because an earlier callback may have closed it.
+void client::advance_plain_connection(int socket) {
+    using progress = plain_connection::progress;
+    const auto found = std::ranges::find(plain_connections_, socket, [](const auto& each) { return each->wanted_events().fd; });
+    if (found == plain_connections_.end()) return;
+    plain_connection& connection = **found;
+    transfer* const user = connection.user();
+    if (user == nullptr) return close_plain_connection(connection);
+    const progress state = connection.advance();
+    if (state == progress::waiting) return;
+    if (state == progress::stale) {
+        user->was_sent_earlier_ = true;
+        start_with_curl(*user, true);
+        user->connection_ = nullptr;
+        return close_plain_connection(connection);
+    }
+    if (state == progress::reusable) connection.end();
+    finish(*user, CURLE_OK);
+}
+
+void client::close_plain_connection(const plain_connection& one) noexcept {
+    std::erase_if(plain_connections_, [&](const auto& each) { return each.get() == &one; });
 }
 
 void client::cancel(transfer& one) {
@@ -85,17 +150,20 @@ void client::run() {
 
 void client::wait_and_act() {
     const auto wait = std::chrono::ceil<std::chrono::milliseconds>(std::min(curl_deadline_, next_tick_) - clock::now());
-    ::poll(watched_.data(), watched_.size(), static_cast<int>(std::max<std::int64_t>(wait.count(), 0)));
-    ready_.clear();
-    std::ranges::copy_if(watched_, std::back_inserter(ready_), [](const pollfd& one) { return one.revents != 0; });
+    polled_ = watched_;
+    const std::size_t first_plain = polled_.size();
+    for (const auto& connection : plain_connections_) polled_.push_back(connection->wanted_events());
+    ::poll(polled_.data(), polled_.size(), static_cast<int>(std::max<std::int64_t>(wait.count(), 0)));
+    for (const pollfd& one : std::span(polled_).subspan(first_plain))
+        if (one.revents != 0) advance_plain_connection(one.fd);
     int unused = 0;
-    for (const pollfd& one : ready_) {
+    for (const pollfd& one : std::span(polled_).subspan(1, first_plain - 1)) {
         const int events = ((one.revents & (POLLIN | POLLHUP | POLLERR)) != 0 ? CURL_CSELECT_IN : 0) |
                            ((one.revents & POLLOUT) != 0 ? CURL_CSELECT_OUT : 0);
-        if (one.fd != wake_.descriptor()) curl_multi_socket_action(multi_, one.fd, events, &unused);
+        if (one.revents != 0) curl_multi_socket_action(multi_, one.fd, events, &unused);
     }
     finish_ended();
-    if (watched_.front().revents != 0) run_posted();
+    if (polled_.front().revents != 0) run_posted();
     if (is_stopping_) return;
     const clock::time_point now = clock::now();
     if (now >= curl_deadline_) {
@@ -129,12 +197,18 @@ void client::finish_ended() {
     while (const CURLMsg* const message = curl_multi_info_read(multi_, &left)) {
         void* one = nullptr;
         curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &one);
-        finish(*static_cast<transfer*>(one), message->data.result);
+        transfer& ended = *static_cast<transfer*>(one);
+        if (message->data.result != CURLE_OK || !ended.opens_plain_connection_)
+            finish(ended, message->data.result);
+        else if (!continue_on_plain_connection(ended))
+            finish(ended, CURLE_COULDNT_CONNECT);
     }
 }
 
 // The list is searched again each time, because on_done may start and cancel transfers.
 void client::expire(clock::time_point now) {
+    std::erase_if(plain_connections_,
+                  [&](const auto& one) { return one->user() == nullptr && now - one->idle_since() > options_.pool_idle_timeout; });
     const auto is_late = [now](const transfer* one) { return !one->is_paused_ && one->deadline_ <= now; };
     for (auto late = std::ranges::find_if(running_, is_late); late != running_.end(); late = std::ranges::find_if(running_, is_late))
         finish(**late, CURLE_OPERATION_TIMEDOUT);
@@ -142,21 +216,24 @@ void client::expire(clock::time_point now) {
 
 void client::finish(transfer& one, CURLcode result) {
     one.end(result);
-    CURL* const handle = detach(one);
-    if (result == CURLE_OK && !one.request.only_connects)
-        idle_handles_.push_back(handle);
-    else
-        curl_easy_cleanup(handle);
+    // libcurl is more lenient than Beast, so it may accept this server's responses.
+    const bool was_interrupted = one.connection_ != nullptr && one.response.failure == fault::interrupted;
+    if (was_interrupted && one.connection_->has_unparsed_head()) uses_plain_connections_ = false;
+    detach(one, result == CURLE_OK && !one.request.only_connects);
     one.on_done();
 }
 
-CURL* client::detach(transfer& one) noexcept {
-    CURL* const handle = std::exchange(one.handle_, nullptr);
-    curl_multi_remove_handle(multi_, handle);
+void client::detach(transfer& one, bool keeps_handle) noexcept {
+    if (const plain_connection* const connection = std::exchange(one.connection_, nullptr)) {
+        if (connection->user() != nullptr) close_plain_connection(*connection);
+    } else {
+        CURL* const handle = std::exchange(one.handle_, nullptr);
+        curl_multi_remove_handle(multi_, handle);
+        keeps_handle ? idle_handles_.push_back(handle) : curl_easy_cleanup(handle);
+    }
     running_.back()->position_ = one.position_;
     running_[one.position_] = running_.back();
     running_.pop_back();
-    return handle;
 }
 
 CURL* client::take_handle() {
@@ -172,7 +249,8 @@ CURL* client::take_handle() {
     };
     curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(handle, CURLOPT_QUICK_EXIT, 1L);  // a cancelled transfer does not wait for its name lookup
-    curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, close_on_exec);
+    curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, set_up_socket);
+    curl_easy_setopt(handle, CURLOPT_SOCKOPTDATA, &options_);
     curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(handle, CURLOPT_USERAGENT, "mqbridge");
     curl_easy_setopt(handle, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);

@@ -1,7 +1,7 @@
 // Runs HTTP transfers on a thread of its own, with a pool of connections. It never follows a redirect.
 #pragma once
 
-#include "http_client/transfer.hpp"
+#include "http_client/plain_connection.hpp"
 
 #include <mqb/sdk/broker/doorbell.hpp>
 
@@ -51,7 +51,11 @@ private:
     void finish_ended();
     void expire(clock::time_point now);
     void finish(transfer& one, CURLcode result);
-    CURL* detach(transfer& one) noexcept;
+    void start_with_curl(transfer& one, bool opens_plain_connection);
+    bool continue_on_plain_connection(transfer& one);
+    void advance_plain_connection(int socket);
+    void close_plain_connection(const plain_connection& one) noexcept;
+    void detach(transfer& one, bool keeps_handle) noexcept;
     CURL* take_handle();
     static int watch_socket(CURL* handle, curl_socket_t socket, int what, void* self, void* unused) noexcept;
     static int set_timer(CURLM* multi, long milliseconds, void* self) noexcept;
@@ -61,7 +65,10 @@ private:
     CURLM* multi_ = nullptr;
     std::vector<CURL*> idle_handles_;
     std::vector<transfer*> running_;
-    std::vector<pollfd> watched_, ready_;  // the doorbell is the first that is watched
+    bool uses_plain_connections_;
+    std::vector<std::unique_ptr<plain_connection>> plain_connections_;
+    std::vector<pollfd> watched_;  // the doorbell, then libcurl's sockets
+    std::vector<pollfd> polled_;   // those, then the plain connections
     clock::time_point curl_deadline_ = clock::time_point::max(), next_tick_;
     bool is_stopping_ = false;
     std::mutex mutex_;

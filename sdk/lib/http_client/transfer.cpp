@@ -9,8 +9,6 @@ namespace mqb::http_client {
 
 namespace {
 
-constexpr std::size_t max_response_header_bytes = 256 << 10;
-
 long number_info(CURL* handle, CURLINFO which) noexcept {
     long value = 0;
     curl_easy_getinfo(handle, which, &value);
@@ -29,6 +27,12 @@ void transfer::restart_limits() noexcept {
     received_ = 0;
 }
 
+void transfer::reset() noexcept {
+    response = {};
+    is_paused_ = was_sent_earlier_ = false;
+    restart_limits();
+}
+
 // A handle is reused, so every option that can differ between requests is set here.
 void transfer::begin(CURL* handle) {
     header_lines_.assign("Expect:\0", 8);  // removes a header that libcurl would add
@@ -40,9 +44,6 @@ void transfer::begin(CURL* handle) {
     for (std::size_t i = 1; i < header_list_.size(); ++i) header_list_[i - 1].next = &header_list_[i];
 
     handle_ = handle;
-    response = {};
-    is_paused_ = false;
-    restart_limits();
     const bool is_head = request.method == "HEAD", has_body = !is_head && request.method != "GET";
     curl_easy_setopt(handle, CURLOPT_URL, request.url.c_str());
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, header_list_.data());
@@ -56,7 +57,7 @@ void transfer::begin(CURL* handle) {
     // A paused HTTP/2 or compressed transfer would keep buffering inside libcurl.
     curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, long{request.is_stream ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS});
     curl_easy_setopt(handle, CURLOPT_ACCEPT_ENCODING, request.is_stream ? nullptr : "gzip");
-    curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, request.only_connects ? 1L : 0L);
+    curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, request.only_connects || opens_plain_connection_ ? 1L : 0L);
     curl_easy_setopt(handle, CURLOPT_PRIVATE, this);
     curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, write_header);
     curl_easy_setopt(handle, CURLOPT_HEADERDATA, this);
@@ -65,13 +66,20 @@ void transfer::begin(CURL* handle) {
 }
 
 void transfer::end(CURLcode result) {
+    if (handle_ == nullptr) {
+        if (result != CURLE_OPERATION_TIMEDOUT) return;
+        response.failure = fault::interrupted;
+        response.error = sdk::join("no complete response within ", request.timeout.count(), " ms");
+        return;
+    }
     curl_off_t retry_after = 0;
     curl_easy_getinfo(handle_, CURLINFO_RETRY_AFTER, &retry_after);
     response.retry_after = std::chrono::seconds(std::clamp<curl_off_t>(retry_after, 0, 3600));
     if (result == CURLE_OK || response.failure != fault::none) return;
     curl_off_t sending_began = 0;
     curl_easy_getinfo(handle_, CURLINFO_PRETRANSFER_TIME_T, &sending_began);
-    const bool was_sent = response.status != 0 || (sending_began > 0 && number_info(handle_, CURLINFO_REQUEST_SIZE) > 0);
+    const bool was_sent =
+        was_sent_earlier_ || response.status != 0 || (sending_began > 0 && number_info(handle_, CURLINFO_REQUEST_SIZE) > 0);
     response.failure = was_sent ? fault::interrupted : fault::not_connected;
     const auto system_error = static_cast<int>(number_info(handle_, CURLINFO_OS_ERRNO));
     if (result == CURLE_OPERATION_TIMEDOUT)
@@ -102,31 +110,43 @@ void transfer::add_header(std::string_view line) {
     response.headers.raw_bytes(name, line.substr(std::min(line.find_first_not_of(" \t", colon + 1), line.size())));
 }
 
+bool transfer::count_header(std::size_t bytes) {
+    constexpr std::size_t least_per_header = 256;  // bounds their number too
+    received_ += std::max(bytes, least_per_header);
+    if (response.status != 0 || received_ <= max_response_header_bytes) return true;
+    fail_with_large_header();
+    return false;
+}
+
+void transfer::fail_with_large_header() {
+    response.failure = fault::too_large;
+    response.error = "the response has more than 1000 headers or 256 KiB of them";
+}
+
+std::size_t transfer::take_body(std::string_view data) noexcept {
+    try {
+        received_ += data.size();
+        if (received_ > request.max_response_bytes)
+            throw sdk::rejected("the response exceeds the limit of ", request.max_response_bytes, " bytes");
+        is_paused_ = !on_data(data);
+        return is_paused_ ? CURL_WRITEFUNC_PAUSE : data.size();
+    } catch (const std::exception& error) {
+        response.failure = fault::too_large;
+        response.error = error.what();
+    }
+    return 0;
+}
+
 std::size_t transfer::write_header(char* data, std::size_t /*one*/, std::size_t size, void* self) noexcept {
     auto& that = *static_cast<transfer*>(self);
-    constexpr std::size_t least_per_header = 256;  // bounds their number too
     try {
-        that.received_ += std::max(size, least_per_header);
-        if (that.response.status != 0 || that.received_ <= max_response_header_bytes) return that.add_header({data, size}), size;
-        that.response.failure = fault::too_large;
-        that.response.error = "the response has more than 1000 headers or 256 KiB of them";
+        if (that.count_header(size)) return that.add_header({data, size}), size;
     } catch (const std::bad_alloc&) {}
     return 0;
 }
 
 std::size_t transfer::write_body(char* data, std::size_t /*one*/, std::size_t size, void* self) noexcept {
-    auto& that = *static_cast<transfer*>(self);
-    try {
-        that.received_ += size;
-        if (that.received_ > that.request.max_response_bytes)
-            throw sdk::rejected("the response exceeds the limit of ", that.request.max_response_bytes, " bytes");
-        that.is_paused_ = !that.on_data({data, size});
-        return that.is_paused_ ? CURL_WRITEFUNC_PAUSE : size;
-    } catch (const std::exception& error) {
-        that.response.failure = fault::too_large;
-        that.response.error = error.what();
-    }
-    return 0;
+    return static_cast<transfer*>(self)->take_body({data, size});
 }
 
 }  // namespace mqb::http_client

@@ -13,6 +13,10 @@ namespace mqb::http_client {
 
 using clock = std::chrono::steady_clock;
 
+inline constexpr std::size_t max_response_header_bytes = 256 << 10;
+
+class plain_connection;
+
 struct request {
     std::string method = "GET", url;
     sdk::metadata_block headers;  // strings with valid names and values
@@ -55,10 +59,10 @@ public:
     http_client::request request;
     http_client::response response;
 
-    bool is_running() const noexcept { return handle_ != nullptr; }
+    bool is_running() const noexcept { return handle_ != nullptr || connection_ != nullptr; }
 
 protected:
-    // Takes part of the body. False pauses the transfer and its timeout, and client::resume offers the same data again. It must not
+    // Takes part of the body. False pauses a stream and its timeout, and client::resume offers the same data again. It must not
     // call the client. An exception ends the transfer as fault::too_large, with the exception's text.
     virtual bool on_data(std::string_view data);
     // May destroy or restart the transfer.
@@ -69,20 +73,30 @@ protected:
 
 private:
     friend class client;
+    friend class plain_connection;
 
+    void reset() noexcept;
     void begin(CURL* handle);
     void end(CURLcode result);
     void add_header(std::string_view line);
+    // False, with the failure set, if the header is too large.
+    bool count_header(std::size_t bytes);
+    void fail_with_large_header();
+    // Returns what libcurl expects of a write callback.
+    std::size_t take_body(std::string_view data) noexcept;
     static std::size_t write_header(char* data, std::size_t one, std::size_t size, void* self) noexcept;
     static std::size_t write_body(char* data, std::size_t one, std::size_t size, void* self) noexcept;
 
     CURL* handle_ = nullptr;
+    plain_connection* connection_ = nullptr;  // instead of the handle
+    bool opens_plain_connection_ = false;     // the handle only connects
     std::string header_lines_;
     std::vector<curl_slist> header_list_;  // points into header_lines_
     clock::time_point deadline_;
     std::uint64_t received_ = 0;
     std::size_t position_ = 0;  // among the client's running transfers
     bool is_paused_ = false;
+    bool was_sent_earlier_ = false;  // on a connection that the server then closed
 };
 
 }  // namespace mqb::http_client

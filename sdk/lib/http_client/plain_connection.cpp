@@ -1,0 +1,213 @@
+#include "http_client/plain_connection.hpp"
+
+#include <boost/beast/http/basic_parser.hpp>
+
+#include <strings.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <ctime>
+#include <system_error>
+
+namespace mqb::http_client {
+
+namespace {
+
+constexpr std::string_view plain_scheme = "http://";
+
+std::chrono::seconds retry_after_of(const std::string& value) {
+    std::int64_t seconds = 0;
+    const std::time_t date = curl_getdate(value.c_str(), nullptr);
+    if (date == -1)
+        std::from_chars(value.data(), value.data() + value.size(), seconds);
+    else
+        seconds = date - std::time(nullptr);
+    return std::chrono::seconds(std::clamp<std::int64_t>(seconds, 0, 3600));
+}
+
+}  // namespace
+
+class plain_connection::parser final : public boost::beast::http::basic_parser<false> {
+public:
+    explicit parser(transfer& of) : of_(of) {
+        header_limit(max_response_header_bytes);
+        body_limit(boost::none);
+        skip(of.request.method == "HEAD");
+        eager(true);
+    }
+
+private:
+    using text = boost::beast::string_view;
+    using error_code = boost::system::error_code;
+
+    void on_response_impl(int status, text /*reason*/, int version, error_code& error) override {
+        status_ = status;
+        of_.response.version = version == 10 ? "HTTP/1.0" : "HTTP/1.1";
+        if (!of_.count_header(0)) error = boost::beast::http::error::header_limit;
+    }
+    void on_field_impl(boost::beast::http::field field, text name, text value, error_code& error) override {
+        if (!of_.count_header(name.size() + value.size())) error = boost::beast::http::error::header_limit;
+        if (field == boost::beast::http::field::retry_after) of_.response.retry_after = retry_after_of(std::string(value));
+    }
+    void on_header_impl(error_code& /*error*/) override {
+        if (status_ < 200) return;
+        of_.response.status = status_;
+        of_.received_ = 0;
+    }
+    std::size_t on_body_impl(text data, error_code& error) override {
+        if (of_.take_body(data) != data.size()) error = boost::beast::http::error::body_limit;
+        return data.size();
+    }
+    std::size_t on_chunk_body_impl(std::uint64_t /*remaining*/, text data, error_code& error) override { return on_body_impl(data, error); }
+    void on_request_impl(boost::beast::http::verb /*verb*/, text /*method*/, text /*target*/, int /*version*/,
+                         error_code& /*error*/) override {}
+    void on_body_init_impl(const boost::optional<std::uint64_t>& /*length*/, error_code& /*error*/) override {}
+    void on_chunk_header_impl(std::uint64_t /*size*/, text /*extensions*/, error_code& /*error*/) override {}
+    void on_finish_impl(error_code& /*error*/) override {}
+
+    transfer& of_;
+    int status_ = 0;
+};
+
+// libcurl would rewrite or interpret a URL with credentials, a fragment, dot segments or characters that need encoding.
+std::string_view plain_connection::authority_if_suitable(const request& candidate) noexcept {
+    std::string_view url = candidate.url;
+    if (candidate.keeps_headers || candidate.is_stream || candidate.only_connects || !url.starts_with(plain_scheme)) return {};
+    url.remove_prefix(plain_scheme.size());
+    const std::string_view authority = url.substr(0, url.find_first_of("/?"));
+    const bool is_literal = std::ranges::all_of(url, [](char c) { return c > ' ' && c < '\x7F' && c != '#'; }) &&
+                            url.find("/.") == std::string_view::npos && authority.find_first_of("@%") == std::string_view::npos;
+    return is_literal ? authority : std::string_view();
+}
+
+plain_connection::plain_connection(sdk::unique_fd socket, std::string_view authority) : socket_(std::move(socket)), authority_(authority) {}
+
+plain_connection::~plain_connection() = default;
+
+pollfd plain_connection::wanted_events() const noexcept {
+    if (user_ == nullptr || has_write_failed_ || !has_unsent_data()) return {socket_.get(), POLLIN, 0};
+    return {socket_.get(), static_cast<short>(parser_->is_done() ? POLLOUT : POLLIN | POLLOUT), 0};
+}
+
+bool plain_connection::has_unparsed_head() const noexcept { return has_received_ && !parser_->is_header_done(); }
+
+// The default headers are those that libcurl sends.
+void plain_connection::begin(transfer& one) {
+    const request& wanted = one.request;
+    const bool has_body = wanted.method != "HEAD" && wanted.method != "GET";
+    const std::string_view target = std::string_view(wanted.url).substr(plain_scheme.size() + authority_.size());
+    head_.assign(wanted.method).append(target.starts_with('/') ? " " : " /").append(target).append(" HTTP/1.1\r\n");
+    const auto add_default = [&](std::string_view name, std::string_view value) {
+        for (const sdk::metadata_entry header : wanted.headers.view())
+            if (header.key().size() == name.size() && ::strncasecmp(header.key().data(), name.data(), name.size()) == 0) return;
+        head_.append(name).append(": ").append(value).append("\r\n");
+    };
+    add_default("Host", std::string_view(authority_).substr(0, authority_.size() - (authority_.ends_with(":80") ? 3 : 0)));
+    add_default("User-Agent", "mqbridge");
+    add_default("Accept", "*/*");
+    for (const sdk::metadata_entry header : wanted.headers.view())
+        head_.append(header.key()).append(": ").append(header.value()).append("\r\n");
+    if (has_body) {
+        add_default("Content-Type", "application/x-www-form-urlencoded");
+        head_.append("Content-Length: ").append(std::to_string(wanted.body.size())).append("\r\n");
+    }
+    unsent_head_ = head_.append("\r\n");
+    unsent_body_ = has_body ? wanted.body : std::string_view();
+    parser_ = std::make_unique<parser>(one);
+    user_ = &one;
+    has_received_ = false;
+    write();
+}
+
+// After an error the input is still read, because the server may have responded before it closed.
+void plain_connection::write() {
+    std::array<iovec, 2> parts{
+        {{const_cast<char*>(unsent_head_.data()), unsent_head_.size()}, {const_cast<char*>(unsent_body_.data()), unsent_body_.size()}}};
+    msghdr message{};
+    message.msg_iov = parts.data();
+    message.msg_iovlen = parts.size();
+    const ssize_t sent = ::sendmsg(socket_.get(), &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    if (sent < 0) return void(has_write_failed_ = errno != EAGAIN && errno != EINTR);
+    const std::size_t of_head = std::min(static_cast<std::size_t>(sent), unsent_head_.size());
+    unsent_head_.remove_prefix(of_head);
+    unsent_body_.remove_prefix(static_cast<std::size_t>(sent) - of_head);
+}
+
+plain_connection::progress plain_connection::advance() {
+    if ((wanted_events().events & POLLOUT) != 0) write();
+    if (parser_->is_done()) return finish_upload();
+    std::array<char, 16 << 10> data;
+    const ssize_t size = ::recv(socket_.get(), data.data(), data.size(), MSG_DONTWAIT);
+    if (size < 0 && (errno == EAGAIN || errno == EINTR)) return progress::waiting;
+    if (size <= 0) return on_end_of_input(size == 0 ? 0 : errno);
+    has_received_ = true;
+    return parse({data.data(), static_cast<std::size_t>(size)});
+}
+
+plain_connection::progress plain_connection::parse(std::string_view data) {
+    constexpr std::size_t status_end = std::string_view("HTTP/1.1 200").size();
+    unparsed_.append(data);
+    // Beast requires a space after the status, which some servers omit along with the reason.
+    if (!parser_->is_header_done() && unparsed_.starts_with("HTTP/") && unparsed_.find('\r') == status_end)
+        unparsed_.insert(status_end, " ");
+    std::string_view input = unparsed_;
+    while (!input.empty()) {
+        boost::system::error_code error;
+        const std::size_t used = parser_->put(boost::asio::const_buffer(input.data(), input.size()), error);
+        input.remove_prefix(used);
+        if (error == boost::beast::http::error::header_limit || input.size() > max_response_header_bytes) {
+            if (user_->response.failure == fault::none) user_->fail_with_large_header();
+            return progress::finished;
+        }
+        if (error == boost::beast::http::error::need_more) break;
+        if (error) return fail("the response is not valid HTTP/1.1: " + error.message());
+        if (parser_->is_done() && user_->response.status != 0) {
+            unparsed_.clear();
+            if (has_unsent_data() && user_->response.is_success() && parser_->keep_alive()) {
+                early_status_ = std::exchange(user_->response.status, 0);
+                return finish_upload();
+            }
+            return input.empty() && !has_unsent_data() && parser_->keep_alive() ? progress::reusable : progress::finished;
+        }
+        if (parser_->is_done())
+            parser_ = std::make_unique<parser>(*user_);  // that was an interim response
+        else if (used == 0)
+            break;
+    }
+    unparsed_.erase(0, unparsed_.size() - input.size());
+    return progress::waiting;
+}
+
+// A server may confirm a request before it has read the body. That counts only once the whole body is sent.
+plain_connection::progress plain_connection::finish_upload() {
+    if (has_write_failed_) return fail("the server closed the connection before it had the whole request");
+    if (has_unsent_data()) return progress::waiting;
+    user_->response.status = early_status_;
+    return progress::reusable;
+}
+
+plain_connection::progress plain_connection::on_end_of_input(int error) {
+    if (is_reused_ && !has_received_) return progress::stale;
+    if (error == 0 && user_->response.status != 0 && parser_->need_eof() && !parser_->chunked() && !parser_->content_length())
+        return progress::finished;
+    return fail(error != 0 ? "the connection failed: " + std::generic_category().message(error)
+                           : "the server closed the connection without a complete response");
+}
+
+plain_connection::progress plain_connection::fail(std::string text) {
+    response& result = user_->response;
+    if (result.failure != fault::none) return progress::finished;
+    result.failure = fault::interrupted;
+    result.error = std::move(text);
+    return progress::finished;
+}
+
+void plain_connection::end() noexcept {
+    user_ = nullptr;
+    is_reused_ = true;
+    idle_since_ = clock::now();
+}
+
+}  // namespace mqb::http_client

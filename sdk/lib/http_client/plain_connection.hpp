@@ -1,0 +1,64 @@
+// An HTTP/1.1 connection without TLS or a proxy, whose responses Boost.Beast parses. It takes less than half of libcurl's CPU time for
+// a request. libcurl still opens the socket.
+#pragma once
+
+#include "http_client/transfer.hpp"
+
+#include <mqb/sdk/unique_fd.hpp>
+
+#include <poll.h>
+
+namespace mqb::http_client {
+
+// Threads: that of the client.
+class plain_connection {
+public:
+    // The host and port of a request that needs none of libcurl's features, or an empty string.
+    static std::string_view authority_if_suitable(const request& candidate) noexcept;
+
+    plain_connection(sdk::unique_fd socket, std::string_view authority);
+    plain_connection(const plain_connection&) = delete;
+    plain_connection& operator=(const plain_connection&) = delete;
+    ~plain_connection();
+
+    bool is_idle_for(std::string_view authority) const noexcept { return user_ == nullptr && authority == authority_; }
+    transfer* user() const noexcept { return user_; }
+    clock::time_point idle_since() const noexcept { return idle_since_; }
+    pollfd wanted_events() const noexcept;
+
+    // Starts to send the request. A failure shows in `advance`.
+    void begin(transfer& one);
+
+    enum class progress {
+        waiting,
+        reusable,  // the response is complete
+        finished,  // the transfer has succeeded or failed, and the connection must be closed
+        stale      // the server had closed this reused connection
+    };
+    // Call when the socket of a connection in use is ready.
+    progress advance();
+    bool has_unparsed_head() const noexcept;
+    void end() noexcept;
+
+private:
+    class parser;
+
+    bool has_unsent_data() const noexcept { return !unsent_head_.empty() || !unsent_body_.empty(); }
+    void write();
+    progress finish_upload();
+    progress parse(std::string_view data);
+    progress on_end_of_input(int error);
+    progress fail(std::string text);
+
+    sdk::unique_fd socket_;
+    const std::string authority_;
+    transfer* user_ = nullptr;
+    std::unique_ptr<parser> parser_;
+    std::string head_, unparsed_;
+    std::string_view unsent_head_, unsent_body_;
+    clock::time_point idle_since_;
+    int early_status_ = 0;
+    bool is_reused_ = false, has_received_ = false, has_write_failed_ = false;
+};
+
+}  // namespace mqb::http_client
