@@ -7,6 +7,43 @@
     <type-decl name='char' size-in-bits='8' id='a84c031d'/>
     <type-decl name='int' size-in-bits='32' id='95e97e5e'/>
     <type-decl name='long int' size-in-bits='64' id='95e97e5f'/>
+    <class-decl name='mqb_admin' size-in-bits='384' is-struct='yes' visibility='default' id='63de48fb'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='schema' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='create' type-id='c9f0bc41' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='256'>
+        <var-decl name='free' type-id='b7f9d8e6' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='320'>
+        <var-decl name='listen' type-id='bd247b09' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_admin_host' size-in-bits='256' is-struct='yes' visibility='default' id='298ba75e'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='self' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='128'>
+        <var-decl name='request' type-id='cbcaf17e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='log' type-id='b74b853f' visibility='default'/>
+      </data-member>
+    </class-decl>
     <class-decl name='mqb_apply' size-in-bits='576' is-struct='yes' visibility='default' id='1669c388'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='call' type-id='0208b8cd' visibility='default'/>
@@ -63,6 +100,29 @@
         <var-decl name='handle' type-id='eaa32e2f' visibility='default'/>
       </data-member>
     </class-decl>
+    <class-decl name='mqb_claim' size-in-bits='448' is-struct='yes' visibility='default' id='c9100c48'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='lease_seconds' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='timeout_ms' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='96'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='128'>
+        <var-decl name='name' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='256'>
+        <var-decl name='holder' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='384'>
+        <var-decl name='state' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+    </class-decl>
     <class-decl name='mqb_consumer' size-in-bits='64' is-struct='yes' visibility='default' id='1696fb28'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='table' type-id='6df66258' visibility='default'/>
@@ -115,6 +175,29 @@
       </data-member>
       <data-member access='public' layout-offset-in-bits='512'>
         <var-decl name='answer' type-id='6fc98b3e' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_coordinator' size-in-bits='448' is-struct='yes' visibility='default' id='6c729e6a'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='schema' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='create' type-id='c9f0bc41' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='256'>
+        <var-decl name='free' type-id='b7f9d8e6' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='320'>
+        <var-decl name='hold' type-id='187426d8' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='384'>
+        <var-decl name='release' type-id='187426d8' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_create' size-in-bits='1472' is-struct='yes' visibility='default' id='42f39590'>
@@ -584,7 +667,15 @@
         <var-decl name='size' type-id='b59d7dce' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_witness' size-in-bits='2048' is-struct='yes' visibility='default' id='b7af1ec7'>
+    <class-decl name='mqb_text_sink' size-in-bits='128' is-struct='yes' visibility='default' id='a5a7693f'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='self' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='put' type-id='a334534c' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_witness' size-in-bits='2176' is-struct='yes' visibility='default' id='b7af1ec7'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='plugin' type-id='5265064c' visibility='default'/>
       </data-member>
@@ -681,6 +772,12 @@
       <data-member access='public' layout-offset-in-bits='1984'>
         <var-decl name='support' type-id='282ed752' visibility='default'/>
       </data-member>
+      <data-member access='public' layout-offset-in-bits='2048'>
+        <var-decl name='coordinator' type-id='80320345' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='2112'>
+        <var-decl name='admin' type-id='6d5f0d56' visibility='default'/>
+      </data-member>
     </class-decl>
     <typedef-decl name='__int32_t' type-id='95e97e5e' id='33f57a65'/>
     <typedef-decl name='__int64_t' type-id='95e97e5f' id='0c9942d2'/>
@@ -690,13 +787,17 @@
     <typedef-decl name='__uint8_t' type-id='002ac4a6' id='c51d6389'/>
     <typedef-decl name='int32_t' type-id='33f57a65' id='3ff5601b'/>
     <typedef-decl name='int64_t' type-id='0c9942d2' id='9da381c4'/>
+    <typedef-decl name='mqb_admin' type-id='63de48fb' id='6710b708'/>
+    <typedef-decl name='mqb_admin_host' type-id='298ba75e' id='7a6dd21f'/>
     <typedef-decl name='mqb_apply' type-id='1669c388' id='e0f8ea7f'/>
     <typedef-decl name='mqb_buffer' type-id='bcccf23e' id='64abde7f'/>
     <typedef-decl name='mqb_call' type-id='1c19b9a4' id='0208b8cd'/>
     <typedef-decl name='mqb_child' type-id='661b4e32' id='6fa1d119'/>
+    <typedef-decl name='mqb_claim' type-id='c9100c48' id='0902769b'/>
     <typedef-decl name='mqb_consumer' type-id='1696fb28' id='2d18a035'/>
     <typedef-decl name='mqb_consumer_table' type-id='0f2eb3af' id='44cf6172'/>
     <typedef-decl name='mqb_control' type-id='ad280fb9' id='9a3fe262'/>
+    <typedef-decl name='mqb_coordinator' type-id='6c729e6a' id='e6b3055d'/>
     <typedef-decl name='mqb_create' type-id='42f39590' id='4483b179'/>
     <typedef-decl name='mqb_entry' type-id='bce70068' id='4a1706e7'/>
     <typedef-decl name='mqb_event' type-id='b701bf3c' id='f9978c03'/>
@@ -723,6 +824,7 @@
     <typedef-decl name='mqb_store_table' type-id='da20aed2' id='05a6dff9'/>
     <typedef-decl name='mqb_support' type-id='f46c98cb' id='ddae335c'/>
     <typedef-decl name='mqb_text' type-id='03b8e153' id='3ce0de8a'/>
+    <typedef-decl name='mqb_text_sink' type-id='a5a7693f' id='a5adcc00'/>
     <typedef-decl name='size_t' type-id='f0981eed' id='b59d7dce'/>
     <typedef-decl name='uint16_t' type-id='253c2d2a' id='149c6638'/>
     <typedef-decl name='uint32_t' type-id='62f1140c' id='8f92235e'/>
@@ -739,6 +841,10 @@
     <qualified-type-def type-id='a84c031d' const='yes' id='9b45d938'/>
     <pointer-type-def type-id='9b45d938' size-in-bits='64' id='80f4b756'/>
     <pointer-type-def type-id='403dbc71' size-in-bits='64' id='e5f872ed'/>
+    <qualified-type-def type-id='6710b708' const='yes' id='667feb38'/>
+    <pointer-type-def type-id='667feb38' size-in-bits='64' id='6d5f0d56'/>
+    <qualified-type-def type-id='7a6dd21f' const='yes' id='31af26cf'/>
+    <pointer-type-def type-id='31af26cf' size-in-bits='64' id='1bba3a7f'/>
     <qualified-type-def type-id='e0f8ea7f' const='yes' id='3482264f'/>
     <pointer-type-def type-id='3482264f' size-in-bits='64' id='0de270ff'/>
     <qualified-type-def type-id='64abde7f' const='yes' id='ec1544cf'/>
@@ -755,6 +861,8 @@
     <pointer-type-def type-id='2beceb63' size-in-bits='64' id='6df66259'/>
     <qualified-type-def type-id='9a3fe262' const='yes' id='e8b328d2'/>
     <pointer-type-def type-id='e8b328d2' size-in-bits='64' id='4a097e68'/>
+    <qualified-type-def type-id='e6b3055d' const='yes' id='2e324eed'/>
+    <pointer-type-def type-id='2e324eed' size-in-bits='64' id='80320345'/>
     <qualified-type-def type-id='4483b179' const='yes' id='955fc449'/>
     <pointer-type-def type-id='955fc449' size-in-bits='64' id='88c227d9'/>
     <qualified-type-def type-id='4a1706e7' const='yes' id='f1830477'/>
@@ -821,6 +929,7 @@
     <pointer-type-def type-id='2b61797f' size-in-bits='64' id='9f7200cf'/>
     <pointer-type-def type-id='e0f8ea7f' size-in-bits='64' id='6e52a1ae'/>
     <pointer-type-def type-id='0208b8cd' size-in-bits='64' id='c078b0c2'/>
+    <pointer-type-def type-id='0902769b' size-in-bits='64' id='66d238be'/>
     <pointer-type-def type-id='2d18a035' size-in-bits='64' id='baa81b2e'/>
     <pointer-type-def type-id='9a3fe262' size-in-bits='64' id='a8aef691'/>
     <pointer-type-def type-id='4483b179' size-in-bits='64' id='84077686'/>
@@ -848,6 +957,9 @@
     <pointer-type-def type-id='ac63475b' size-in-bits='64' id='3f82e097'/>
     <pointer-type-def type-id='21eff4e0' size-in-bits='64' id='2970788a'/>
     <pointer-type-def type-id='2c0e01da' size-in-bits='64' id='bbdf771c'/>
+    <pointer-type-def type-id='b0a1cd35' size-in-bits='64' id='c9f0bc41'/>
+    <pointer-type-def type-id='ea4f3425' size-in-bits='64' id='bd247b09'/>
+    <pointer-type-def type-id='d284498e' size-in-bits='64' id='187426d8'/>
     <pointer-type-def type-id='df2e71ce' size-in-bits='64' id='9fcf2a20'/>
     <pointer-type-def type-id='bd7f9a67' size-in-bits='64' id='5c7ce51b'/>
     <pointer-type-def type-id='2c30afb8' size-in-bits='64' id='f07398a2'/>
@@ -866,9 +978,14 @@
     <pointer-type-def type-id='33ccc352' size-in-bits='64' id='97f93934'/>
     <pointer-type-def type-id='84d68efe' size-in-bits='64' id='08592508'/>
     <pointer-type-def type-id='a47eb558' size-in-bits='64' id='56708e4a'/>
+    <pointer-type-def type-id='c5c76c9c' size-in-bits='64' id='b7f9d8e6'/>
+    <pointer-type-def type-id='6c2bfcbb' size-in-bits='64' id='b74b853f'/>
+    <pointer-type-def type-id='7e4a96aa' size-in-bits='64' id='a334534c'/>
+    <pointer-type-def type-id='befe87cc' size-in-bits='64' id='cbcaf17e'/>
     <pointer-type-def type-id='48b5725f' size-in-bits='64' id='eaa32e2f'/>
     <pointer-type-def type-id='071a2411' size-in-bits='64' id='67edade5'/>
     <pointer-type-def type-id='f7599cdc' size-in-bits='64' id='9058516e'/>
+    <pointer-type-def type-id='eaa32e2f' size-in-bits='64' id='63e171df'/>
     <type-decl name='void' id='48b5725f'/>
     <function-decl name='mqb_witness' mangled-name='mqb_witness' visibility='default' binding='global' size-in-bits='64' elf-symbol-id='mqb_witness'>
       <parameter type-id='8ded49c6' name='seen'/>
@@ -879,6 +996,12 @@
     </function-decl>
     <function-type size-in-bits='64' id='403dbc71'>
       <return type-id='80f4b756'/>
+    </function-type>
+    <function-type size-in-bits='64' id='b0a1cd35'>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='a5adcc00'/>
+      <parameter type-id='63e171df'/>
+      <return type-id='dbb5060b'/>
     </function-type>
     <function-type size-in-bits='64' id='85de528f'>
       <parameter type-id='baa81b2e'/>
@@ -949,6 +1072,18 @@
     <function-type size-in-bits='64' id='2c0e01da'>
       <parameter type-id='cd535185'/>
       <parameter type-id='c078b0c2'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='ea4f3425'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='1bba3a7f'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='d284498e'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='66d238be'/>
+      <parameter type-id='a5adcc00'/>
       <return type-id='dbb5060b'/>
     </function-type>
     <function-type size-in-bits='64' id='df2e71ce'>
@@ -1044,6 +1179,27 @@
     <function-type size-in-bits='64' id='a47eb558'>
       <parameter type-id='cd535185'/>
       <parameter type-id='9c313c2d'/>
+      <return type-id='48b5725f'/>
+    </function-type>
+    <function-type size-in-bits='64' id='c5c76c9c'>
+      <parameter type-id='eaa32e2f'/>
+      <return type-id='48b5725f'/>
+    </function-type>
+    <function-type size-in-bits='64' id='7e4a96aa'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <return type-id='48b5725f'/>
+    </function-type>
+    <function-type size-in-bits='64' id='befe87cc'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='48b5725f'/>
+    </function-type>
+    <function-type size-in-bits='64' id='6c2bfcbb'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ff5601b'/>
+      <parameter type-id='3ce0de8a'/>
       <return type-id='48b5725f'/>
     </function-type>
     <function-type size-in-bits='64' id='f7599cdc'>

@@ -4,6 +4,7 @@
 #define MQB_FREEZE_LAYOUT_H
 #include <mqb/needs.h>
 #include <mqb/plugin.h>
+#include <mqb/service.h>
 #include <mqb/support.h>
 
 #if UINTPTR_MAX == UINT64_MAX
@@ -332,6 +333,40 @@ MQB_FIELD(mqb_support, struct_size, 0, 4);
 MQB_FIELD(mqb_support, flags, 4, 4);
 MQB_FIELD(mqb_support, dispositions, 8, 4);
 MQB_FIELD(mqb_support, reserved, 12, 4);
+
+/* ---- service.h ---- */
+MQB_TYPE(mqb_text_sink, 16);
+MQB_FIELD(mqb_text_sink, self, 0, 8);
+MQB_FIELD(mqb_text_sink, put, 8, 8);
+MQB_TYPE(mqb_claim, 56);
+MQB_FIELD(mqb_claim, struct_size, 0, 4);
+MQB_FIELD(mqb_claim, lease_seconds, 4, 4);
+MQB_FIELD(mqb_claim, timeout_ms, 8, 4);
+MQB_FIELD(mqb_claim, reserved, 12, 4);
+MQB_FIELD(mqb_claim, name, 16, 16);
+MQB_FIELD(mqb_claim, holder, 32, 16);
+MQB_FIELD(mqb_claim, state, 48, 8);
+MQB_TYPE(mqb_coordinator, 56);
+MQB_FIELD(mqb_coordinator, struct_size, 0, 4);
+MQB_FIELD(mqb_coordinator, reserved, 4, 4);
+MQB_FIELD(mqb_coordinator, schema, 8, 16);
+MQB_FIELD(mqb_coordinator, create, 24, 8);
+MQB_FIELD(mqb_coordinator, free, 32, 8);
+MQB_FIELD(mqb_coordinator, hold, 40, 8);
+MQB_FIELD(mqb_coordinator, release, 48, 8);
+MQB_TYPE(mqb_admin_host, 32);
+MQB_FIELD(mqb_admin_host, struct_size, 0, 4);
+MQB_FIELD(mqb_admin_host, reserved, 4, 4);
+MQB_FIELD(mqb_admin_host, self, 8, 8);
+MQB_FIELD(mqb_admin_host, request, 16, 8);
+MQB_FIELD(mqb_admin_host, log, 24, 8);
+MQB_TYPE(mqb_admin, 48);
+MQB_FIELD(mqb_admin, struct_size, 0, 4);
+MQB_FIELD(mqb_admin, reserved, 4, 4);
+MQB_FIELD(mqb_admin, schema, 8, 16);
+MQB_FIELD(mqb_admin, create, 24, 8);
+MQB_FIELD(mqb_admin, free, 32, 8);
+MQB_FIELD(mqb_admin, listen, 40, 8);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

@@ -35,6 +35,8 @@ struct mqb_witness {
     const mqb_meta *meta;
     const mqb_needs *needs;
     const mqb_support *support;
+    const mqb_coordinator *coordinator;
+    const mqb_admin *admin;
 };
 
 MQB_EXPORT const struct mqb_witness *mqb_witness(const struct mqb_witness *seen);

@@ -9,7 +9,7 @@ trap 'rm -rf "$work"' EXIT
 git -C "$tree" ls-files -co --exclude-standard -z | tar -C "$tree" --create --null --ignore-failed-read --files-from=- | tar -C "$work" -x
 cd "$work"
 growable=(owner receive settle send control store_entry apply consumer_table publisher_table store_table event host_table promises child
-  promise create factory plugin needs support)
+  promise create factory plugin needs support claim coordinator admin_host admin)
 for name in "${growable[@]}"; do
   sed -i -E "/struct mqb_$name \{/,/^\}/ s/^\}/    uint64_t appended;\n}/" plugin-api/include/mqb/*.h
 done
