@@ -86,6 +86,8 @@ public:
     [[nodiscard]] bool would_lose() const { return std::ranges::any_of(holding_, &holding::would_lose); }
     // Whether the ledger has messages that it will present again, although its source may be at its end.
     std::function<bool()> more_will_come = [] { return false; };
+    // Reports that a middleware is sending this many messages again.
+    std::function<void(std::size_t)> on_retry = [](std::size_t) {};
     [[nodiscard]] std::size_t settling() const {
         std::size_t out = 0;
         for (const holding* who : holding_) out += who->settling();

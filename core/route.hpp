@@ -132,6 +132,7 @@ struct route_promises {
 [[nodiscard]] result<route_promises> promises_of(const route_definition& definition, const CustomEndpointFactory& endpoints,
                                                  const CustomMiddlewareFactory& middlewares);
 
+class route_observer;
 class running_route;
 
 // The private folder of one endpoint or middleware, kept between runs; empty: none. Any thread.
@@ -149,6 +150,7 @@ struct route_environment {
     // Counts the routes that start together and have not connected yet. Each waits briefly for the others before it reads, so that a
     // channel between them has all its readers and writers. Null: the route does not wait.
     std::shared_ptr<std::atomic<std::size_t>> unconnected_routes = {};
+    std::shared_ptr<route_observer> observer = {};  // may be null
 
     // For a route or one of its workers.
     [[nodiscard]] std::unique_ptr<timers> clock_for(mailbox& box) const;

@@ -68,6 +68,7 @@ struct flight {
     std::vector<outcome> settled;
     std::vector<std::pair<std::uint32_t, owned_message>> responses;  // by position in the present send
     pause timer;
+    std::uint64_t received_ns = 0, sent_ns = 0;  // steady time; only with an observer
 
     [[nodiscard]] std::uint32_t tries_of(std::uint32_t k) const noexcept { return tried.empty() ? 0 : tried[k]; }
     [[nodiscard]] std::uint32_t batch_index(std::uint32_t k) const noexcept { return index.empty() ? k : index[k]; }

@@ -18,7 +18,7 @@ bool running_route::has_nothing_unsettled() const noexcept {
 }
 
 bool running_route::may_read() const noexcept {
-    if (stopping_) return !receive_.pending && !has_read_last_ && !failing_ && !is_late_ && links_.would_lose();
+    if (stopping_) return !receive_.pending && !has_read_last_ && !failing_ && !is_late_ && !is_fenced_ && links_.would_lose();
     if (receive_.pending || poll_.pending || paused_) return false;
     // One batch is read ahead of what can be sent at once.
     const std::size_t at_once = window_ * slots_.size();
@@ -54,6 +54,7 @@ void running_route::received(status answer) {
     if (answer == status::ok && receive_.batch) {
         quiet_errors_ = 0;
         waits_for_empty_ = false;
+        if (in_.observer) in_.observer->on_received(receive_.messages);
         take_off();
         update_bytes();
         return;
@@ -157,6 +158,7 @@ flight& running_route::take_flight() {
     });
     f.at = flight::stage::ready;
     f.sequence = next_sequence_++;
+    if (in_.observer) f.received_ns = clock_.now_steady();
     f.slot = nullptr;
     f.tries = 0;
     f.first_failed_at = 0;
@@ -193,7 +195,7 @@ flight* running_route::next_for(route_slot& s) {
 
 bool running_route::send_next() {
     bool moved = false;
-    if (failing_ || is_late_)
+    if (failing_ || is_late_ || is_fenced_)
         let_go_of_all();
     else if (hurries_)
         let_go_of_again();
@@ -281,6 +283,7 @@ void running_route::start_send(flight& f) {
     f.outcomes.assign(f.send.messages.count, outcome{});
     f.send.outcomes = list<outcome>{f.outcomes};
     f.send.texts.clear();
+    if (in_.observer) f.sent_ns = clock_.now_steady();
     const status answer = f.slot->top->send(f.send);
     if (answer != status::pending) sent(f, answer);
 }
@@ -289,11 +292,14 @@ void running_route::sent(flight& f, status answer) {
     --sending_;
     f.slot->flush.holds = true;
     const std::uint32_t n = f.send.messages.count;
+    const std::uint64_t now = in_.observer ? clock_.now_steady() : 0;
+    if (in_.observer) in_.observer->on_sent(now - f.sent_ns);
     const bool whole = f.index.empty();
     if (whole && f.responses.empty() && std::ranges::all_of(f.outcomes, [](const outcome& o) { return o.delivered(); })) {
         if (is_in_trouble_) set_trouble({});
         f.settle.entries = acks_.range(0, n);
         f.unsettled = 0;
+        if (in_.observer) in_.observer->on_settled(n, now - f.received_ns);
         settle(f);
         return;
     }
@@ -332,6 +338,10 @@ void running_route::sent(flight& f, status answer) {
     f.send.delay_ns = left.not_before_ns;
     f.unsettled -= static_cast<std::uint32_t>(f.entries.size());
     f.settle.entries = list<const settle_entry>{f.entries};
+    if (in_.observer) {
+        const auto nacked = static_cast<std::size_t>(std::ranges::count(f.entries, disposition::nack, &settle_entry::what));
+        in_.observer->on_settled(f.entries.size() - nacked, now - f.received_ns);
+    }
     if (f.entries.empty())
         after_settle(f);
     else
@@ -406,7 +416,8 @@ failure_note running_route::note_of(const flight& f, std::uint32_t k) const {
 
 // Not for each message: an output that is down for an hour would fill the log.
 void running_route::tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what) {
-    if (failing_ || is_late_) return;
+    if (failing_ || is_late_ || is_fenced_) return;
+    if (in_.observer) in_.observer->on_retry(how_many);
     const std::uint64_t now = clock_.now_steady();
     set_trouble(definition_.output.path + ": " + (text.empty() ? "sends are failing and being retried" : std::string{text}));
     if (told_at_ns_ != 0 && now - told_at_ns_ < quiet_ns) return;

@@ -64,6 +64,11 @@ running_route::running_route(route_definition definition, const route_environmen
         self.set_deadline();
     };
     wake_.deliver = [](mail& m) noexcept { static_cast<wake_up&>(m).posted = false; };
+    report_retries_of(links_);
+}
+
+void running_route::report_retries_of(chain_links& links) const {
+    if (in_.observer) links.on_retry = [observer = in_.observer](std::size_t messages) { observer->on_retry(messages); };
 }
 
 running_route::~running_route() = default;
@@ -199,6 +204,7 @@ boost::asio::awaitable<void> running_route::move_messages() {
         answers_lag_ = true;
     }
     for (;;) {
+        check_fence();
         box_.deliver_all();
         look_at_requests();
         const bool has_read = read();
@@ -228,10 +234,12 @@ boost::asio::awaitable<void> running_route::until_mail() {
     } else if (coarse_now() - turn_began_ns_ >= longest_turn_ns) {
         co_await let_others_run();
     }
+    check_fence();  // before an overdue retry starts a send
     box_.deliver_all();
 }
 
 void running_route::look_at_requests() {
+    check_fence();
     if (stop_requested_ && !stopping_ && !begins_emptying()) begin_stopping();
     if (lag_requested_.exchange(false)) ask_the_source();
     const bool wanted = pause_requested_.load(std::memory_order_relaxed);
@@ -269,6 +277,7 @@ void running_route::stop_links() {
 // What a source keeps in this process only is sent on first, as far as there is time.
 bool running_route::begins_emptying() {
     if (paused_ || is_late_ || failing_ || !input_->leaf.has(promises::emptied_at_stop)) return false;
+    if (in_.observer && !in_.observer->drains_at_stop()) return false;
     if (std::exchange(empties_, true)) return true;
     stop_word_.id = "input.stopping";
     stop_word_.request = "{}";
@@ -291,6 +300,17 @@ void running_route::begin_stopping() {
     if (receive_.pending) input_->top().cancel(receive_);
     if (poll_.pending) clock_.cancel(poll_);
     set_deadline();
+}
+
+// Messages that have been read but not sent stay unsettled, so the source redelivers them.
+void running_route::check_fence() {
+    if (!in_.observer || is_fenced_ || !is_connected_ || !in_.observer->is_fenced()) return;
+    is_fenced_ = true;
+    stop_requested_ = true;
+    if (!stopping_) begin_stopping();
+    flights_.each([](flight& f) {
+        if (f.at == flight::stage::sending) f.slot->top->cancel(f.send);
+    });
 }
 
 // The first deadline leaves a fifth of the time for what was cancelled to come back.
@@ -495,6 +515,7 @@ boost::asio::awaitable<bool> running_route::make_workers() {
         publisher& door = gate_->add_door();
         for (;;) {
             auto worker = std::make_shared<route_worker>(door, box_, in_);
+            report_retries_of(worker->links());
             const chain_parts its{definition_, in_.endpoints,    in_.middlewares,   log_,    worker->box(), worker->clock(),
                                   counters_,   &worker->links(), &in_.directory_of, s.number};
             std::vector<std::unique_ptr<publisher>> stack;
@@ -796,6 +817,7 @@ void running_route::on_state(bool connected, std::string_view cause) {
     if (failing_) return;
     if (connected) {
         if (!is_connected_ || !input_->link->is_connected() || !output_->link->is_connected() || !links_.are_connected()) return;
+        if (in_.observer && !lost_cause_.empty()) in_.observer->on_reconnect();
         lost_cause_.clear();
     } else {
         log_.write(log_level::warning, definition_.name, {}, cause);

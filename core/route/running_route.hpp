@@ -7,6 +7,7 @@
 #include "core/route/leaf_gate.hpp"
 #include "core/route/route_chain.hpp"
 #include "core/route/route_worker.hpp"
+#include "core/route_observer.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -144,6 +145,8 @@ private:
     void stop_links();
     void look_at_requests();
     void begin_stopping();
+    void check_fence();
+    void report_retries_of(chain_links& links) const;
     [[nodiscard]] bool begins_emptying();
     [[nodiscard]] bool drains() const noexcept { return definition_.drain || empties_; }
     void set_deadline();
@@ -280,6 +283,7 @@ private:
     bool stopping_ = false;           // no more reading
     bool empties_ = false;            // stops when its source is empty: what is left in it would be lost
     bool hurries_ = false;            // and nothing is tried again
+    bool is_fenced_ = false;          // nothing is read or sent any more
     bool failing_ = false;
     bool has_finished_ = false;  // nothing of it runs any more
     wake_up wake_;

@@ -125,10 +125,10 @@ void ordered_retry_publisher::send_held() {
             hold(*s);  // one in front of it has failed already
             continue;
         }
-        if (s->is_started)
-            s->select(clock_.now_steady(), false);
-        else
+        if (!s->is_started)
             s->begin(clock_.now_steady());
+        else if (s->select(clock_.now_steady(), false) && links_)
+            links_->on_retry(s->messages.count);
         const status answer = start(*s);
         if (answer != status::pending && ended(*s, answer)) finish(*s, answer);
     }

@@ -69,6 +69,7 @@ void retry_publisher::go_on(one_send& s) {
     if (hurries_) return finish(s, s.came);
     const std::uint64_t now = clock_.now_steady();
     if (!s.select(now, true)) (void)s.select(now, false);  // nothing is due yet: an empty send would be a flush
+    if (links_) links_->on_retry(s.messages.count);
     const status answer = start(s);
     if (answer != status::pending && ended(s, answer)) finish(s, answer);
 }

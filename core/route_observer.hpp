@@ -1,0 +1,30 @@
+// Lets a host measure a route, sample its messages and revoke its permission to run.
+#pragma once
+
+#include "core/message.hpp"
+
+#include <cstdint>
+
+namespace mqb::core {
+
+// Threads: called on the route's coroutine, except for on_retry. No function may block.
+class route_observer {
+public:
+    virtual ~route_observer() = default;
+
+    // Checked before each read. Once it is true, the route stops: it starts no read and no send, and cancels those in flight.
+    [[nodiscard]] virtual bool is_fenced() noexcept = 0;
+    // Checked at a stop. False leaves the messages of an in-process input where they are.
+    [[nodiscard]] virtual bool drains_at_stop() const noexcept = 0;
+
+    // The messages have passed the input's middlewares, and are borrowed for the call.
+    virtual void on_received(const message_list& messages) noexcept = 0;
+    virtual void on_sent(std::uint64_t duration_ns) noexcept = 0;
+    // The output has accepted or refused these messages, `latency_ns` after on_received.
+    virtual void on_settled(std::uint64_t messages, std::uint64_t latency_ns) noexcept = 0;
+    // Also called by workers.
+    virtual void on_retry(std::uint64_t messages) noexcept = 0;
+    virtual void on_reconnect() noexcept = 0;
+};
+
+}  // namespace mqb::core
