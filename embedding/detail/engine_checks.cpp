@@ -34,6 +34,16 @@ void refuse_settings(const config::settings& set, const std::string& file_name, 
     refuse(!set.log_format.empty(), "logger");
 }
 
+void refuse_services(const config::route_set& set, config::findings& to) {
+    constexpr const char* text = "is supported only by the program mqbridge, not in an embedded route file";
+    for (const config::route_file& file : set.files) {
+        for (const config::service_setting* one : {&file.set.admin, &file.set.metrics_addr, &file.set.coordinator})
+            if (one->value) to.error(one->where.at, one->where.path, text);
+        for (const config::route_shape& route : file.routes)
+            if (const auto& exclusive = route.options.exclusive) to.error(exclusive->at, exclusive->path, text);
+    }
+}
+
 std::string all_lines(const std::vector<std::string>& lines) {
     std::string out;
     for (const std::string& line : lines) out += (out.empty() ? "" : "\n") + line;
@@ -58,6 +68,7 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
     std::vector<std::string> secrets;
     const config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets);
     if (from == origin::text) refuse_settings(set.all_settings(), file_name, found);
+    refuse_services(set, found);
     auto types = std::make_shared<config::known_types>();
     checked_routes out;
     {

@@ -9,11 +9,15 @@ add_custom_command(OUTPUT starter_files.cpp
 add_library(mqb_host STATIC
     admin/address.cpp
     admin/client.cpp
+    admin/details.cpp
     admin/host_requests.cpp
+    admin/letter_queries.cpp
+    admin/message_preview.cpp
     admin/server.cpp
+    admin/tap_request.cpp
     command_line.cpp
-    command_words.cpp
     command_line_state.cpp
+    command_words.cpp
     commands/check.cpp
     commands/check_connect.cpp
     commands/check_report.cpp
@@ -36,6 +40,7 @@ add_library(mqb_host STATIC
     commands/outline.cpp
     commands/pause.cpp
     commands/plugins.cpp
+    commands/reload.cpp
     commands/run.cpp
     commands/run_plan.cpp
     commands/run_tests.cpp
@@ -43,6 +48,8 @@ add_library(mqb_host STATIC
     commands/state_option.cpp
     commands/state_place.cpp
     commands/status.cpp
+    commands/tap.cpp
+    commands/top.cpp
     completion/bash.cpp
     completion/command_tree.cpp
     completion/fish.cpp
@@ -56,10 +63,18 @@ add_library(mqb_host STATIC
     outline/station.cpp
     outline/svg.cpp
     routes/host_state.cpp
+    routes/reloader.cpp
     routes/replay.cpp
     routes/report.cpp
+    routes/route_changes.cpp
+    routes/route_files.cpp
     routes/supervisor.cpp
     routes/supervisor_requests.cpp
+    routes/tap_point.cpp
+    services/admin_listener.cpp
+    services/lease.cpp
+    services/load_services.cpp
+    services/systemd.cpp
     terminal.cpp
     testing/differences.cpp
     testing/mocks.cpp

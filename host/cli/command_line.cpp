@@ -50,6 +50,12 @@ void add_run(CLI::App& app, run_options& into) {
                     "The directory for dead letters and endpoint state (default: state_dir in the route file, MQB_STATE_DIR, or a per-user "
                     "directory)")
         ->type_name("DIR");
+    command
+        .add_option("--metrics-addr", into.metrics_addr,
+                    "Serve metrics, health checks and the live page on this address, such as 127.0.0.1:9090")
+        ->type_name("HOST:PORT");
+    command.add_flag("--watch", into.watch, "Reload the routes whenever their files change");
+    command.add_flag("--reload-on-sighup", into.reload_on_sighup, "Reload the routes on SIGHUP instead of stopping");
     add_log_options(command, into.log_level, into.log_format);
 }
 

@@ -1,5 +1,6 @@
 #include "host/cli/command_line_state.hpp"
 
+#include "host/cli/admin/tap_request.hpp"
 #include "host/cli/command_words.hpp"
 #include "host/cli/commands/dlq_text.hpp"
 #include "host/cli/commands/status.hpp"
@@ -66,6 +67,36 @@ void add_dlq(CLI::App& app, state_words& into) {
         add_place(*command, into.letters, "Dead-letter ids, or route files whose state_dir applies unless --state-dir is given");
 }
 
+void add_live_commands(CLI::App& app, state_words& into) {
+    CLI::App& reload = add_command(app, "reload", "Apply the changes in the route files of a running host", "mqbridge reload");
+    reload.add_option("--restart", into.reload.restart, "Restart this route even if it is unchanged (repeatable)")
+        ->type_name("ROUTE")
+        ->allow_extra_args(false);
+    reload.add_flag("--json", into.reload.json, for_scripts);
+    add_place(reload, into.reload.place, "Route files of the host; their state_dir applies unless --state-dir is given");
+    CLI::App& top = add_command(app, "top", "Show the rates, lag and latency of the routes of a running host", "mqbridge top --interval 2");
+    top.add_option("--interval", into.top.interval, "Time between updates (default: 1)")
+        ->type_name("SECONDS")
+        ->check(CLI::Range(0.1, 3600.0).description(""));
+    top.add_option("--count", into.top.count, "Exit after N updates")->type_name("N")->check(CLI::Range(1, 1'000'000'000).description(""));
+    add_place(top, into.top.place);
+    CLI::App& tap =
+        add_command(app, "tap", "Print a sample of the messages that pass through a route", "mqbridge tap orders --limit 5 --json");
+    tap.add_option("route", into.tap.route, "Name of the route")->required()->type_name("ROUTE");
+    add_limit_option(tap, into.tap.limit, "Exit after N messages (default: 10)", "N");
+    tap.add_option("--rate", into.tap.rate, "Print at most N messages per second (default: 10, maximum: 100)")
+        ->type_name("N")
+        ->check(CLI::Range(std::size_t{1}, admin::max_tap_messages).description(""));
+    tap.add_option("--max-bytes", into.tap.max_bytes, "Print at most N bytes of each payload (default: 4096, maximum: 65536)")
+        ->type_name("N")
+        ->check(CLI::Range(std::size_t{1}, admin::max_tap_bytes).description(""));
+    tap.add_option("--timeout", into.tap.timeout, "Exit after about this time, even with fewer messages")
+        ->type_name("SECONDS")
+        ->check(CLI::Range(0.1, 1e9).description(""));
+    tap.add_flag("--json", into.tap.json, "Print JSON lines that include the id and the metadata");
+    add_place(tap, into.tap.place);
+}
+
 // Removes and returns the arguments that name no file and do not look like a path.
 std::vector<std::string> take_plain_words(std::vector<std::string>& arguments) {
     std::vector<std::string> words;
@@ -118,6 +149,7 @@ void add_state_commands(CLI::App& app, state_words& into) {
     CLI::App& resume = add_command(app, "resume", "Resume a paused route", "mqbridge resume orders");
     resume.add_option("route", into.resume.route, "Name of the route")->required()->type_name("ROUTE");
     add_place(resume, into.resume.place);
+    add_live_commands(app, into);
     add_dlq(app, into);
 }
 
@@ -128,6 +160,9 @@ std::optional<int> run_state_command(const CLI::App& app, state_words& given) {
     }
     if (app.got_subcommand("pause")) return pause(given.pause);
     if (app.got_subcommand("resume")) return resume(given.resume);
+    if (app.got_subcommand("reload")) return reload(given.reload);
+    if (app.got_subcommand("top")) return top(given.top);
+    if (app.got_subcommand("tap")) return tap(given.tap);
     if (!app.got_subcommand("dlq")) return std::nullopt;
     const CLI::App& dlq = *app.get_subcommand("dlq");
     if (dlq.got_subcommand("show")) return with_place(given.letters, given.show, &dlq_show);

@@ -1,8 +1,10 @@
-// command_line_state: the words that are about a state directory and the host that runs on it: status, pause, resume, dlq.
+// command_line_state: the words that are about a state directory and the host that runs on it: status, pause, resume, reload, top,
+// tap, dlq.
 #pragma once
 
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/dlq.hpp"
+#include "host/cli/commands/live_commands.hpp"
 
 #include <optional>
 #include <string>
@@ -20,6 +22,9 @@ struct state_words {
     std::vector<std::string> status_routes;
     pause_options pause;
     pause_options resume;
+    reload_options reload;
+    top_options top;
+    tap_options tap;
     place_options letters;  // of every word behind dlq
     dlq_list_options list;
     dlq_show_options show;

@@ -76,6 +76,7 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     stores_.clear();
     deduplications_.clear();
     accepts_loss_ = std::ranges::count(route.options.require, "at_most_once", &requirement::what) != 0;
+    is_exclusive_ = route.options.exclusive.has_value();
     out_ = {};
     answered input = plan(route.input, core::consumer_side, {}, 0);
     answered output = plan(route.output, core::publisher_side, {}, 0);
@@ -109,6 +110,7 @@ void endpoint_planner::plan_unused() {
         route_.clear();
         route_path_.clear();
         is_enabled_ = allows_faults_ = true;
+        is_exclusive_ = false;
         count_ = 0;
         out_ = {};
         endpoint_shape shape = read_endpoint(*named.value, named.at, named.path, to_);
@@ -192,7 +194,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
             out_.is_complete = false;
         }
         if (what.type == "metrics")
-            to_.warning(what.at, what.path, "exports nothing; every route is counted without it, and `mqbridge status` shows the counters");
+            to_.warning(what.at, what.path, "exports nothing; every route is counted without it, and metrics_addr serves the metrics");
         into.one_for_all_workers |= which == core::publisher_side && factory->serves_all_workers();
         made.config = config(what, "", factory->schema(), factory->sides(), which);
         if (!allows_faults_ && to_.error_count() == before && factory->injects_faults(made.config))
@@ -341,7 +343,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         return out;
     }
     warn_of_content(what, out, to_);
-    if (what.config) warn_of_options(*what.config, **schema, where, accepts_loss_, to_);
+    if (what.config) warn_of_options(*what.config, **schema, where, {accepts_loss_, is_exclusive_}, to_);
     if (what.config && where.side == core::publisher_side)
         for (const entry& one : what.config->entries)
             if (const property* option = (*schema)->find(one.key); option && one.value->text.find("${") != std::string::npos)

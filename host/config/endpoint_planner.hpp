@@ -123,6 +123,7 @@ private:
     bool is_enabled_ = true;
     bool allows_faults_ = true;
     bool accepts_loss_ = false;
+    bool is_exclusive_ = false;
     std::map<std::string, std::string> deduplications_;  // by store and key template: the path of the entry
     std::size_t count_ = 0;
     std::map<std::string, int> stores_;  // how many there are for each purpose

@@ -101,7 +101,7 @@ TEST_CASE("U31: the schema names the option that makes an endpoint at most once"
     findings found;
     const auto cause = [&](const std::string& options, std::uint32_t side) {
         const node_ptr root = read_document("a.yaml", options, found);
-        warn_of_options(*root, **against, {{}, "", side}, false, found);
+        warn_of_options(*root, **against, {{}, "", side}, {}, found);
         return loss_cause(*root, **against, side);
     };
     CHECK(cause("{}", mqb::core::consumer_side) == "group is not set");

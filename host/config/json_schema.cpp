@@ -213,8 +213,12 @@ json::object setting_keys() {
     out["envVars"] = out["env_vars"];
     for (const std::string& name : ignored_setting_names())
         out[view(name)] = json::object{{"deprecated", true}, {"description", "Ignored; accepted for compatibility with mq-bridge."}};
-    for (const std::string& name : later_setting_names())
-        out[view(name)] = json::object{{"enum", json::array{"", nullptr}}, {"description", "Not supported by this version."}};
+    const json::array map_or_empty{json::object{{"type", "object"}}, json::object{{"enum", json::array{"", nullptr}}}};
+    out["metrics_addr"] = json::object{{"type", json::array{"string", "null"}},
+                                       {"description", "The address that serves metrics, health checks and the live page."}};
+    out["admin"] =
+        json::object{{"anyOf", map_or_empty}, {"description", "The options of the admin listener, such as `metrics_addr` and `token`."}};
+    out["coordinator"] = json::object{{"anyOf", map_or_empty}, {"description", "The service that grants the leases of exclusive routes."}};
     return out;
 }
 

@@ -55,7 +55,7 @@ TEST_CASE("an endpoint has one type, settings stand beside the routes") {
     CHECK(at(schema, "/$defs/input/else") == R"({"maxProperties":1,"minProperties":1})");
     CHECK(at(schema, "/$defs/output/anyOf/2/else") == R"({"maxProperties":1})");
     CHECK(at(schema, "/then/properties/ui_addr/deprecated") == "true");
-    CHECK(at(schema, "/then/properties/metrics_addr/enum") == R"(["",null])");
+    CHECK(at(schema, "/then/properties/metrics_addr/type") == R"(["string","null"])");
     CHECK(at(schema, "/then/additionalProperties") == "false");
     CHECK(at(schema, "/else/else/additionalProperties") == R"({"$ref":"#/$defs/route"})");
 }

@@ -26,25 +26,30 @@ bool applies(const warning_rule& rule, const std::string& value, const node& opt
         return given && (sibling.second == "*" || *given == sibling.second);
     };
     const auto lacks = [&](const std::string& sibling) { return !given_value(options, against, sibling); };
-    return value == rule.equals.value_or(value) && (!rule.below || std::strtod(value.c_str(), nullptr) < *rule.below) &&
-           std::ranges::all_of(rule.with, has) && std::ranges::all_of(rule.without, lacks);
+    return value == rule.equals.value_or(value) && value.starts_with(rule.prefix) &&
+           (!rule.below || std::strtod(value.c_str(), nullptr) < *rule.below) && std::ranges::all_of(rule.with, has) &&
+           std::ranges::all_of(rule.without, lacks);
+}
+
+std::string warning_text(const warning_rule& rule) {
+    if (rule.is_about_loss) return "makes the route at most once: " + rule.text + ". Set required_delivery: at_most_once to accept that";
+    if (!rule.is_about_local_state) return rule.text;
+    return "the route is exclusive, but " + rule.text +
+           ". Unless all hosts share that disk, a host that takes over continues from its own copy, and repeats or skips messages";
 }
 
 }  // namespace
 
-void warn_of_options(const node& options, const schema& against, const place& where, bool accepts_loss, findings& to) {
+void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to) {
     for (const entry& one : options.entries) {
         const property* const option = against.find(one.key);
         const auto value = option && !option->what.warnings.empty() ? given_value(options, against, one.key) : std::nullopt;
         if (!value) continue;
         for (const warning_rule& rule : option->what.warnings) {
-            if (rule.is_unset || (rule.sides & where.side) == 0 || (rule.is_about_loss && accepts_loss) ||
-                !applies(rule, *value, options, against))
+            if (rule.is_unset || (rule.sides & where.side) == 0 || (rule.is_about_loss && route.accepts_loss) ||
+                (rule.is_about_local_state && !route.is_exclusive) || !applies(rule, *value, options, against))
                 continue;
-            to.warning(one.at, joined(where.path, one.key),
-                       rule.is_about_loss
-                           ? "makes the route at most once: " + rule.text + ". Set required_delivery: at_most_once to accept that"
-                           : rule.text);
+            to.warning(one.at, joined(where.path, one.key), warning_text(rule));
         }
     }
 }

@@ -5,8 +5,13 @@
 
 namespace mqb::config {
 
-// `options` is the map of one endpoint or middleware. `accepts_loss`: the route has `required_delivery: at_most_once`.
-void warn_of_options(const node& options, const schema& against, const place& where, bool accepts_loss, findings& to);
+struct route_traits {
+    bool accepts_loss = false;  // it has `required_delivery: at_most_once`
+    bool is_exclusive = false;
+};
+
+// `options` is the map of one endpoint or middleware.
+void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to);
 
 // The option that makes an endpoint at most once, as a clause such as "qos is 0". Empty if the schema names none.
 [[nodiscard]] std::string loss_cause(const node& options, const schema& against, std::uint32_t side);

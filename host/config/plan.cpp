@@ -45,6 +45,9 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.definition = from.definition;
     out.is_enabled = from.options.enabled;
     planned_ends ends = each.plan_ends(from);
+    out.is_exclusive = from.options.exclusive.has_value();
+    out.lacks_output = ends.lacks_output;
+    out.options_json = from.options.json;
     if (ends.lacks_output && out.is_enabled) omitted_outputs.push_back(&from.output);
     out.definition.input = std::move(ends.input);
     out.definition.output = std::move(ends.output);

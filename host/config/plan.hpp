@@ -18,6 +18,9 @@ struct planned_route {
     std::string broken;  // a plugin that it needs cannot be used, and why; then it fails without a start
     std::optional<guarantee> has;
     bool is_drained_at_stop = false;  // its input keeps messages in the process, so it may depend on another route
+    bool is_exclusive = false;
+    bool lacks_output = false;
+    std::string options_json = {};  // as in route_options
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

@@ -189,7 +189,7 @@ TEST_CASE("what is wrong in a route") {
           lines{"f.yaml:1:1: consumers: is not supported; write the entries as routes, each with an input and an output"});
     CHECK(complaints("history: {}\n") ==
           lines{"f.yaml:1:1: warning: history: is ignored; it is accepted for compatibility with mq-bridge"});
-    CHECK(complaints("metrics_addr: '127.0.0.1:9090'\n") == lines{"f.yaml:1:1: metrics_addr: not supported by this version"});
+    CHECK(complaints("metrics_addr: [9090]\n") == lines{"f.yaml:1:1: metrics_addr: must be an address such as 127.0.0.1:9090"});
     CHECK(complaints("") == lines{"f.yaml:1:1: warning: the file is empty and defines no routes"});
 }
 

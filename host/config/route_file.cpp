@@ -55,7 +55,9 @@ private:
 
     void bare(const node& root) {
         for (const entry& e : root.entries) {
-            if (is_setting(e.key)) {
+            // Earlier releases allowed a route with this name.
+            const bool is_route = e.key == "coordinator" && e.value->find("input");
+            if (is_setting(e.key) && !is_route) {
                 setting(e);
             } else if (e.value->what != shape::map) {
                 to_.error(e.at, joined(path_, e.key),

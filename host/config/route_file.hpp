@@ -23,12 +23,19 @@ struct route_shape {
     std::string path;  // "orders", "routes.orders", or empty for a lone route
 };
 
+// A setting that is validated later, against the schema of a plugin.
+struct service_setting {
+    node_ptr value;  // null: not set
+    place where;
+};
+
 // The keys beside the routes.
 struct settings {
     std::vector<std::string> plugins;  // files, as with --plugin
     std::string state_dir;
     std::string log_level;
     std::string log_format;
+    service_setting admin = {}, metrics_addr = {}, coordinator = {};
 };
 
 struct route_file {

@@ -3,6 +3,7 @@
 #include "host/config/order_key.hpp"
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
 #include <chrono>
@@ -23,6 +24,7 @@ constexpr std::string_view schema_text = R"({
     "output": {"x-mqb-endpoint": "publisher", "description": "The endpoint that the route writes to. Without one, messages are acknowledged and discarded."},
     "description": {"type": "string", "default": "", "description": "A free-form description of the route."},
     "enabled": {"type": "boolean", "default": true, "description": "Whether the route runs. A disabled route is still validated."},
+    "exclusive": {"type": "boolean", "default": false, "description": "Whether the route runs on only one host at a time, under a lease from the `coordinator`. The other hosts stand by."},
     "concurrency": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1, "description": "The number of batches that are processed concurrently."},
     "batch_size": {"type": "integer", "minimum": 1, "maximum": 100000000, "default": 512, "description": "The maximum number of messages in a batch."},
     "batch_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 16777216, "description": "The maximum size of a batch. A larger message is sent in a batch of its own."},
@@ -147,6 +149,12 @@ route_options read_route_options(const node& value, const place& where, core::ro
     const reader from{parsed.get_object()};
     from.into("enabled", out.enabled);
     from.into("description", out.description);
+    bool is_exclusive = false;
+    from.into("exclusive", is_exclusive);
+    if (is_exclusive) out.exclusive = place{value.find("exclusive")->at, joined(where.path, "exclusive")};
+    json::object effective = parsed.get_object();
+    effective.erase("description");
+    out.json = json::serialize(effective);
     from.into("exit_on_empty", definition.drain);
     from.into("allow_fault_injection", definition.allows_faults);
     from.into("concurrency", definition.concurrency);

@@ -27,6 +27,8 @@ struct route_options {
     std::vector<nested_value> endpoints;  // at "/input", "/output" and "/dead_letters/endpoint"
     bool has_shutdown_timeout = false;
     bool has_send_window = false;
+    std::optional<place> exclusive;  // of `exclusive: true`
+    std::string json;                // the options that have an effect, with their defaults and without the endpoints
 };
 
 [[nodiscard]] const schema& route_schema();

@@ -96,6 +96,8 @@ warning_rule read_warning(const json::object& from) {
     if (const json::value* value = from.if_contains("with"))
         for (const auto& one : value->as_object()) rule.with.emplace_back(std::string{one.key()}, text_of(one.value()));
     rule.is_about_loss = is_set(from, "loss");
+    rule.is_about_local_state = is_set(from, "local_state");
+    if (const json::value* value = from.if_contains("prefix")) rule.prefix = text_of(*value);
     return rule;
 }
 

@@ -31,6 +31,8 @@ struct warning_rule {
     std::vector<std::string> without;                       // sibling options that are not set
     bool is_about_loss = false;                             // silent if the route asks for at_most_once
     bool is_unset = false;                                  // applies if the option is not set; names a cause of loss and does not warn
+    bool is_about_local_state = false;                      // applies only to an exclusive route
+    std::string prefix = {};                                // of the value
 };
 
 struct schema {

@@ -12,7 +12,7 @@ namespace {
 constexpr std::array used{"plugins", "state_dir", "log", "log_level", "logger", "endpoints", "env_vars", "envVars", "shutdown_timeout_ms"};
 // Keys of the peer's own program: its files load here, and these have no meaning here.
 constexpr std::array unused{"history", "default_tab", "config_security", "extract_secrets", "ui_addr"};
-constexpr std::array later{"admin", "metrics_addr"};
+constexpr std::array services{"admin", "metrics_addr", "coordinator"};
 constexpr std::array entities{"consumers", "publishers"};
 
 template <std::size_t N>
@@ -75,20 +75,28 @@ void read_plugins(const entry& from, const std::string& path, settings& into, fi
     }
 }
 
+void read_service(const entry& from, const std::string& path, settings& into, findings& to) {
+    if (is_empty(*from.value)) return;
+    const bool is_address = from.key == "metrics_addr";
+    if (from.value->what != (is_address ? shape::scalar : shape::map))
+        return to.error(from.at, path, is_address ? "must be an address such as 127.0.0.1:9090" : "must be a map");
+    (is_address ? into.metrics_addr : from.key == "admin" ? into.admin : into.coordinator) = {from.value, {from.at, path}};
+}
+
 }  // namespace
 
 bool is_setting(std::string_view key) {
-    return is_one_of(key, used) || is_one_of(key, unused) || is_one_of(key, later) || is_one_of(key, entities);
+    return is_one_of(key, used) || is_one_of(key, unused) || is_one_of(key, services) || is_one_of(key, entities);
 }
 
 std::vector<std::string> setting_names() {
     std::vector<std::string> out{used.begin(), used.end()};
+    out.insert(out.end(), services.begin(), services.end());
     out.insert(out.end(), {"routes", "input", "output"});
     return out;
 }
 
 std::vector<std::string> ignored_setting_names() { return {unused.begin(), unused.end()}; }
-std::vector<std::string> later_setting_names() { return {later.begin(), later.end()}; }
 
 void read_setting(const entry& from, const std::string& path, settings& into, findings& to) {
     const std::string& key = from.key;
@@ -96,8 +104,8 @@ void read_setting(const entry& from, const std::string& path, settings& into, fi
         to.error(from.at, path, "is not supported; write the entries as routes, each with an input and an output");
     } else if (is_one_of(key, unused)) {
         to.warning(from.at, path, "is ignored; it is accepted for compatibility with mq-bridge");
-    } else if (is_one_of(key, later)) {
-        if (!is_empty(*from.value)) to.error(from.at, path, "not supported by this version");
+    } else if (is_one_of(key, services)) {
+        read_service(from, path, into, to);
     } else if (key == "plugins") {
         read_plugins(from, path, into, to);
     } else if (key == "log") {

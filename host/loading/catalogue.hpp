@@ -86,6 +86,9 @@ public:
     [[nodiscard]] lookup_result<core::handler_factory> find_handler(std::string_view name);
     [[nodiscard]] lookup_result<plugin_store_factory> find_store(std::string_view name);
 
+    // Opens the plugin with this name, if there is one. Returns why it cannot be opened, or an empty string.
+    [[nodiscard]] std::string open_by_name(std::string_view plugin);
+
     // The files that offer the name, broken ones left out. Opens none of them.
     [[nodiscard]] std::vector<std::filesystem::path> files_that_offer(offer_kind kind, std::string_view name);
 
@@ -103,7 +106,6 @@ private:
     [[nodiscard]] boost::system::result<offered, lookup_failure> find(offer_kind kind, std::string_view name);
     [[nodiscard]] std::vector<candidate*> claimants(offer_kind kind, std::string_view name);
     [[nodiscard]] core::result<std::shared_ptr<const library>> open(candidate& c);
-    [[nodiscard]] std::string open_by_name(std::string_view plugin);
     void examine(candidate& c);
     void take_index(candidate& c);
     void describe(candidate& c);

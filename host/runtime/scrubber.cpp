@@ -47,20 +47,28 @@ void hide_users(std::string& text) {
 
 }  // namespace
 
-scrubber::scrubber(std::span<const std::string> secrets) {
+scrubber::scrubber(std::span<const std::string> secrets) { add(secrets); }
+
+void scrubber::add(std::span<const std::string> secrets) {
+    const std::lock_guard lock{forms_->mutex};
+    std::vector<std::string> forms = *forms_->all;
     for (const std::string& secret : secrets) {
         if (secret.size() < shortest) continue;
         for (std::string form : {secret, url_decoded(secret), base64(secret)})
-            if (form.size() >= shortest) forms_.push_back(std::move(form));
+            if (form.size() >= shortest) forms.push_back(std::move(form));
     }
-    std::sort(forms_.begin(), forms_.end(),
+    std::sort(forms.begin(), forms.end(),
               [](const std::string& a, const std::string& b) { return a.size() != b.size() ? a.size() > b.size() : a < b; });
-    forms_.erase(std::unique(forms_.begin(), forms_.end()), forms_.end());
+    forms.erase(std::unique(forms.begin(), forms.end()), forms.end());
+    forms_->all = std::make_shared<const std::vector<std::string>>(std::move(forms));
 }
 
 std::string scrubber::clean(std::string_view text) const {
+    std::unique_lock lock{forms_->mutex};
+    const auto forms = forms_->all;
+    lock.unlock();
     std::string out{text};
-    for (const std::string& form : forms_) {
+    for (const std::string& form : *forms) {
         for (std::size_t at = out.find(form); at != std::string::npos; at = out.find(form, at + 3)) out.replace(at, form.size(), "***");
     }
     hide_users(out);

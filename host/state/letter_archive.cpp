@@ -107,6 +107,17 @@ result<std::vector<letter>> letter_archive::list(const letter_filter& filter, st
     return out;
 }
 
+result<std::vector<letter_archive::usage>> letter_archive::usage_by_route() {
+    statement select{*in_, "SELECT route, letters, taken FROM totals"};
+    std::vector<usage> out;
+    step got;
+    while ((got = select.next()) == step::row)
+        out.push_back(
+            {std::string{select.bytes(0)}, static_cast<std::uint64_t>(select.number(1)), static_cast<std::uint64_t>(select.number(2))});
+    if (got == step::fault) return in_->fault();
+    return out;
+}
+
 result<std::optional<letter>> letter_archive::find(std::int64_t id) {
     statement select{*in_, "SELECT " + std::string{columns} + " FROM letters WHERE id = ?1"};
     const step got = select.bind(1, id).next();

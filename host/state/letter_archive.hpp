@@ -24,6 +24,13 @@ public:
     // Empty: there is none with this id any more.
     [[nodiscard]] core::result<std::optional<letter>> find(std::int64_t id);
     [[nodiscard]] core::result<std::optional<letter_content>> content(std::int64_t id);
+    struct usage {
+        std::string route;
+        std::uint64_t letters = 0;
+        std::uint64_t bytes = 0;  // as counted against max_bytes
+    };
+    // Of each route that has dead letters.
+    [[nodiscard]] core::result<std::vector<usage>> usage_by_route();
     // The id of the last letter; 0: there is none.
     [[nodiscard]] core::result<std::int64_t> last_id();
     // Removes what the filter names, up to its limit; the number of letters. It goes in small steps, so that it needs little room on the

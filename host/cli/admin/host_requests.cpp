@@ -1,7 +1,10 @@
 #include "host/cli/admin/host_requests.hpp"
 
+#include "host/cli/admin/details.hpp"
+#include "host/cli/admin/tap_request.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/dead_letter_source.hpp"
+#include "host/state/utf8.hpp"
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -24,6 +27,36 @@ std::string text_at(const json::object& in, const char* key) {
     return found && found->is_string() ? std::string{found->get_string().data(), found->get_string().size()} : std::string{};
 }
 
+template <class Number>
+Number number_at(const json::object& in, const char* key) {
+    const json::value* found = in.if_contains(key);
+    return found && found->is_int64() ? static_cast<Number>(std::max<std::int64_t>(found->get_int64(), 0)) : 0;
+}
+
+template <class Container>
+Container strings_at(const json::object& in, const char* key) {
+    Container out;
+    if (const json::value* found = in.if_contains(key); found && found->is_array())
+        for (const json::value& item : found->get_array())
+            if (item.is_string()) out.insert(out.end(), std::string{item.get_string().c_str()});
+    return out;
+}
+
+std::string outcome_json(const reload_outcome& outcome) {
+    const auto array_of = [](const std::vector<std::string>& texts) {
+        json::array out;
+        for (const std::string& text : texts) out.emplace_back(state::storable_text(text, 1 << 16));
+        return out;
+    };
+    return json::serialize(json::object{{"result", reload_result_names.at(static_cast<std::size_t>(outcome.result))},
+                                        {"added", array_of(outcome.added)},
+                                        {"changed", array_of(outcome.changed)},
+                                        {"removed", array_of(outcome.removed)},
+                                        {"unchanged", outcome.unchanged},
+                                        {"errors", array_of(outcome.errors)},
+                                        {"warnings", array_of(outcome.warnings)}});
+}
+
 }  // namespace
 
 std::string status_request() { return R"({"do":"status"})"; }
@@ -43,6 +76,26 @@ std::string host_requests::status() const {
     return status_json(host_, routes, clean_);
 }
 
+void host_requests::send_details(const answer& give) {
+    letters_.read_usage([this, give](const letter_queries::usage* stored) {
+        all_.ask_lags([this, give, usage = stored ? std::optional{*stored} : std::nullopt] {
+            const std::string text = status();
+            json::value all = json::parse(state::storable_text(text, text.size() * 3));  // a plugin's error may not be UTF-8
+            add_details(all.as_object(), all_, reloads_, usage ? &*usage : nullptr);
+            all.at("host").at("details").as_object()["start_seconds"] =
+                std::chrono::duration<double>(host_.since.time_since_epoch()).count();
+            give(json::serialize(all));
+        });
+    });
+}
+
+// Asks neither the sources nor the disk.
+std::string host_requests::health() const {
+    json::object states;
+    for (const route_report& route : all_.reports()) states[route.name] = std::string{route.state_text()};
+    return json::serialize(json::object{{"stopping", all_.is_stopping()}, {"routes", std::move(states)}});
+}
+
 std::function<void()> host_requests::handle(std::string_view request, answer give) {
     const auto refuse = [&](const std::string& text) { give("{\"error\":" + json_string(clean_.clean(text)) + '}'); };
     boost::system::error_code failed;
@@ -52,6 +105,25 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     const std::string what = text_at(asked, "do");
     const std::string route = text_at(asked, "route");
     if (what == "status") return all_.ask_lags([this, give] { give(status()); }), nullptr;
+    if (what == "details") return send_details(give), nullptr;
+    if (what == "health") return give(health()), nullptr;
+    if (what == "topology")
+        return give(json::serialize(json::object{{"routes", topology_of(all_, clean_, asked.contains("with_details"))}})), nullptr;
+    if (what == "letters") return letters_.list(route, number_at<std::int64_t>(asked, "after"), give), nullptr;
+    if (what == "letter") return letters_.show(number_at<std::int64_t>(asked, "id"), give), nullptr;
+    if (what == "tap") {
+        const auto probes = all_.probes_of(route);
+        if (!probes) return refuse(probes.error().text), nullptr;
+        serve_tap(all_.control(), *probes, number_at<std::size_t>(asked, "count"), number_at<std::size_t>(asked, "max_bytes"), clean_,
+                  give);
+        return nullptr;
+    }
+    if (what == "reload") {
+        if (all_.is_stopping()) return refuse("the host is stopping"), nullptr;
+        reloads_.reload({strings_at<std::set<std::string>>(asked, "restart"), strings_at<std::vector<std::string>>(asked, "files"),
+                         [give](const reload_outcome& outcome) { give(outcome_json(outcome)); }});
+        return nullptr;
+    }
     if (what == "replay") {
         const json::value* filter = asked.if_contains("filter");
         return replay(route, filter ? json::serialize(*filter) : "{}", text_at(asked, "mode"), give);

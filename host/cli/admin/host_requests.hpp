@@ -3,29 +3,37 @@
 // A request is a JSON object: {"do": "status"}, {"do": "pause" | "resume", "route": NAME} or {"do": "replay", "route": NAME, "filter": {…},
 // "mode": "checked" | "forced" | "unchanged"} with a filter as
 // the source of dead letters takes it. The answer to status is that of status_json; to the others {}, or for a replay, when it has
-// ended, what the summary says of its route. {"error": TEXT}: refused.
+// ended, what the summary says of its route. {"error": TEXT}: refused. docs/abi.md lists the other requests, which the admin plugin uses too.
 #pragma once
 
+#include "host/cli/admin/letter_queries.hpp"
 #include "host/cli/admin/server.hpp"
 #include "host/cli/logs/line_logger.hpp"
+#include "host/cli/routes/reloader.hpp"
 #include "host/cli/routes/supervisor.hpp"
 
 namespace mqb::host::admin {
 
 class host_requests final : public requests {
 public:
-    host_requests(supervisor& all, const scrubber& clean, line_logger& log, host_facts host)
-        : all_(all), clean_(clean), log_(log), host_(std::move(host)) {}
+    host_requests(supervisor& all, reloader& reloads, const host_state& kept, const scrubber& clean, line_logger& log, host_facts host)
+        : all_(all), reloads_(reloads), clean_(clean), log_(log), host_(std::move(host)),
+          letters_(all.control(), kept.directory.letters_file(), clean) {}
     std::function<void()> handle(std::string_view request, answer give) override;
+    [[nodiscard]] bool finish_io() { return letters_.finish_io(); }
 
 private:
     [[nodiscard]] std::string status() const;
+    void send_details(const answer& give);
+    [[nodiscard]] std::string health() const;
     std::function<void()> replay(const std::string& route, const std::string& filter, const std::string& mode, const answer& give);
 
     supervisor& all_;
+    reloader& reloads_;
     const scrubber& clean_;
     line_logger& log_;
     const host_facts host_;
+    letter_queries letters_;
 };
 
 [[nodiscard]] std::string status_request();

@@ -21,6 +21,9 @@ struct run_options {
     std::string state_dir;
     std::string log_level;   // empty: what the file says, else info
     std::string log_format;  // empty: what the file says, else human
+    std::string metrics_addr;
+    bool watch = false;
+    bool reload_on_sighup = false;
 };
 [[nodiscard]] int run(const run_options& options);
 

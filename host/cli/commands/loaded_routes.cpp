@@ -1,5 +1,6 @@
 #include "host/cli/commands/loaded_routes.hpp"
 
+#include "host/cli/services/load_services.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/runtime/scrubber.hpp"
 
@@ -26,7 +27,18 @@ void refuse_no_routes(const config::route_set& set, config::findings& to) {
 }  // namespace
 
 loaded_routes load_routes(const std::vector<std::string>& names, plugin_options plugins, const stand_ins& instead) {
+    return load_routes_with(names, std::move(plugins), {}, instead);
+}
+
+loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_options plugins, const load_options& options,
+                               const stand_ins& instead) {
     loaded_routes out;
+    if (const config::known_types* const known = options.known) {
+        out.types.endpoints = known->endpoints;
+        out.types.middlewares = known->middlewares;
+        out.types.handlers = known->handlers;
+        out.types.stores = known->stores;
+    }
     config::environment variables = instead.variables;
     variables.merge(config::process_environment());
     config::read_dotenv_file(".env", variables, out.found);
@@ -43,6 +55,7 @@ loaded_routes load_routes(const std::vector<std::string>& names, plugin_options 
         if (instead.add_types) instead.add_types(unknown, out.types);
         look_up(unknown, catalogue, out.types);
     }
+    if (!instead.add_types) out.helpers = load_services(set, options.metrics_addr, catalogue, out.found, out.secrets);
     out.warnings = catalogue.warnings();
     for (std::string& text : name_clashes(catalogue)) out.warnings.push_back(std::move(text));
     for (const auto& [name, value] : variables)

@@ -1,6 +1,7 @@
 // loaded_routes: route files read, their plugins opened and everything checked.
 #pragma once
 
+#include "host/cli/services/service.hpp"
 #include "host/config/plan.hpp"
 #include "host/runtime/type_lookup.hpp"
 
@@ -16,6 +17,7 @@ struct loaded_routes {
     config::findings found;
     std::vector<std::string> secrets;
     std::vector<std::string> warnings;  // of the search for plugins
+    services helpers;
 };
 
 // What a test puts in the place of the world.
@@ -25,6 +27,13 @@ struct stand_ins {
 };
 
 [[nodiscard]] loaded_routes load_routes(const std::vector<std::string>& files, plugin_options plugins, const stand_ins& instead = {});
+
+struct load_options {
+    std::string metrics_addr;                    // from the command line
+    const config::known_types* known = nullptr;  // factories to reuse
+};
+[[nodiscard]] loaded_routes load_routes_with(const std::vector<std::string>& files, plugin_options plugins, const load_options& options,
+                                             const stand_ins& instead = {});
 // Prints what was found; true if there was no error.
 [[nodiscard]] bool tell_findings(const loaded_routes& loaded);
 

@@ -3,6 +3,9 @@
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/commands/state_option.hpp"
 #include "host/cli/logs/json_stderr.hpp"
+#include "host/cli/services/admin_listener.hpp"
+
+#include <boost/asio/post.hpp>
 
 #include <unistd.h>
 #include <chrono>
@@ -14,30 +17,56 @@ namespace mqb::host {
 
 namespace {
 
-// Where an operator's requests come in.
-struct operator_door {
-    operator_door(supervisor& all, const scrubber& clean, line_logger& log)
-        : requests(all, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {}
-    admin::host_requests requests;
-    std::unique_ptr<admin::server> server;
+// Reported like an invalid route file, because no route has started.
+struct listen_error : std::runtime_error {
+    using std::runtime_error::runtime_error;
 };
 
-// Messages are worth more than the status: a file system without sockets is told and no more.
-std::shared_ptr<void> open_door(supervisor& all, const host_state& kept, const scrubber& clean, line_logger& log) {
-    auto out = std::make_shared<operator_door>(all, clean, log);
-    auto opened = admin::server::open(all.control(), kept.directory.socket_file(), out->requests);
-    if (!opened) {
-        log.write(core::log_level::warning, "", "", opened.error().text + "; status, pause, resume and dlq replay cannot reach this host");
-        return nullptr;
+// Everything that serves an operator while the routes run.
+struct operator_interfaces {
+    operator_interfaces(supervisor& all, route_source source, host_configuration current, const host_state& kept, const scrubber& clean,
+                        line_logger& log)
+        : systemd(all.control()), reloads(all, std::move(source), std::move(current), clean, log, systemd),
+          requests(all, reloads, kept, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {
+        all.on_stopping([this] { systemd.stopping(); });
+        boost::asio::post(all.control(), [this] { systemd.ready(); });
+        // Messages are worth more than the status: a file system without sockets is told and no more.
+        if (auto opened = admin::server::open(all.control(), kept.directory.socket_file(), requests))
+            server = std::move(*opened);
+        else
+            log.write(core::log_level::warning, "", "",
+                      opened.error().text + "; status, pause, resume and dlq replay cannot reach this host");
     }
-    out->server = std::move(*opened);
-    return out;
+
+    systemd_notifier systemd;
+    reloader reloads;
+    admin::host_requests requests;
+    std::unique_ptr<admin::server> server;
+    std::optional<admin_listener> listener;
+};
+
+// A thread that hangs in a file system or a plugin must not keep the host from exiting, so then the object is leaked.
+void close_interfaces(operator_interfaces* interfaces) {
+    interfaces->listener.reset();
+    interfaces->server.reset();
+    if (interfaces->reloads.finish_io() && interfaces->requests.finish_io()) delete interfaces;
+}
+
+route_source source_of(const run_options& options) {
+    const auto load = [&options](const config::known_types& known) {
+        loaded_routes loaded = load_routes_with(options.files, options.plugins, {options.metrics_addr, &known});
+        for (config::planned_route& r : loaded.routes) r.definition.drain = r.definition.drain || options.drain;
+        return loaded;
+    };
+    return {[&options] { return route_files::examine(options.files, options.plugins.dirs); }, load};
 }
 
 }  // namespace
 
 int run(const run_options& options) {
-    loaded_routes loaded = load_routes(options.files, options.plugins);
+    const route_source source = source_of(options);
+    const route_files files = source.examine();
+    loaded_routes loaded = source.load({});
     const json_stderr errors{log_format_of(options.log_format, loaded.set.log_format)};
     if (!tell_findings(loaded)) return exit_bad_input;
     if (const auto why = why_no_summary(options.summary)) {
@@ -57,11 +86,29 @@ int run(const run_options& options) {
     line_logger log{STDERR_FILENO, log_level_of(options.log_level, loaded.set.log_level),
                     log_format_of(options.log_format, loaded.set.log_format)};
     log.set_scrubber(clean);
-    for (config::planned_route& r : loaded.routes) r.definition.drain = r.definition.drain || options.drain;
-    const plan_surroundings in{loaded.types, log, &*kept, [&](supervisor& all) { return open_door(all, *kept, clean, log); }};
-    return run_plan(std::move(loaded.routes), in, [&](const std::vector<route_report>& routes) {
-        return tell_end(routes, {options.summary, options.strict}, clean, log);
-    });
+    operator_interfaces* interfaces = nullptr;
+    const auto open_interfaces = [&](supervisor& all) {
+        host_configuration current{files, std::make_shared<const config::known_types>(loaded.types), fixed_settings_of(loaded)};
+        std::shared_ptr<operator_interfaces> opened{new operator_interfaces{all, source, std::move(current), *kept, clean, log},
+                                                    close_interfaces};
+        if (loaded.helpers.admin) {
+            const auto listening = opened->listener.emplace(std::move(loaded.helpers.admin), all.control(), opened->requests, log).listen();
+            if (!listening) throw listen_error{listening.error().text};
+        }
+        if (options.watch) opened->reloads.watch();
+        interfaces = opened.get();
+        return opened;
+    };
+    plan_surroundings in{loaded.types, log, &*kept, open_interfaces, std::move(loaded.helpers.leases)};
+    if (options.reload_on_sighup) in.on_hangup = [&] { interfaces->reloads.reload(); };
+    try {
+        return run_plan(std::move(loaded.routes), in, [&](const std::vector<route_report>& routes) {
+            return tell_end(routes, {options.summary, options.strict}, clean, log);
+        });
+    } catch (const listen_error& error) {
+        std::cerr << "mqbridge run: " << clean.clean(error.what()) << '\n';
+        return exit_bad_input;
+    }
 }
 
 }  // namespace mqb::host

@@ -52,9 +52,10 @@ void ignore_signals() {
 // than once, from the shell and from the terminal: so behind another signal it changes nothing.
 class hangup {
 public:
-    hangup(supervisor& all, core::logger& log) : all_(all), log_(log), signals_(all.control()) {
+    hangup(supervisor& all, core::logger& log, std::function<void()> instead)
+        : all_(all), log_(log), instead_(std::move(instead)), signals_(all.control()) {
         struct sigaction now {};
-        if (::sigaction(SIGHUP, nullptr, &now) == 0 && now.sa_handler == SIG_IGN) return;
+        if (!instead_ && ::sigaction(SIGHUP, nullptr, &now) == 0 && now.sa_handler == SIG_IGN) return;
         signals_.add(SIGHUP);
         guard_.emplace(SIGHUP);
         wait();
@@ -64,7 +65,9 @@ private:
     void wait() {
         signals_.async_wait([this](const boost::system::error_code& failed, int) {
             if (failed) return;
-            if (!has_come_) {
+            if (instead_) {
+                instead_();
+            } else if (!has_come_) {
                 log_.write(core::log_level::info, "", "", "SIGHUP: stopping");
                 all_.stop_all();
             }
@@ -75,6 +78,7 @@ private:
 
     supervisor& all_;
     core::logger& log_;
+    std::function<void()> instead_;
     boost::asio::signal_set signals_;
     std::optional<loading::signal_guard> guard_;
     bool has_come_ = false;
@@ -93,8 +97,8 @@ int run_plan(std::vector<config::planned_route> plan, const plan_surroundings& i
         (void)tell(all->reports());
         std::_Exit(exit_failed);
     };
-    all = std::make_unique<supervisor>(std::move(plan), in.types, in.log, leave, in.kept);
-    const hangup lost_terminal{*all, in.log};
+    all = std::make_unique<supervisor>(std::move(plan), in.types, in.log, leave, in.kept, in.leases);
+    const hangup lost_terminal{*all, in.log, in.on_hangup};
     {
         const std::shared_ptr<void> beside = in.beside ? in.beside(*all) : nullptr;
         all->run();

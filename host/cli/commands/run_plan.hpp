@@ -19,6 +19,8 @@ struct plan_surroundings {
     const host_state* kept = nullptr;  // null: nothing is kept, and there are no dead letters
     // Makes what is to live as long as the routes run, such as the door for an operator's requests; may be empty.
     std::function<std::shared_ptr<void>(supervisor&)> beside = {};
+    std::shared_ptr<const coordinator> leases = {};
+    std::function<void()> on_hangup = {};  // empty: SIGHUP stops the routes
 };
 
 // `tell` says what became of the routes and answers the exit code. It is called once, also where the process has to leave with some

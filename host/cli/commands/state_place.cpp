@@ -37,18 +37,24 @@ std::string why_nobody_answers(const state::state_directory& directory) {
 }
 
 int ask_host(const place_options& options, const char* command, const std::string& request, std::string& answer) {
-    state_place from;
-    if (!read_state_place(options.files, from)) return exit_bad_input;
-    const scrubber clean{from.secrets};
+    return host_client{options, command}.ask(request, answer);
+}
+
+host_client::host_client(const place_options& options, const char* command)
+    : options_(options), command_(command), is_valid_(read_state_place(options.files, from_)) {}
+
+int host_client::ask(const std::string& request, std::string& answer, std::optional<std::chrono::milliseconds> patience) const {
+    if (!is_valid_) return exit_bad_input;
+    const scrubber clean{from_.secrets};
     const auto failed = [&](const std::string& text, int code = exit_failed) {
-        std::cerr << "mqbridge " << command << ": " << clean.clean(text) << '\n';
+        std::cerr << "mqbridge " << command_ << ": " << clean.clean(text) << '\n';
         return code;
     };
-    const auto path = find_state_directory(options.state_dir, from.from_files);
+    const auto path = find_state_directory(options_.state_dir, from_.from_files);
     if (!path) return failed(path.error().text, exit_bad_input);
     const auto directory = state::state_directory::visit(*path);
     if (!directory) return failed(directory.error().text);
-    auto said = admin::ask(directory->socket_file(), request);
+    auto said = admin::ask(directory->socket_file(), request, patience);
     if (!said) return failed(said.error().text);
     if (!*said) return failed(why_nobody_answers(*directory));
     answer = std::move(**said);

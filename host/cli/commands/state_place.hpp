@@ -4,7 +4,9 @@
 #include "core/result.hpp"
 #include "host/state/state_directory.hpp"
 
+#include <chrono>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,5 +31,20 @@ struct state_place {
 // Asks the host that runs on that directory; the answer is the exit code, and what could not be done is printed after `mqbridge COMMAND: `. `answer` is the
 // JSON text of an answer that is no refusal.
 [[nodiscard]] int ask_host(const place_options& options, const char* command, const std::string& request, std::string& answer);
+
+// The same for a command that sends several requests. It reads the route files once.
+class host_client {
+public:
+    host_client(const place_options& options, const char* command);
+    // Returns an exit code, as ask_host does. Without `patience` it waits as long as the host takes.
+    [[nodiscard]] int ask(const std::string& request, std::string& answer,
+                          std::optional<std::chrono::milliseconds> patience = std::chrono::seconds{10}) const;
+
+private:
+    const place_options& options_;
+    const char* command_;
+    state_place from_;
+    bool is_valid_;
+};
 
 }  // namespace mqb::host

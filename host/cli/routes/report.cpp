@@ -76,9 +76,15 @@ std::string aligned(const std::vector<std::vector<std::string>>& rows, std::size
     return out;
 }
 
+void add_counters(const core::route_snapshot& from, core::route_snapshot& to) {
+    for (const column& c : columns) to.totals.*c.value += from.totals.*c.value;
+    for (const auto& [name, count] : from.counts) to.counts[name] += count;
+    to.seconds += from.seconds;
+}
+
 bool route_report::is_clean() const noexcept {
     const core::ledger_totals& t = snapshot.totals;
-    return snapshot.state != core::route_state::failed && t.is_exact() && t.returned == 0 && t.in_flight == 0;
+    return snapshot.state != core::route_state::failed && t.is_exact() && t.returned == returned_earlier && t.in_flight == 0;
 }
 
 std::string table(std::span<const route_report> routes, const scrubber& clean) {
@@ -87,7 +93,7 @@ std::string table(std::span<const route_report> routes, const scrubber& clean) {
         return c.is_always_shown ||
                std::any_of(routes.begin(), routes.end(), [&](const route_report& r) { return r.snapshot.totals.*c.value != 0; });
     };
-    for (const route_report& r : routes) rows.push_back({on_one_line(r.name), std::string{core::to_text(r.snapshot.state)}});
+    for (const route_report& r : routes) rows.push_back({on_one_line(r.name), std::string{r.state_text()}});
     for (const column& c : columns) {
         if (!is_shown(c)) continue;
         rows[0].emplace_back(c.name);
@@ -106,7 +112,7 @@ std::string table(std::span<const route_report> routes, const scrubber& clean) {
 std::string summary_of(const route_report& route, const scrubber& clean) {
     using config::json_string;
     const core::route_snapshot& s = route.snapshot;
-    std::string out = "{\"state\":" + json_string(core::to_text(s.state)) + counters_json(s) + ",\"seconds\":" + seconds_text(s.seconds);
+    std::string out = "{\"state\":" + json_string(route.state_text()) + counters_json(s) + ",\"seconds\":" + seconds_text(s.seconds);
     if (route.skipped != 0) out += ",\"skipped\":" + std::to_string(route.skipped);
     if (!s.cause.empty()) out += ",\"cause\":" + json_string(clean.clean(s.cause));
     return out + '}';
@@ -143,7 +149,7 @@ std::string status_json(const host_facts& host, std::span<const route_report> ro
                       ",\"since\":" + time_or_null(host.since) + "},\"routes\":{";
     for (std::size_t i = 0; i < routes.size(); ++i) {
         const core::route_snapshot& s = routes[i].snapshot;
-        out += (i == 0 ? "" : ",") + json_string(routes[i].name) + ":{\"state\":" + json_string(core::to_text(s.state)) +
+        out += (i == 0 ? "" : ",") + json_string(routes[i].name) + ":{\"state\":" + json_string(routes[i].state_text()) +
                ",\"since\":" + time_or_null(s.since) + ",\"cause\":" + (s.cause.empty() ? "null" : json_string(clean.clean(s.cause))) +
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
                ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s);

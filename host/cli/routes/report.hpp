@@ -17,10 +17,17 @@ struct route_report {
     core::route_snapshot snapshot;
     std::vector<std::string> warnings = {};  // of the last minute; only in the status
     std::uint64_t skipped = 0;               // dead letters that a replay left in the store untouched
+    bool is_standby = false;                 // it waits for its lease, whatever the snapshot's state
+    std::uint64_t returned_earlier = 0;      // by runs before a reload or a standby; included in the totals
+
+    [[nodiscard]] std::string_view state_text() const noexcept { return is_standby ? "standby" : core::to_text(snapshot.state); }
 
     // Nothing is lost, left unsettled or miscounted.
     [[nodiscard]] bool is_clean() const noexcept;
 };
+
+// Adds the counters and the running time of one run of a route to those of another.
+void add_counters(const core::route_snapshot& from, core::route_snapshot& to);
 
 struct host_facts {
     long process = 0;

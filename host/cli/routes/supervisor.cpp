@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <csignal>
 #include <thread>
+#include <utility>
 
 namespace mqb::host {
 
@@ -24,13 +25,11 @@ constexpr auto together = std::chrono::milliseconds{100};
 }  // namespace
 
 supervisor::supervisor(std::vector<config::planned_route> plan, const config::known_types& types, core::logger& log,
-                       std::function<void()> leave, const host_state* kept)
-    : types_(types), log_(log), leave_(std::move(leave)), kept_(kept), pool_(std::max(4u, 2 * std::thread::hardware_concurrency())) {
-    for (config::planned_route& p : plan) {
-        if (!p.is_enabled) continue;
-        routes_.push_back(std::make_unique<watched>());
-        routes_.back()->plan = std::move(p);
-    }
+                       std::function<void()> leave, const host_state* kept, const std::shared_ptr<const coordinator>& leases)
+    : log_(log), leave_(std::move(leave)), kept_(kept), pool_(std::max(4u, 2 * std::thread::hardware_concurrency())) {
+    const std::shared_ptr<const config::known_types> borrowed{std::shared_ptr<void>{}, &types};
+    for (deployed_route& route : deployable(std::move(plan), borrowed, leases))
+        static_cast<deployed_route&>(*routes_.emplace_back(std::make_unique<watched>())) = std::move(route);
 }
 
 supervisor::~supervisor() = default;
@@ -46,33 +45,46 @@ void supervisor::run() {
          [this](std::string_view route, std::string_view cause) {
              boost::asio::post(control_, [this, name = std::string{route}, text = std::string{cause}] { set_blocked(name, text); });
          }}};
-    if (std::ranges::any_of(routes_, [](const auto& w) { return w->plan.is_drained_at_stop; }))
-        unconnected_routes_ = std::make_shared<std::atomic<std::size_t>>(
-            static_cast<std::size_t>(std::ranges::count_if(routes_, [](const auto& w) { return w->plan.broken.empty(); })));
-    for (const auto& w : routes_) start(*w);
-    unconnected_routes_.reset();
-    while (!all_ended()) control_.run_one();
+    std::vector<watched*> all;
+    for (const auto& w : routes_) all.push_back(w.get());
+    start_all(all);
+    while (!all_ended() || (keeps_running_ && !is_stopping_)) control_.run_one();
+    wait_for_released_leases();
     if (gave_up_) leave_();
 }
 
+void supervisor::start_all(const std::vector<watched*>& routes) {
+    if (std::ranges::any_of(routes, [](const watched* w) { return w->plan.is_drained_at_stop; }))
+        unconnected_routes_ = std::make_shared<std::atomic<std::size_t>>(
+            static_cast<std::size_t>(std::ranges::count_if(routes, [](const watched* w) { return w->plan.broken.empty() && !w->leases; })));
+    for (watched* w : routes) start(*w);
+    unconnected_routes_.reset();
+    watch_leases();
+}
+
 void supervisor::start(watched& w) {
+    w.earlier.since = std::chrono::system_clock::now();
     if (!w.plan.broken.empty()) {
         log_.write(core::log_level::error, w.plan.definition.name, "", "failed: " + w.plan.broken);
         w.has_ended = true;
-        return;
+        return release_lease(w);
     }
     tell_guarantee(w);
-    launch(w, types_.endpoints);
+    if (!w.leases) return launch(w, w.types->endpoints);
+    if (!w.claim) w.claim = std::make_unique<lease>(w.leases, w.name());
+    w.standby_cause = w.claim->current().cause;
 }
 
-void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints) {
-    core::route_environment in{endpoints, types_.middlewares, log_, pool_.executor()};
+void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints, std::shared_ptr<const lease_term> term) {
+    core::route_environment in{endpoints, w.types->middlewares, log_, pool_.executor()};
     in.unconnected_routes = unconnected_routes_;
+    in.observer = w.monitor = std::make_shared<route_monitor>(w.probes, std::move(term));
     if (kept_) {
         in.dead_letters = kept_->letters.get();
         in.directory_of = kept_->instance_directories(log_);
     }
     w.route = std::make_unique<core::route>(w.plan.definition, in);
+    if (w.starts_paused) w.route->pause();
     w.route->start([this, &w] { boost::asio::post(control_, [this, &w] { on_ended(w); }); });
 }
 
@@ -90,8 +102,126 @@ void supervisor::on_ended(watched& w) {
         log_.write_uncollapsed(core::log_level::info, w.plan.definition.name, "",
                                std::string{core::to_text(s.state)} + (s.cause.empty() ? "" : ": " + s.cause));
     if (s.abandoned) gave_up_ = true;
+    const bool has_lost_lease = w.claim && s.state != core::route_state::completed && (w.is_yielding || w.monitor->is_fenced());
+    if (has_lost_lease && !s.abandoned && !w.is_retired && !is_stopping_) {
+        end_run(w);
+        w.standby_cause.clear();
+    } else if (!w.is_retired || s.abandoned) {
+        release_lease(w);
+    }
     if (w.replays) end_replay(w);
     look_at_limits();
+}
+
+// Prepares an ended route for another run, and keeps its counters.
+void supervisor::end_run(watched& w) {
+    if (w.route) add_counters(w.route->snapshot(), w.earlier);
+    w.earlier.since = std::chrono::system_clock::now();
+    w.route.reset();
+    w.blocked.clear();
+    w.limit = clock::time_point::max();
+    w.has_ended = w.is_stopped = w.is_retired = w.is_yielding = false;
+}
+
+// The timing of a fence does not depend on this: a route checks its term itself before each read.
+void supervisor::watch_leases() {
+    bool has_claims = false;
+    for (const auto& w : routes_) {
+        has_claims |= w->claim != nullptr;
+        if (w->claim && !w->has_ended) w->route ? yield_if_unleased(*w) : start_if_leased(*w);
+    }
+    if (!has_claims) return;
+    lease_timer_.expires_after(std::chrono::milliseconds{50});
+    lease_timer_.async_wait([this](const boost::system::error_code& cancelled) {
+        if (!cancelled) watch_leases();
+    });
+}
+
+void supervisor::start_if_leased(watched& w) {
+    lease::status now = w.claim->current();
+    const watched* const replay = replay_that_runs(w);
+    if (now.term && now.term->allows_start()) {
+        if (replay && replay->is_alone) return void(w.standby_cause = "waiting for a replay to release the output");
+        log_.write_uncollapsed(core::log_level::info, w.name(), "", "acquired the lease");
+        return launch(w, w.types->endpoints, std::move(now.term));
+    }
+    if (now.cause == w.standby_cause) return;
+    w.standby_cause = std::move(now.cause);
+    log_.write(now.is_error ? core::log_level::warning : core::log_level::info, w.name(), "", "standby: " + w.standby_cause);
+}
+
+void supervisor::yield_if_unleased(watched& w) {
+    if (!w.monitor->is_losing_lease() && !w.is_yielding) return;
+    if (!std::exchange(w.is_yielding, true)) {
+        log_.write_uncollapsed(core::log_level::warning, w.name(), "", "stopping before its lease ends: " + w.claim->current().cause);
+        if (!w.is_stopped) stop(w);
+        look_at_limits();
+    }
+    w.route->stop();  // wakes a route that waits for a send, so that it notices the fence
+}
+
+void supervisor::release_lease(watched& w) {
+    if (!w.claim) return;
+    std::erase_if(released_leases_, [](const auto& one) { return one->is_released(); });
+    const bool may_still_write = w.route && w.route->snapshot().abandoned;
+    may_still_write ? w.claim->let_expire() : w.claim->release();
+    released_leases_.push_back(std::move(w.claim));
+}
+
+// A lease that is handed back lets another host take over at once. One that is not expires.
+void supervisor::wait_for_released_leases() {
+    for (const auto& w : routes_) release_lease(*w);
+    const clock::time_point limit = clock::now() + std::chrono::seconds{3};
+    while (!std::ranges::all_of(released_leases_, &lease::is_released) && clock::now() < limit)
+        std::this_thread::sleep_for(std::chrono::milliseconds{5});
+}
+
+std::vector<const deployed_route*> supervisor::deployed() const {
+    std::vector<const deployed_route*> out;
+    for (const auto& w : routes_)
+        if (!w->replays) out.push_back(w.get());
+    return out;
+}
+
+void supervisor::retire(const std::string& route, bool drains) {
+    watched& w = *find(route).value();
+    w.is_retired = true;
+    if (w.monitor && !drains) w.monitor->skip_drain();
+    if (!w.is_stopped) stop(w);
+    stop_replay(route);
+}
+
+bool supervisor::have_retired() const {
+    return std::ranges::all_of(routes_, [this](const auto& w) { return !w->is_retired || (w->has_ended && !replay_that_runs(*w)); });
+}
+
+void supervisor::deploy(const std::vector<deployed_route>& incoming, const std::set<std::string>& completed) {
+    // An abandoned route may still be inside a plugin, with its files and connections open, so it stays and is not replaced.
+    for (const auto& w : routes_)
+        if (w->route && w->route->snapshot().abandoned) w->is_retired = false;
+    std::vector<watched*> starting;
+    for (const deployed_route& route : incoming) {
+        const auto found = find(route.name());
+        if (found && !(*found)->is_retired) continue;
+        watched& w = found ? **found : *routes_.emplace_back(std::make_unique<watched>());
+        if (!have_same_lease(w, route)) release_lease(w);
+        end_run(w);
+        static_cast<deployed_route&>(w) = route;
+        w.has_ended = w.has_completed = completed.contains(route.name());
+        w.has_ended ? release_lease(w) : starting.push_back(&w);
+    }
+    start_all(starting);
+}
+
+void supervisor::forget_retired() {
+    for (const auto& w : routes_)
+        if (w->is_retired) release_lease(*w);
+    std::erase_if(routes_, [](const auto& w) { return w->is_retired; });
+}
+
+void supervisor::defer_stop(bool defers) {
+    defers_stop_ = defers;
+    if (!defers && std::exchange(has_deferred_stop_, false)) stop_all();
 }
 
 void supervisor::wait_for_signal() {
@@ -114,15 +244,18 @@ void supervisor::on_signal(int number) {
 }
 
 void supervisor::stop_all() {
+    if (defers_stop_) return void(has_deferred_stop_ = true);
     is_stopping_ = true;
+    if (on_stopping_) on_stopping_();
     for (const auto& w : routes_) stop(*w);
     look_at_limits();
 }
 
 void supervisor::stop(watched& w) {
     if (w.has_ended) return;
-    if (!w.route) {  // a replay that waits for its turn
+    if (!w.route) {  // a replay that waits for its turn, or a standby
         w.has_ended = true;
+        if (!w.is_retired) release_lease(w);
         tell_end_of_replay(w);
         return;
     }
@@ -173,6 +306,7 @@ void supervisor::give_up(clock::time_point now) {
         w->route->abandon(w->blocked.empty() ? "did not stop in time" : w->blocked);
         w->has_ended = true;
         gave_up_ = true;
+        release_lease(*w);
         log_.write(core::log_level::error, w->plan.definition.name, "",
                    "abandoned: " + (w->blocked.empty() ? "did not stop in time" : w->blocked));
         if (w->replays) tell_end_of_replay(*w);
@@ -196,10 +330,18 @@ route_report supervisor::report_of(const watched& w) {
         if (!w.plan.broken.empty()) out.snapshot.cause = w.plan.broken;
     } else if (w.replays && !w.has_ended) {
         out.snapshot.since = std::chrono::system_clock::now();
+    } else if (w.claim && !w.has_ended) {
+        out.is_standby = out.snapshot.is_quiet = true;
+        out.snapshot.since = w.earlier.since;
+        out.snapshot.cause = w.standby_cause;
     } else {
         out.snapshot.state = w.plan.broken.empty() ? core::route_state::stopped : core::route_state::failed;
+        if (w.has_completed) out.snapshot.state = core::route_state::completed;
+        out.snapshot.since = w.earlier.since;
         out.snapshot.cause = w.plan.broken;
     }
+    add_counters(w.earlier, out.snapshot);
+    out.returned_earlier = w.earlier.totals.returned;
     add_skipped(w.screen.get(), out);
     return out;
 }

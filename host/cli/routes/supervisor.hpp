@@ -5,6 +5,8 @@
 #include "host/cli/routes/host_state.hpp"
 #include "host/cli/routes/replay.hpp"
 #include "host/cli/routes/report.hpp"
+#include "host/cli/routes/route_changes.hpp"
+#include "host/cli/routes/route_monitor.hpp"
 #include "host/config/plan.hpp"
 #include "host/runtime/thread_pool.hpp"
 #include "host/state/letter.hpp"
@@ -26,9 +28,9 @@ namespace mqb::host {
 class supervisor {
 public:
     // `leave` ends the process at once, with what has been reported; it does not return. `kept`: what routes keep on disk; null:
-    // nothing, and then there are no dead letters. Both outlive it.
+    // nothing, and then there are no dead letters. Both outlive it. Without `leases`, exclusive routes run like any other.
     supervisor(std::vector<config::planned_route> plan, const config::known_types& types, core::logger& log, std::function<void()> leave,
-               const host_state* kept = nullptr);
+               const host_state* kept = nullptr, const std::shared_ptr<const coordinator>& leases = {});
     ~supervisor();
     supervisor(const supervisor&) = delete;
     supervisor& operator=(const supervisor&) = delete;
@@ -55,17 +57,43 @@ public:
     [[nodiscard]] core::result<void> replay(const std::string& route, replay_options options,
                                             std::function<void(const route_report&)> on_ended);
     void stop_replay(const std::string& route);
+    [[nodiscard]] core::result<std::shared_ptr<route_probes>> probes_of(const std::string& route) const;
+    [[nodiscard]] bool is_stopping() const noexcept { return is_stopping_; }
+    void on_stopping(std::function<void()> notify) { on_stopping_ = std::move(notify); }
+
+    // For reloads. The pointers are valid until the routes are replaced or forgotten.
+    [[nodiscard]] std::vector<const deployed_route*> deployed() const;
+    [[nodiscard]] route_report report(const std::string& route) const { return report_of(*find(route).value()); }
+    // Stops the route and its replay. It keeps its lease until it is forgotten.
+    void retire(const std::string& route, bool drains);
+    [[nodiscard]] bool have_retired() const;
+    // Starts these routes, in place of retired ones with the same names. Those in `completed` are listed but not run.
+    void deploy(const std::vector<deployed_route>& incoming, const std::set<std::string>& completed);
+    void forget_retired();
+    // While this is set, stop_all() is postponed.
+    void defer_stop(bool defers);
+    // While this is set, run() does not return merely because all routes have ended.
+    void keep_running(bool keeps) noexcept { keeps_running_ = keeps; }
 
 private:
     using clock = std::chrono::steady_clock;
-    struct watched {
-        config::planned_route plan;
+    struct watched : deployed_route {
         core::CustomEndpointFactory endpoints;  // of a replay: the host's, plus its source of dead letters
         std::unique_ptr<core::route> route;     // null: never started
         bool has_ended = false;
         std::string blocked;                                 // "blocked in PLUGIN.FUNCTION"
         clock::time_point limit = clock::time_point::max();  // after which it is given up
         bool is_stopped = false;                             // and the limit stays
+        bool is_retired = false;
+        bool has_completed = false;  // in a run before a rollback
+        bool starts_paused = false;  // an operator has paused it
+        std::shared_ptr<route_probes> probes = std::make_shared<route_probes>();
+        std::shared_ptr<route_monitor> monitor;  // of `route`
+        core::route_snapshot earlier;            // the sum of its earlier runs; `since` is when the last one ended
+        // Of an exclusive route only:
+        std::unique_ptr<lease> claim;
+        bool is_yielding = false;  // it is stopping because its lease is running out
+        std::string standby_cause;
         // Of a replay only:
         watched* replays = nullptr;  // the route whose letters they are
         bool is_alone = false;       // that one is paused meanwhile
@@ -75,10 +103,17 @@ private:
         std::function<void(const route_report&)> on_ended;
     };
 
+    void start_all(const std::vector<watched*>& routes);
     void start(watched& w);
-    void launch(watched& w, const core::CustomEndpointFactory& endpoints);
+    void launch(watched& w, const core::CustomEndpointFactory& endpoints, std::shared_ptr<const lease_term> term = {});
     void tell_guarantee(const watched& w);
     void on_ended(watched& w);
+    static void end_run(watched& w);
+    void watch_leases();
+    void start_if_leased(watched& w);
+    void yield_if_unleased(watched& w);
+    void release_lease(watched& w);
+    void wait_for_released_leases();
     void on_signal(int number);
     void wait_for_signal();
     void stop(watched& w);
@@ -95,23 +130,28 @@ private:
     [[nodiscard]] core::result<watched*> find_living(const std::string& route) const;
     [[nodiscard]] watched* replay_that_runs(const watched& of) const;
     void start_replay_when_quiet(watched& w);
-    void stop_replay_if_locked_out(const watched& of);
+    void stop_replay_if_locked_out(const std::string& route);
     void end_replay(watched& w);
     void tell_end_of_replay(watched& w);
     void forget(const watched& w);
 
-    const config::known_types& types_;
     core::logger& log_;
     std::function<void()> leave_;
     const host_state* kept_;
     boost::asio::io_context control_;
     boost::asio::signal_set signals_{control_};
     boost::asio::steady_timer timer_{control_};
+    boost::asio::steady_timer lease_timer_{control_};
     bool is_stopping_ = false;
-    std::optional<clock::time_point> asked_to_stop_;  // by the first SIGTERM or SIGINT
-    bool gave_up_ = false;                            // some thread will never come back
+    bool keeps_running_ = false;
+    bool defers_stop_ = false, has_deferred_stop_ = false;
+    std::function<void()> on_stopping_;
+    std::vector<std::function<void()>> lag_waiters_;
+    std::vector<std::unique_ptr<lease>> released_leases_;  // until they have been handed back
+    std::optional<clock::time_point> asked_to_stop_;       // by the first SIGTERM or SIGINT
+    bool gave_up_ = false;                                 // some thread will never come back
     std::vector<std::unique_ptr<watched>> routes_;
-    std::shared_ptr<std::atomic<std::size_t>> unconnected_routes_;  // see route_environment; set only while the first routes start
+    std::shared_ptr<std::atomic<std::size_t>> unconnected_routes_;  // see route_environment; set only while routes start together
     thread_pool pool_;
 };
 

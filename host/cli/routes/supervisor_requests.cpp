@@ -35,7 +35,10 @@ std::vector<route_report> supervisor::all_reports() const {
     return out;
 }
 
+// Concurrent callers share one round of questions.
 void supervisor::ask_lags(std::function<void()> then) {
+    lag_waiters_.push_back(std::move(then));
+    if (lag_waiters_.size() > 1) return;
     struct asking {
         asking(boost::asio::io_context& in, std::function<void()> next) : limit(in, most_asking), tell(std::move(next)) {}
         void end() {
@@ -46,7 +49,9 @@ void supervisor::ask_lags(std::function<void()> then) {
         std::function<void()> tell;
         std::size_t open = 1;
     };
-    auto all = std::make_shared<asking>(control_, std::move(then));
+    auto all = std::make_shared<asking>(control_, [this] {
+        for (const auto& waiter : std::exchange(lag_waiters_, {})) waiter();
+    });
     const auto one_less = [all, this] {
         boost::asio::post(control_, [all] {
             if (--all->open == 0) all->end();
@@ -90,9 +95,10 @@ supervisor::watched* supervisor::replay_that_runs(const watched& of) const {
 result<void> supervisor::pause(const std::string& route) {
     const auto found = find_living(route);
     if (!found) return found.error();
+    (*found)->starts_paused = true;
     if (watched* replay = replay_that_runs(**found); replay && replay->is_alone)
         replay->resumes = false;  // it is paused already, and stays so
-    else
+    else if ((*found)->route)
         (*found)->route->pause();
     return {};
 }
@@ -100,11 +106,18 @@ result<void> supervisor::pause(const std::string& route) {
 result<void> supervisor::resume(const std::string& route) {
     const auto found = find_living(route);
     if (!found) return found.error();
+    (*found)->starts_paused = false;
     if (watched* replay = replay_that_runs(**found); replay && replay->is_alone)
         replay->resumes = true;  // when the output is its own again
-    else
+    else if ((*found)->route)
         (*found)->route->resume();
     return {};
+}
+
+result<std::shared_ptr<route_probes>> supervisor::probes_of(const std::string& route) const {
+    const auto found = find(route);
+    if (!found) return found.error();
+    return (*found)->probes;
 }
 
 result<void> supervisor::replay(const std::string& route, replay_options options, std::function<void(const route_report&)> on_ended) {
@@ -114,33 +127,38 @@ result<void> supervisor::replay(const std::string& route, replay_options options
     if (!found) return found.error();
     watched& of = **found;
     if (!of.plan.broken.empty()) return refusal(in_quotes(route) + " cannot run: " + of.plan.broken);
+    if (of.is_retired) return refusal(in_quotes(route) + " is being reloaded; try again");
     const std::string name = replay_name(route);
     if (std::ranges::any_of(routes_, [&](const auto& w) { return w->plan.definition.name == name && !w->has_ended; }))
         return refusal("a replay of " + in_quotes(route) + " is already running");
     watched& made = *routes_.emplace_back(std::make_unique<watched>());
-    made.endpoints = types_.endpoints;
-    planned_replay planned = plan_replay(of.plan.definition, std::move(options), !of.has_ended, *kept_, made.endpoints);
+    made.types = of.types;
+    made.endpoints = of.types->endpoints;
+    const bool is_running = of.route && !of.has_ended;
+    planned_replay planned =
+        plan_replay(of.plan.definition, std::move(options), is_running || of.leases != nullptr, *kept_, made.endpoints);
     made.plan.definition = std::move(planned.definition);
     made.screen = std::move(planned.screen);
     made.replays = &of;
     made.asked = clock::now();
     made.on_ended = std::move(on_ended);
     made.is_alone =
-        writes_alone(made.plan.definition.output, types_.endpoints) || writes_alone(made.plan.definition.input, types_.endpoints);
-    made.plan.definition.borrows_output = made.is_alone && !of.has_ended;
-    if (made.is_alone && of.route && !of.has_ended && of.route->snapshot().state != core::route_state::paused) {
+        writes_alone(made.plan.definition.output, of.types->endpoints) || writes_alone(made.plan.definition.input, of.types->endpoints);
+    made.plan.definition.borrows_output = made.is_alone && is_running;
+    if (made.is_alone && is_running && of.route->snapshot().state != core::route_state::paused) {
         made.resumes = true;
         of.route->pause();
     }
     start_replay_when_quiet(made);
-    stop_replay_if_locked_out(of);
+    stop_replay_if_locked_out(route);
     return {};
 }
 
 // The paused route keeps its locks, so a replay that waits for one would never end. A file output reports that wait with this text,
 // when it connects or, for a templated path, when it sends.
-void supervisor::stop_replay_if_locked_out(const watched& of) {
-    watched* replay = replay_that_runs(of);
+void supervisor::stop_replay_if_locked_out(const std::string& route) {
+    const auto of = find(route);
+    watched* replay = of ? replay_that_runs(**of) : nullptr;
     if (!replay || !replay->plan.definition.borrows_output || replay->is_stopped) return;
     if (const std::string cause = report_of(*replay).snapshot.cause; cause.find("is open in another publisher") != std::string::npos) {
         replay->plan.broken = cause + "; stop the host and replay with the route file";
@@ -149,8 +167,8 @@ void supervisor::stop_replay_if_locked_out(const watched& of) {
         return look_at_limits();
     }
     auto timer = std::make_shared<boost::asio::steady_timer>(control_, 10 * look_again);
-    timer->async_wait([this, &of, timer](const boost::system::error_code& failed) {
-        if (!failed) stop_replay_if_locked_out(of);
+    timer->async_wait([this, route, timer](const boost::system::error_code& failed) {
+        if (!failed) stop_replay_if_locked_out(route);
     });
 }
 
@@ -181,7 +199,7 @@ void supervisor::stop_replay(const std::string& route) {
 }
 
 void supervisor::tell_end_of_replay(watched& w) {
-    if (w.resumes && !w.replays->has_ended) w.replays->route->resume();
+    if (w.resumes && w.replays->route && !w.replays->has_ended) w.replays->route->resume();
     w.resumes = false;
     if (const auto tell = std::exchange(w.on_ended, {})) tell(report_of(w));
 }

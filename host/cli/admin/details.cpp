@@ -1,0 +1,77 @@
+#include "host/cli/admin/details.hpp"
+
+#include "host/cli/outline/station.hpp"
+
+#include <boost/json/array.hpp>
+
+namespace mqb::host::admin {
+
+namespace {
+
+boost::json::object histogram_json(const histogram& values) {
+    boost::json::array buckets;
+    for (const core::counter& bucket : values.buckets) buckets.emplace_back(bucket.get());
+    return {{"buckets", std::move(buckets)}, {"sum", values.sum_seconds.load()}};
+}
+
+boost::json::array stages_json(const station_line& line, bool has_details) {
+    constexpr std::array kinds{"endpoint", "step", "store"};
+    constexpr std::array flows{"away", "toward", "both", "failure"};
+    boost::json::array out;
+    for (const station& stage : line.stations) {
+        boost::json::array branches;
+        for (const station_line& branch : stage.branches)
+            branches.push_back(boost::json::object{{"label", has_details || branch.how == station_line::flow::failure ? branch.label : ""},
+                                                   {"flow", flows.at(static_cast<std::size_t>(branch.how))},
+                                                   {"stages", stages_json(branch, has_details)}});
+        out.push_back(boost::json::object{{"kind", kinds.at(static_cast<std::size_t>(stage.what))},
+                                          {"type", stage.type},
+                                          {"detail", has_details ? stage.detail : ""},
+                                          {"branches", std::move(branches)}});
+    }
+    return out;
+}
+
+}  // namespace
+
+void add_details(boost::json::object& status, const supervisor& routes, const reloader& reloads,
+                 const std::vector<state::letter_archive::usage>* stored) {
+    boost::json::object counts;
+    for (std::size_t i = 0; i < reload_result_names.size(); ++i)
+        counts[reload_result_names[i]] = reloads.count(static_cast<reload_result>(i));
+    const double now = std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
+    status["host"].as_object()["details"] = {
+        {"clock_seconds", now},
+        {"reloads", std::move(counts)},
+        {"last_reload_applied", reloads.was_last_applied()},
+        {"bucket_bounds", boost::json::array(histogram::bounds_seconds.begin(), histogram::bounds_seconds.end())}};
+    for (const deployed_route* route : routes.deployed()) {
+        const core::route_definition& definition = route->plan.definition;
+        const route_metrics& metrics = routes.probes_of(route->name()).value()->metrics;
+        boost::json::object details{{"input", definition.input.type},
+                                    {"output", definition.output.type},
+                                    {"exclusive", route->plan.is_exclusive},
+                                    {"retries", metrics.retries.load()},
+                                    {"reconnects", metrics.reconnects.get()},
+                                    {"latency", histogram_json(metrics.latency)},
+                                    {"send_duration", histogram_json(metrics.send_duration)}};
+        if (stored != nullptr) {
+            const auto usage = std::ranges::find(*stored, route->name(), &state::letter_archive::usage::route);
+            details["dead_letters"] = {{"count", usage == stored->end() ? 0 : usage->letters},
+                                       {"bytes", usage == stored->end() ? 0 : usage->bytes},
+                                       {"max_bytes", definition.dead_letters.max_bytes}};
+        }
+        if (boost::json::value* const listed = status["routes"].as_object().if_contains(route->name()))
+            listed->as_object()["details"] = std::move(details);
+    }
+}
+
+boost::json::object topology_of(const supervisor& routes, const scrubber& clean, bool has_details) {
+    boost::json::object out;
+    for (const deployed_route* route : routes.deployed())
+        out[route->name()] = route->plan.broken.empty() ? stages_json(outline_of(route->plan, *route->types, clean).main, has_details)
+                                                        : boost::json::array{};
+    return out;
+}
+
+}  // namespace mqb::host::admin

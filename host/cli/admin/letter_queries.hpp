@@ -1,0 +1,38 @@
+// Reads the dead-letter store for requests, on a thread of its own, so that a slow disk does not block the supervisor.
+#pragma once
+
+#include "host/cli/admin/server.hpp"
+#include "host/cli/routes/wait_for_idle.hpp"
+#include "host/runtime/scrubber.hpp"
+#include "host/state/letter_archive.hpp"
+
+namespace mqb::host::admin {
+
+// Callbacks run on the thread of `control`.
+class letter_queries {
+public:
+    using usage = std::vector<state::letter_archive::usage>;
+
+    letter_queries(boost::asio::io_context& control, std::filesystem::path file, const scrubber& clean)
+        : control_(control), file_(std::move(file)), clean_(clean) {}
+
+    // Passes null if the store cannot be read.
+    void read_usage(std::function<void(const usage*)> then);
+    // {"letters": […], "more": BOOLEAN}: one page of the records after this id, as in `dlq list --json`.
+    void list(const std::string& route, std::int64_t after, requests::answer give);
+    // The preview of the record's message.
+    void show(std::int64_t id, requests::answer give);
+    // False if the destructor would block.
+    [[nodiscard]] bool finish_io() { return wait_for_idle(thread_); }
+
+private:
+    void respond(std::function<core::result<std::string>(state::letter_archive&)> query, requests::answer give);
+
+    boost::asio::io_context& control_;
+    const std::filesystem::path file_;
+    const scrubber& clean_;
+    std::vector<std::function<void(const usage*)>> usage_waiters_;
+    state::task_thread thread_;  // the last member, so that it ends first
+};
+
+}  // namespace mqb::host::admin

@@ -1,0 +1,49 @@
+#include "host/cli/admin/message_preview.hpp"
+
+#include "core/text/encoding.hpp"
+#include "host/state/letter_json.hpp"
+#include "host/state/metadata_entry.hpp"
+#include "host/state/utf8.hpp"
+
+#include <boost/json/array.hpp>
+
+namespace mqb::host::admin {
+
+namespace {
+
+void add_payload(const sampled_message& message, std::size_t max_bytes, const scrubber& clean, boost::json::object& to) {
+    std::string bytes = clean.clean(*message.payload);
+    const bool is_partial = message.size > message.payload->size();
+    if (is_partial) bytes.resize(bytes.size() - std::min(bytes.size(), preview_margin));
+    const bool is_truncated = is_partial || bytes.size() > max_bytes;
+    bytes.resize(std::min(bytes.size(), max_bytes));
+    to["truncated"] = is_truncated;
+    // The cut may have split a character.
+    for (std::size_t dropped = 0; dropped <= std::min<std::size_t>(is_truncated ? 3 : 0, bytes.size()); ++dropped) {
+        const std::string text = bytes.substr(0, bytes.size() - dropped);
+        if (state::is_utf8(text) && (dropped == 0 || !text.empty())) return void(to["payload"] = text);
+    }
+    to["payload_base64"] = state::base64(bytes);
+}
+
+}  // namespace
+
+boost::json::object preview_of(const sampled_message& message, std::size_t max_bytes, const scrubber& clean) {
+    std::string id;
+    core::encode_uuid(id, message.id);
+    boost::json::object out{{"id", id}, {"size", message.size}, {"truncated", false}};
+    if (message.payload)
+        add_payload(message, max_bytes, clean, out);
+    else
+        out["payload"] = nullptr;
+    const auto printable = [&](std::string_view text) { return state::storable_text(clean.clean(text), 4096); };
+    boost::json::array metadata;
+    state::metadata_walk walk{message.metadata};
+    while (const auto entry = walk.next())
+        metadata.push_back(boost::json::object{
+            {"key", printable(entry->key)}, {"type", state::type_name(*entry)}, {"value", printable(state::value_text(*entry))}});
+    out["metadata"] = std::move(metadata);
+    return out;
+}
+
+}  // namespace mqb::host::admin

@@ -1,0 +1,33 @@
+// The commands reload, top and tap. Each returns the exit code.
+#pragma once
+
+#include "host/cli/commands/state_place.hpp"
+
+namespace mqb::host {
+
+struct reload_options {
+    place_options place;
+    std::vector<std::string> restart;
+    bool json = false;
+};
+[[nodiscard]] int reload(const reload_options& options);
+
+struct top_options {
+    place_options place;
+    double interval = 1;      // seconds
+    std::uint64_t count = 0;  // 0: until interrupted
+};
+[[nodiscard]] int top(const top_options& options);
+
+struct tap_options {
+    place_options place;
+    std::string route;
+    std::uint64_t limit = 10;
+    std::uint64_t rate = 10;  // per second
+    std::uint64_t max_bytes = 4096;
+    double timeout = 0;  // seconds; 0: none
+    bool json = false;
+};
+[[nodiscard]] int tap(const tap_options& options);
+
+}  // namespace mqb::host

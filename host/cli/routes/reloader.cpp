@@ -1,0 +1,257 @@
+#include "host/cli/routes/reloader.hpp"
+
+#include <fmt/format.h>
+#include <boost/asio/post.hpp>
+
+#include <algorithm>
+
+namespace mqb::host {
+
+namespace {
+
+using core::route_state;
+
+// How long a new version of a route may take to connect, unless it sets startup_timeout_ms.
+constexpr std::chrono::milliseconds default_connect_time{10'000};
+
+bool is_connecting(const route_report& route) {
+    return !route.is_standby && (route.snapshot.state == route_state::starting || route.snapshot.state == route_state::reconnecting);
+}
+
+bool has_failed(const route_report& route) { return route.snapshot.state == route_state::failed; }
+
+}  // namespace
+
+struct reloader::attempt {
+    reload_request request;
+    route_files files;
+    loaded_routes loaded;
+    std::shared_ptr<const config::known_types> types;
+    route_changes changes;
+    std::map<std::string, route_report> before;
+    std::set<std::string> completed;  // not to be run again by a rollback
+    std::vector<std::string> stop_errors;
+    reload_outcome outcome;
+};
+
+std::vector<std::pair<std::string, std::string>> fixed_settings_of(const loaded_routes& loaded) {
+    return {{"state_dir", loaded.set.state_dir},
+            {"log", loaded.set.log_level + ' ' + loaded.set.log_format},
+            {"admin or metrics_addr", loaded.helpers.admin ? loaded.helpers.admin->settings : ""}};
+}
+
+reloader::reloader(supervisor& routes, route_source source, host_configuration current, scrubber clean, core::logger& log,
+                   const systemd_notifier& systemd)
+    : routes_(routes), source_(std::move(source)), current_(std::move(current)), clean_(clean), log_(log), systemd_(systemd),
+      last_tried_(current_.files), poll_timer_(routes.control()), watch_timer_(routes.control()) {}
+
+void reloader::reload(reload_request request) {
+    queue_.push_back(std::make_shared<attempt>());
+    queue_.back()->request = std::move(request);
+    if (queue_.size() == 1) begin();
+}
+
+void reloader::begin() {
+    routes_.keep_running(true);
+    if (!routes_.is_stopping()) systemd_.reloading();
+    thread_.post([this, one = queue_.front().get()] {
+        try {
+            load(*one);
+        } catch (const std::exception& error) { one->outcome.errors.emplace_back(error.what()); }
+        boost::asio::post(routes_.control(), [this, one] { check(*one); });
+    });
+}
+
+// On the reloader's thread. `current_` changes only at the end of an attempt.
+void reloader::load(attempt& one) const {
+    std::vector<std::string>& errors = one.outcome.errors;
+    one.files = source_.examine();
+    errors = one.files.defects(current_.files);
+    for (const std::string& file : one.request.files)
+        if (!one.files.contains(file)) errors.push_back(file + ": the host was not started with this file, and reloads only its own");
+    if (!errors.empty()) return;
+    one.loaded = source_.load(*current_.types);
+    if (!one.files.has_same_contents(source_.examine())) errors.emplace_back("the files changed while they were being read; reload again");
+}
+
+void reloader::check(attempt& one) {
+    if (routes_.is_stopping()) return;
+    std::vector<std::string>&errors = one.outcome.errors, &warnings = one.outcome.warnings;
+    last_tried_ = one.files;
+    clean_.add(one.loaded.secrets);
+    warnings = one.loaded.warnings;
+    for (const config::finding& found : one.loaded.found.sorted())
+        (found.how == config::severity::error ? errors : warnings).push_back(found.line());
+    if (!errors.empty()) return finish(reload_result::invalid);
+
+    for (const auto& setting : fixed_settings_of(one.loaded))
+        if (std::ranges::count(current_.fixed_settings, setting) == 0)
+            warnings.push_back(fmt::format("the change to {} takes effect when the host is restarted", setting.first));
+    one.types = std::make_shared<const config::known_types>(std::move(one.loaded.types));
+    std::vector<deployed_route> loaded = deployable(std::move(one.loaded.routes), one.types, one.loaded.helpers.leases);
+    std::set<std::string> restarted = one.request.restarted;
+    for (const std::string& name : restarted)
+        if (std::ranges::count(loaded, name, &deployed_route::name) == 0)
+            errors.push_back(fmt::format("--restart: there is no enabled route \"{}\"", name));
+    for (route_report& route : routes_.reports()) {
+        if (has_failed(route) && !route.snapshot.abandoned) restarted.insert(route.name);
+        one.before.emplace(route.name, std::move(route));
+    }
+    one.changes = compare_routes(routes_.deployed(), std::move(loaded), restarted);
+    for (const std::string& channel : one.changes.orphaned_channels)
+        errors.push_back(
+            fmt::format("the {} would lose its last reader, and with it its messages; remove the routes that write to it too", channel));
+    for (const deployed_route& route : one.changes.incoming) {
+        const auto old = std::ranges::find(one.changes.outgoing, route.name(), &deployed_route::name);
+        const bool is_new = old == one.changes.outgoing.end();
+        if (!route.plan.broken.empty() && (is_new || old->plan.broken.empty()))
+            errors.push_back(fmt::format("route \"{}\" cannot run: {}", route.name(), route.plan.broken));
+        // This is what a file looks like that was cut off after an input.
+        if (route.plan.lacks_output && (is_new || !old->plan.lacks_output))
+            errors.push_back(
+                fmt::format("route \"{}\" has no output; write `output: {{null: {{}}}}` to discard its messages", route.name()));
+    }
+    if (!errors.empty()) return finish(reload_result::invalid);
+    apply(one);
+}
+
+void reloader::apply(attempt& one) {
+    const route_changes& changes = one.changes;
+    one.outcome.added = changes.added;
+    one.outcome.changed = changes.changed;
+    one.outcome.removed = changes.removed;
+    one.outcome.unchanged = changes.unchanged;
+    log_.write_uncollapsed(core::log_level::info, "", "",
+                           fmt::format("reloading: {} added, {} changed, {} removed, {} unchanged", changes.added.size(),
+                                       changes.changed.size(), changes.removed.size(), changes.unchanged));
+    // The messages in such a channel are lost if the host stops before its reader is back.
+    routes_.defer_stop(
+        std::ranges::any_of(changes.outgoing, [&](const deployed_route& route) { return changes.reads_live_channel(route); }));
+    exchange(changes.outgoing, changes.incoming, [this, &one] {
+        const auto is_decided = [this, &one, began = std::chrono::steady_clock::now()] {
+            bool is_waiting = false;
+            for (const deployed_route& route : one.changes.incoming) {
+                const route_report report = routes_.report(route.name());
+                const auto old = one.before.find(route.name());
+                if (has_failed(report) && (old == one.before.end() || !has_failed(old->second))) return true;
+                const auto limit = route.plan.definition.startup_timeout.value_or(default_connect_time);
+                is_waiting |= is_connecting(report) && std::chrono::steady_clock::now() - began < limit + std::chrono::milliseconds{500};
+            }
+            return !is_waiting;
+        };
+        wait_until(is_decided, [this, &one] { verify(one); });
+    });
+}
+
+// The reload is undone if it has made something worse. A route that did not work before may still not work.
+void reloader::verify(attempt& one) {
+    std::vector<std::string> failed, unconnected;
+    for (const deployed_route& route : one.changes.incoming) {
+        const route_report report = routes_.report(route.name());
+        const auto old = one.before.find(route.name());
+        const bool is_new = old == one.before.end();
+        const std::string cause = report.snapshot.cause.empty() ? "no response" : report.snapshot.cause;
+        if (has_failed(report)) {
+            (is_new || !has_failed(old->second) ? failed : one.outcome.warnings)
+                .push_back(fmt::format("route \"{}\" failed: {}", route.name(), cause));
+        } else if (is_connecting(report)) {
+            const bool worked = !is_new && !has_failed(old->second) && !is_connecting(old->second);
+            (worked ? unconnected : one.outcome.warnings).push_back(fmt::format("route \"{}\" has not connected: {}", route.name(), cause));
+        }
+    }
+    one.outcome.errors = failed.empty() ? std::move(unconnected) : std::move(failed);
+    if (!one.outcome.errors.empty()) return roll_back(one);
+    current_.files = one.files;
+    current_.types = one.types;
+    finish(reload_result::applied);
+}
+
+void reloader::roll_back(attempt& one) {
+    one.outcome.warnings.clear();
+    for (const auto& [name, route] : one.before)
+        if (route.snapshot.state == route_state::completed) one.completed.insert(name);
+    exchange(one.changes.incoming, one.changes.outgoing, [this, &one] {
+        const auto have_started = [this, &one, limit = std::chrono::steady_clock::now() + default_connect_time] {
+            return std::chrono::steady_clock::now() > limit ||
+                   std::ranges::none_of(one.changes.outgoing, [this](const deployed_route& route) {
+                       const route_report report = routes_.report(route.name());
+                       return !report.is_standby && report.snapshot.state == route_state::starting;
+                   });
+        };
+        wait_until(have_started, [this] { finish(reload_result::rolled_back); });
+    });
+}
+
+// All outgoing routes end before any incoming one starts, because a file, a port or a client id may move between routes.
+void reloader::exchange(const std::vector<deployed_route>& outgoing, const std::vector<deployed_route>& incoming,
+                        std::function<void()> then) {
+    attempt& one = *queue_.front();
+    std::vector<std::string> working;
+    for (const deployed_route& route : outgoing) {
+        if (!has_failed(routes_.report(route.name()))) working.push_back(route.name());
+        routes_.retire(route.name(), !one.changes.reads_live_channel(route));
+    }
+    const auto start_incoming = [this, &one, &incoming, working = std::move(working), then = std::move(then)] {
+        for (const std::string& name : working)
+            if (const route_report report = routes_.report(name); has_failed(report))
+                one.stop_errors.push_back(fmt::format("route \"{}\" failed while it was stopping: {}", name, report.snapshot.cause));
+        routes_.deploy(incoming, one.completed);
+        then();
+    };
+    wait_until([this] { return routes_.have_retired(); }, start_incoming);
+}
+
+// Gives up when the host stops, which then exits.
+void reloader::wait_until(std::function<bool()> holds, std::function<void()> then) {
+    if (routes_.is_stopping()) return;
+    if (holds()) return then();
+    poll_timer_.expires_after(std::chrono::milliseconds{10});
+    poll_timer_.async_wait([this, holds = std::move(holds), then = std::move(then)](const boost::system::error_code& cancelled) {
+        if (!cancelled) wait_until(holds, then);
+    });
+}
+
+void reloader::finish(reload_result result) {
+    const std::shared_ptr<attempt> one = std::move(queue_.front());
+    queue_.pop_front();
+    reload_outcome& outcome = one->outcome;
+    outcome.result = result;
+    outcome.errors.insert(outcome.errors.end(), one->stop_errors.begin(), one->stop_errors.end());
+    routes_.forget_retired();
+    ++counts_[static_cast<std::size_t>(result)];
+    was_last_applied_ = result == reload_result::applied;
+    for (std::string& text : outcome.warnings) log_.write(core::log_level::warning, "", "", text = clean_.clean(text));
+    for (std::string& text : outcome.errors) log_.write_uncollapsed(core::log_level::error, "", "", text = clean_.clean(text));
+    if (was_last_applied_)
+        log_.write_uncollapsed(core::log_level::info, "", "", "reloaded");
+    else
+        log_.write_uncollapsed(core::log_level::error, "", "",
+                               result == reload_result::invalid ? "reload refused: the routes are unchanged"
+                                                                : "reload rolled back: the previous routes were restarted");
+    if (one->request.on_done) one->request.on_done(outcome);
+    if (!routes_.is_stopping()) systemd_.ready();
+    routes_.keep_running(routes_.deployed().empty());
+    routes_.defer_stop(false);
+    if (!queue_.empty()) begin();
+}
+
+// Polling, unlike inotify, works through any chain of symbolic links and on network file systems.
+void reloader::watch() {
+    watch_timer_.expires_after(std::chrono::milliseconds{500});
+    watch_timer_.async_wait([this](const boost::system::error_code& cancelled) {
+        if (cancelled) return;
+        thread_.post([this, tried = last_tried_] {
+            route_files seen = source_.examine();
+            const bool is_being_written = !seen.has_same_contents(tried) && seen.is_being_written();
+            boost::asio::post(routes_.control(), [this, seen = std::move(seen), is_being_written] { on_watched(seen, is_being_written); });
+        });
+    });
+}
+
+void reloader::on_watched(route_files seen, bool is_being_written) {
+    if (queue_.empty() && !is_being_written && seen.has_same_contents(last_seen_) && !seen.has_same_contents(last_tried_)) reload();
+    last_seen_ = std::move(seen);
+    watch();
+}
+
+}  // namespace mqb::host

@@ -1,0 +1,89 @@
+// Replaces the routes of a running host with those in its route files, as a whole or not at all.
+#pragma once
+
+#include "host/cli/commands/loaded_routes.hpp"
+#include "host/cli/routes/route_files.hpp"
+#include "host/cli/routes/supervisor.hpp"
+#include "host/cli/routes/wait_for_idle.hpp"
+#include "host/cli/services/systemd.hpp"
+
+#include <deque>
+
+namespace mqb::host {
+
+enum class reload_result : std::uint8_t { applied, invalid, rolled_back };
+inline constexpr std::array<const char*, 3> reload_result_names{"applied", "invalid", "rolled_back"};
+
+struct reload_outcome {
+    reload_result result = reload_result::applied;
+    std::vector<std::string> added, changed, removed;
+    std::size_t unchanged = 0;
+    std::vector<std::string> errors, warnings;  // without secrets
+};
+
+struct reload_request {
+    std::set<std::string> restarted;  // routes to restart even if they are unchanged
+    std::vector<std::string> files;   // that the user has named; they must be among the host's
+    std::function<void(const reload_outcome&)> on_done;
+};
+
+// Where the routes come from.
+struct route_source {
+    std::function<route_files()> examine;
+    // Reuses the factories in `known`, because some hold state that routes share.
+    std::function<loaded_routes(const config::known_types& known)> load;
+};
+
+// What the host was started with.
+struct host_configuration {
+    route_files files;
+    std::shared_ptr<const config::known_types> types;
+    std::vector<std::pair<std::string, std::string>> fixed_settings;  // by key; a reload does not change them
+};
+[[nodiscard]] std::vector<std::pair<std::string, std::string>> fixed_settings_of(const loaded_routes& loaded);
+
+// Used on the supervisor's thread. Files are read and plugins opened on a thread of its own.
+class reloader {
+public:
+    reloader(supervisor& routes, route_source source, host_configuration current, scrubber clean, core::logger& log,
+             const systemd_notifier& systemd);
+
+    // Requests are served one after the other.
+    void reload(reload_request request = {});
+    // Reloads whenever the files have changed and then stayed the same for a moment.
+    void watch();
+    // False if the destructor would block.
+    [[nodiscard]] bool finish_io() { return wait_for_idle(thread_); }
+
+    [[nodiscard]] std::uint64_t count(reload_result result) const noexcept { return counts_[static_cast<std::size_t>(result)]; }
+    [[nodiscard]] bool was_last_applied() const noexcept { return was_last_applied_; }
+
+private:
+    struct attempt;
+
+    void begin();
+    void load(attempt& one) const;
+    void check(attempt& one);
+    void apply(attempt& one);
+    void verify(attempt& one);
+    void roll_back(attempt& one);
+    void exchange(const std::vector<deployed_route>& outgoing, const std::vector<deployed_route>& incoming, std::function<void()> then);
+    void wait_until(std::function<bool()> holds, std::function<void()> then);
+    void finish(reload_result result);
+    void on_watched(route_files seen, bool is_being_written);
+
+    supervisor& routes_;
+    const route_source source_;
+    host_configuration current_;
+    scrubber clean_;
+    core::logger& log_;
+    const systemd_notifier& systemd_;
+    std::deque<std::shared_ptr<attempt>> queue_;  // the first is in progress
+    std::array<std::uint64_t, reload_result_names.size()> counts_{};
+    bool was_last_applied_ = true;
+    route_files last_tried_, last_seen_;
+    boost::asio::steady_timer poll_timer_, watch_timer_;
+    state::task_thread thread_;  // the last member, so that it ends first
+};
+
+}  // namespace mqb::host

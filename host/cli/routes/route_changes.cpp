@@ -1,0 +1,152 @@
+#include "host/cli/routes/route_changes.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace mqb::host {
+
+namespace {
+
+bool is_same_endpoint(const core::endpoint_definition& first, const core::endpoint_definition& second);
+
+bool is_same_nested(const core::nested_definition& first, const core::nested_definition& second) {
+    return first.where == second.where && is_same_endpoint(first.endpoint, second.endpoint);
+}
+
+bool is_same_middleware(const core::middleware_definition& first, const core::middleware_definition& second) {
+    return first.type == second.type && first.config == second.config && std::ranges::equal(first.nested, second.nested, is_same_nested);
+}
+
+bool is_same_endpoint(const core::endpoint_definition& first, const core::endpoint_definition& second) {
+    return first.type == second.type && first.config == second.config && std::ranges::equal(first.nested, second.nested, is_same_nested) &&
+           std::ranges::equal(first.middlewares, second.middlewares, is_same_middleware);
+}
+
+bool is_same_route(const deployed_route& first, const deployed_route& second) {
+    const core::route_definition &a = first.plan.definition, &b = second.plan.definition;
+    const auto &dead_a = a.dead_letters.endpoint, &dead_b = b.dead_letters.endpoint;
+    return first.plan.options_json == second.plan.options_json && first.plan.broken.empty() == second.plan.broken.empty() &&
+           a.shutdown_timeout == b.shutdown_timeout && a.send_window == b.send_window && have_same_lease(first, second) &&
+           is_same_endpoint(a.input, b.input) && is_same_endpoint(a.output, b.output) &&
+           (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
+}
+
+struct channel_use {
+    std::set<std::string> all, broadcast;
+};
+
+// Adds the in-process channels of an endpoint and of those inside it.
+void add_channels(const core::endpoint_definition& endpoint, channel_use& to) {
+    for (const core::nested_definition& nested : endpoint.nested) add_channels(nested.endpoint, to);
+    for (const core::middleware_definition& middleware : endpoint.middlewares)
+        for (const core::nested_definition& nested : middleware.nested) add_channels(nested.endpoint, to);
+    if (endpoint.type != "memory" && endpoint.type != "stream_buffer") return;
+    boost::system::error_code ignored;
+    const boost::json::value options = boost::json::parse(endpoint.config, ignored);
+    const boost::json::value* const topic = options.find_pointer("/topic", ignored);
+    if (topic == nullptr || !topic->is_string()) return;
+    constexpr std::string_view scheme = "memory://";
+    std::string name{topic->get_string().c_str()};
+    if (name.starts_with(scheme)) name.erase(0, scheme.size());
+    if (name.find("://") != std::string::npos) return;
+    name = endpoint.type + " topic " + name;
+    to.all.insert(name);
+    if (const boost::json::value* const mode = options.find_pointer("/subscribe_mode", ignored); mode != nullptr && *mode == true)
+        to.broadcast.insert(name);
+}
+
+channel_use channels_read_by(const deployed_route& route) {
+    channel_use out;
+    add_channels(route.plan.definition.input, out);
+    return out;
+}
+
+std::set<std::string> channels_written_by(const deployed_route& route) {
+    channel_use out;
+    add_channels(route.plan.definition.output, out);
+    if (const auto& dead_letters = route.plan.definition.dead_letters.endpoint) add_channels(*dead_letters, out);
+    return std::move(out.all);
+}
+
+bool have_common_element(const std::set<std::string>& first, const std::set<std::string>& second) {
+    return std::ranges::any_of(first, [&](const std::string& one) { return second.contains(one); });
+}
+
+// A subscriber misses what is written while it restarts, and a draining reader ends when its writer does. So the routes at the other
+// end of such a channel restart too.
+void add_dependent_routes(const std::vector<const deployed_route*>& running, std::set<std::string>& stopping) {
+    for (std::size_t known = 0; known != stopping.size();) {
+        known = stopping.size();
+        std::set<std::string> unsubscribed, unwritten;
+        for (const deployed_route* route : running) {
+            if (!stopping.contains(route->name())) continue;
+            unsubscribed.merge(channels_read_by(*route).broadcast);
+            unwritten.merge(channels_written_by(*route));
+        }
+        for (const deployed_route* route : running)
+            if (have_common_element(channels_written_by(*route), unsubscribed) ||
+                (route->plan.definition.drain && have_common_element(channels_read_by(*route).all, unwritten)))
+                stopping.insert(route->name());
+    }
+}
+
+}  // namespace
+
+std::vector<deployed_route> deployable(std::vector<config::planned_route> plan, const std::shared_ptr<const config::known_types>& types,
+                                       const std::shared_ptr<const coordinator>& leases) {
+    std::vector<deployed_route> out;
+    for (config::planned_route& route : plan) {
+        const bool is_exclusive = route.is_exclusive;
+        if (route.is_enabled) out.push_back({std::move(route), types, is_exclusive ? leases : nullptr});
+    }
+    return out;
+}
+
+bool have_same_lease(const deployed_route& first, const deployed_route& second) {
+    return first.leases && second.leases ? first.leases->settings == second.leases->settings : first.leases == second.leases;
+}
+
+bool route_changes::reads_live_channel(const deployed_route& route) const {
+    return have_common_element(channels_read_by(route).all, live_channels);
+}
+
+route_changes compare_routes(const std::vector<const deployed_route*>& running, std::vector<deployed_route> loaded,
+                             const std::set<std::string>& restarted) {
+    std::map<std::string, const deployed_route*> previous;
+    std::set<std::string> stopping, read_afterwards;
+    for (const deployed_route* route : running) {
+        previous.emplace(route->name(), route);
+        stopping.insert(route->name());
+    }
+    for (const deployed_route& route : loaded) {
+        read_afterwards.merge(channels_read_by(route).all);
+        const auto old = previous.find(route.name());
+        if (old != previous.end() && !restarted.contains(route.name()) && is_same_route(*old->second, route)) stopping.erase(route.name());
+    }
+    add_dependent_routes(running, stopping);
+
+    route_changes out;
+    for (deployed_route& route : loaded) {
+        const bool is_new = previous.erase(route.name()) == 0;
+        if (is_new || stopping.contains(route.name())) {
+            (is_new ? out.added : out.changed).push_back(route.name());
+            out.incoming.push_back(std::move(route));
+        } else {
+            out.live_channels.merge(channels_written_by(route));
+            ++out.unchanged;
+        }
+    }
+    for (const deployed_route* route : running) {
+        if (!stopping.contains(route->name())) continue;
+        out.outgoing.push_back(*route);
+        if (previous.contains(route->name())) out.removed.push_back(route->name());
+        for (const std::string& channel : channels_read_by(*route).all)
+            if (out.live_channels.contains(channel) && !read_afterwards.contains(channel)) out.orphaned_channels.insert(channel);
+    }
+    return out;
+}
+
+}  // namespace mqb::host

@@ -1,0 +1,46 @@
+// The host's observer of one run of a route.
+#pragma once
+
+#include "core/route_observer.hpp"
+#include "host/cli/routes/route_metrics.hpp"
+#include "host/cli/routes/tap_point.hpp"
+#include "host/cli/services/lease.hpp"
+
+namespace mqb::host {
+
+// Shared by all runs of a route with the same name.
+struct route_probes {
+    route_metrics metrics;
+    tap_point tap;
+};
+
+class route_monitor final : public core::route_observer {
+public:
+    // `term` is null unless the route is exclusive.
+    route_monitor(std::shared_ptr<route_probes> probes, std::shared_ptr<const lease_term> term)
+        : probes_(std::move(probes)), term_(std::move(term)) {}
+
+    // These three may be called from any thread.
+    [[nodiscard]] bool is_fenced() noexcept override {
+        if (term_ && term_->is_over()) is_fenced_ = true;
+        return is_fenced_;
+    }
+    [[nodiscard]] bool is_losing_lease() noexcept { return is_fenced() || (term_ && term_->requires_stop()); }
+    void skip_drain() noexcept { drains_ = false; }
+
+    [[nodiscard]] bool drains_at_stop() const noexcept override { return drains_; }
+    void on_received(const core::message_list& messages) noexcept override { probes_->tap.offer(messages); }
+    void on_sent(std::uint64_t duration_ns) noexcept override { probes_->metrics.send_duration.add(duration_ns, 1); }
+    void on_settled(std::uint64_t messages, std::uint64_t latency_ns) noexcept override {
+        probes_->metrics.latency.add(latency_ns, messages);
+    }
+    void on_retry(std::uint64_t messages) noexcept override { probes_->metrics.retries += messages; }
+    void on_reconnect() noexcept override { probes_->metrics.reconnects.add(1); }
+
+private:
+    const std::shared_ptr<route_probes> probes_;
+    const std::shared_ptr<const lease_term> term_;
+    std::atomic<bool> is_fenced_{false}, drains_{true};
+};
+
+}  // namespace mqb::host

@@ -1,0 +1,118 @@
+#include "host/cli/services/lease.hpp"
+
+#include <fmt/format.h>
+
+#include <unistd.h>
+#include <algorithm>
+#include <array>
+#include <condition_variable>
+#include <csignal>
+#include <ctime>
+#include <mutex>
+#include <random>
+#include <thread>
+
+namespace mqb::host {
+
+namespace {
+
+// The random part keeps two claims apart even in containers with the same host name and process id.
+std::string unique_holder() {
+    std::array<char, 256> host{};
+    ::gethostname(host.data(), host.size() - 1);
+    return fmt::format("{}_{}_{:08x}", host.data(), ::getpid(), std::random_device{}());
+}
+
+}  // namespace
+
+std::chrono::nanoseconds lease_term::now() noexcept {
+    timespec time{};
+    ::clock_gettime(CLOCK_BOOTTIME, &time);
+    return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
+}
+
+struct lease::renewal {
+    void run() {
+        sigset_t all;
+        sigfillset(&all);
+        ::pthread_sigmask(SIG_SETMASK, &all, nullptr);
+        const std::string holder = unique_holder();
+        const std::chrono::nanoseconds duration = std::chrono::seconds{from->lease_seconds};
+        mqb_claim claim{};
+        claim.struct_size = sizeof claim;
+        claim.lease_seconds = from->lease_seconds;
+        claim.timeout_ms = from->lease_seconds * 200;
+        claim.name = borrowed_text(name);
+        claim.holder = borrowed_text(holder);
+        std::string why;
+        std::unique_lock lock{mutex};
+        while (!is_releasing) {
+            lock.unlock();
+            const std::chrono::nanoseconds began = lease_term::now();
+            const mqb_status result = from->table->hold(from->instance, &claim, sink_into(why));
+            lock.lock();
+            if (!is_releasing) record(result, why, began, duration);
+            const auto interval =
+                result == MQB_OK ? duration / 4 : std::min<std::chrono::nanoseconds>(duration / 10, std::chrono::seconds{1});
+            wake.wait_for(lock, began + interval - lease_term::now(), [this] { return is_releasing; });
+        }
+        lock.unlock();
+        if (lets_expire) std::this_thread::sleep_for(duration);
+        (void)from->table->release(from->instance, &claim, sink_into(why));  // if this fails, the lease expires
+        from.reset();
+        is_released = true;
+    }
+
+    void record(mqb_status result, const std::string& why, std::chrono::nanoseconds began, std::chrono::nanoseconds duration) {
+        is_error = result != MQB_OK && result != MQB_REJECTED;
+        if (result == MQB_OK) {
+            // Another host may have run the route since the term ended, so a late renewal begins a new one.
+            if (!term || term->is_over()) term = std::make_shared<lease_term>(duration);
+            term->extend_from(began);
+            cause = "the lease was not renewed in time";
+        } else if (is_error) {
+            cause = "the coordinator failed: " + why;
+        } else {
+            if (term) term->revoke();
+            cause = "the lease is held by " + (why.empty() ? "another host" : why);
+        }
+    }
+
+    std::shared_ptr<const coordinator> from;
+    std::string name;
+    std::atomic<bool> is_released{false}, lets_expire{false};
+
+    std::mutex mutex;  // guards what follows
+    std::condition_variable wake;
+    std::shared_ptr<lease_term> term;
+    std::string cause = "waiting for the coordinator";
+    bool is_error = false;
+    bool is_releasing = false;
+};
+
+lease::lease(std::shared_ptr<const coordinator> from, std::string name) : renewal_(std::make_shared<renewal>()) {
+    renewal_->from = std::move(from);
+    renewal_->name = std::move(name);
+    std::thread{&renewal::run, renewal_}.detach();
+}
+
+lease::status lease::current() const {
+    const std::lock_guard lock{renewal_->mutex};
+    return {renewal_->term, renewal_->cause, renewal_->is_error};
+}
+
+void lease::release() {
+    const std::lock_guard lock{renewal_->mutex};
+    if (renewal_->term) renewal_->term->revoke();
+    renewal_->is_releasing = true;
+    renewal_->wake.notify_one();
+}
+
+void lease::let_expire() {
+    renewal_->lets_expire = true;
+    release();
+}
+
+bool lease::is_released() const { return renewal_->is_released || renewal_->lets_expire; }
+
+}  // namespace mqb::host

@@ -1,0 +1,133 @@
+#include "host/cli/services/load_services.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+namespace mqb::host {
+
+namespace {
+
+using config::service_setting;
+
+// The sizes of the tables when they were introduced. A later field must be checked with MQB_HAS.
+bool is_usable(const mqb_admin& table) { return MQB_HAS(mqb_admin, &table, listen) && table.create && table.free && table.listen; }
+bool is_usable(const mqb_coordinator& table) {
+    return MQB_HAS(mqb_coordinator, &table, release) && table.create && table.free && table.hold && table.release;
+}
+
+class service_loader {
+public:
+    service_loader(loading::plugin_catalogue& plugins, config::findings& found, std::vector<std::string>& secrets)
+        : plugins_(plugins), found_(found), checks_(found, secrets) {}
+
+    std::shared_ptr<admin_service> load_admin(const service_setting& admin, const service_setting& address) {
+        config::node options = admin.value ? *admin.value : config::node{};
+        options.what = config::shape::map;
+        if (address.value) {
+            std::erase_if(options.entries, [](const config::entry& one) { return one.key == "metrics_addr"; });
+            options.entries.push_back({"metrics_addr", address.where.at, address.value});
+        }
+        const config::place& where = admin.value ? admin.where : address.where;
+        const config::entry* const given = options.find("metrics_addr");
+        const bool listens = given != nullptr && !given->value->text.empty();
+        if (!listens && !admin.value) return nullptr;
+        auto made = std::make_shared<admin_service>();
+        if (!create(*made, "admin", {MQB_ADMIN_ID, "service"}, options, where)) return nullptr;
+        if (listens) return made;
+        found_.warning(where.at, where.path, "has no effect without metrics_addr or the option --metrics-addr");
+        return nullptr;
+    }
+
+    std::shared_ptr<coordinator> load_coordinator(const service_setting& given) {
+        static const auto seconds_schema = config::read_schema(R"({"type":"integer","minimum":2,"maximum":3600})").value();
+        auto made = std::make_shared<coordinator>();
+        std::vector<const config::entry*> types;
+        for (const config::entry& one : given.value->entries) {
+            if (one.key == "lease_seconds") {
+                const std::string text = checks_.check(*one.value, *seconds_schema, {one.at, config::joined(given.where.path, one.key)});
+                std::from_chars(text.data(), text.data() + text.size(), made->lease_seconds);
+            } else {
+                types.push_back(&one);
+            }
+        }
+        if (types.size() != 1) {
+            found_.error(given.where.at, given.where.path,
+                         "expected the name of one coordinator with its options, and optionally lease_seconds");
+            return nullptr;
+        }
+        const config::entry& type = *types.front();
+        if (!create(*made, type.key, {MQB_COORDINATOR_ID, "coordinator"}, *type.value,
+                    {type.at, config::joined(given.where.path, type.key)}))
+            return nullptr;
+        made->settings += std::to_string(made->lease_seconds);
+        return made;
+    }
+
+private:
+    struct table_kind {
+        std::string_view id, noun;
+    };
+
+    template <class Table>
+    bool create(service<Table>& into, const std::string& plugin, table_kind kind, const config::node& options, const config::place& where) {
+        const auto fail = [&](std::string text) {
+            found_.error(where.at, where.path, std::move(text));
+            return false;
+        };
+        if (std::string why = plugins_.open_by_name(plugin); !why.empty()) return fail(std::move(why));
+        into.table = static_cast<const Table*>(loading::table_of_open_library(plugin, kind.id));
+        if (into.table == nullptr || !is_usable(*into.table))
+            return fail(fmt::format("no plugin offers the {} \"{}\"; `mqbridge plugins` lists the installed plugins", kind.noun, plugin));
+        const auto schema = config::read_schema({into.table->schema.data, into.table->schema.size});
+        if (!schema) return fail(schema.error().text);
+        const std::size_t errors = found_.error_count();
+        const std::string json =
+            options.what == config::shape::null ? checks_.defaults(**schema, where) : checks_.check(options, **schema, where);
+        if (found_.error_count() != errors) return false;
+        into.settings = plugin + json;
+        std::string why;
+        if (into.table->create(borrowed_text(json), sink_into(why), &into.instance) == MQB_OK) return true;
+        return fail(why.substr(why.starts_with(where.path + ": ") ? where.path.size() + 2 : 0));
+    }
+
+    loading::plugin_catalogue& plugins_;
+    config::findings& found_;
+    config::validation checks_;
+};
+
+service_setting address_from_option(const std::string& text, config::findings& found) {
+    config::node value;
+    value.what = config::shape::scalar;
+    value.at.source = found.source("--metrics-addr");
+    value.text = text;
+    value.is_quoted = true;
+    return {std::make_shared<const config::node>(value), {value.at, ""}};
+}
+
+}  // namespace
+
+services load_services(const config::route_set& set, const std::string& metrics_addr, loading::plugin_catalogue& plugins,
+                       config::findings& found, std::vector<std::string>& secrets) {
+    const config::settings all = set.all_settings();
+    service_loader loader{plugins, found, secrets};
+    services out;
+    out.admin = loader.load_admin(all.admin, metrics_addr.empty() ? all.metrics_addr : address_from_option(metrics_addr, found));
+    if (all.coordinator.value) out.leases = loader.load_coordinator(all.coordinator);
+    bool has_exclusive_route = false;
+    for (const config::route_file& file : set.files) {
+        for (const config::route_shape& route : file.routes) {
+            const auto& exclusive = route.options.exclusive;
+            has_exclusive_route |= exclusive.has_value();
+            if (exclusive && route.options.enabled && !all.coordinator.value)
+                found.error(exclusive->at, exclusive->path,
+                            "needs the top-level key coordinator, which names the service that grants leases");
+        }
+    }
+    if (out.leases && !has_exclusive_route)
+        found.warning(all.coordinator.where.at, all.coordinator.where.path, "has no effect, because no route has exclusive: true");
+    return out;
+}
+
+}  // namespace mqb::host

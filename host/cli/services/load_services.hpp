@@ -1,0 +1,14 @@
+// Validates the settings `admin`, `metrics_addr` and `coordinator`, and creates their services.
+#pragma once
+
+#include "host/cli/services/service.hpp"
+#include "host/config/route_set.hpp"
+#include "host/loading/catalogue.hpp"
+
+namespace mqb::host {
+
+// `metrics_addr` is the command-line option, which takes precedence; empty if it was not given.
+[[nodiscard]] services load_services(const config::route_set& set, const std::string& metrics_addr, loading::plugin_catalogue& plugins,
+                                     config::findings& found, std::vector<std::string>& secrets);
+
+}  // namespace mqb::host
