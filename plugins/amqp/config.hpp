@@ -72,6 +72,8 @@ struct config : broker::settings {
                        .value("classic")
                        .value("quorum")
                        .value("stream")
+                       .warns(R"([{"is":"stream","sides":["consumer"],"local_state":true,)"
+                              R"("text":"the position in the stream is saved in the state directory"}])")
                        .doc("The type of the queue. The default is the broker's."),
                    option("queue_arguments", &config::queue_arguments)
                        .schema(scalar)

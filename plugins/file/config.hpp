@@ -229,6 +229,7 @@ struct config {
             sdk::option("group_id", &config::group_id)
                 .consumer_only()
                 .uri_query()
+                .warns(R"([{"local_state":true,"text":"the position is saved in a file"}])")
                 .doc("The name under which `mode: group_subscribe` saves its position."),
             sdk::option("position_in_state_dir", &config::checkpoints_in_state)
                 .by_default(false)

@@ -137,7 +137,8 @@ struct config : net::settings {
                 .value("poll", input_mode::poll)
                 .value("sse", input_mode::sse)
                 .consumer_only()
-                .warns(R"([{"is":"poll","loss":true,"text":"a response that is lost in a crash is not requested again"}])")
+                .warns(R"([{"is":"poll","loss":true,"text":"a response that is lost in a crash is not requested again"},)"
+                       R"({"is":"sse","local_state":true,"text":"the last event id is saved in the state directory"}])")
                 .doc("`listen` accepts requests, `poll` requests `url` at an interval, and `sse` reads server-sent events from it."),
             option("interval_ms", &config::interval_ms)
                 .by_default(3000)

@@ -105,6 +105,7 @@ struct config : broker::settings {
                    option("checkpoint_store", &config::checkpoint_store)
                        .not_empty()
                        .consumer_only()
+                       .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
                        .doc("Where the position is stored. The default is the collection `mqb_cursors_COLLECTION`."),
                    option("on_history_lost", &config::on_history_lost)
                        .by_default("fail")

@@ -17,6 +17,7 @@ struct config {
                 .required()
                 .not_empty()
                 .uri_path()
+                .warns(R"([{"local_state":true,"text":"the store is a file"}])")
                 .exclusive_path()
                 .doc("The directory of the store, or its file with `sqlite://`. It is created if it does not exist."),
             option("table", &config::table)

@@ -39,7 +39,9 @@ class Tooling(bridge.Case):
         built = [manifest for manifest in TREE.glob("plugins/*/manifest") if manifest.parent.name in offered]
         self.assertTrue(built)
         for manifest in built:
-            self.assertEqual(set(re.search("^Types: (.*)", manifest.read_text(), re.M)[1].split()), offered[manifest.parent.name])
+            field, names = re.search("^(Types|Services): (.*)", manifest.read_text(), re.M).groups()
+            is_service = field == "Services" and not offered[manifest.parent.name]
+            self.assertEqual(set(names.split()), {manifest.parent.name} if is_service else offered[manifest.parent.name])
         self.assertEqual([path.name for path in (TREE / "plugins").iterdir() if not (path / "manifest").exists()], [])
 
     def test_a_plugin_without_its_client_library_is_left_out_unless_it_is_requested(self):

@@ -1,0 +1,133 @@
+#include "api.hpp"
+
+#include "exposition.hpp"
+#include "page_files.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/url/parse.hpp>
+
+#include <charconv>
+
+namespace mqb::admin {
+
+namespace {
+
+namespace json = boost::json;
+
+response as_json(json::object& body) { return {200, json::serialize(body) + '\n', "application/json"}; }
+
+response wrong_method(std::string_view allowed) {
+    response refusal{405, sdk::join("Use ", allowed, ".\n")};
+    refusal.extra_header = sdk::join("Allow: ", allowed);
+    return refusal;
+}
+
+std::string parameter(const boost::urls::url_view& url, std::string_view name) {
+    const auto found = url.params().find(name);
+    return found == url.params().end() ? std::string() : std::string((*found).value);
+}
+
+std::optional<std::int64_t> id_in(const std::string& text) {
+    std::int64_t id = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
+    return error == std::errc() && end == text.data() + text.size() && id >= 0 ? std::optional(id) : std::nullopt;
+}
+
+// An error about a message may quote its payload. One about a connection or a lease does not.
+void hide_message_errors(json::object& route) {
+    route.erase("warnings");
+    const json::value& state = route.at("state");
+    json::value& cause = route.at("cause");
+    if (!cause.is_null() && cause != state && state != "reconnecting" && state != "starting" && state != "standby")
+        cause = "an error that may quote a message; see it with the token or with mqbridge status";
+}
+
+response readiness_of(const json::object& health, const std::string& only_route) {
+    if (health.at("stopping").as_bool()) return {503, "The host is stopping.\n"};
+    const json::object& routes = health.at("routes").as_object();
+    if (!only_route.empty() && !routes.contains(only_route)) return {404, "There is no such route.\n"};
+    std::string problems;
+    for (const auto& route : routes) {
+        const std::string_view name = route.key(), state = route.value().as_string();
+        const bool is_ready = state != "starting" && state != "reconnecting" && state != "failed" && state != "stopped";
+        if (!is_ready && (only_route.empty() || name == only_route)) problems += sdk::join(name, ": ", state, '\n');
+    }
+    return problems.empty() ? response{200, "ready\n"} : response{503, problems};
+}
+
+}  // namespace
+
+void api::handle(const request& one, const responder& respond) const {
+    if (auto refusal = access_.check_origin(one)) return respond(std::move(*refusal));
+    const auto url = boost::urls::parse_origin_form(one.target);
+    if (!url) return respond({400, "The request target is not valid.\n"});
+    const std::string path = url->path(), route = parameter(*url, "route");
+    const bool is_action = path == "/api/pause" || path == "/api/resume" || path == "/api/replay";
+    if (is_action ? one.method != "POST" : one.method != "GET" && one.method != "HEAD")
+        return respond(wrong_method(is_action ? "POST" : "GET"));
+    if (!is_action && path != "/api/letters" && path != "/api/letter") return handle_public(one, path, route, respond);
+
+    if (auto refusal = access_.check_token(one)) return respond(std::move(*refusal));
+    json::object question{{"do", path.substr(std::string_view("/api/").size())}, {"route", route}};
+    for (const char* name : {"id", "after"}) {
+        if (!url->params().contains(name)) continue;
+        const std::optional<std::int64_t> id = id_in(parameter(*url, name));
+        if (!id) return respond({400, sdk::join("The parameter ", name, " must be the id of a dead letter.\n")});
+        question[name] = *id;
+    }
+    if (path == "/api/replay" && question.contains("id")) {
+        json::object filter;
+        filter["ids"] = json::array(1, question.at("id"));
+        question["filter"] = std::move(filter);
+    }
+    ask(question, respond, as_json);
+}
+
+void api::handle_public(const request& one, std::string_view path, const std::string& route, const responder& respond) const {
+    for (const page_file& file : page_files)
+        if (path == file.path) return respond({200, std::string(file.content), file.content_type});
+    if (path == "/healthz") return ask({{"do", "health"}}, respond, [](json::object&) { return response{200, "ok\n"}; });
+    if (path == "/readyz") return ask({{"do", "health"}}, respond, [route](json::object& health) { return readiness_of(health, route); });
+    if (path == "/metrics")
+        return ask({{"do", "details"}}, respond, [](json::object& details) {
+            return response{200, exposition_of(std::move(details)), "text/plain; version=0.0.4; charset=utf-8"};
+        });
+    if (path != "/routes" && path != "/api/details" && path != "/api/topology")
+        return respond({404, "Not found. The paths are /, /metrics, /healthz, /readyz and /routes.\n"});
+
+    const bool is_trusted = access_.has_token() && !one.authorization.empty();
+    if (auto refusal = is_trusted ? access_.check_token(one) : std::nullopt) return respond(std::move(*refusal));
+    if (path == "/api/topology") {
+        json::object question{{"do", "topology"}};
+        if (is_trusted) question["with_details"] = true;
+        return ask(question, respond, [has_token = access_.has_token()](json::object& topology) {
+            topology["has_token"] = has_token;
+            return as_json(topology);
+        });
+    }
+    ask({{"do", path == "/routes" ? "status" : "details"}}, respond, [is_trusted](json::object& status) {
+        if (!is_trusted)
+            for (auto& each : status.at("routes").as_object()) hide_message_errors(each.value().as_object());
+        return as_json(status);
+    });
+}
+
+void api::ask(const json::object& question, const responder& respond, renderer render) const {
+    host_(json::serialize(question), [respond, render = std::move(render)](const std::string& text) {
+        json::parse_options options;
+        options.allow_invalid_utf8 = true;
+        options.max_depth = 128;
+        response result;
+        try {
+            json::value parsed = json::parse(text, {}, options);
+            const json::value* const error = parsed.as_object().if_contains("error");
+            result = error == nullptr ? render(parsed.get_object()) : response{409, std::string(error->as_string()) + '\n'};
+        } catch (const std::exception& error) {
+            result = {500, sdk::join("The host's response is not valid: ", std::string_view(error.what()), '\n')};
+        }
+        respond(std::move(result));
+    });
+}
+
+}  // namespace mqb::admin

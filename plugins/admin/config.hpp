@@ -1,0 +1,32 @@
+// The options under the key `admin`.
+#pragma once
+
+#include <mqb/sdk/option.hpp>
+
+namespace mqb::admin {
+
+struct config {
+    std::string metrics_addr;
+    std::optional<std::string> token, cert_file, key_file;
+    std::vector<std::string> allowed_hosts;
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(
+            option("metrics_addr", &config::metrics_addr)
+                .by_default("")
+                .doc("The address to listen on, such as `127.0.0.1:9090`. Nothing listens without it."),
+            option("token", &config::token)
+                .min_length(16)
+                .secret()
+                .doc("The bearer token for dead letters and actions, of at least 16 characters. Without it they are disabled."),
+            option("allowed_hosts", &config::allowed_hosts)
+                .doc("Host names that requests may use besides `localhost` and IP addresses. A listener that is not on loopback accepts "
+                     "any name unless this is set."),
+            option("cert_file", &config::cert_file)
+                .doc("A PEM file with a certificate chain, which enables TLS. It is read again when it changes."),
+            option("key_file", &config::key_file).doc("A PEM file with the certificate's private key."));
+    }
+};
+
+}  // namespace mqb::admin

@@ -1,0 +1,149 @@
+#include "exposition.hpp"
+
+#include <mqb/sdk/text.hpp>
+
+#include <array>
+#include <charconv>
+#include <utility>
+#include <vector>
+
+namespace mqb::admin {
+
+namespace {
+
+using boost::json::value;
+
+std::string label(std::string_view name, std::string_view text) {
+    std::string out = sdk::join(name, "=\"");
+    for (const char c : text) {
+        if (c == '\\' || c == '"' || c == '\n') out += '\\';
+        out += c == '\n' ? 'n' : c;
+    }
+    return out + '"';
+}
+
+std::string number_text(const value& number) {
+    if (number.is_bool()) return number.get_bool() ? "1" : "0";
+    if (!number.is_double()) return std::to_string(number.to_number<std::uint64_t>());
+    std::array<char, 400> text;  // enough for any double
+    return {text.data(), std::to_chars(text.data(), text.data() + text.size(), number.get_double(), std::chars_format::fixed).ptr};
+}
+
+class exposition {
+public:
+    explicit exposition(const value& details) : host_(details.at("host")) {
+        for (const auto& route : details.at("routes").as_object())
+            if (route.value().as_object().contains("details")) routes_.push_back({label("route", route.key()), &route.value()});
+    }
+
+    std::string write() {
+        write_host();
+        write_states();
+        write_ledger();
+        each_route("lag_messages", "gauge", "Messages that wait at the source, if it reports them.", "/lag/messages");
+        each_route("lag_bytes", "gauge", "Bytes that wait at the source, if it reports them.", "/lag/bytes");
+        each_route("retries_total", "counter", "Messages that were sent again after a retryable failure.", "/details/retries");
+        each_route("reconnects_total", "counter", "Times that the route recovered from a lost connection.", "/details/reconnects");
+        each_route("dead_letters", "gauge", "Records in the dead-letter store.", "/details/dead_letters/count");
+        each_route("dead_letter_bytes", "gauge", "Size of the records in the dead-letter store.", "/details/dead_letters/bytes");
+        each_route("dead_letter_limit_bytes", "gauge", "Size of stored dead letters at which the route pauses.",
+                   "/details/dead_letters/max_bytes");
+        write_events();
+        write_histogram("message_latency_seconds", "Time from the receipt of a message to its outcome at the output.", "latency");
+        write_histogram("send_duration_seconds", "Time that the output took for one batch.", "send_duration");
+        return std::move(text_);
+    }
+
+private:
+    struct route_entry {
+        std::string label;
+        const value* status;
+    };
+
+    void family(std::string_view name, std::string_view type, std::string_view help) {
+        name_ = sdk::join("mqbridge_", name);
+        text_ += sdk::join("# HELP ", name_, ' ', help, "\n# TYPE ", name_, ' ', type, '\n');
+    }
+
+    void sample(std::initializer_list<std::string_view> labels, const value& number, std::string_view suffix = {}) {
+        text_.append(name_).append(suffix);
+        char separator = '{';
+        for (const std::string_view one : labels) text_.append(1, std::exchange(separator, ',')).append(one);
+        text_.append(labels.size() == 0 ? " " : "} ").append(number_text(number)).push_back('\n');
+    }
+
+    void each_route(std::string_view name, std::string_view type, std::string_view help, std::string_view pointer) {
+        family(name, type, help);
+        for (const route_entry& route : routes_) {
+            boost::system::error_code missing;
+            if (const value* const found = route.status->find_pointer(pointer, missing)) sample({route.label}, *found);
+        }
+    }
+
+    void write_host() {
+        const value& details = host_.at("details");
+        family("build_info", "gauge", "Always 1; the label is the version of the host.");
+        sample({label("version", host_.at("version").as_string())}, 1);
+        family("start_time_seconds", "gauge", "Unix time at which the host started.");
+        sample({}, details.at("start_seconds"));
+        family("reloads_total", "counter", "Reloads by their result.");
+        for (const auto& result : details.at("reloads").as_object()) sample({label("result", result.key())}, result.value());
+        family("last_reload_successful", "gauge", "0 if the last reload was refused or rolled back.");
+        sample({}, details.at("last_reload_applied"));
+    }
+
+    void write_states() {
+        family("route_info", "gauge", "Always 1; the labels describe the route.");
+        for (const route_entry& route : routes_) {
+            const value& details = route.status->at("details");
+            sample({route.label, label("input", details.at("input").as_string()), label("output", details.at("output").as_string()),
+                    label("exclusive", details.at("exclusive").as_bool() ? "true" : "false")},
+                   1);
+        }
+        family("route_state", "gauge", "1 for the current state of the route, 0 for the others.");
+        for (const char* state : {"starting", "running", "draining", "reconnecting", "paused", "standby", "completed", "stopped", "failed"})
+            for (const route_entry& route : routes_) sample({route.label, label("state", state)}, route.status->at("state") == state);
+    }
+
+    void write_ledger() {
+        each_route("messages_received_total", "counter", "Messages read from the source.", "/received");
+        family("messages_settled_total", "counter", "Messages by their outcome.");
+        for (const char* outcome :
+             {"delivered", "replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned"})
+            for (const route_entry& route : routes_) sample({route.label, label("outcome", outcome)}, route.status->at(outcome));
+        each_route("in_flight_messages", "gauge", "Messages that have been received but not settled.", "/in_flight");
+        each_route("in_flight_bytes", "gauge", "Size of the messages that the route holds in memory.", "/in_flight_bytes");
+    }
+
+    void write_events() {
+        family("events_total", "counter", "Named counters of endpoints and middlewares.");
+        for (const route_entry& route : routes_)
+            if (const value* const counts = route.status->as_object().if_contains("counts"))
+                for (const auto& count : counts->as_object()) sample({route.label, label("event", count.key())}, count.value());
+    }
+
+    void write_histogram(std::string_view name, std::string_view help, std::string_view key) {
+        family(name, "histogram", help);
+        std::vector<std::string> bounds;
+        for (const value& bound : host_.at("details").at("bucket_bounds").as_array()) bounds.push_back(label("le", number_text(bound)));
+        bounds.push_back(label("le", "+Inf"));
+        for (const route_entry& route : routes_) {
+            const value& histogram = route.status->at("details").at(key);
+            std::uint64_t count = 0;
+            for (std::size_t i = 0; i < bounds.size(); ++i)
+                sample({route.label, bounds[i]}, count += histogram.at("buckets").at(i).to_number<std::uint64_t>(), "_bucket");
+            sample({route.label}, histogram.at("sum"), "_sum");
+            sample({route.label}, count, "_count");
+        }
+    }
+
+    const value& host_;
+    std::vector<route_entry> routes_;  // without replays, whose counters are short-lived
+    std::string name_, text_;
+};
+
+}  // namespace
+
+std::string exposition_of(const value& details) { return exposition(details).write(); }
+
+}  // namespace mqb::admin
