@@ -50,6 +50,8 @@ if(TARGET mqbridge)
     install(TARGETS mqbridge RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
     install(FILES "${PROJECT_SOURCE_DIR}/packaging/mqbridge.service" DESTINATION lib/systemd/system)
     install(FILES "${PROJECT_SOURCE_DIR}/packaging/mqbridge.conf" DESTINATION lib/sysusers.d)
+    install(FILES "${PROJECT_SOURCE_DIR}/packaging/monitoring/alerts.yml" "${PROJECT_SOURCE_DIR}/packaging/monitoring/dashboard.json"
+        DESTINATION "${CMAKE_INSTALL_DATADIR}/mqbridge/monitoring")
 endif()
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" "${PROJECT_SOURCE_DIR}/packaging/THIRD-PARTY-NOTICES" DESTINATION "${CMAKE_INSTALL_DOCDIR}")
 

@@ -1,0 +1,47 @@
+# Build the image from packaging/Containerfile and push it to your registry.
+image:
+  repository: mqbridge
+  tag: ""  # the chart's appVersion
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+replicaCount: 1
+
+# The `routes` key of a route file. A change is reloaded without restarting the pods.
+routes: {}
+# Other top-level keys of a route file, such as `endpoints` and `log`.
+settings: {}
+
+# Sets group.instance.id on the Kafka input of each route that has a group_id and is not exclusive.
+stableKafkaInstanceIds: true
+# For routes with `exclusive: true`.
+leaseSeconds: 15
+
+admin:
+  port: 9090
+  # The name of a Secret whose key `token` enables dead letters and actions on the live page.
+  tokenSecret: ""
+  # Adds the prometheus.io/* annotations to the pods.
+  scrapeAnnotations: true
+
+# More ports of the pods and the Service, for inputs that listen: [{name: webhooks, port: 8080}]
+ports: []
+# The default is ready only if all routes are. /readyz?route=NAME depends on one.
+readinessPath: /readyz
+
+state:
+  size: 5Gi
+  storageClassName: ""  # the cluster's default
+
+# Must exceed the longest shutdown_timeout_ms.
+terminationGracePeriodSeconds: 30
+
+env: []
+envFrom: []
+volumes: []
+volumeMounts: []
+resources:
+  requests: {cpu: 100m, memory: 128Mi}
+nodeSelector: {}
+tolerations: []
+affinity: {}

@@ -1,0 +1,71 @@
+# Prometheus alert rules for mqbridge. alerts.test.yml tests them.
+groups:
+  - name: mqbridge
+    rules:
+      - alert: MqbridgeHostDown
+        expr: up == 0 and on (job, instance) last_over_time(mqbridge_build_info[1d])
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The host {{ $labels.instance }} cannot be scraped"
+          description: "Check the process and its log."
+      - alert: MqbridgeRouteFailed
+        expr: mqbridge_route_state{state="failed"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The route {{ $labels.route }} has failed"
+          description: "See the cause in mqbridge status, fix it, and run mqbridge reload."
+      - alert: MqbridgeRouteDisconnected
+        expr: sum without (state) (mqbridge_route_state{state=~"starting|reconnecting"}) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The route {{ $labels.route }} is not connected"
+          description: "mqbridge status names the endpoint and the error."
+      - alert: MqbridgeRoutePaused
+        expr: mqbridge_route_state{state="paused"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The route {{ $labels.route }} is paused"
+          description: "An operator or its dead letters have paused it. Run mqbridge resume."
+      - alert: MqbridgeRouteStalled
+        expr: mqbridge_in_flight_messages > 0 and sum without (outcome) (increase(mqbridge_messages_settled_total[5m])) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The route {{ $labels.route }} settles no messages"
+          description: "Its output is failing or not responding."
+      - alert: MqbridgeDeadLetters
+        expr: increase(mqbridge_messages_settled_total{outcome="dead_lettered"}[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The route {{ $labels.route }} has dead-lettered messages"
+          description: "Inspect them with mqbridge dlq list."
+      - alert: MqbridgeDeadLetterStoreFilling
+        expr: mqbridge_dead_letter_bytes / mqbridge_dead_letter_limit_bytes > 0.8
+        labels: {severity: warning}
+        annotations:
+          summary: "The dead-letter store of {{ $labels.route }} is over 80 % full"
+          description: "The route pauses when it is full. Replay or purge its dead letters."
+      - alert: MqbridgeLagGrowing
+        expr: (mqbridge_lag_messages > 1000 and deriv(mqbridge_lag_messages[10m]) > 0) or (mqbridge_lag_bytes > 1e6 and deriv(mqbridge_lag_bytes[10m]) > 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backlog of {{ $labels.route }} keeps growing"
+          description: "The route is slower than its producers."
+      - alert: MqbridgeNoLeaseHolder
+        expr: min by (job, route) (mqbridge_route_state{state="standby"}) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No host runs the exclusive route {{ $labels.route }}"
+          description: "Every host is on standby. mqbridge status shows the error of the coordinator."
+      - alert: MqbridgeReloadFailed
+        expr: mqbridge_last_reload_successful == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The host {{ $labels.instance }} could not apply its route files"
+          description: "It runs the previous routes, and might not start with these files. Its log has the errors."
