@@ -14,5 +14,6 @@ python3 bench/csv_to_jsonl/bench.py build/bench/bin/mqbridge build/bench/plugins
 python3 bench/lines/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_c_lines "${1:-1000000}"
 python3 bench/compressed_lines/bench.py build/bench/bin/mqbridge build/bench/plugins "${1:-1000000}"
 python3 bench/stores/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_store "${1:-1000000}"
+python3 bench/metrics/bench.py build/bench/bin/mqbridge
 python3 bench/brokers/bench.py build/bench/bin
 python3 bench/http/bench.py build/bench/bin/mqbridge # MQB_BENCH_PEERS: a directory with mq-bridge-app and bento

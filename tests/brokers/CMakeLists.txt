@@ -11,6 +11,17 @@ function(mqb_add_broker_test name label script)
         "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_BUILD=${PROJECT_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/end-to-end:${PROJECT_SOURCE_DIR}/tests/brokers:${PROJECT_SOURCE_DIR}/tests/web;PYTHONDONTWRITEBYTECODE=1")
 endfunction()
 
+# The plugin's README has the table of these options.
+function(mqb_add_options_test name plugin type)
+    add_executable(${name} "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/options.cpp")
+    target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/plugins/${plugin}" "${PROJECT_SOURCE_DIR}/sdk/lib")
+    target_compile_definitions(${name} PRIVATE MQB_CONFIG=${type})
+    target_link_libraries(${name} PRIVATE mqb::sdk)
+    set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
+    add_test(NAME ${name} COMMAND ${name} "${PROJECT_SOURCE_DIR}/plugins/${plugin}/README.md")
+    set_tests_properties(${name} PROPERTIES LABELS unit)
+endfunction()
+
 foreach(name IN ITEMS amqp ibmmq kafka mongodb mqtt nats zeromq)
     if(TARGET plugin_${name})
         mqb_add_broker_test(${name} conformance kit_test.py -k ${name})

@@ -16,6 +16,7 @@ class Proxy:
         self._listener = socket.create_server(("127.0.0.1", self.port))
         self._sockets, self._silent = [], set()
         self.rewrite = bytes
+        self.accepted = 0
 
     def __enter__(self):
         threading.Thread(target=self._accept, daemon=True).start()
@@ -42,6 +43,7 @@ class Proxy:
     def _accept(self):
         with contextlib.suppress(OSError):
             while client := self._listener.accept()[0]:
+                self.accepted += 1
                 try:
                     server = socket.create_connection(("127.0.0.1", self.target))
                 except OSError:

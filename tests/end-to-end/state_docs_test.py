@@ -62,7 +62,7 @@ class Operating(bridge.Case):
 
 
 class Environment(unittest.TestCase):
-    READ = re.compile(r'(?:getenv|\benvironment|variable_is)\("(\w+)"[,)]')
+    READ = re.compile(r'(?:getenv|\benvironment|variable_is|number_in_environment)\("(\w+)"[,)]')
     OTLP = re.compile(r'exporter_setting\("(\w+)"\)')
 
     def test_each_variable(self):

@@ -1,0 +1,136 @@
+"""Exclusive routes on a real etcd. MQB_LONG=1 repeats each fault ten times."""
+
+import json
+
+import bridge
+import failover
+import operations
+import servers
+from operations import copying
+from routes import LONG, file, route
+
+IDLE = route({"memory": {"topic": "t"}}, {"null": {}})
+
+
+class Etcd(failover.Case):
+    def setUp(self):
+        super().setUp()
+        self.coordinator_port = self.start_etcd()
+        self.until(lambda: operations.responds(self.coordinator_port, "/health"))
+        self.options = {}
+
+    def coordinator(self, port):
+        return {"etcd": {"url": f"http://127.0.0.1:{port}"} | self.options}
+
+    def call(self, method, **body):
+        response = operations.fetch(self.coordinator_port, f"/v3/{method}", method="POST", body=json.dumps(body))
+        self.assertEqual(response.status, 200, response.text)
+        return json.loads(response.text)
+
+    def leases(self):
+        return self.call("kv/range", key="AA==", range_end="AA==").get("kvs", [])
+
+    def test_failover(self):
+        self.assert_failover(10 if LONG else 1)
+
+    def test_a_thawed_holder_starts_no_new_read(self):
+        self.assert_thawed_holder_reads_nothing()
+
+    def test_a_reload_keeps_the_lease_and_a_stop_hands_it_back(self):
+        first = self.add_host("a", IDLE)
+        self.holder_among([first])
+        second = self.add_host("b", IDLE)
+        self.until(lambda: f"_{first.process.pid}_" in (second.status().get("cause") or ""))
+        self.assertEqual(operations.fetch(second.port, "/readyz").status, 200)
+        self.assertRegex(self.bridge("status", "--state-dir", "b.state").stdout, r"r +standby(.|\n)*r: the lease is held by ")
+        leases = self.leases()
+        for host in (first, second):
+            self.configure_host(host, IDLE | {"batch_size": 1})
+            self.reload("--state-dir", f"{host.name}.state")
+        self.assertIs(self.holder_among([first, second]), first)
+        self.assertEqual(self.leases(), leases)
+        for host in (second, first):
+            host.process.terminate()
+            self.assertEqual(host.process.wait(bridge.PATIENCE), 0)
+        self.assertEqual(self.leases(), [])
+
+    def test_a_failed_route_gives_up_its_lease(self):
+        self.append(["too long"])
+        self.settings["coordinator"] = self.coordinator(self.coordinator_port)
+        self.serve({"r": copying(max_message_bytes=1) | {"exclusive": True, "on_error": "stop"}, "other": IDLE})
+        self.wait_for_route(state="failed")
+        self.until(lambda: not self.leases())
+
+    def test_authentication_and_a_member_that_is_down(self):
+        self.call("auth/user/add", name="root", password=servers.PASSWORD)
+        self.call("auth/role/add", name="root")
+        self.call("auth/user/grant", user="root", role="root")
+        self.call("auth/enable")
+        urls = f"http://127.0.0.1:{servers.free_port()}, http://127.0.0.1:{self.coordinator_port}/"
+        self.options = {"url": urls, "username": "root", "password": "wrong password"}
+        host = self.add_host("a", IDLE)
+        self.until(lambda: "authentication failed" in (host.status().get("cause") or ""))
+        self.options["password"] = servers.PASSWORD
+        self.configure_host(host, IDLE)
+        self.reload("--state-dir", "a.state")
+        self.holder_among([host])
+
+    def test_tls_with_a_client_certificate(self):
+        servers.make_certificates(self.folder)
+        port = self.start_etcd("--cert-file=server.pem", "--key-file=server.key", "--trusted-ca-file=ca.pem", scheme="https")
+        self.options = {"url": f"https://localhost:{port}", "ca_file": "ca.pem", "cert_file": "client.pem", "key_file": "client.key"}
+        self.holder_among([self.add_host("a", IDLE)])
+
+
+class Check(operations.Case):
+    def assert_says(self, settings, definition, code, text):
+        self.settings = settings
+        self.configure({"r": definition})
+        done = self.bridge("check", "routes.json")
+        self.assertEqual(done.returncode, code, done.stderr)
+        self.assertRegex(done.stderr, text)
+
+    def test_mistakes(self):
+        exclusive, etcd = IDLE | {"exclusive": True}, {"etcd": {"url": "http://127.0.0.1:1"}}
+        for coordinator, text in (
+            (None, "r.exclusive: needs the top-level key coordinator"),
+            ({"zookeeper": {}}, 'coordinator.zookeeper: no plugin offers the coordinator "zookeeper"'),
+            ({"file": {}}, 'no plugin offers the coordinator "file"'),
+            ({"lease_seconds": 5}, "expected the name of one coordinator"),
+            (etcd | {"lease_seconds": 1}, "coordinator.lease_seconds: "),
+            ({"etcd": {"url": "etcd:2379"}}, "coordinator.etcd: url: expected URLs such as"),
+        ):
+            with self.subTest(text):
+                self.assert_says({"coordinator": coordinator}, exclusive, 2, text)
+        self.assert_says({"coordinator": etcd}, IDLE, 0, "coordinator: has no effect")
+        self.assert_says({"coordinator": {"kubernetes": None}}, exclusive, 0, r"\A\Z")
+
+    def test_a_position_on_a_local_disk(self):
+        settings, mongodb = (
+            {"coordinator": {"kubernetes": {}}},
+            {"url": "mongodb://h", "database": "d", "collection": "c", "consume": "capture_new", "cursor_id": "c"},
+        )
+        sequence = {"endpoints": [file("a"), file("b")], "cursor_id": "c"}
+        for source, is_local in (
+            (copying()["input"], True),
+            ({"amqp": {"url": "amqp://h", "queue": "q", "queue_type": "stream"}}, True),
+            ({"amqp": {"url": "amqp://h", "queue": "q"}}, False),
+            ({"http": {"url": "http://h/", "mode": "sse"}}, True),
+            ({"mongodb": mongodb | {"checkpoint_store": "file:///p"}}, True),
+            ({"mongodb": mongodb | {"checkpoint_store": "cursors"}}, False),
+            ({"sequence": sequence | {"checkpoint_store": "file:///p"}}, True),
+            ({"sequence": sequence | {"checkpoint_store": "sqlite://p.db"}}, True),
+        ):
+            with self.subTest(source):
+                self.assert_says(
+                    settings, route(source, {"null": {}}, exclusive=True), 0, "the route is exclusive, but " if is_local else r"\A\Z"
+                )
+                self.assert_says({}, route(source, {"null": {}}), 0, r"\A\Z")
+
+    def test_a_route_may_still_be_called_coordinator(self):
+        done = self.bridge("check", self.write("old.json", json.dumps({"coordinator": IDLE})))
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+
+
+if __name__ == "__main__":
+    bridge.main()

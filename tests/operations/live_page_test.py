@@ -1,0 +1,117 @@
+"""The live page in headless Chromium."""
+
+import os
+import shutil
+
+import bridge
+import operations
+from operations import TOKEN, copying
+from routes import route
+from selenium import webdriver
+from selenium.webdriver.chrome.service import Service
+from selenium.webdriver.common.keys import Keys
+
+MARKUP = '<img src=x onerror="document.title=1"><script>document.title=2</script>'
+
+
+def start_browser():
+    options = webdriver.ChromeOptions()
+    options.binary_location = shutil.which("chromium")
+    flags = "headless disable-gpu disable-quic no-first-run disable-background-networking disable-component-update disable-sync"
+    for flag in [*flags.split(), "window-size=1400,900", "host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"]:
+        options.add_argument("--" + flag)
+    if os.geteuid() == 0:
+        options.add_argument("--no-sandbox")
+    return webdriver.Chrome(service=Service(shutil.which("chromedriver")), options=options)
+
+
+class Page(operations.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.browser = start_browser()
+        cls.addClassCleanup(cls.browser.quit)
+
+    def open(self):
+        self.browser.get(f"http://127.0.0.1:{self.port}/")
+        self.until(lambda: self.texts("#name") != [""])
+
+    def texts(self, selector):
+        return self.browser.execute_script("return [...document.querySelectorAll(arguments[0])].map((one) => one.textContent)", selector)
+
+    def wait_for_text(self, selector, *expected):
+        self.until(lambda: self.texts(selector) == list(expected))
+
+    def press(self, *keys):
+        webdriver.ActionChains(self.browser).send_keys(*keys).perform()
+
+    def tab_to(self, label):
+        for _ in range(30):
+            self.press(Keys.TAB)
+            if self.browser.switch_to.active_element.accessible_name == label:
+                return
+        self.fail(f"{label} cannot be reached by keyboard")
+
+    def activate(self, label):
+        self.tab_to(label)
+        self.press(Keys.ENTER)
+
+    def unlock(self, token=TOKEN):
+        self.browser.find_element("id", "token").send_keys(token, Keys.ENTER)
+        if token == TOKEN:
+            self.until(self.browser.find_element("id", "lock").is_displayed)
+
+    def test_view_unlock_pause_and_resume(self):
+        running = self.serve({"r": copying()})
+        self.open()
+        self.wait_for_text("#state", "running")
+        self.assertEqual(self.texts("#diagram .box strong"), ["file", "state directory", "file"])
+        self.until(lambda: self.append(["x"] * 5) and self.texts("#plots figcaption span")[-1] not in ("p99 \N{EN DASH}", ""))
+        self.wait_for_text("[data-counter=delivered]", f"{len(self.lines('in')):,}")
+        self.assertFalse(self.browser.find_element("id", "pause").is_enabled())
+        self.unlock("wrong")
+        self.wait_for_text("#notice", "The token is wrong.")
+        self.unlock()
+        self.activate("Pause")
+        self.wait_for_route(state="paused")
+        self.wait_for_text("#pause", "Resume")
+        self.press(Keys.ENTER)
+        self.wait_for_route(state="running")
+        loaded = self.browser.execute_script("return performance.getEntriesByType('resource').map((one) => new URL(one.name).host)")
+        self.assertEqual(set(loaded), {f"127.0.0.1:{self.port}"})
+        self.stop(running)
+        self.until(self.browser.find_element("id", "offline").is_displayed)
+
+    def test_markup_stays_text_and_a_dead_letter_is_replayed(self):
+        self.append([MARKUP, "second"])
+        refusals = self.scripted(*[{"answer": "refused", "text": MARKUP}] * 2)
+        self.serve({MARKUP: route(copying()["input"], refusals, dead_letters={"stop_after": 2})})
+        self.wait_for_route(MARKUP, state="paused")
+        self.open()
+        self.assertEqual((self.texts("#name"), self.texts("#letters tbody tr")), ([MARKUP], []))
+        self.assertNotIn(MARKUP, self.texts("#cause")[0])
+        self.unlock()
+        self.until(lambda: MARKUP in self.texts("#cause")[0])
+        self.wait_for_text("#letters td.error", MARKUP, MARKUP)
+        self.activate("View dead letter 1")
+        self.wait_for_text("#payload", MARKUP)
+        self.assertEqual((self.browser.title, self.texts("body img, body script")), ("mqbridge", []))
+        self.press(Keys.ESCAPE)
+        self.configure({MARKUP: copying()})
+        self.reload()
+        self.activate("Replay dead letter 1")
+        self.wait_for_text("#notice", "Replayed 1; 0 still in the store.")
+        self.wait_for_text("#letters td:first-child", "2")
+        self.assertEqual(self.lines(), [MARKUP])
+
+    def test_200_routes_by_keyboard(self):
+        self.serve({f"route-{n}": route({"memory": {"topic": f"t{n}"}}, {"null": {}}) for n in range(200)}, "--log-level", "warning")
+        self.open()
+        self.assertEqual(len(self.texts("#routes li")), 200)
+        self.press("/", "e-19", Keys.ENTER, Keys.ARROW_DOWN)
+        self.assertEqual((self.texts("#name"), len(self.texts("#routes li:not([hidden])"))), (["route-190"], 11))
+        self.press(Keys.END)
+        self.assertEqual(self.texts("#name"), ["route-199"])
+
+
+if __name__ == "__main__":
+    bridge.main()
