@@ -45,6 +45,12 @@ def convert(mqbridge: str, address: str | None) -> float:
     return ended[2].ru_utime + ended[2].ru_stime
 
 
+def cost_ratio(mqbridge: str) -> float:
+    """The symmetric order cancels the effect that one run's page cache has on the next."""
+    first, second, third, fourth = (convert(mqbridge, address) for address in (None, free_address(), free_address(), None))
+    return (second + third) / (first + fourth)
+
+
 def cpu_seconds(pid: int) -> float:
     fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
@@ -71,7 +77,7 @@ def main() -> None:
         subprocess.run([sys.executable, GENERATOR, rows, "rows.csv"], check=True)
         route = {"input": {"file": {"path": "rows.csv", "format": "csv"}}, "output": {"file": {"path": "out", "format": "raw"}}}
         pathlib.Path("csv.json").write_text(json.dumps(route))
-        ratios = [convert(mqbridge, free_address()) / convert(mqbridge, None) for _ in range(ROUNDS)]
+        ratios = [cost_ratio(mqbridge) for _ in range(ROUNDS)]
         print(f"CSV, CPU time with metrics against without: {statistics.median(ratios):.3f} ({min(ratios):.3f} to {max(ratios):.3f})")
         measure_scrape(mqbridge)
 

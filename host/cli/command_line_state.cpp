@@ -79,7 +79,7 @@ void add_live_commands(CLI::App& app, state_words& into) {
         ->type_name("SECONDS")
         ->check(CLI::Range(0.1, 3600.0).description(""));
     top.add_option("--count", into.top.count, "Exit after N updates")->type_name("N")->check(CLI::Range(1, 1'000'000'000).description(""));
-    add_place(top, into.top.place);
+    add_place(top, into.top.place, "Route names, or route files whose state_dir applies unless --state-dir is given");
     CLI::App& tap =
         add_command(app, "tap", "Print a sample of the messages that pass through a route", "mqbridge tap orders --limit 5 --json");
     tap.add_option("route", into.tap.route, "Name of the route")->required()->type_name("ROUTE");
@@ -161,7 +161,10 @@ std::optional<int> run_state_command(const CLI::App& app, state_words& given) {
     if (app.got_subcommand("pause")) return pause(given.pause);
     if (app.got_subcommand("resume")) return resume(given.resume);
     if (app.got_subcommand("reload")) return reload(given.reload);
-    if (app.got_subcommand("top")) return top(given.top);
+    if (app.got_subcommand("top")) {
+        given.top.routes = take_plain_words(given.top.place.files);
+        return top(given.top);
+    }
     if (app.got_subcommand("tap")) return tap(given.tap);
     if (!app.got_subcommand("dlq")) return std::nullopt;
     const CLI::App& dlq = *app.get_subcommand("dlq");

@@ -50,8 +50,9 @@ response readiness_of(const json::object& health, const std::string& only_route)
     std::string problems;
     for (const auto& route : routes) {
         const std::string_view name = route.key(), state = route.value().as_string();
-        const bool is_ready = state != "starting" && state != "reconnecting" && state != "failed" && state != "stopped";
-        if (!is_ready && (only_route.empty() || name == only_route)) problems += sdk::join(name, ": ", state, '\n');
+        const bool is_reading = state == "running" || state == "draining";
+        const bool is_healthy = is_reading || state == "paused" || state == "standby" || state == "completed";
+        if (only_route.empty() ? !is_healthy : name == only_route && !is_reading) problems += sdk::join(name, ": ", state, '\n');
     }
     return problems.empty() ? response{200, "ready\n"} : response{503, problems};
 }

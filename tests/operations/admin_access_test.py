@@ -49,6 +49,7 @@ class Configuration(operations.Case):
         self.write("z.yaml", "r: {input: {static: x}, output: {null: {}}}\n")
         for text, code, expected in (
             ("metrics_addr: 9090", 2, "a.yaml:1:1: metrics_addr: expected a host and a port"),
+            ("metrics_addr: 127.0.0.1:99999", 2, "expected a host and a port"),
             ("admin: {metrics_addr: ':1', tokn: x}", 2, 'a.yaml:1:29: admin.tokn: unknown key (did you mean "token"?)'),
             ("admin: {metrics_addr: ':1', token: short}", 2, "admin.token: "),
             ("admin: {metrics_addr: ':1', cert_file: c}", 2, "a.yaml:1:1: admin: TLS needs both cert_file and key_file"),

@@ -41,18 +41,25 @@ class Etcd(failover.Case):
         self.holder_among([first])
         second = self.add_host("b", IDLE)
         self.until(lambda: f"_{first.process.pid}_" in (second.status().get("cause") or ""))
-        self.assertEqual(operations.fetch(second.port, "/readyz").status, 200)
+        self.assertEqual([operations.fetch(second.port, path).status for path in ("/readyz", "/readyz?route=r")], [200, 503])
         self.assertRegex(self.bridge("status", "--state-dir", "b.state").stdout, r"r +standby(.|\n)*r: the lease is held by ")
         leases = self.leases()
         for host in (first, second):
             self.configure_host(host, IDLE | {"batch_size": 1})
-            self.reload("--state-dir", f"{host.name}.state")
+            self.assertEqual("has not been tried" in self.reload("--state-dir", f"{host.name}.state").stderr, host is second)
         self.assertIs(self.holder_among([first, second]), first)
         self.assertEqual(self.leases(), leases)
         for host in (second, first):
             host.process.terminate()
             self.assertEqual(host.process.wait(bridge.PATIENCE), 0)
         self.assertEqual(self.leases(), [])
+
+    def test_a_reload_to_a_coordinator_that_does_not_respond_is_rolled_back(self):
+        host = self.holder_among([self.add_host("a", IDLE)])
+        self.options = {"url": f"http://127.0.0.1:{servers.free_port()}"}
+        self.configure_host(host, IDLE | {"startup_timeout_ms": 1000})
+        self.assertIn("has not connected: the coordinator failed", self.reload("--state-dir", "a.state", code=1).stderr)
+        self.holder_among([host])
 
     def test_a_failed_route_gives_up_its_lease(self):
         self.append(["too long"])

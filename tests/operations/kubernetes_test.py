@@ -30,12 +30,16 @@ class Kubernetes(failover.Case):
         options = f"""--etcd-servers=http://127.0.0.1:{self.start_etcd()} --bind-address=127.0.0.1 --advertise-address=127.0.0.1
             --endpoint-reconciler-type=none --secure-port={self.coordinator_port} --tls-cert-file=server.pem
             --tls-private-key-file=server.key --token-auth-file=tokens.csv --authorization-mode=RBAC
-            --service-cluster-ip-range=10.0.0.0/24 --service-account-key-file=stranger.key
+            --service-cluster-ip-range=10.0.0.0/24 --service-account-key-file=stranger.pem
             --service-account-signing-key-file=stranger.key --service-account-issuer=https://localhost"""
-        self.spawn(f"{PROGRAMS}/kube-apiserver", *options.split())
+        server = self.spawn(f"{PROGRAMS}/kube-apiserver", *options.split())
         administrator = {"Authorization": "Bearer admin-token"}
-        for path in ("/readyz", "/api/v1/namespaces/default"):
-            self.until(lambda path=path: operations.responds(self.coordinator_port, path, headers=administrator, tls=self.tls))
+
+        def serves(path):
+            self.assertIsNone(server.poll(), (self.folder / "kube-apiserver.log").read_text()[-1000:])
+            return operations.responds(self.coordinator_port, path, headers=administrator, tls=self.tls)
+
+        self.until(lambda: serves("/readyz") and serves("/api/v1/namespaces/default"))
         self.helm("install", {"routes": {"Orders_EU": IDLE | {"exclusive": True}}})
         request = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {}}
         self.token = self.api("/api/v1/namespaces/default/serviceaccounts/test-mqbridge/token", "POST", request)["status"]["token"]

@@ -28,6 +28,7 @@ class Top(operations.Case):
         self.assertEqual((stuck["route"], stuck["state"], busy["route"], idle["out/s"], idle["p99"]), ("stuck", "paused", "busy", "0", "-"))
         self.assertGreater(int(busy["out/s"]), 0)
         self.assertRegex(busy["p99"], r"\A<[\d.]+m?s\Z")
+        self.assertEqual(len(self.bridge("top", "idle", "--count", "1", "--interval", "0.1").stdout.strip().splitlines()), 3)
 
     def test_q_quits_and_restores_the_terminal(self):
         self.serve({"r": copying()})

@@ -149,7 +149,7 @@ class Changes(Case):
         self.serve({"r": copying()})
         self.settings["log"] = {"level": "debug"}
         self.configure({"r": copying()})
-        self.assertEqual(self.reload().stderr, "the change to log takes effect when the host is restarted\n")
+        self.assertEqual(self.reload().stderr, "warning: the change to log takes effect when the host is restarted\n")
 
     def test_a_stop_during_a_reload(self):
         self.append(["slow"])
@@ -220,6 +220,17 @@ class Failures(Case):
         self.configure({"r": route({"http": {"url": f"127.0.0.1:{taken.getsockname()[1]}"}}, file("out"))})
         self.assertRegex(self.reload(code=1).stderr, 'route "r" has not connected: .*Address already in use')
         self.assert_flows_to("out")
+
+    def test_the_host_survives_a_secret_that_fails_both_versions(self):
+        nats = self.enterContext(servers.Nats('authorization {token: "right-secret", timeout: 20}'))
+        self.write("secret", "right-secret")
+        self.serve({"r": route(nats.input("q", token="${file:secret}"), file("out"))})
+        self.wait_for_route(state="running")
+        self.write("secret", "wrong-secret")
+        self.assertIn('the previous version of route "r" failed too', self.reload(code=1).stderr)
+        self.write("secret", "right-secret")
+        self.reload()
+        self.wait_for_route(state="running")
 
     def test_a_route_that_cannot_deliver_is_replaced_without_loss(self):
         self.append(numbers(10))

@@ -14,8 +14,9 @@ struct reload_options {
 
 struct top_options {
     place_options place;
-    double interval = 1;      // seconds
-    std::uint64_t count = 0;  // 0: until interrupted
+    std::vector<std::string> routes;  // empty: all
+    double interval = 1;              // seconds
+    std::uint64_t count = 0;          // 0: until interrupted
 };
 [[nodiscard]] int top(const top_options& options);
 

@@ -13,8 +13,9 @@ namespace mqb::host {
 namespace {
 
 void print_reload_outcome(const boost::json::value& outcome) {
-    for (const char* key : {"warnings", "errors"})
-        for (const boost::json::value& line : outcome.at(key).as_array()) std::cerr << harmless(line.as_string().c_str(), true) << '\n';
+    for (const boost::json::value& line : outcome.at("warnings").as_array())
+        std::cerr << "warning: " << harmless(line.as_string().c_str(), true) << '\n';
+    for (const boost::json::value& line : outcome.at("errors").as_array()) std::cerr << harmless(line.as_string().c_str(), true) << '\n';
     if (outcome.at("result") == "invalid") {
         std::cerr << "mqbridge reload: refused; the routes are unchanged\n";
     } else if (outcome.at("result") == "rolled_back") {

@@ -90,14 +90,15 @@ void print(const json::object& status) {
     std::cout << aligned(rows, 2) << causes;
 }
 
-// Keeps the named routes and their replays. Returns false, after printing the error, if a name is unknown.
-bool select_routes(json::object& routes, const std::vector<std::string>& names) {
+}  // namespace
+
+bool select_routes(json::object& routes, const std::vector<std::string>& names, const char* command) {
     json::object selected;
     for (const std::string& name : names) {
         if (!routes.contains(name)) {
             std::vector<std::string> known;
             for (const auto& route : routes) known.emplace_back(route.key_c_str());
-            std::cerr << fmt::format("mqbridge status: the host has no route \"{}\"{}\n", harmless(name),
+            std::cerr << fmt::format("mqbridge {}: the host has no route \"{}\"{}\n", command, harmless(name),
                                      config::did_you_mean(name, known));
             return false;
         }
@@ -108,8 +109,6 @@ bool select_routes(json::object& routes, const std::vector<std::string>& names) 
     return true;
 }
 
-}  // namespace
-
 int status(const status_options& options) { return status_of_routes(options, {}); }
 
 int status_of_routes(const status_options& options, const std::vector<std::string>& names) {
@@ -118,7 +117,7 @@ int status_of_routes(const status_options& options, const std::vector<std::strin
     if (code != exit_done) return code;
     json::value all = json::parse(answer);
     if (json::object* routes = all.get_object()["routes"].if_object(); routes && !names.empty()) {
-        if (!select_routes(*routes, names)) return exit_failed;
+        if (!select_routes(*routes, names, "status")) return exit_failed;
         answer = json::serialize(all);
     }
     if (options.json)

@@ -28,6 +28,12 @@ std::string tapped_line(const boost::json::object& message) {
 int tap(const tap_options& options) {
     using clock = std::chrono::steady_clock;
     const host_client host{options.place, "tap"};
+    std::string health;
+    if (const int code = host.ask(R"({"do":"health"})", health); code != exit_done) return code;
+    const boost::json::value states = boost::json::parse(health).at("routes");
+    if (const boost::json::value* const state = states.as_object().if_contains(options.route);
+        state != nullptr && *state != "running" && *state != "draining")
+        std::cerr << "mqbridge tap: the route's state is " << state->as_string().c_str() << "; waiting for messages\n";
     const clock::time_point began = clock::now();
     clock::time_point second_began = began;
     std::uint64_t left = options.limit, left_this_second = options.rate;

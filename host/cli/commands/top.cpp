@@ -1,6 +1,7 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/dlq_text.hpp"
 #include "host/cli/commands/live_commands.hpp"
+#include "host/cli/commands/status.hpp"
 #include "host/cli/routes/report.hpp"
 #include "host/cli/terminal.hpp"
 
@@ -153,6 +154,7 @@ int top(const top_options& options) {
         std::string answer;
         if (const int code = host.ask(R"({"do":"details"})", answer); code != exit_done) return code;
         json_value now = boost::json::parse(answer);
+        if (!options.routes.empty() && !select_routes(now.at("routes").as_object(), options.routes, "top")) return exit_failed;
         if (frames > 0) screen.show(top_frame(before, now));
         before = std::move(now);
         if ((frames > 0 && frames == options.count) || !screen.wait(options.interval)) return exit_done;

@@ -4,6 +4,7 @@
 #include <boost/asio/post.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace mqb::host {
 
@@ -15,7 +16,8 @@ using core::route_state;
 constexpr std::chrono::milliseconds default_connect_time{10'000};
 
 bool is_connecting(const route_report& route) {
-    return !route.is_standby && (route.snapshot.state == route_state::starting || route.snapshot.state == route_state::reconnecting);
+    if (route.is_standby) return !route.is_held_elsewhere;
+    return route.snapshot.state == route_state::starting || route.snapshot.state == route_state::reconnecting;
 }
 
 bool has_failed(const route_report& route) { return route.snapshot.state == route_state::failed; }
@@ -80,8 +82,10 @@ void reloader::check(attempt& one) {
     last_tried_ = one.files;
     clean_.add(one.loaded.secrets);
     warnings = one.loaded.warnings;
-    for (const config::finding& found : one.loaded.found.sorted())
-        (found.how == config::severity::error ? errors : warnings).push_back(found.line());
+    for (config::finding& found : one.loaded.found.sorted()) {
+        const bool is_error = std::exchange(found.how, config::severity::error) == config::severity::error;  // only warnings have a label
+        (is_error ? errors : warnings).push_back(found.line());
+    }
     if (!errors.empty()) return finish(reload_result::invalid);
 
     for (const auto& setting : fixed_settings_of(one.loaded))
@@ -156,7 +160,10 @@ void reloader::verify(attempt& one) {
                 .push_back(fmt::format("route \"{}\" failed: {}", route.name(), cause));
         } else if (is_connecting(report)) {
             const bool worked = !is_new && !has_failed(old->second) && !is_connecting(old->second);
-            (worked ? unconnected : one.outcome.warnings).push_back(fmt::format("route \"{}\" has not connected: {}", route.name(), cause));
+            (worked ? unconnected : one.outcome.warnings)
+                .push_back(fmt::format("route \"{}\" has not connected{}: {}", route.name(), worked ? "" : " and keeps trying", cause));
+        } else if (report.is_standby) {
+            one.outcome.warnings.push_back(fmt::format("route \"{}\" is on standby, so its new version has not been tried", route.name()));
         }
     }
     one.outcome.errors = failed.empty() ? std::move(unconnected) : std::move(failed);
@@ -178,7 +185,14 @@ void reloader::roll_back(attempt& one) {
                        return !report.is_standby && report.snapshot.state == route_state::starting;
                    });
         };
-        wait_until(have_started, [this] { finish(reload_result::rolled_back); });
+        wait_until(have_started, [this, &one] {
+            for (const deployed_route& route : one.changes.outgoing)
+                if (const route_report report = routes_.report(route.name());
+                    has_failed(report) && !has_failed(one.before.at(route.name())))
+                    one.outcome.errors.push_back(
+                        fmt::format("the previous version of route \"{}\" failed too: {}", route.name(), report.snapshot.cause));
+            finish(reload_result::rolled_back);
+        });
     });
 }
 
@@ -230,7 +244,7 @@ void reloader::finish(reload_result result) {
                                                                 : "reload rolled back: the previous routes were restarted");
     if (one->request.on_done) one->request.on_done(outcome);
     if (!routes_.is_stopping()) systemd_.ready();
-    routes_.keep_running(routes_.deployed().empty());
+    routes_.keep_running(std::ranges::all_of(routes_.reports(), has_failed));  // the next reload can still fix them
     routes_.defer_stop(false);
     if (!queue_.empty()) begin();
 }

@@ -18,6 +18,7 @@ struct route_report {
     std::vector<std::string> warnings = {};  // of the last minute; only in the status
     std::uint64_t skipped = 0;               // dead letters that a replay left in the store untouched
     bool is_standby = false;                 // it waits for its lease, whatever the snapshot's state
+    bool is_held_elsewhere = false;          // of a standby: the coordinator has named another holder
     std::uint64_t returned_earlier = 0;      // by runs before a reload or a standby; included in the totals
 
     [[nodiscard]] std::string_view state_text() const noexcept { return is_standby ? "standby" : core::to_text(snapshot.state); }

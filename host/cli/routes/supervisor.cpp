@@ -72,7 +72,7 @@ void supervisor::start(watched& w) {
     tell_guarantee(w);
     if (!w.leases) return launch(w, w.types->endpoints);
     if (!w.claim) w.claim = std::make_unique<lease>(w.leases, w.name());
-    w.standby_cause = w.claim->current().cause;
+    w.standby = w.claim->current();
 }
 
 void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints, std::shared_ptr<const lease_term> term) {
@@ -91,7 +91,7 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
 void supervisor::tell_guarantee(const watched& w) {
     if (!w.plan.has) return;
     const core::route_definition& d = w.plan.definition;
-    log_.write(core::log_level::info, d.name, "", d.input.type + " to " + d.output.type + ": " + w.plan.has->text());
+    log_.write_uncollapsed(core::log_level::info, d.name, "", d.input.type + " to " + d.output.type + ": " + w.plan.has->text());
 }
 
 void supervisor::on_ended(watched& w) {
@@ -105,7 +105,7 @@ void supervisor::on_ended(watched& w) {
     const bool has_lost_lease = w.claim && s.state != core::route_state::completed && (w.is_yielding || w.monitor->is_fenced());
     if (has_lost_lease && !s.abandoned && !w.is_retired && !is_stopping_) {
         end_run(w);
-        w.standby_cause.clear();
+        w.standby = {};
     } else if (!w.is_retired || s.abandoned) {
         release_lease(w);
     }
@@ -141,13 +141,16 @@ void supervisor::start_if_leased(watched& w) {
     lease::status now = w.claim->current();
     const watched* const replay = replay_that_runs(w);
     if (now.term && now.term->allows_start()) {
-        if (replay && replay->is_alone) return void(w.standby_cause = "waiting for a replay to release the output");
+        if (replay && replay->is_alone) return void(w.standby.cause = "waiting for a replay to release the output");
         log_.write_uncollapsed(core::log_level::info, w.name(), "", "acquired the lease");
         return launch(w, w.types->endpoints, std::move(now.term));
     }
-    if (now.cause == w.standby_cause) return;
-    w.standby_cause = std::move(now.cause);
-    log_.write(now.is_error ? core::log_level::warning : core::log_level::info, w.name(), "", "standby: " + w.standby_cause);
+    if (now.cause == w.standby.cause) return;
+    const bool was_error = std::exchange(w.standby, now).is_error;
+    if (now.is_error && was_error)  // the errors of several members may alternate
+        log_.write(core::log_level::warning, w.name(), "", "standby: " + now.cause);
+    else
+        log_.write_uncollapsed(now.is_error ? core::log_level::warning : core::log_level::info, w.name(), "", "standby: " + now.cause);
 }
 
 void supervisor::yield_if_unleased(watched& w) {
@@ -333,7 +336,8 @@ route_report supervisor::report_of(const watched& w) {
     } else if (w.claim && !w.has_ended) {
         out.is_standby = out.snapshot.is_quiet = true;
         out.snapshot.since = w.earlier.since;
-        out.snapshot.cause = w.standby_cause;
+        out.snapshot.cause = w.standby.cause;
+        out.is_held_elsewhere = w.standby.is_held_elsewhere;
     } else {
         out.snapshot.state = w.plan.broken.empty() ? core::route_state::stopped : core::route_state::failed;
         if (w.has_completed) out.snapshot.state = core::route_state::completed;

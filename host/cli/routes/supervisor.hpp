@@ -93,7 +93,7 @@ private:
         // Of an exclusive route only:
         std::unique_ptr<lease> claim;
         bool is_yielding = false;  // it is stopping because its lease is running out
-        std::string standby_cause;
+        lease::status standby;     // as last logged
         // Of a replay only:
         watched* replays = nullptr;  // the route whose letters they are
         bool is_alone = false;       // that one is paused meanwhile

@@ -42,6 +42,7 @@ public:
         std::shared_ptr<const lease_term> term;  // the latest, which may be over; null if there has been none
         std::string cause;                       // why the last request did not give the lease
         bool is_error = false;                   // the coordinator did not say who has it
+        bool is_held_elsewhere = false;
     };
     [[nodiscard]] status current() const;
 

@@ -13,7 +13,7 @@ listen_address listen_address::parse(std::string_view url, std::string_view sche
     const bool is_tls = parsed && std::string_view(parsed->scheme()) == sdk::join(scheme, 's');
     const bool is_valid =
         parsed && (is_tls || std::string_view(parsed->scheme()) == scheme) && !parsed->has_userinfo() && !parsed->has_query();
-    if (!is_valid || parsed->port_number() == 0)
+    if (!is_valid || parsed->port_number() == 0 || !std::string_view(parsed->port()).ends_with(std::to_string(parsed->port_number())))
         throw sdk::bad_config("url: expected the address to listen on, such as 0.0.0.0:8080. To read from a remote URL, set `mode`");
     const std::string own_path(parsed->encoded_path().size() > 1 ? parsed->encoded_path() : "");
     if (path && !own_path.empty()) throw sdk::bad_config("url already has a path; remove `path` or the path in url");
