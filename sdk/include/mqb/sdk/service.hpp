@@ -33,13 +33,13 @@ struct service_edge {
     static constexpr mqb_text schema{schema_of<Config>().data(), schema_of<Config>().size()};
 
     static mqb_status create(mqb_text config, mqb_text_sink explain, void** made) noexcept {
-        return explaining(explain, [&] { *made = new Service(parse_config<Config>(view(config))); });
+        return explaining(explain, [&] { *made = std::make_unique<Service>(parse_config<Config>(view(config))).release(); });
     }
     static void free(void* made) noexcept { delete static_cast<Service*>(made); }
 
     static mqb_status hold(void* made, mqb_claim* claim, mqb_text_sink explain) noexcept {
         return explaining(explain, [&] {
-            if (claim->state == nullptr) claim->state = new typename Service::lease();
+            if (claim->state == nullptr) claim->state = std::make_unique<typename Service::lease>().release();
             if (const auto holder = static_cast<Service*>(made)->hold(*claim, *static_cast<typename Service::lease*>(claim->state)))
                 throw rejected(*holder);
         });
