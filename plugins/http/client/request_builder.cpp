@@ -26,7 +26,12 @@ bool has_dot_segment(std::string_view decoded_path) noexcept {
 std::string percent_encoded(std::string_view key, std::string_view value, const boost::urls::grammar::lut_chars& allowed) {
     if (!boost::urls::make_pct_string_view(value))
         throw sdk::rejected("the metadata ", key, " has an invalid percent-encoding: ", sdk::broker::quoted(value));
-    return boost::urls::encode(value, boost::urls::pchars + allowed + '%');
+    std::string out;
+    for (std::size_t escape = value.find('%'); escape != std::string_view::npos; escape = value.find('%')) {
+        out += boost::urls::encode(value.substr(0, escape), boost::urls::pchars + allowed) + '%';  // it must not be given a set with '%'
+        value.remove_prefix(escape + 1);
+    }
+    return out + boost::urls::encode(value, boost::urls::pchars + allowed);
 }
 
 void require_json(std::string_view payload) {
