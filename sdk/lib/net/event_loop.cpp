@@ -20,10 +20,17 @@ void event_loop::stop() {
 }
 
 void event_loop::call(const std::function<void()>& work) {
-    std::packaged_task<void()> task(work);
-    std::future<void> result = task.get_future();
+    // Not stored in the future, so that only the caller releases it. ThreadSanitizer cannot see an exception's reference count.
+    std::exception_ptr error;
+    std::packaged_task<void()> task([&] {
+        try {
+            work();
+        } catch (...) { error = std::current_exception(); }
+    });
+    std::future<void> done = task.get_future();
     post([task = std::move(task)]() mutable { task(); });
-    result.get();
+    done.get();
+    if (error) std::rethrow_exception(error);
 }
 
 void event_loop::run() {
