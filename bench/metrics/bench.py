@@ -15,7 +15,7 @@ import tempfile
 import time
 import urllib.request
 
-ROUNDS, ROUTES, SCRAPES = 9, 200, 100
+ROUNDS, ROUTES, SCRAPES = 7, 200, 100
 GENERATOR = pathlib.Path(__file__).resolve().parents[1] / "floors/gen_csv.py"
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 

@@ -1,4 +1,5 @@
 """Files as people save them: each gives the result of the clean file, or a message with the line, the cause and the option."""
+
 import json
 import os
 import resource
@@ -93,9 +94,17 @@ class Csv(Files):
 
     def test_saved_forms_are_detected_in_a_pipe_that_delivers_single_bytes(self):
         for name, content in SAVED_FORMS.items():
-            with self.subTest(name), subprocess.Popen(
-                    [bridge.BINARY, "copy", "-?format=csv", "-?format=raw", "--drain"], cwd=self.folder, env=bridge.environment(),
-                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
+            with (
+                self.subTest(name),
+                subprocess.Popen(
+                    [bridge.BINARY, "copy", "-?format=csv", "-?format=raw", "--drain"],
+                    cwd=self.folder,
+                    env=bridge.environment(),
+                    stdin=subprocess.PIPE,
+                    stdout=subprocess.PIPE,
+                    stderr=subprocess.DEVNULL,
+                ) as process,
+            ):
                 for byte in content:
                     os.write(process.stdin.fileno(), bytes([byte]))
                     time.sleep(0.001)
@@ -112,8 +121,12 @@ class Csv(Files):
                 self.assertEqual(self.read(content, **group), [], self.log)
 
     def test_a_subscriber_starts_at_the_end_of_every_kind_of_file(self):
-        for start, row, encoding in (("Stock\n\nid;name\n0;old\n", "1;bolt\n", "utf-8"), ("id;name\n", "1;bolt\n", "utf-8"),
-                                     ("id,name\r0,old\r", "1,bolt\r", "utf-8"), ("\ufeffid,name\n0,old\n", "1,bolt\n", "utf-16-le")):
+        for start, row, encoding in (
+            ("Stock\n\nid;name\n0;old\n", "1;bolt\n", "utf-8"),
+            ("id;name\n", "1;bolt\n", "utf-8"),
+            ("id,name\r0,old\r", "1,bolt\r", "utf-8"),
+            ("\ufeffid,name\n0,old\n", "1,bolt\n", "utf-16-le"),
+        ):
             with self.subTest(start):
                 (self.folder / "in").write_bytes(start.encode(encoding))
                 (self.folder / "out").unlink(missing_ok=True)
@@ -139,17 +152,29 @@ class Csv(Files):
         self.assertEqual((self.folder / "in").read_bytes().decode("utf-16"), "id\tname\tcity\r\n")
 
     def test_one_column_files_are_read_as_they_are(self):
-        for text in ("name\nbolt\nnut\n", "tags\na;b\nc;d\n", "my tags\na|b\nc|d\n", "a|b\nx\ny\n",
-                     "note\ngood\n\nfine; thanks\nok; bye\n"):
+        for text in (
+            "name\nbolt\nnut\n",
+            "tags\na;b\nc;d\n",
+            "my tags\na|b\nc|d\n",
+            "a|b\nx\ny\n",
+            "note\ngood\n\nfine; thanks\nok; bye\n",
+        ):
             with self.subTest(text):
                 name, *values = [line for line in text.split("\n") if line]
                 self.assertEqual(self.read(text), [{name: value} for value in values])
 
     def test_rows_that_look_like_a_header_are_not_taken_for_one(self):
-        for text in ("tags\nred\ngreen\nblue;cyan\nvideo;4k\nblack\nwhite\n", "my tags\nred\ngreen\nblue;cyan\nvideo;4\nblack\n",
-                     "comment\nfine\n\nok;thanks\nlate;sorry\ngood\n", "your comment\nfine\n\nok;thanks\nlate;sorry\ngood\n",
-                     ",count\napple,NA\npear,3\nplum,4\n", "name,\nalice,admin\nbob,2nd\n", "full name,\nalice,admin\nbob,2\n",
-                     "id,name\n\nal,x,\nbo,y,\n", "#tags\na;b\nc;d\n"):
+        for text in (
+            "tags\nred\ngreen\nblue;cyan\nvideo;4k\nblack\nwhite\n",
+            "my tags\nred\ngreen\nblue;cyan\nvideo;4\nblack\n",
+            "comment\nfine\n\nok;thanks\nlate;sorry\ngood\n",
+            "your comment\nfine\n\nok;thanks\nlate;sorry\ngood\n",
+            ",count\napple,NA\npear,3\nplum,4\n",
+            "name,\nalice,admin\nbob,2nd\n",
+            "full name,\nalice,admin\nbob,2\n",
+            "id,name\n\nal,x,\nbo,y,\n",
+            "#tags\na;b\nc;d\n",
+        ):
             with self.subTest(text):
                 names, *lines = [line.split(",") for line in text.split("\n") if line]
                 rows = [dict(zip(names, line, strict=False)) for line in lines]
@@ -230,9 +255,12 @@ class Csv(Files):
         self.assert_rejected(2, *(f"line {text.split(chr(10)).index(row) + 1}," for row in ("x,nut", "y,nut")))
 
     def test_U06_strict_fails_only_when_cells_are_lost(self):
-        for text, source, target, code in (("id,name\n1,bolt, long\n", "csv", "raw", 3),
-                                           ('{"id":1}\n{"id":2,"note":"x"}\n', "raw", "csv", 3),
-                                           ("id,name\n1\n", "csv", "raw", 0), ('{"id":1,"a":2}\n{"id":2}\n', "raw", "csv", 0)):
+        for text, source, target, code in (
+            ("id,name\n1,bolt, long\n", "csv", "raw", 3),
+            ('{"id":1}\n{"id":2,"note":"x"}\n', "raw", "csv", 3),
+            ("id,name\n1\n", "csv", "raw", 0),
+            ('{"id":1,"a":2}\n{"id":2}\n', "raw", "csv", 0),
+        ):
             self.write("in", text)
             done = self.bridge("copy", f"file:in?format={source}", f"-?format={target}", "--drain", "--strict")
             self.assertEqual(done.returncode, code, done.stderr)
@@ -258,12 +286,15 @@ class Csv(Files):
         self.assertEqual(len(self.warnings()), 1, self.log)
         self.assert_warns("csv.drop_empty")
         self.assertEqual((self.read(text, csv={"drop_empty": True}), self.warnings()), (BOLT, []))
-        self.assertEqual(self.read(",id,,name\n,1,,bolt\n", csv={"drop_empty": True, "types": {"id": "integer"}}),
-                         [{"id": 1, "name": "bolt"}])
+        self.assertEqual(
+            self.read(",id,,name\n,1,,bolt\n", csv={"drop_empty": True, "types": {"id": "integer"}}), [{"id": 1, "name": "bolt"}]
+        )
 
     def test_drop_empty_counts_the_data_that_it_drops(self):
-        self.assertEqual(self.read("a,,b\n1,,3\n , , , \n4,5,6\n7,,9\n", csv={"drop_empty": True}),
-                         [{"a": "1", "b": "3"}, {"a": "4", "b": "6"}, {"a": "7", "b": "9"}])
+        self.assertEqual(
+            self.read("a,,b\n1,,3\n , , , \n4,5,6\n7,,9\n", csv={"drop_empty": True}),
+            [{"a": "1", "b": "3"}, {"a": "4", "b": "6"}, {"a": "7", "b": "9"}],
+        )
         self.assertEqual(len(self.warnings()), 1, self.log)
         self.assert_warns("line 4", "csv.drop_empty")
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 1})
@@ -274,12 +305,14 @@ class Csv(Files):
 
     def test_U11_U36_numbers(self):
         self.assertEqual(self.read("qty\n12.0\n12.5\n1.000\n", csv={"types": {"qty": "integer"}}), [{"qty": 12}])
-        self.assert_rejected(2, "line 3, record 2", '"12.5" in column \'qty\' is not an integer')
+        self.assert_rejected(2, "line 3, record 2", "\"12.5\" in column 'qty' is not an integer")
         text, types = "id;price\n1;12,50\n2;n/a\n3;1.234\n", {"types": {"price": "number"}}
         self.assertEqual(self.read(text, csv=types), [{"id": "3", "price": 1.234}])
         self.assert_rejected(2, "csv.decimal_mark", "csv.null_values")
-        self.assertEqual(self.read(text, csv=types | {"decimal_mark": ",", "null_values": ["n/a"]}),
-                         [{"id": "1", "price": 12.5}, {"id": "2", "price": None}])
+        self.assertEqual(
+            self.read(text, csv=types | {"decimal_mark": ",", "null_values": ["n/a"]}),
+            [{"id": "1", "price": 12.5}, {"id": "2", "price": None}],
+        )
 
     def test_U18_formulas(self):
         record = '{"a":"=1+1","b":"+41 00","c":"-x","d":"\\u0040SUM(A1)","=e":-5,"f":"-5","g":"-1.5e-3"}\n'
@@ -303,8 +336,14 @@ class Csv(Files):
 class Json(Files):
     def test_json_lines_in_saved_forms(self):
         clean = '{"a":"ü"}\n \n[2]\n'
-        for content in (clean.encode(), clean.encode("utf-8-sig"), clean.encode("utf-16"), clean.replace("\n", "\r").encode(),
-                        clean.replace("\n", "\r\n").encode(), clean.rstrip().encode()):
+        for content in (
+            clean.encode(),
+            clean.encode("utf-8-sig"),
+            clean.encode("utf-16"),
+            clean.replace("\n", "\r").encode(),
+            clean.replace("\n", "\r\n").encode(),
+            clean.rstrip().encode(),
+        ):
             self.assertEqual(self.drain(content, {"format": "jsonl"}), '{"a":"ü"}\n[2]\n', content)
 
     def test_a_lone_cr_in_a_file_with_line_feeds_is_data(self):
@@ -346,10 +385,23 @@ class Json(Files):
 
     def test_an_array_is_appended_to_correctly_or_refused(self):
         long = list(range(30_000))
-        for text, elements in (('[\n {"a":1}\n]\n\n', [{"a": 1}]), ('[\n  {"a":1}\n] \n', [{"a": 1}]), ("[\n\n]\n", []), ("[]", []),
-                               ("[\n", []), ("[\n [1]\n", [[1]]), ("[\n 1\n,[2]\n", [1, [2]]), (f"[\n 1\n,{long}\n", [1, long]),
-                               ('[\n {"a":1}]\n', None), ("[\n 1\n,[2]]\n", None), ("[\n 1,\n", None), ("[\n [\n  1\n", None),
-                               ("[\n 1\n ]\n", None), ("[\n 1", None), ("[", None)):
+        for text, elements in (
+            ('[\n {"a":1}\n]\n\n', [{"a": 1}]),
+            ('[\n  {"a":1}\n] \n', [{"a": 1}]),
+            ("[\n\n]\n", []),
+            ("[]", []),
+            ("[\n", []),
+            ("[\n [1]\n", [[1]]),
+            ("[\n 1\n,[2]\n", [1, [2]]),
+            (f"[\n 1\n,{long}\n", [1, long]),
+            ('[\n {"a":1}]\n', None),
+            ("[\n 1\n,[2]]\n", None),
+            ("[\n 1,\n", None),
+            ("[\n [\n  1\n", None),
+            ("[\n 1\n ]\n", None),
+            ("[\n 1", None),
+            ("[", None),
+        ):
             with self.subTest(text[:30]):
                 self.write("out", text)
                 output = self.drain("3\n", {"format": "raw"}, {"format": "json_array"}, keep=True)
@@ -360,9 +412,13 @@ class Json(Files):
 
     def test_a_target_that_an_append_would_damage_is_refused(self):
         self.write("a.jsonl", '{"a":3}\n')
-        for name, content, cause in (("o.jsonl", '{"a":1}\n'.encode("utf-16"), "UTF-16"), ("o.csv", "a\n1\n".encode("utf-16-be"), "UTF-16"),
-                                     ("o.txt", "a\n".encode("utf-16"), "UTF-16"), ("o.jsonl", b'{"a":1}\r{"a":2}\r', "CR line endings"),
-                                     ("o.csv", b"a,b\r1,2\r", "CR line endings")):
+        for name, content, cause in (
+            ("o.jsonl", '{"a":1}\n'.encode("utf-16"), "UTF-16"),
+            ("o.csv", "a\n1\n".encode("utf-16-be"), "UTF-16"),
+            ("o.txt", "a\n".encode("utf-16"), "UTF-16"),
+            ("o.jsonl", b'{"a":1}\r{"a":2}\r', "CR line endings"),
+            ("o.csv", b"a,b\r1,2\r", "CR line endings"),
+        ):
             with self.subTest(content):
                 (self.folder / name).write_bytes(content)
                 done = self.bridge("copy", "a.jsonl", name, "--append")
@@ -371,8 +427,11 @@ class Json(Files):
 
     def test_appends_that_give_a_correct_file_are_not_refused(self):
         wide = "a\n".encode("utf-16-be")
-        for before, new, target, added in ((b"\xfe\xff" + wide, wide, {}, wide), (b"[1]\r", b"[2]\n", {"format": "jsonl"}, b"\n[2]\n"),
-                                           (b"[1]\r[2]\r", b"[3]\n", {"format": "jsonl", "delimiter": "0x0d"}, b"[3]\r")):
+        for before, new, target, added in (
+            (b"\xfe\xff" + wide, wide, {}, wide),
+            (b"[1]\r", b"[2]\n", {"format": "jsonl"}, b"\n[2]\n"),
+            (b"[1]\r[2]\r", b"[3]\n", {"format": "jsonl", "delimiter": "0x0d"}, b"[3]\r"),
+        ):
             (self.folder / "in").write_bytes(new)
             (self.folder / "out").write_bytes(before)
             done = self.bridge("run", "--drain", self.routes({"format": "raw"}, target))
@@ -397,7 +456,7 @@ class Json(Files):
     def test_an_array_larger_than_a_block_is_resumed_by_a_group(self):
         elements, group = [{"id": n, "list": [n] * 9} for n in range(20_000)], {"mode": "group_subscribe", "group_id": "g"}
         text = json.dumps(elements, indent=1)
-        self.write("in", text[:text.index('{\n  "id": 15000')])
+        self.write("in", text[: text.index('{\n  "id": 15000')])
         running = self.start("run", self.routes({"format": "json_array"} | group))
         self.until(lambda: self.output().count("\n") == 15_000)
         running.process.send_signal(signal.SIGTERM)
@@ -422,9 +481,16 @@ class Json(Files):
         self.assertEqual((self.drain("3\n", {"format": "raw"}, {"format": "json_array"}, keep=True), self.code), ("[1, 2]", 1))
 
     def test_U15_each_json_problem_has_its_cause(self):
-        causes = {"  ": "only white space", '{"id":NaN}': "NaN or Infinity", '{"id":1,}': "a trailing comma",
-                  '{"id":1} // x': "a comment", "[1]": "it is an array",
-                  '{"id":1}\r{"id":2}': "CR line ending", "[" * 600: "512 levels", '{"id":': "ends before"}
+        causes = {
+            "  ": "only white space",
+            '{"id":NaN}': "NaN or Infinity",
+            '{"id":1,}': "a trailing comma",
+            '{"id":1} // x': "a comment",
+            "[1]": "it is an array",
+            '{"id":1}\r{"id":2}': "CR line ending",
+            "[" * 600: "512 levels",
+            '{"id":': "ends before",
+        }
         text = '{"id":1}\n' + "".join(line + "\n" for line in causes)
         self.assertEqual(self.drain(text, {"format": "raw"}, {"format": "csv"}), "id\n1\n")
         self.assert_rejected(len(causes), '`{"id":NaN}`', *causes.values())
@@ -440,6 +506,9 @@ class Json(Files):
         self.assertEqual(self.drain(line * 2, {}), '{\n "id": 1\n}\n' * 2)
         self.assert_warns("contains the record delimiter")
         self.assertEqual(self.drain(line, {}, {"format": "jsonl"}), '{"id":1}\n')
+        for payload in ("x" * 15 + "\n", "\n" + "x" * 40, "x" * 20 + "\n" + "y" * 20, "x" * 40 + "\n"):
+            self.assertEqual(self.drain(json.dumps({"message_id": "1", "payload": payload}) + "\n", {}), payload + "\n")
+            self.assert_warns("contains the record delimiter")
 
 
 class Paths(Files):

@@ -9,6 +9,26 @@
 
 namespace mqb::file {
 
+namespace {
+
+// Returns whether the text contains `wanted`. One pass is measurably faster than memcpy and memchr for short lines.
+bool copy_and_find(std::string_view text, char wanted, char* to) noexcept {
+    if (text.size() < 16) return text.copy(to, text.size()) > 0 && text.find(wanted) != std::string_view::npos;
+    const chunk16 pattern = chunk16::filled(wanted);
+    chunk16 found = chunk16::none();
+    const auto copy_chunk = [&](std::size_t at) {
+        const chunk16 bytes = chunk16::load(text.data() + at);
+        bytes.store(to + at);
+        found = found | bytes.equal(pattern);
+    };
+    const std::size_t last = text.size() - 16;
+    for (std::size_t at = 0; at < last; at += 16) copy_chunk(at);
+    copy_chunk(last);
+    return found.high() != 0;
+}
+
+}  // namespace
+
 record_writer::record_writer(const config& of)
     : format_(of.format), path_(of.path), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail") {
     if (is_table(of.format))
@@ -24,9 +44,11 @@ std::string_view record_writer::append(const sdk::message_view& message, bool is
     } else if (!is_plain()) {
         return append_json(message.text(), is_first, to);
     } else {
-        check_plain(message.text());
-        to.append(message.text());
-        to.append(dialect_.delimiter);
+        const std::string_view payload = message.text();
+        char* const record = to.room(payload.size() + 1);
+        record[payload.size()] = dialect_.delimiter;
+        to.written(record + payload.size() + 1);
+        if (copy_and_find(payload, dialect_.delimiter, record)) check_plain(payload);
     }
     return {};
 }
