@@ -53,7 +53,7 @@ bool spread(const char* url, const std::string& name, long count) {
         char id[37];
         std::snprintf(id, sizeof id, "%036ld", n);
         while (rd_kafka_producev(producer, RD_KAFKA_V_RKT(topics[n % 100]), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
-                                 RD_KAFKA_V_VALUE(payload, sizeof payload), RD_KAFKA_V_KEY(id + 20, 16),
+                                 RD_KAFKA_V_VALUE(payload, sizeof payload), RD_KAFKA_V_KEY(&id[20], 16),
                                  RD_KAFKA_V_HEADER("mq_bridge.message_id", id, 36),
                                  RD_KAFKA_V_HEADER("mq_bridge.original_format", "raw", 3), RD_KAFKA_V_END) != RD_KAFKA_RESP_ERR_NO_ERROR)
             rd_kafka_poll(producer, 1);
