@@ -90,8 +90,8 @@ status publisher::close(core::call&) {
     return status::ok;
 }
 
-consumer::consumer(core::mailbox& box, core::timers& clock, timed_log& log, std::vector<request> script)
-    : box_(box), clock_(clock), log_(log), script_(script.begin(), script.end()) {
+consumer::consumer(core::timers& clock, timed_log& log, std::vector<request> script)
+    : clock_(clock), log_(log), script_(script.begin(), script.end()) {
     wait_.self = this;
     wait_.deliver = [](core::mail& m) noexcept {
         auto& w = static_cast<wait&>(m);

@@ -86,7 +86,7 @@ struct request {
 // Gives the requests one by one, then END. Takes replies; unit: message.
 class consumer final : public core::consumer {
 public:
-    consumer(core::mailbox& box, core::timers& clock, timed_log& log, std::vector<request> script);
+    consumer(core::timers& clock, timed_log& log, std::vector<request> script);
 
     core::status connect(core::call&) override { return core::status::ok; }
     core::status receive(core::receive_call& c) override;
@@ -107,7 +107,6 @@ private:
         core::receive_call* what = nullptr;
     };
     core::status give(core::receive_call& c);
-    core::mailbox& box_;
     core::timers& clock_;
     timed_log& log_;
     std::deque<request> script_;

@@ -98,7 +98,7 @@ TEST_CASE("a scripted send that never answers is uncertain when it is cancelled,
 
 TEST_CASE("a scripted consumer gives its requests at their times, takes replies, and gives again what was freed unsettled") {
     setting s;
-    scripted::consumer in{s.box, s.clock, s.log, {{.payload = "one"}, {.payload = "two", .delay_ns = 20 * ms}}};
+    scripted::consumer in{s.clock, s.log, {{.payload = "one"}, {.payload = "two", .delay_ns = 20 * ms}}};
     upper<core::receive_call> r;
     CHECK(in.receive(r) == status::ok);
     in.free_batch(r.batch);
