@@ -69,8 +69,8 @@ apt_install() {
     "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -yqq --no-install-recommends "${names[@]}" >/dev/null
   ) || die "apt-get could not install the packages; its error is above."
   for name in "${names[@]}"; do
-    if [[ $name =~ ^(mosquitto|krb5-kdc|.*-server)$ && -d /run/systemd/system ]]; then
-      "${root[@]}" systemctl disable --quiet "$name" || true
+    if [[ $name =~ ^(mosquitto|krb5-kdc|postgresql|.*-server)$ && -d /run/systemd/system ]]; then
+      "${root[@]}" systemctl disable --quiet "${name/mariadb-server/mariadb}" || true
     fi
   done
 }

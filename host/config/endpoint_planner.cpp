@@ -346,7 +346,8 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     if (what.config) warn_of_options(*what.config, **schema, where, {accepts_loss_, is_exclusive_}, to_);
     if (what.config && where.side == core::publisher_side)
         for (const entry& one : what.config->entries)
-            if (const property* option = (*schema)->find(one.key); option && one.value->text.find("${") != std::string::npos)
+            if (const property* option = (*schema)->find(one.key);
+                option && (one.value->what == shape::map || one.value->text.find("${") != std::string::npos))
                 out_.send_window = std::max(out_.send_window, option->what.send_window);
     if ((*schema)->rereads_secrets && !secret_files.empty()) out.insert(1, R"("x-mqb-secret-files":{)" + secret_files + "},");
     return out;

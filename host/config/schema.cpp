@@ -105,6 +105,7 @@ void read_extensions(const json::object& from, schema& to) {
     to.is_secret = is_set(from, "x-mqb-secret");
     to.is_size = is_set(from, "x-mqb-size");
     to.is_template = is_set(from, "x-mqb-template");
+    to.has_own_tokens = is_set(from, "x-mqb-own-tokens");
     to.is_path_template = to.is_template && text_of(from.at("x-mqb-template")) == "path";
     to.is_url_template = to.is_template && text_of(from.at("x-mqb-template")) == "url";
     to.is_endpoint = is_set(from, "x-mqb-endpoint");

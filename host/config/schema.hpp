@@ -54,6 +54,7 @@ struct schema {
     bool is_template = false;
     bool is_path_template = false;  // one of the path of a file
     bool is_url_template = false;
+    bool has_own_tokens = false;  // the plugin receives the text and evaluates its tokens
     bool is_endpoint = false;
     std::uint32_t endpoint_side = 0;  // of a nested endpoint; 0: that of the endpoint around it
     std::string store;                // what the store that stands here is for, as one word; empty: it is none

@@ -263,7 +263,7 @@ std::string validation::scalar(const node& value, const schema& against, const p
     collect_password(value.text, secrets_);
     if (!value.files.empty()) append(secret_files_, member(where.pointer, parts_json(value)));
     const bool is_option = where.side != 3;  // of an endpoint or middleware, not of the route
-    if (is_option && !against.is_template && !value.is_secret && has_tokens(value.text))
+    if (is_option && !against.is_template && !against.has_own_tokens && !value.is_secret && has_tokens(value.text))
         to_.warning(value.at, where.path, "looks like a template, but this field is used as literal text");
     if (std::string fault = fault_in_name(value.text); !fault.empty() && (!against.uri.empty() || !against.exclusive.empty())) {
         to_.error(value.at, where.path, std::move(fault));

@@ -1,4 +1,4 @@
-# sqlite: the embedded store. Builds alone too, against the installed SDK.
+# sqlite: the embedded store, and queues in a local file. Builds alone too, against the installed SDK.
 if(NOT TARGET mqb::sdk)
     cmake_minimum_required(VERSION 3.25)
     project(mqb_sqlite LANGUAGES CXX)
@@ -6,4 +6,4 @@ if(NOT TARGET mqb::sdk)
 endif()
 find_package(SQLite3 3.35 REQUIRED)
 
-mqb_add_plugin(sqlite SOURCES connection.cpp entries.cpp plugin.cpp store_file.cpp LIBS SQLite::SQLite3 CONFORMANCE conformance.json)
+mqb_add_plugin(sqlite SOURCES connection.cpp entries.cpp plugin.cpp queue.cpp store_file.cpp LIBS SQLite::SQLite3 CONFORMANCE conformance.json)

@@ -1,4 +1,5 @@
-// The stores embedded (also as sled, the name in files of others) and sqlite. Their options stand in config.hpp.
+// The stores embedded (also as sled, the name in files of others) and sqlite. The endpoint sled keeps queues in the same kind of file.
+#include "queue.hpp"
 #include "store_file.hpp"
 
 #include <mqb/sdk/blocking_store.hpp>
@@ -35,4 +36,5 @@ private:
 using namespace mqb::sqlite;
 
 MQB_PLUGIN("sqlite", "0.1.0", "Apache-2.0", mqb::sdk::offer_store<"embedded", config, store<true>>,
-           mqb::sdk::offer_store<"sled", config, store<true>>, mqb::sdk::offer_store<"sqlite", config, store<false>>);
+           mqb::sdk::offer_store<"sled", config, store<true>>, mqb::sdk::offer_store<"sqlite", config, store<false>>,
+           mqb::sdk::offer_endpoint<"sled", queue_config, queue_consumer, queue_publisher>);

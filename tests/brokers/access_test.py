@@ -110,6 +110,8 @@ super.users=User:ANONYMOUS;User:ada
         self.enterContext(self.server)
         self.send(["a"], self.server.output(self.name, **login("OAUTHBEARER", enable_sasl_oauthbearer_unsecure_jwt="true", sasl_oauthbearer_config="principal=ada")))
         self.assertEqual(self.received(self.server.input(self.name, **login("GSSAPI", sasl_kerberos_keytab=keytab, sasl_kerberos_principal="ada"))), ["a"])
+        if servers.CURRENT:
+            self.use_current_library("librdkafka.so.1")
         bob = login("SCRAM-SHA-512") | {"username": "bob", "password": "sesame", "group_id": "of-bob"}
         self.assert_connects("input", "Authentication failed", **bob | {"password": "wrong"})
         self.assert_connects("input", "Topic authorization failed", **bob)

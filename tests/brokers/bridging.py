@@ -1,4 +1,5 @@
 """The everyday bridging tasks, as one table over the broker plugins. The contract mixes these classes into each broker's test."""
+
 import json
 
 import proxy
@@ -36,7 +37,7 @@ class Destinations:
 
     def test_F01_an_input_refuses_a_template(self):
         endpoint = self.server.input(self.name)
-        field = next(name for name in ("topic", "subject", "queue", "collection") if name in endpoint[self.server.type])
+        field = next(name for name in ("topic", "subject", "queue", "collection", "table", "stream") if name in endpoint[self.server.type])
         self.assert_refused([("input", {field: "${payload:app}"}, "templates are supported only on outputs")])
 
 
@@ -60,8 +61,12 @@ class Maintenance:
         """The first attempts meet a balancer without a backend, which ends the TLS handshake. The password changes meanwhile."""
         front, secret = self.enterContext(proxy.Proxy()), self.write("password", "outdated\n")
         front.target = servers.free_port()
-        fields = fields | {"url": server.url(port=front.port), "password": "SECRET", "connect_timeout_ms": 1500,
-                           "tls": fields["tls"] | {"accept_invalid_certs": True}}
+        fields = fields | {
+            "url": server.url(port=front.port),
+            "password": "SECRET",
+            "connect_timeout_ms": 1500,
+            "tls": fields["tls"] | {"accept_invalid_certs": True},
+        }
         text = json.dumps({"r": route(self.append(["x"], "rotated"), server.output(self.name + "r", **fields))})
         running = self.start("run", self.write("rotation.json", text.replace("SECRET", f"${{file:{secret}}}")), "--drain")
         running.state = "state"
@@ -81,6 +86,6 @@ class Maintenance:
         running = self.send(["a"] * 30 + ["x" * size for size in sizes] + ["z"], target)
         got = self.received(source)
         delivered = sorted({len(line) for line in got} - {1})
-        self.assertEqual((delivered, "z" in got), (sizes[:len(delivered)], True))
+        self.assertEqual((delivered, "z" in got), (sizes[: len(delivered)], True))
         self.assertEqual(len(self.dead_letters(running)), len(sizes) - len(delivered))
         self.assertTrue(16 <= len(delivered) <= len(sizes) - 16, delivered)

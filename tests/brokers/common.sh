@@ -81,3 +81,20 @@ wait_ready() {
 }
 
 add_extra() { [ ! -e "$DIR/extra.conf" ] || cat "$DIR/extra.conf" >>"$1"; }
+
+# server_dir USER: prints a directory that USER owns and can reach, which DIR may not be. DIR/private links to it.
+server_dir() {
+  if [ ! -d "$DIR/private/" ]; then
+    ln -sfn "$(mktemp -d /tmp/mqb-XXXXXX)" "$DIR/private"
+    cp "$DIR"/*.pem "$DIR"/*.key "$DIR/private/" 2>/dev/null || true
+    if [ "$(id -u)" = 0 ]; then chown -R "$1" "$DIR/private/"; fi
+  fi
+  readlink "$DIR/private"
+}
+
+# become USER: sets AS_USER to the words that run a command as USER. Databases refuse to run as root.
+# shellcheck disable=SC2034 # used by the scripts that source this file
+become() {
+  AS_USER=(env --chdir=/)
+  if [ "$(id -u)" = 0 ]; then AS_USER+=(setpriv --reuid="$1" --regid="$1" --init-groups); fi
+}

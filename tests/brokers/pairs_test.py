@@ -3,6 +3,7 @@ import contextlib
 import datetime
 import json
 import subprocess
+import time
 import urllib.parse
 import uuid
 from unittest import mock
@@ -16,7 +17,7 @@ import routes
 import servers
 
 METADATA = {"key": "k", "content_type": "text/plain", "correlation_id": "c", "reply_to": "back", "priority": "5", "type": "t",
-            "timestamp": "2030-01-02T03:04:05Z", "name": "Zoë"}
+            "timestamp": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()), "name": "Zoë"}
 ROWS = [{"message_id": str(uuid.uuid4()), "metadata": METADATA} | body
         for body in ({"payload": "text"}, {"payload_base64": "/wA="}, {"payload": ""}, {"payload": "", "metadata": METADATA | {"mqb.kafka.tombstone": "true"}})]
 

@@ -47,7 +47,7 @@ class Server:
     least_disk = 0  # bytes that a full disk leaves it
 
     def __init__(self, extra="", front=None, is_secure=False):
-        if self.program and not shutil.which(self.program, path=os.environ["PATH"] + f":/usr/sbin:{CACHE}/mongodb/bin"):
+        if self.program and not shutil.which(self.program, path=os.environ["PATH"] + f":/usr/sbin:{CACHE}/mongodb/bin:{CACHE}/minio/bin:{CACHE}/moto/bin"):
             raise unittest.SkipTest(f"needs {self.program}: ./dev setup")
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix=f"mqb-{self.type}-"))
         self.port, self.environ = free_port(), {}

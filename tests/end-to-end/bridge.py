@@ -19,6 +19,12 @@ ZOO = pathlib.Path(os.environ.get("MQB_TEST_ZOO", "/nowhere"))
 BUILD = pathlib.Path(os.environ["MQB_TEST_BUILD"])
 PATIENCE = 60  # seconds until something that should happen counts as missing
 
+# No test may use the credentials of whoever runs it, or reach a cloud or a metadata address. A test sets its own loopback stand-ins.
+for _name in [name for name in os.environ if name.startswith("AWS_")]:
+    del os.environ[_name]
+os.environ.update(AWS_EC2_METADATA_DISABLED="true", AWS_EC2_METADATA_SERVICE_ENDPOINT="http://127.0.0.1:9", AWS_ENDPOINT_URL="http://127.0.0.1:9",
+                  AWS_CONFIG_FILE="/nowhere", AWS_SHARED_CREDENTIALS_FILE="/nowhere")
+
 COUNTERS = ["delivered", "replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned", "in_flight"]
 
 

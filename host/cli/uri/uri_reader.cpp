@@ -153,7 +153,7 @@ bool uri_reader::put_roles(const uri_endpoint& from, const schema& against, cons
     if (!has_host && from.has_user())
         return complain('"' + type + "\" does not accept a user name and password; write an @ in a path as %40"), false;
     std::string rest = has_host ? from.path : from.authority + from.path;
-    if (driver && !from.authority.empty()) {
+    if (driver && (!from.authority.empty() || (!path && rest.starts_with('/')))) {  // sqlite:///file has no host
         std::string url = from.scheme + "://" + from.authority + (path ? "" : from.path);
         for (std::size_t i = 0; i < passed_on.size(); ++i) url += (i == 0 ? '?' : '&') + passed_on[i].first + '=' + passed_on[i].second;
         if (!path && destination && rest.size() > 1 && rest.find('@') == std::string::npos && !has_destination(from.parameters, against))

@@ -1,0 +1,76 @@
+// The options of the aws endpoint.
+#pragma once
+
+#include "aws/settings.hpp"
+
+#include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/headers.hpp>
+
+namespace mqb::aws {
+
+namespace broker = sdk::broker;
+
+struct config : settings {
+    std::optional<std::string> queue_url;
+    sdk::name_field queue, topic_arn;
+    sdk::template_field message_group_id, deduplication_id;
+    int max_messages, wait_time_seconds;
+    std::uint32_t max_requests, max_destinations;
+    bool binary_payload_mode;
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(
+                   option("queue_url", &config::queue_url).not_empty().address("path").doc("The URL of the SQS queue."),
+                   option("queue", &config::queue)
+                       .not_empty()
+                       .uri_authority()
+                       .destination()
+                       .doc("The name of an SQS queue in the caller's account, if neither `queue_url` nor `topic_arn` is set. An output "
+                            "takes a template."),
+                   option("topic_arn", &config::topic_arn)
+                       .not_empty()
+                       .destination(":")
+                       .publisher_only()
+                       .doc("The ARN of the SNS topic. Its last part may be a template."),
+                   option("max_messages", &config::max_messages)
+                       .by_default(10)
+                       .at_least(1)
+                       .at_most(10)
+                       .consumer_only()
+                       .doc("The most messages that one request receives."),
+                   option("wait_time_seconds", &config::wait_time_seconds)
+                       .by_default(20)
+                       .at_least(0)
+                       .at_most(20)
+                       .consumer_only()
+                       .doc("How long one request waits for messages."),
+                   option("binary_payload_mode", &config::binary_payload_mode)
+                       .by_default(false)
+                       .publisher_only()
+                       .doc("Sends the payload as base64, with the attribute `aws_binary_encoded`. An input decodes such messages."),
+                   option("message_group_id", &config::message_group_id)
+                       .publisher_only()
+                       .doc("A template for the message group. For a FIFO queue or topic, the default is the metadata `key`, or else one "
+                            "group for all."),
+                   option("deduplication_id", &config::deduplication_id)
+                       .publisher_only()
+                       .doc("A template for the deduplication id of a FIFO queue or topic. The default is a hash of the message id and the "
+                            "payload."),
+                   option("max_requests", &config::max_requests)
+                       .by_default(8)
+                       .at_least(1)
+                       .at_most(256)
+                       .doc("How many requests may run at once."),
+                   broker::max_destinations_option(&config::max_destinations)) +
+               service_options() + source_options();
+    }
+
+    // Throws bad_config.
+    void check(std::uint32_t side) const;
+    bool is_sns() const noexcept { return topic_arn.is_set(); }
+    // The option that names the destination; the string is empty for a template.
+    sdk::name_field destination() const;
+};
+
+}  // namespace mqb::aws

@@ -1,0 +1,200 @@
+#include "consumer.hpp"
+
+#include <mqb/sdk/broker/secrets.hpp>
+#include <mqb/sdk/source_metadata.hpp>
+
+namespace mqb::aws {
+
+using namespace std::chrono_literals;
+
+consumer::consumer(const sdk::context& made, const config& with) : broker::consumer<std::uint64_t>(made), config_(with) {
+    config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
+    with.warn_of_risks(host(), "the service", false);
+}
+
+sdk::promises consumer::promise(const config& /*with*/) {
+    return sdk::promises().acknowledges(sdk::settles::message).takes(MQB_NACK).keeps_position().stable_identity();
+}
+
+// Each receive states the timeout, so the assumed one holds even if the queue's own cannot be read.
+void consumer::open() {
+    broker::reread_secrets(config_);
+    service_ = connect_service(host(), config_, state_);
+    queue_url_ = config_.queue_url ? *config_.queue_url : url_of_queue(*service_, config_.queue);
+    const json::value attributes = queue_attributes(*service_, queue_url_, {"VisibilityTimeout"});
+    visibility_ = std::chrono::seconds(std::max(broker::number_in<int>(text_in(attributes, "VisibilityTimeout")).value_or(30), 2));
+}
+
+void consumer::close() noexcept {
+    service_.reset();
+    polls_.clear();
+    backlog_.clear();
+    held_.clear();
+    deletions_.clear();
+    releases_.clear();
+    is_empty_ = false;
+}
+
+// The handle is invalid, but the service checks the permission first. Receiving cannot be tested without taking a message.
+void consumer::try_permissions() {
+    try {
+        service_->perform(sqs_request("DeleteMessage", {{"QueueUrl", queue_url_}, {"ReceiptHandle", "none"}}));
+    } catch (const service_error& error) {
+        if (error.is_access_denied()) throw;
+    }
+}
+
+void consumer::serve() {
+    service_->network().rearm();
+    for (auto at = polls_.begin(); at != polls_.end();) {
+        const bool is_done = at->call.is_done();
+        if (is_done) finish_poll(*at);
+        at = is_done ? polls_.erase(at) : at + 1;
+    }
+    if (extended_.is_due(tick)) extend_visibility();
+}
+
+// A short poll asks only some of the service's servers, and a FIFO queue withholds a group while one of its messages is in flight.
+void consumer::start_polls(bool drains) {
+    if (broker::clock::now() < next_poll_ || (drains && is_empty_)) return;
+    const int wait = drains ? 1 : config_.wait_time_seconds;
+    while (polls_.size() < wanted_polls_) {
+        request receive = sqs_request("ReceiveMessage", {{"QueueUrl", queue_url_},
+                                                         {"MaxNumberOfMessages", config_.max_messages},
+                                                         {"WaitTimeSeconds", wait},
+                                                         {"VisibilityTimeout", visibility_.count()},
+                                                         {"AttributeNames", json::array{"All"}},
+                                                         {"MessageAttributeNames", json::array{"All"}}});
+        receive.extra_time = std::chrono::seconds(wait);
+        polls_.push_back({service_->start(std::move(receive)), drains && (held_.empty() || !queue_url_.ends_with(".fifo"))});
+    }
+}
+
+void consumer::finish_poll(poll& done) {
+    json::object response;
+    try {
+        response = parse_sqs_response(service_->finish(done.call));
+    } catch (const service_error& error) {
+        if (error.answer == sdk::status::rejected) throw sdk::bad_config("cannot receive: ", error.what());
+        if (error.answer == sdk::status::bad_config || held_.empty()) throw;
+        host().warning("cannot receive, and will try again: ", error.what());  // reconnecting would give up the messages in flight
+        next_poll_ = broker::clock::now() + 1s;
+        wanted_polls_ = 1;
+        return;
+    }
+    const std::span<const json::value> messages = items_in(response, "Messages");
+    for (const json::value& message : messages) {
+        held_.emplace(received_, held_message{std::string(text_in(message, "ReceiptHandle")),
+                                              broker::clock::now() + broker::clock::duration(visibility_) / 3});
+        backlog_.emplace_back(received_++, message);
+    }
+    is_empty_ = messages.empty() && done.is_conclusive && backlog_.empty();
+    wanted_polls_ = messages.empty() ? 1 : std::min<std::size_t>(wanted_polls_ + 1, config_.max_requests);
+    if (messages.empty() && config_.wait_time_seconds == 0) next_poll_ = broker::clock::now() + tick;
+}
+
+void consumer::extend_visibility() {
+    const auto now = broker::clock::now();
+    json::array entries;
+    for (auto& [receipt, message] : held_) {
+        if (message.extend_at > now) continue;
+        message.extend_at = now + broker::clock::duration(visibility_) / 3;
+        entries.emplace_back(json::object{{"ReceiptHandle", message.handle}, {"VisibilityTimeout", visibility_.count()}});
+    }
+    run_batches("ChangeMessageVisibilityBatch", std::move(entries));
+}
+
+void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) {
+    for (; !backlog_.empty() && to.takes(call, text_in(backlog_.front().second, "Body").size()); backlog_.pop_front()) {
+        add_message(backlog_.front().second, to);
+        receipts.push_back(backlog_.front().first);
+    }
+    if (to.size() == 0) start_polls(call.drains());
+}
+
+void consumer::add_message(const json::value& message, sdk::batch& to) {
+    const json::value &system = member_of(message, "Attributes"), &attributes = member_of(message, "MessageAttributes");
+    std::string_view payload = text_in(message, "Body");
+    std::string decoded, bytes;
+    head_.clear();
+    if (text_in(member_of(attributes, binary_marker), "StringValue") == "true")
+        broker::decode_base64(payload, decoded) ? void(payload = decoded) : head_.set_fault("the body is marked as base64, but is not");
+    if (attributes.is_object())
+        for (const auto& attribute : attributes.get_object()) {
+            const bool is_binary = text_in(attribute.value(), "DataType").starts_with("Binary") &&
+                                   broker::decode_base64(text_in(attribute.value(), "BinaryValue"), bytes);
+            if (attribute.key() != binary_marker)
+                head_.header(aws_dialect, attribute.key(), is_binary ? bytes : text_in(attribute.value(), "StringValue"), left_out_);
+        }
+    const std::string_view id = text_in(message, "MessageId"), group = text_in(system, "MessageGroupId");
+    head_.id = sdk::id_from_text(id);
+    if (!group.empty() && !head_.metadata().get(broker::keys::key)) head_.text(broker::keys::key, group);
+    if (const auto sent = broker::number_in<std::int64_t>(text_in(system, "SentTimestamp"));
+        sent && !head_.metadata().get(broker::keys::timestamp))
+        head_.time(broker::keys::timestamp, sdk::time_point::from_ms(*sent));
+    if (config_.source_metadata) head_.text("mqb.src.sqs_queue_url", queue_url_).text("mqb.src.sqs_message_id", id);
+    head_.add_to(to, payload).delivery_count(broker::number_in<std::uint32_t>(text_in(system, "ApproximateReceiveCount")).value_or(0));
+}
+
+bool consumer::record(const std::uint64_t& of, const sdk::settle_entry& entry) {
+    if (entry.disposition() == MQB_NACK) return release(of, (entry.delay_ns() + 999'999'999) / 1'000'000'000), true;
+    if (auto held = held_.extract(of)) deletions_.emplace_back(json::object{{"ReceiptHandle", held.mapped().handle}});
+    return true;
+}
+
+void consumer::release(std::uint64_t receipt, std::uint64_t delay_seconds) {
+    constexpr std::uint64_t max_delay_seconds = 6 * 3600;  // all timeouts of a message may add up to 12 hours
+    if (auto held = held_.extract(receipt))
+        releases_.emplace_back(
+            json::object{{"ReceiptHandle", held.mapped().handle}, {"VisibilityTimeout", std::min(delay_seconds, max_delay_seconds)}});
+    is_empty_ = false;
+}
+
+void consumer::flush() {
+    run_batches("DeleteMessageBatch", std::exchange(deletions_, {}));
+    run_batches("ChangeMessageVisibilityBatch", std::exchange(releases_, {}));
+}
+
+// An entry that still fails is only counted: its message becomes visible and is redelivered.
+void consumer::run_batches(std::string_view action, json::array entries) {
+    constexpr std::size_t batch_size = 10, max_attempts = 3;
+    for (std::size_t attempt = 1; !entries.empty(); ++attempt) {
+        json::array again;
+        std::deque<std::pair<std::size_t, service::call>> running;  // by first entry
+        for (std::size_t next = 0; next < entries.size() || !running.empty(); running.pop_front()) {
+            for (; next < entries.size() && running.size() < config_.max_requests; next += batch_size) {
+                json::array some(entries.begin() + next, entries.begin() + std::min(next + batch_size, entries.size()));
+                for (std::size_t i = 0; i < some.size(); ++i) some[i].as_object()["Id"] = std::to_string(i);
+                running.emplace_back(next, service_->start(sqs_request(action, {{"QueueUrl", queue_url_}, {"Entries", std::move(some)}})));
+            }
+            const std::size_t first = running.front().first;
+            const std::vector<entry_result> results = sqs_results(service_->finish_with_retries(running.front().second));
+            for (std::size_t i = first; i < std::min(first + batch_size, entries.size()); ++i) {
+                const auto result = std::ranges::find(results, std::to_string(i - first), &entry_result::id);
+                if (result != results.end() && result->code.empty()) continue;
+                if (attempt < max_attempts && (result == results.end() || !result->is_sender_fault))
+                    again.push_back(entries[i]);
+                else
+                    report_failed_entry(action, result == results.end() ? "no result" : result->code);
+            }
+        }
+        entries = std::move(again);
+    }
+}
+
+void consumer::report_failed_entry(std::string_view action, std::string_view code) {
+    host().count("receipts_refused", 1);
+    if (!std::exchange(has_warned_, true))
+        host().warn(sdk::join(action, " failed for a message with ", broker::quoted(code),
+                              ", so it may be redelivered; further failures are only counted"));
+}
+
+std::optional<std::uint64_t> consumer::lag() {
+    try {
+        const json::value attributes = queue_attributes(*service_, queue_url_, {"ApproximateNumberOfMessages"});
+        const auto waiting = broker::number_in<std::uint64_t>(text_in(attributes, "ApproximateNumberOfMessages"));
+        return waiting ? std::optional(*waiting + backlog_.size()) : std::nullopt;
+    } catch (const service_error&) { return {}; }
+}
+
+}  // namespace mqb::aws

@@ -1,0 +1,85 @@
+#include "entry.hpp"
+
+#include "aws/signature.hpp"
+
+namespace mqb::aws {
+
+namespace {
+
+constexpr std::size_t max_attributes = 10;
+
+// The characters that XML 1.0 allows.
+bool is_allowed_text(std::string_view text) noexcept {
+    const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 && c != '\t' && c != '\n' && c != '\r'; };
+    return sdk::is_utf8(text) && std::ranges::none_of(text, is_control) && text.find("\xEF\xBF\xBE") == std::string_view::npos &&
+           text.find("\xEF\xBF\xBF") == std::string_view::npos;
+}
+
+bool is_attribute_name(std::string_view name) {
+    std::string lower(name.substr(0, 7));
+    std::ranges::transform(lower, lower.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+    return !name.empty() && name.size() <= 256 &&
+           name.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.") == std::string_view::npos &&
+           !name.starts_with('.') && !name.ends_with('.') && name.find("..") == std::string_view::npos && !lower.starts_with("aws.") &&
+           lower != "amazon." && name != binary_marker;
+}
+
+// A group or deduplication id has up to 128 printable ASCII characters. Any other text is replaced by its hash.
+std::string as_identifier(std::string_view text) {
+    const bool is_valid = !text.empty() && text.size() <= 128 && std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
+    return is_valid ? std::string(text) : sha256_hex(text);
+}
+
+std::string rendered(sdk::host_ref host, std::string_view option, sdk::template_field field, sdk::message_view message) {
+    std::string text;
+    if (!host.render(field, message.raw(), text) || text.empty())
+        throw sdk::rejected(option, ": the message has no value for the template");
+    return as_identifier(text);
+}
+
+}  // namespace
+
+entry::entry(std::uint64_t number, sdk::message_view message, const config& with, bool is_fifo, sdk::host_ref host,
+             broker::omissions& left_out)
+    : ticket(number) {
+    const std::size_t max_bytes = with.is_sns() ? 256 << 10 : 1 << 20;
+    const std::string_view payload = message.text();
+    if (payload.empty()) throw sdk::rejected("SQS and SNS do not accept an empty message");
+    if (with.binary_payload_mode) {
+        sdk::append_base64(body, payload.substr(0, max_bytes));
+        attributes.push_back({std::string(binary_marker), "true"});
+        bytes = sdk::base64_size(payload.size()) + binary_marker.size() + std::string_view("Stringtrue").size();
+    } else {
+        if (!is_allowed_text(payload))
+            throw sdk::rejected("the payload is not UTF-8 or contains control characters; set binary_payload_mode: true");
+        body = payload.substr(0, max_bytes);
+        bytes = payload.size();
+    }
+    broker::each_header(
+        aws_dialect, message, [](const sdk::metadata_entry&) { return false; },
+        [&](std::string_view name, const sdk::metadata_entry& value) { add_attribute(name, value, left_out); });
+    if (bytes > max_bytes)
+        throw sdk::rejected("the message has ", bytes, " bytes with its attributes, and the service accepts ", max_bytes);
+    if (with.message_group_id) group = rendered(host, "message_group_id", with.message_group_id, message);
+    if (!is_fifo) return;
+    const auto key = message.metadata().get(broker::keys::key);
+    if (group.empty()) group = key && !key->value().empty() ? as_identifier(sdk::text_form(*key)) : "mqbridge";
+    // The service silently drops a repeated id, so two different messages must not share one.
+    deduplication_id = with.deduplication_id ? rendered(host, "deduplication_id", with.deduplication_id, message)
+                                             : sha256_hex(sdk::join(sdk::view(message.id()), group, ' ', payload));
+}
+
+void entry::add_attribute(std::string_view name, const sdk::metadata_entry& value, broker::omissions& left_out) {
+    std::string scratch;
+    const std::string_view data = broker::bytes_form(value, scratch);
+    if (!is_attribute_name(name)) return left_out.add(name, "it is not a valid attribute name");
+    if (data.empty()) return left_out.add(name, "an attribute cannot be empty");
+    if (std::ranges::find(attributes, name, &attribute::name) != attributes.end())
+        return left_out.add(name, "an attribute cannot be repeated");
+    if (attributes.size() == max_attributes) return left_out.add(name, "a message can have 10 attributes");
+    attribute& added = attributes.emplace_back(attribute{std::string(name), {}, !is_allowed_text(data)});
+    added.is_binary ? sdk::append_base64(added.value, data) : void(added.value = data);
+    bytes += name.size() + std::string_view("String").size() + data.size();
+}
+
+}  // namespace mqb::aws

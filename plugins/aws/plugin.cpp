@@ -1,0 +1,10 @@
+// The endpoint aws, also under the scheme aws-sqs.
+#include "consumer.hpp"
+#include "publisher.hpp"
+
+#include <mqb/sdk/plugin.hpp>
+
+using namespace mqb::aws;
+
+MQB_PLUGIN("aws", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"aws", config, consumer, publisher>,
+           mqb::sdk::offer_endpoint<"aws_sqs", config, consumer, publisher>);

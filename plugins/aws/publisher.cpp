@@ -1,0 +1,140 @@
+#include "publisher.hpp"
+
+#include "sns.hpp"
+
+#include <mqb/sdk/broker/secrets.hpp>
+
+namespace mqb::aws {
+
+namespace {
+
+bool is_fifo(std::string_view address) noexcept { return address.ends_with(".fifo"); }
+
+// As opposed to wrong credentials, which are no fault of the message.
+bool is_missing_destination(const sdk::failure& failed) {
+    const auto* const error = dynamic_cast<const service_error*>(&failed);
+    if (error == nullptr || error->answer != sdk::status::bad_config) return false;
+    return error->is_access_denied() || error->http_status == 404 || error->code.starts_with("InvalidParameter") ||
+           error->code.ends_with("DoesNotExist") || error->code.ends_with("NonExistentQueue");
+}
+
+}  // namespace
+
+publisher::publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with) {
+    with.warn_of_risks(host(), "the service", false);
+    if (with.deduplication_id && !destination_.is_templated() && !is_fifo(with.destination()))
+        host().warn("deduplication_id has no effect, because the destination is not FIFO");
+}
+
+sdk::promises publisher::promise(const config& with) {
+    sdk::promises all = broker::publisher::promise(with);
+    return is_fifo(with.destination()) ? all : all.clear(MQB_ORDERED);
+}
+
+void publisher::open() {
+    broker::reread_secrets(config_);
+    service_ = connect_service(host(), config_, state_);
+    if (!destination_.is_templated()) fixed_address_ = resolve(config_.destination());
+}
+
+void publisher::close() noexcept {
+    service_.reset();
+    batches_.clear();
+    addresses_.clear();
+    failure_.reset();
+}
+
+std::string publisher::resolve(const std::string& name) {
+    if (config_.is_sns()) return require_topic(*service_, name), name;
+    if (!config_.queue_url) return url_of_queue(*service_, name);
+    queue_attributes(*service_, name, {"QueueArn"});
+    return name;
+}
+
+const std::string& publisher::address_of(sdk::message_view message) {
+    if (!destination_.is_templated()) return fixed_address_;
+    const std::string& name = destination_.of(message);
+    if (name.size() > 512 ||
+        name.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.:") != std::string::npos)
+        destination_.reject("is not a valid name");
+    try {
+        return addresses_.get(name, [&] { return resolve(name); });
+    } catch (const sdk::failure& failed) {
+        if (!is_missing_destination(failed)) throw;
+        throw sdk::rejected(failed.what());
+    }
+}
+
+bool publisher::publish(broker::ticket number, sdk::message_view message) {
+    constexpr std::size_t max_entries = 10, max_batch_bytes = 256 << 10;
+    if (failure_ || batches_.size() > 2 * std::size_t{config_.max_requests}) return false;
+    const std::string& address = address_of(message);
+    entry one(number, message, config_, is_fifo(address), host(), left_out_);
+    const auto last = std::find_if(batches_.rbegin(), batches_.rend(), [&](const batch& other) { return other.address == address; });
+    const bool fits =
+        last != batches_.rend() && !last->is_closed && last->entries.size() < max_entries && last->bytes + one.bytes <= max_batch_bytes;
+    batch& to = fits ? *last : batches_.emplace_back(batch{address});
+    to.bytes += one.bytes;
+    to.entries.push_back(std::move(one));
+    return true;
+}
+
+void publisher::flush() {
+    auto running = std::ranges::count_if(batches_, [](const batch& one) { return one.call.has_value(); });
+    std::set<std::string_view> busy;
+    for (batch& one : batches_) {
+        const bool must_wait = is_fifo(one.address) && !busy.insert(one.address).second;
+        if (one.call || must_wait || failure_ || running >= config_.max_requests) continue;
+        one.call =
+            service_->start(config_.is_sns() ? publish_batch(one.address, one.entries) : send_message_batch(one.address, one.entries));
+        one.is_closed = true;
+        ++running;
+    }
+    if (failure_ && running == 0) throw sdk::failure(*failure_);
+}
+
+void publisher::serve() {
+    service_->network().rearm();
+    for (auto at = batches_.begin(); at != batches_.end();) {
+        const bool is_done = at->call && at->call->is_done();
+        if (is_done) finish(at);
+        at = is_done ? batches_.erase(at) : std::next(at);
+    }
+}
+
+void publisher::finish(std::list<batch>::iterator done) {
+    try {
+        const http_client::response& response = service_->finish(done->call.value());
+        take_results(*done, config_.is_sns() ? sns_results(response) : sqs_results(response));
+    } catch (const sdk::failure& failed) {
+        const bool is_rejected = failed.answer == sdk::status::rejected || (destination_.is_templated() && is_missing_destination(failed));
+        if (!is_rejected && failed.answer != sdk::status::retry) failure_ = failed;
+        for (entry& one : done->entries) {
+            if (failed.answer == sdk::status::retry)
+                put_off(one.ticket, failed.what());
+            else if (is_rejected && done->entries.size() == 1)
+                refused(one.ticket, failed.what());
+            else if (is_rejected)  // one entry can invalidate the whole request, so each is sent alone
+                batches_.insert(done, batch{done->address, {std::move(one)}, 0, true});
+        }
+    }
+}
+
+void publisher::take_results(const batch& done, const std::vector<entry_result>& results) {
+    for (std::size_t i = 0; i < done.entries.size(); ++i) {
+        const broker::ticket number = done.entries[i].ticket;
+        const auto result = std::ranges::find(results, std::to_string(i), &entry_result::id);
+        if (result == results.end()) {
+            uncertain(number, "the service's response does not mention the message");
+        } else if (result->code.empty()) {
+            confirmed(number);
+        } else {
+            std::string reason;
+            sdk::append_as_utf8(sdk::join(result->code, ": ", result->message).substr(0, 400), reason);
+            const bool is_throttled = result->code.find("Throttl") != std::string::npos;
+            result->is_sender_fault && !is_throttled ? refused(number, reason) : put_off(number, reason);
+        }
+    }
+}
+
+}  // namespace mqb::aws

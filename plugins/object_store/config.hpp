@@ -1,0 +1,212 @@
+// The options of the object_store endpoint.
+#pragma once
+
+#include "../file/config.hpp"
+#include "aws/settings.hpp"
+
+#include <mqb/sdk/broker/destination.hpp>
+
+namespace mqb::object_store {
+
+namespace broker = sdk::broker;
+
+// An S3 bucket or a local directory, with a prefix.
+struct location {
+    // Throws bad_config.
+    location(std::string_view option, std::string_view url);
+    std::string bucket;  // empty for a directory
+    std::string prefix;  // of a bucket: empty, or ends with a slash; otherwise the directory
+};
+
+struct rolling_config {
+    std::uint64_t max_bytes = 0;
+    std::string every;
+
+    static constexpr auto options() {
+        return sdk::options(sdk::option("max_bytes", &rolling_config::max_bytes)
+                                .size()
+                                .by_default(16 << 20)
+                                .at_least(1)
+                                .at_most(4e9)
+                                .doc("The size, before compression, at which an object is written."),
+                            sdk::option("every", &rolling_config::every)
+                                .by_default("10s")
+                                .doc("The longest time that a message waits for its object to be written."));
+    }
+};
+
+struct config : aws::settings {
+    std::string url, compression, name_by, date_partition_style, on_decode_error, fsync;
+    sdk::name_field key_prefix;
+    std::string format_name;
+    file::csv_config csv;
+    std::optional<file::text_encoding> encoding;
+    std::optional<file::encryption_config> encryption;
+    std::optional<rolling_config> rolling;
+    std::optional<std::string> delimiter, extension, cursor_id, checkpoint_store;
+    std::optional<std::uint64_t> max_object_bytes, fsync_interval_ms;
+    std::optional<bool> idempotency;
+    std::uint64_t max_record_bytes, part_bytes;
+    int polling_interval_ms, rescan_interval_ms;
+    bool date_partition;
+
+    static constexpr auto format_options() {
+        using sdk::option;
+        using enum file::text_encoding;
+        return sdk::options(
+            option("format", &config::format_name)
+                .by_default("normal")
+                .value("normal")
+                .value("envelope")
+                .value("json")
+                .value("envelope_json")
+                .value("text")
+                .value("envelope_text")
+                .value("raw")
+                .value("payload")
+                .value("csv")
+                .value("tsv")
+                .value("jsonl")
+                .value("json_array")
+                .value("parquet")
+                .doc("The record format, as for `file`. Parquet is not supported yet."),
+            option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."),
+            option("delimiter", &config::delimiter)
+                .doc("The byte that ends a record: one character or `0xNN`. The default is a line feed."),
+            option("encoding", &config::encoding)
+                .value("utf-8", utf8)
+                .value("windows-1252", windows_1252)
+                .value("latin-1", latin1)
+                .value("iso-8859-1", latin1)
+                .value("utf-16", utf16)
+                .value("utf-16le", utf16le)
+                .value("utf-16be", utf16be)
+                .consumer_only()
+                .doc("The encoding of objects without a byte order mark, as for `file`."),
+            option("compression", &config::compression)
+                .by_default("none")
+                .value("none")
+                .value("gzip")
+                .value("lz4")
+                .value("zstd")
+                .value("auto")
+                .by_default_in_uri("auto")
+                .doc("The compression of each object. With `auto`, an input chooses it by the extension, and an output uses none."),
+            option("encryption", &config::encryption).doc("Encrypts each object after compressing it. The options are those of `file`."));
+    }
+    static constexpr auto input_options() {
+        using sdk::option;
+        return sdk::options(
+            option("cursor_id", &config::cursor_id)
+                .not_empty()
+                .consumer_only()
+                .doc("The name under which the position is saved. Without it, each run reads all objects."),
+            option("checkpoint_store", &config::checkpoint_store)
+                .not_empty()
+                .consumer_only()
+                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                .doc("Where the position is saved: `file:///PATH`, or an `s3://BUCKET/PREFIX` outside `url`. The default is the state "
+                     "directory."),
+            option("polling_interval_ms", &config::polling_interval_ms)
+                .by_default(1000)
+                .at_least(1)
+                .consumer_only()
+                .doc("How often new objects are looked for."),
+            option("rescan_interval_ms", &config::rescan_interval_ms)
+                .by_default(60'000)
+                .at_least(1)
+                .consumer_only()
+                .doc("How often more than 1,000 objects are listed from the start, to find new ones whose keys sort before the position."),
+            option("max_object_bytes", &config::max_object_bytes)
+                .size()
+                .at_least(1)
+                .consumer_only()
+                .doc("The size above which an object counts as undecodable. An encrypted one is held in memory and defaults to 256 MiB."),
+            option("max_record_bytes", &config::max_record_bytes)
+                .by_default(100 << 20)
+                .size()
+                .at_least(1)
+                .consumer_only()
+                .doc("The maximum size of a record. A longer one is rejected."),
+            option("on_decode_error", &config::on_decode_error)
+                .by_default("dead_letter")
+                .value("dead_letter")
+                .value("skip")
+                .value("fail")
+                .consumer_only()
+                .doc("What happens to an object that cannot be decoded: a dead letter names it, it is counted as `objects_skipped`, or the "
+                     "route fails."));
+    }
+    static constexpr auto output_options() {
+        using sdk::option;
+        return sdk::options(
+            option("key_prefix", &config::key_prefix)
+                .not_empty()
+                .destination("/")
+                .publisher_only()
+                .doc("A further directory below `url`, which may be a template."),
+            option("rolling", &config::rolling)
+                .templated_send_window("1024")
+                .publisher_only()
+                .doc("Collects messages into larger objects: `max_bytes` (16 MiB) and `every` (`10s`). Without it, the messages that are "
+                     "waiting become one object at once."),
+            option("name_by", &config::name_by)
+                .by_default("auto")
+                .value("auto")
+                .value("write_time")
+                .value("source_position")
+                .publisher_only()
+                .doc("How objects are named. With `source_position`, redelivered messages are not written again. `auto` uses it for "
+                     "consecutive Kafka records with `source_metadata`."),
+            option("idempotency", &config::idempotency).publisher_only().deprecated().doc("Deprecated; use `name_by: source_position`."),
+            option("date_partition", &config::date_partition)
+                .by_default(true)
+                .publisher_only()
+                .doc("Puts the UTC date before `write_time` names."),
+            option("date_partition_style", &config::date_partition_style)
+                .by_default("nested")
+                .value("nested")
+                .value("hive")
+                .publisher_only()
+                .doc("`nested` is `YYYY/MM/DD/`, and `hive` is `year=YYYY/month=MM/day=DD/`."),
+            option("extension", &config::extension)
+                .not_empty()
+                .publisher_only()
+                .doc("The extension of the keys. The default follows the format, the compression and the encryption."),
+            option("part_bytes", &config::part_bytes)
+                .size()
+                .by_default(8 << 20)
+                .at_least(5 << 20)
+                .publisher_only()
+                .doc("A larger object is uploaded to S3 in parts of this size."),
+            option("fsync", &config::fsync)
+                .by_default("periodic")
+                .value("off")
+                .value("batch")
+                .value("periodic")
+                .publisher_only()
+                .doc("Unless it is `off`, a local object is flushed to disk before its messages are acknowledged."),
+            option("fsync_interval_ms", &config::fsync_interval_ms)
+                .publisher_only()
+                .without_effect()
+                .doc("Accepted for compatibility with mq-bridge and has no effect."));
+    }
+    static constexpr auto options() {
+        return sdk::options(sdk::option("url", &config::url)
+                                .required()
+                                .not_empty()
+                                .uri_driver()
+                                .address("path")
+                                .doc("`s3://BUCKET/PREFIX`, or a directory as `file:///PATH` or `local-store:///PATH`.")) +
+               format_options() + input_options() + output_options() + service_options() + source_options();
+    }
+
+    // These throw bad_config.
+    void check(std::uint32_t side) const;
+    // The same formats as a configuration of the file plugin.
+    file::config as_file() const;
+
+    bool names_by_position() const { return name_by == "source_position" || idempotency.value_or(false); }
+};
+
+}  // namespace mqb::object_store

@@ -1,0 +1,187 @@
+#include "consumer.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/broker/secrets.hpp>
+#include <mqb/sdk/source_metadata.hpp>
+
+namespace mqb::object_store {
+
+consumer::consumer(const sdk::context& made, const config& with)
+    : broker::consumer<std::uint64_t>(made), config_(with), formats_(with.as_file()), state_directory_(made.directory()),
+      settled_(static_cast<std::int64_t>(made.host().wall() / 1'000'000)) {
+    config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
+    with.warn_of_risks(host(), "the object store", false);
+    for (const std::string& text : formats_.warnings(MQB_SIDE_CONSUMER)) host().warn(text);
+}
+
+sdk::promises consumer::promise(const config& with) {
+    sdk::promises all;
+    all.acknowledges(sdk::settles::prefix).stable_identity();
+    return with.cursor_id ? all.keeps_position() : all;
+}
+
+void consumer::open() {
+    broker::reread_secrets(config_);
+    const location where("url", config_.url);
+    bucket_ = open_bucket(host(), config_, where, state_);
+    if (!where.bucket.empty())
+        bucket_->check_reachable();
+    else if (std::error_code unknown; !has_loaded_ && !std::filesystem::is_directory(where.prefix, unknown))
+        host().warning("the directory '", where.prefix, "' does not exist yet");
+    if (config_.cursor_id) position_.emplace(host(), config_, state_directory_, state_);
+    if (const auto saved = position_ && !has_loaded_ ? position_->load() : std::nullopt) settled_ = progress::parse(*saved);
+    has_loaded_ = true;
+    rewind();
+}
+
+// Saving is deferred under load, so the last state may still be unsaved.
+void consumer::close() noexcept {
+    try {
+        if (position_ && is_dirty_ && is_stopping()) position_->save(settled_.serialize());
+    } catch (const std::exception& error) {
+        host().warning("the position could not be saved, so some records will be redelivered: ", error.what());
+    }
+    reader_.reset();
+    feed_.reset();
+    position_.reset();
+    bucket_.reset();
+}
+
+void consumer::try_permissions() {
+    for (const object_info& object : bucket_->list("", "", "").objects) {
+        if (object.size == 0) continue;
+        bucket_->start_read(object, 0, 1)();
+        break;
+    }
+    if (position_) position_->save(settled_.serialize());
+}
+
+void consumer::rewind() {
+    reader_.reset();
+    damage_.reset();
+    milestones_.clear();
+    first_current_ = settled_end_ = next_receipt_;
+    feed_.emplace(config_, *bucket_, settled_);
+}
+
+void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) {
+    object_feed& feed = feed_.value();
+    const object_info* const object = feed.next(call.drains());
+    hurry(object != nullptr ? std::chrono::milliseconds{} : feed.pause());
+    if (object != nullptr) {
+        const bool is_finished = read_records(*object, to, call);
+        label(*object, to);
+        for (std::uint32_t i = 0; i < to.size(); ++i) receipts.push_back(next_receipt_++);
+        records_ += to.size();
+        if (is_finished || to.size() > 0)
+            milestones_.push_back({next_receipt_ - to.size(), next_receipt_, *object, 0, records_, is_finished});
+        if (is_finished) {
+            reader_.reset();
+            feed.pop();
+        }
+    }
+    if (const auto horizon = feed.take_horizon()) milestones_.push_back({next_receipt_, next_receipt_, std::nullopt, *horizon});
+    flush();
+}
+
+// Returns whether the object is finished.
+bool consumer::read_records(const object_info& object, sdk::batch& to, const sdk::receive_call& call) {
+    if (!reader_) {
+        reader_.emplace(host(), formats_, bucket_->url_of(object.key), [this] { return feed_.value().next_chunk(); });
+        records_ = 0;
+        to_skip_ = settled_.partial_records(object);
+        if (feed_.value().is_too_large(object)) damage_ = sdk::join("it has ", object.size, " bytes, more than max_object_bytes");
+    }
+    if (damage_) return report_undecodable(object, *std::exchange(damage_, {}), to), true;
+    // The records that an earlier run has settled are read into batches of their own, which are discarded.
+    mqb_receive limited = call.raw();
+    if (to_skip_ > records_) limited.max_messages = static_cast<std::uint32_t>(std::min<std::uint64_t>(to_skip_ - records_, 4096));
+    bool is_finished = false;
+    try {
+        is_finished = reader_->read(to, sdk::receive_call(limited, *call.owner()));
+    } catch (const undecodable& error) { damage_ = error.what(); } catch (const sdk::failure& failed) {
+        if (failed.answer != sdk::status::rejected) throw;
+        damage_ = failed.what();
+    } catch (const object_changed& change) {
+        const std::string text = sdk::join(bucket_->url_of(object.key), ' ', change.what(), " before it was read completely");
+        broker::report_gap(host(), text);
+        is_finished = true;
+    }
+    for (const bool skips = to_skip_ > records_; skips && to.size() > 0; ++records_) to.pop();
+    return is_finished;
+}
+
+void consumer::report_undecodable(const object_info& object, std::string_view reason, sdk::batch& to) {
+    const std::string url = bucket_->url_of(object.key);
+    std::string text;
+    sdk::append_as_utf8(sdk::join(url, " cannot be read", records_ > 0 ? sdk::join(" after record ", records_) : "", ": ", reason), text);
+    if (config_.on_decode_error == "fail") throw sdk::bad_config(text);
+    if (config_.on_decode_error == "dead_letter") return void(to.add_broken(url, text));
+    host().count("objects_skipped", 1);
+    host().warning(text, "; it is skipped");
+}
+
+// A record without an id gets one from its place, so that a redelivery can be recognized.
+void consumer::label(const object_info& object, sdk::batch& to) const {
+    const broker::position_ids ids(sdk::join(config_.url, ' ', object.key, ' ', object.version));
+    for (std::uint32_t i = 0; i < to.size(); ++i) {
+        sdk::added_message message(to, i);
+        if (!sdk::message_view(&message.raw()).has_id()) message.id(ids.at(records_ + i).data());
+        if (!config_.source_metadata) continue;
+        sdk::is_utf8(object.key) ? message.text("mqb.src.object_key", object.key) : message.raw_bytes("mqb.src.object_key", object.key);
+        message.number("mqb.src.object_record", static_cast<std::int64_t>(records_ + i));
+    }
+}
+
+bool consumer::record(const std::uint64_t& of, const sdk::settle_entry& /*entry*/) {
+    if (of >= first_current_) settled_end_ = of + 1;
+    return of >= first_current_;
+}
+
+void consumer::give_back(const std::uint64_t& of) {
+    if (of < first_current_) return;
+    flush();
+    rewind();
+}
+
+void consumer::flush() {
+    for (; !milestones_.empty() && milestones_.front().end <= settled_end_; milestones_.pop_front()) {
+        const milestone& reached = milestones_.front();
+        if (!reached.object)
+            settled_.advance_horizon(reached.horizon_ms);
+        else if (reached.is_finished)
+            settled_.add(*reached.object);
+        else
+            settled_.set_partial(*reached.object, reached.records);
+        is_dirty_ = is_dirty_ || reached.object;
+    }
+    if (!milestones_.empty() && milestones_.front().object && settled_end_ > milestones_.front().begin) {
+        const milestone& inside = milestones_.front();
+        const std::uint64_t records = inside.records - (inside.end - settled_end_);
+        is_dirty_ = is_dirty_ || records != settled_.partial_records(*inside.object);
+        settled_.set_partial(*inside.object, records);
+    }
+    save_if_due();
+}
+
+// Saving may take at most a tenth of the time.
+void consumer::save_if_due() {
+    const auto began = broker::clock::now();
+    if (!position_ || !is_dirty_) return;
+    if (began < next_save_) return hurry(std::chrono::ceil<std::chrono::milliseconds>(next_save_ - began));
+    position_->save(settled_.serialize());
+    is_dirty_ = false;
+    next_save_ = began + std::min<broker::clock::duration>(10 * (broker::clock::now() - began), std::chrono::seconds(2));
+}
+
+// The base class can report a lag only in messages.
+sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() != "lag") return broker::consumer<std::uint64_t>::control(call);
+    return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
+        if (why_closed() != nullptr) return taken.complete(*why_closed());
+        taken->answer(sdk::join("{\"bytes\":", feed_.value().waiting_bytes(), '}'));
+        taken.complete(sdk::status::done);
+    });
+}
+
+}  // namespace mqb::object_store

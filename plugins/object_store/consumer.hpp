@@ -1,0 +1,68 @@
+// Reads the records of each object once, and saves how far they are settled.
+#pragma once
+
+#include "object_feed.hpp"
+#include "object_reader.hpp"
+#include "saved_position.hpp"
+
+#include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/promises.hpp>
+
+namespace mqb::object_store {
+
+// A receipt numbers the messages that were read. A batch holds records of one object.
+class consumer final : public broker::consumer<std::uint64_t> {
+public:
+    consumer(const sdk::context& made, const config& with);
+    ~consumer() override { stop(); }
+    static sdk::promises promise(const config& with);
+
+    sdk::status control(sdk::control_call& call);
+
+private:
+    void open() override;
+    void close() noexcept override;
+    void interrupt() noexcept override { state_.is_interrupted = true; }
+    void serve() override { save_if_due(); }
+    pollfd watched() override { return {-1, 0, 0}; }
+    void try_permissions() override;
+    void take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) override;
+    bool is_drained() override { return feed_ && feed_->is_caught_up(); }
+    bool record(const std::uint64_t& of, const sdk::settle_entry& entry) override;
+    void reply(const std::uint64_t& /*of*/, sdk::message_view /*question*/, sdk::message_view /*answer*/) override {}
+    void give_back(const std::uint64_t& of) override;
+    void flush() override;
+
+    // What is to be saved once the messages before `end` are settled.
+    struct milestone {
+        std::uint64_t begin, end;
+        std::optional<object_info> object;  // otherwise `horizon_ms`
+        std::int64_t horizon_ms = 0;
+        std::uint64_t records = 0;  // of the object, up to `end`
+        bool is_finished = false;
+    };
+
+    void rewind();
+    bool read_records(const object_info& object, sdk::batch& to, const sdk::receive_call& call);
+    void report_undecodable(const object_info& object, std::string_view reason, sdk::batch& to);
+    void label(const object_info& object, sdk::batch& to) const;
+    void save_if_due();
+
+    config config_;
+    const file::config formats_;
+    const std::string state_directory_;
+    aws::endpoint_state state_;
+    std::unique_ptr<bucket> bucket_;
+    std::optional<saved_position> position_;
+    std::optional<object_feed> feed_;
+    std::optional<object_reader> reader_;
+    std::optional<std::string> damage_;        // of the current object, to report in a batch of its own
+    std::uint64_t records_ = 0, to_skip_ = 0;  // of the current object
+    progress settled_;
+    std::deque<milestone> milestones_;
+    std::uint64_t next_receipt_ = 0, first_current_ = 0, settled_end_ = 0;
+    bool has_loaded_ = false, is_dirty_ = false;
+    broker::clock::time_point next_save_;
+};
+
+}  // namespace mqb::object_store

@@ -1,0 +1,82 @@
+#include "object_feed.hpp"
+
+namespace mqb::object_store {
+
+using std::chrono::milliseconds;
+
+object_feed::object_feed(const config& with, bucket& from, progress start)
+    : config_(with), bucket_(from), max_object_bytes_(with.max_object_bytes.value_or(with.encryption ? 256 << 20 : UINT64_MAX)),
+      listed_(std::move(start)) {}
+
+const object_info* object_feed::next(bool drains) {
+    if (queue_.empty()) {
+        const auto now = broker::clock::now();
+        if (!pass_ && (drains || now >= next_poll_)) pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key()};
+        if (pass_) list_page(*pass_);
+    }
+    return queue_.empty() ? nullptr : &queue_.front().object;
+}
+
+void object_feed::list_page(pass& current) {
+    constexpr std::size_t cheap_listing = 1000;
+    listing page = bucket_.list("", current.after, current.continuation);
+    current.listed += page.objects.size();
+    current.continuation = std::move(page.continuation);
+    for (object_info& object : page.objects) {
+        current.newest_ms = std::max(current.newest_ms, object.modified_ms);
+        if (listed_.has_read(object)) continue;
+        listed_.add(object);
+        queue_.push_back({std::move(object)});
+        ++current.found;
+    }
+    is_caught_up_ = page.is_complete && current.after.empty() && current.found == 0;
+    if (!page.is_complete) return;
+    const auto now = broker::clock::now();
+    if (current.after.empty()) {
+        // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
+        horizon_ = newest_ms_ - progress::margin_ms;
+        listed_.advance_horizon(*horizon_);
+        next_rescan_ = now + milliseconds(current.listed < cheap_listing ? 0 : config_.rescan_interval_ms);
+    }
+    newest_ms_ = std::max(newest_ms_, current.newest_ms);
+    next_poll_ = now + milliseconds(current.found > 0 ? 0 : config_.polling_interval_ms);
+    pass_.reset();
+}
+
+void object_feed::prefetch() {
+    constexpr std::size_t chunk_bytes = 4 << 20, max_chunks = 4;
+    std::size_t chunks = 0;
+    for (auto one = queue_.begin(); one != queue_.end() && chunks < max_chunks && one - queue_.begin() < 16; ++one) {
+        for (chunks += one->chunks.size(); chunks < max_chunks && one->requested < one->object.size && !is_too_large(one->object);
+             ++chunks) {
+            const std::size_t size = std::min<std::uint64_t>(chunk_bytes, one->object.size - one->requested);
+            one->chunks.push_back(bucket_.start_read(one->object, one->requested, size));
+            one->requested += size;
+        }
+    }
+}
+
+std::string object_feed::next_chunk() {
+    prefetch();
+    std::deque<bucket::pending_read>& chunks = queue_.front().chunks;
+    if (chunks.empty()) return {};
+    const bucket::pending_read first = std::move(chunks.front());
+    chunks.pop_front();
+    return first();
+}
+
+void object_feed::pop() { queue_.pop_front(); }
+
+milliseconds object_feed::pause() const noexcept {
+    return pass_ ? milliseconds{} : std::max(std::chrono::ceil<milliseconds>(next_poll_ - broker::clock::now()), milliseconds{});
+}
+
+std::optional<std::int64_t> object_feed::take_horizon() noexcept { return queue_.empty() ? std::exchange(horizon_, {}) : std::nullopt; }
+
+std::uint64_t object_feed::waiting_bytes() const noexcept {
+    std::uint64_t bytes = 0;
+    for (const waiting& one : queue_) bytes += one.object.size;
+    return bytes;
+}
+
+}  // namespace mqb::object_store

@@ -1,0 +1,60 @@
+// Finds the objects that have not been read, and downloads them in order, a few chunks ahead.
+#pragma once
+
+#include "progress.hpp"
+
+#include <deque>
+
+namespace mqb::object_store {
+
+// Threads: one. Errors: as for bucket.
+class object_feed {
+public:
+    // `with` and `from` must outlive it. `start` is what counts as read.
+    object_feed(const config& with, bucket& from, progress start);
+
+    // The next object, or null if there is none now. It lists at most one page.
+    const object_info* next(bool drains);
+    // The next bytes of that object; empty at its end. Throws object_changed.
+    std::string next_chunk();
+    void pop();
+    // Whether the object is not downloaded, because of its size.
+    bool is_too_large(const object_info& object) const noexcept { return object.size > max_object_bytes_; }
+
+    // After next() has returned null: how long until it may find something.
+    std::chrono::milliseconds pause() const noexcept;
+    // Whether a listing from the first key has found nothing new.
+    bool is_caught_up() const noexcept { return is_caught_up_; }
+    // Once, when everything that a complete listing found has been popped: the time up to which all objects have been.
+    std::optional<std::int64_t> take_horizon() noexcept;
+    // The size of what has been listed and not popped.
+    std::uint64_t waiting_bytes() const noexcept;
+
+private:
+    struct waiting {
+        object_info object;
+        std::uint64_t requested = 0;
+        std::deque<bucket::pending_read> chunks = {};
+    };
+    struct pass {
+        std::string after, continuation = {};
+        std::size_t listed = 0, found = 0;
+        std::int64_t newest_ms = 0;
+    };
+
+    void list_page(pass& current);
+    void prefetch();
+
+    const config& config_;
+    bucket& bucket_;
+    const std::uint64_t max_object_bytes_;
+    progress listed_;
+    std::deque<waiting> queue_;
+    std::optional<pass> pass_;
+    std::int64_t newest_ms_ = 0;  // of the passes that have ended
+    std::optional<std::int64_t> horizon_;
+    broker::clock::time_point next_poll_, next_rescan_;
+    bool is_caught_up_ = false;
+};
+
+}  // namespace mqb::object_store

@@ -1,0 +1,77 @@
+#include "object_writer.hpp"
+
+#include <mqb/sdk/uuid.hpp>
+
+#include <ctime>
+
+namespace mqb::object_store {
+
+namespace {
+
+struct string_sink final : codec::sink {
+    int take(std::string_view more) override { return bytes += more, 0; }
+    std::string bytes;
+};
+
+std::string default_extension(const file::config& formats) {
+    using codec::compression;
+    const compression kind = formats.packed().compression;
+    const file::record_format format = formats.format;
+    return sdk::join(format == file::record_format::raw   ? "bin"
+                     : format == file::record_format::csv ? "csv"
+                     : format == file::record_format::tsv ? "tsv"
+                                                          : "jsonl",
+                     kind == compression::gzip   ? ".gz"
+                     : kind == compression::lz4  ? ".lz4"
+                     : kind == compression::zstd ? ".zst"
+                                                 : "",
+                     formats.encryption ? ".enc" : "");
+}
+
+}  // namespace
+
+object_writer::object_writer(sdk::host_ref host, const config& with)
+    : host_(host), formats_(with.as_file()), date_format_(!with.date_partition                  ? ""
+                                                          : with.date_partition_style == "hive" ? "year=%Y/month=%m/day=%d/"
+                                                                                                : "%Y/%m/%d/"),
+      extension_(with.extension.value_or(default_extension(formats_))), records_(formats_) {
+    if (!extension_.starts_with('.')) extension_.insert(0, 1, '.');
+    if (formats_.packed().compression != codec::compression::none) compressor_ = codec::make_compressor(formats_.packed().compression);
+    if (formats_.encryption) sealer_.emplace(formats_.encryption->sealer());
+    for (const std::string& text : formats_.warnings(MQB_SIDE_PUBLISHER)) host.warn(text);
+}
+
+void object_writer::append(sdk::message_view message, std::string& text) {
+    constexpr std::size_t usual_record = 256 << 10;
+    record_.clear(usual_record);
+    if (const std::string_view refusal = records_.append(message, text.empty(), record_); !refusal.empty()) throw sdk::rejected(refusal);
+    text += record_.text();
+    for (const std::string& warning : records_.take_warnings()) host_.warn(warning);
+    if (const std::int64_t rows = records_.take_lossy_rows(); rows > 0) host_.count(file::lossy_rows_counter, rows);
+}
+
+std::string object_writer::pack(std::string text) {
+    if (compressor_) {
+        string_sink compressed;
+        compressor_->begin();
+        if (compressor_->add(text, true, compressed) != 0) throw sdk::disconnected("cannot compress an object");
+        text = std::move(compressed.bytes);
+    }
+    if (sealer_) {
+        text.insert(0, sealer_->head_size(), '\0').append(codec::tag_size, '\0');
+        sealer_->seal(text);
+    }
+    return text;
+}
+
+std::string object_writer::name_by_time() const {
+    sdk::message_id id;
+    sdk::make_uuid(id.data());
+    const auto now = static_cast<std::time_t>(host_.wall() / 1'000'000'000);
+    std::tm utc{};
+    std::string date(64, '\0');
+    date.resize(std::strftime(date.data(), date.size(), date_format_.c_str(), ::gmtime_r(&now, &utc)));
+    return date + sdk::uuid_text(id.data()) + extension_;
+}
+
+}  // namespace mqb::object_store

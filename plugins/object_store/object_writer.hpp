@@ -1,0 +1,36 @@
+// Turns messages into the content of objects, with the file plugin's writers, and names the objects.
+#pragma once
+
+#include "../file/formats/record_writer.hpp"
+#include "codec/compressor.hpp"
+#include "config.hpp"
+
+namespace mqb::object_store {
+
+// Threads: one.
+class object_writer {
+public:
+    object_writer(sdk::host_ref host, const config& with);
+
+    // Appends a record to the text of an object. Throws rejected.
+    void append(sdk::message_view message, std::string& text);
+    // Compresses and encrypts.
+    std::string pack(std::string text);
+
+    // With its dot.
+    const std::string& extension() const noexcept { return extension_; }
+    // Sorts after every name that this process has made before.
+    std::string name_by_time() const;
+
+private:
+    sdk::host_ref host_;
+    const file::config formats_;
+    const std::string date_format_;
+    std::string extension_;
+    file::record_writer records_;
+    file::text_buffer record_;
+    std::unique_ptr<codec::compressor> compressor_;
+    std::optional<codec::sealer> sealer_;
+};
+
+}  // namespace mqb::object_store

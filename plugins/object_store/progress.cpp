@@ -1,0 +1,64 @@
+#include "progress.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+#include <sstream>
+
+namespace mqb::object_store {
+
+std::uint64_t progress::fingerprint(const object_info& object) noexcept {
+    std::uint64_t hash = 0xcbf29ce484222325;  // FNV-1a
+    for (const std::string_view part : {std::string_view(object.key), std::string_view("\0", 1), std::string_view(object.version)})
+        for (const std::uint8_t byte : sdk::bytes_of(part)) hash = (hash ^ byte) * 0x100000001b3;
+    return hash;
+}
+
+bool progress::has_read(const object_info& object) const noexcept {
+    return object.modified_ms > horizon_ms_ ? recent_.contains(fingerprint(object)) : object.key <= last_key_;
+}
+
+void progress::add(const object_info& object) {
+    last_key_ = std::max(last_key_, object.key);
+    if (object.modified_ms > horizon_ms_) recent_[fingerprint(object)] = object.modified_ms;
+    if (fingerprint(object) == partial_) partial_ = partial_records_ = 0;
+}
+
+void progress::advance_horizon(std::int64_t time_ms) {
+    horizon_ms_ = std::max(horizon_ms_, time_ms);
+    std::erase_if(recent_, [&](const auto& one) { return one.second <= horizon_ms_; });
+}
+
+// The key is base64, because that of a local file need not be UTF-8.
+std::string progress::serialize() const {
+    std::string text = R"({"format":1,"last_key":")";
+    sdk::append_base64(text, last_key_);
+    text += sdk::join(R"(","horizon_ms":)", horizon_ms_, R"(,"partial":")", partial_, ' ', partial_records_, R"(","recent":")");
+    for (const auto& [hash, modified_ms] : recent_) text += sdk::join(hash, ' ', modified_ms, ' ');
+    return text + "\"}";
+}
+
+progress progress::parse(const std::string& saved) {
+    const auto invalid = [] {
+        return sdk::bad_config("cursor_id: the saved position is not valid; choose another cursor_id to start again");
+    };
+    progress out;
+    sdk::json_value record;
+    try {
+        record = sdk::parse_json(saved, {.bytes = saved.size()});
+    } catch (const sdk::json_error&) { throw invalid(); }
+    const auto text = [&](std::string_view name) { return record.find(name) != nullptr ? record.find(name)->text : throw invalid(); };
+    if (record.find("mqb_checkpoint") != nullptr)
+        throw sdk::bad_config("cursor_id: the position was saved by mq-bridge; choose another cursor_id");
+    const auto horizon = broker::number_in<std::int64_t>(text("horizon_ms"));
+    std::istringstream partial(text("partial")), recent(text("recent"));
+    const std::string key = text("last_key");
+    if (text("format") != "1" || !horizon || !(partial >> out.partial_ >> out.partial_records_) ||
+        (!key.empty() && !broker::decode_base64(key, out.last_key_)))
+        throw invalid();
+    out.horizon_ms_ = *horizon;
+    std::uint64_t hash = 0;
+    for (std::int64_t modified_ms = 0; recent >> hash >> modified_ms;) out.recent_[hash] = modified_ms;
+    return out;
+}
+
+}  // namespace mqb::object_store

@@ -1,0 +1,47 @@
+// Which objects an input has read.
+//
+// Keys alone cannot tell, because a new object may sort before the last one that was read. So objects that were modified after a horizon
+// are remembered individually. Older ones count as read up to a key. The horizon advances after each complete listing.
+#pragma once
+
+#include "bucket.hpp"
+
+#include <unordered_map>
+
+namespace mqb::object_store {
+
+class progress {
+public:
+    // How much later than its modification time an object may first appear in a listing.
+    static constexpr std::int64_t margin_ms = 300'000;
+
+    explicit progress(std::int64_t now_ms = 0) noexcept : horizon_ms_(now_ms - margin_ms) {}
+    // Throws bad_config.
+    static progress parse(const std::string& saved);
+    std::string serialize() const;
+
+    // Identifies a version of an object.
+    static std::uint64_t fingerprint(const object_info& object) noexcept;
+
+    const std::string& last_key() const noexcept { return last_key_; }
+    bool has_read(const object_info& object) const noexcept;
+    void add(const object_info& object);
+    // Every object that was modified up to this time has been added.
+    void advance_horizon(std::int64_t time_ms);
+
+    // How many records of an unfinished object are settled.
+    std::uint64_t partial_records(const object_info& object) const noexcept {
+        return fingerprint(object) == partial_ ? partial_records_ : 0;
+    }
+    void set_partial(const object_info& object, std::uint64_t records) noexcept {
+        partial_ = fingerprint(object), partial_records_ = records;
+    }
+
+private:
+    std::string last_key_;
+    std::int64_t horizon_ms_;
+    std::unordered_map<std::uint64_t, std::int64_t> recent_;  // modification times, by fingerprint
+    std::uint64_t partial_ = 0, partial_records_ = 0;
+};
+
+}  // namespace mqb::object_store

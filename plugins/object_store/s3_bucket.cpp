@@ -1,0 +1,183 @@
+// A bucket of S3 or of a compatible service.
+#include "aws/service.hpp"
+#include "bucket.hpp"
+
+#include <deque>
+
+namespace mqb::object_store {
+
+namespace {
+
+// Listings are requested with this encoding, because XML cannot hold every key.
+std::string url_decoded(std::string_view text) {
+    std::string out;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        const auto byte = text[i] == '%' && i + 2 < text.size() ? broker::number_in<std::uint8_t>(text.substr(i + 1, 2), 16) : std::nullopt;
+        out += byte ? static_cast<char>(*byte) : text[i] == '+' ? ' ' : text[i];
+        i += byte ? 2U : 0U;
+    }
+    return out;
+}
+
+class s3_bucket final : public bucket {
+public:
+    s3_bucket(sdk::host_ref host, const config& with, const location& where, const std::string& endpoint, std::string bucket_path,
+              std::string region, aws::endpoint_state& state)
+        : where_(where), bucket_path_(std::move(bucket_path)), part_bytes_(with.part_bytes),
+          s3_(host, with, "s3", endpoint, std::move(region), state) {}
+
+    listing list(const std::string& prefix, const std::string& after, const std::string& continuation) override {
+        aws::request request{"GET", bucket_path_ + '/', {{"list-type", "2"}, {"encoding-type", "url"}, {"prefix", where_.prefix + prefix}}};
+        if (!after.empty()) request.query["start-after"] = where_.prefix + after;
+        if (!continuation.empty()) request.query["continuation-token"] = continuation;
+        const pugi::xml_document document = aws::parse_xml(perform(std::move(request), prefix));
+        const pugi::xml_node result = document.child("ListBucketResult");
+        listing page{{}, !result.child("IsTruncated").text().as_bool(), result.child_value("NextContinuationToken")};
+        if (result.empty() || (!page.is_complete && page.continuation.empty()))
+            throw sdk::disconnected("the listing of ", url_of(prefix), " is not valid");
+        const bool is_encoded = std::string_view(result.child_value("EncodingType")) == "url";
+        for (const pugi::xml_node& one : result.children("Contents")) {
+            const std::string key = is_encoded ? url_decoded(one.child_value("Key")) : one.child_value("Key");
+            const auto modified = aws::parse_time(one.child_value("LastModified")).value_or(aws::wall_clock::time_point{});
+            if (key.starts_with(where_.prefix) && !key.ends_with('/'))
+                page.objects.push_back({key.substr(where_.prefix.size()), one.child_value("ETag"), one.child("Size").text().as_ullong(),
+                                        std::chrono::duration_cast<std::chrono::milliseconds>(modified.time_since_epoch()).count()});
+        }
+        return page;
+    }
+
+    pending_read start_read(const object_info& object, std::uint64_t offset, std::size_t size) override {
+        aws::request request{"GET", path_of(object.key)};
+        if (size != object.size) request.headers["range"] = sdk::join("bytes=", offset, '-', offset + size - 1);
+        if (!object.version.empty()) request.headers["if-match"] = object.version;
+        request.expected_bytes = size;
+        return [this, call = s3_.start(std::move(request)), size, key = object.key]() mutable {
+            try {
+                std::string bytes = std::move(s3_.finish_with_retries(call).body);
+                if (bytes.size() != size) throw sdk::disconnected(url_of(key), ": received ", bytes.size(), " bytes instead of ", size);
+                return bytes;
+            } catch (const aws::service_error& error) {
+                if (error.code == "NoSuchKey" || error.http_status == 412)
+                    throw object_changed(error.http_status == 412 ? "was replaced" : "was deleted");
+                // An archived object, or one with a customer's key, is a problem of that object alone.
+                throw sdk::failure(error.code == "InvalidObjectState" ? sdk::status::rejected : error.answer,
+                                   sdk::join(url_of(key), ": ", error.what()));
+            }
+        };
+    }
+
+    std::optional<std::string> get(const std::string& key) override {
+        try {
+            return perform({"GET", path_of(key)}, key).body;
+        } catch (const aws::service_error& error) {
+            if (error.code != "NoSuchKey") throw;
+            return {};
+        }
+    }
+
+    void put(const std::string& key, std::shared_ptr<const std::string> content) override {
+        if (content->size() <= part_bytes_) return void(perform({"PUT", path_of(key), {}, binary_content(), std::move(content)}, key));
+        const std::string upload = begin_upload(key);
+        try {
+            const auto parts = std::make_shared<const std::string>(upload_parts(key, upload, content));
+            const pugi::xml_document result =
+                aws::parse_xml(perform({"POST", path_of(key), {{"uploadId", upload}}, {{"content-type", "application/xml"}}, parts}, key));
+            if (result.child("CompleteMultipartUploadResult").empty())  // an error can come with status 200
+                throw sdk::disconnected("cannot complete ", url_of(key), ": ", result.document_element().child_value("Code"));
+        } catch (const aws::service_error& error) {
+            if (error.http_status != 0) abort_upload(key, upload);
+            if (error.code == "NoSuchUpload") throw sdk::disconnected(error.what());
+            throw;
+        }
+    }
+
+    void check_reachable() override {
+        try {
+            perform({"GET", bucket_path_ + '/', {{"list-type", "2"}, {"max-keys", "1"}, {"prefix", where_.prefix}}}, "");
+        } catch (const aws::service_error& error) {
+            if (!error.is_access_denied()) throw;
+        }
+    }
+
+    void check_writable() override {
+        const std::string key = "mqbridge-permission-check";
+        abort_upload(key, begin_upload(key));
+    }
+
+    std::string url_of(std::string_view key) const override { return sdk::join("s3://", where_.bucket, '/', where_.prefix, key); }
+
+private:
+    static aws::parameters binary_content() { return {{"content-type", "application/octet-stream"}}; }
+    std::string path_of(std::string_view key) const { return sdk::join(bucket_path_, '/', where_.prefix, key); }
+
+    // Only a key can be invalid because of a message. Any other refusal needs an operator.
+    aws::service_error in_context(const aws::service_error& error, std::string_view key) const {
+        const bool is_refused =
+            error.answer == sdk::status::rejected && !error.code.starts_with("KeyTooLong") && !error.code.ends_with("InvalidObjectName");
+        const sdk::status answer = error.code == "IncompleteBody" ? sdk::status::disconnected
+                                   : is_refused                   ? sdk::status::bad_config
+                                                                  : error.answer;
+        return {answer, sdk::join(url_of(key), ": ", error.what()), error.code, error.http_status};
+    }
+
+    http_client::response perform(aws::request request, std::string_view key) {
+        try {
+            return s3_.perform(std::move(request));
+        } catch (const aws::service_error& error) { throw in_context(error, key); }
+    }
+
+    std::string begin_upload(const std::string& key) {
+        return aws::parse_xml(perform({"POST", path_of(key), {{"uploads", ""}}, binary_content()}, key))
+            .document_element()
+            .child_value("UploadId");
+    }
+
+    // A lifecycle rule of the bucket has to remove what this leaves.
+    void abort_upload(const std::string& key, const std::string& upload) {
+        try {
+            s3_.perform({"DELETE", path_of(key), {{"uploadId", upload}}});
+        } catch (const sdk::failure&) { return; }
+    }
+
+    // Returns the body of the request that completes the upload.
+    std::string upload_parts(const std::string& key, const std::string& upload, const std::shared_ptr<const std::string>& content) {
+        constexpr std::size_t max_concurrent = 4;
+        const std::size_t count = (content->size() + part_bytes_ - 1) / part_bytes_;
+        std::string parts = "<CompleteMultipartUpload>";
+        std::deque<aws::service::call> running;
+        for (std::size_t started = 0, finished = 0; finished < count; running.pop_front()) {
+            for (; started < count && running.size() < max_concurrent; ++started)
+                running.push_back(s3_.start({"PUT",
+                                             path_of(key),
+                                             {{"partNumber", std::to_string(started + 1)}, {"uploadId", upload}},
+                                             binary_content(),
+                                             content,
+                                             started * part_bytes_,
+                                             part_bytes_}));
+            try {
+                const std::string_view tag = aws::header_of(s3_.finish_with_retries(running.front()), "etag");
+                parts += sdk::join("<Part><PartNumber>", ++finished, "</PartNumber><ETag>", tag, "</ETag></Part>");
+            } catch (const aws::service_error& error) { throw in_context(error, key); }
+        }
+        return parts + "</CompleteMultipartUpload>";
+    }
+
+    const location where_;
+    const std::string bucket_path_;  // empty if the bucket is in the host name
+    const std::size_t part_bytes_;
+    aws::service s3_;
+};
+
+}  // namespace
+
+// A name with a dot would not match the certificate as a host name.
+std::unique_ptr<bucket> open_s3_bucket(sdk::host_ref host, const config& with, const location& where, aws::endpoint_state& state) {
+    std::string region = aws::region_of(with);
+    if (region.empty()) region = "us-east-1";
+    const std::optional<std::string> custom = with.endpoint_url ? with.endpoint_url : aws::endpoint_from_environment("s3");
+    const bool is_in_host = !custom && where.bucket.find_first_of("._ABCDEFGHIJKLMNOPQRSTUVWXYZ") == std::string::npos;
+    const std::string endpoint = custom.value_or(aws::public_endpoint(is_in_host ? where.bucket + ".s3" : "s3", region));
+    return std::make_unique<s3_bucket>(host, with, where, endpoint, is_in_host ? "" : '/' + where.bucket, region, state);
+}
+
+}  // namespace mqb::object_store

@@ -1,0 +1,40 @@
+// The source positions of one partition that are in the store already, according to the names of its objects:
+// STEM FIRST-LAST-CHECKSUM.EXTENSION, with 20 digits for each position.
+#pragma once
+
+#include "bucket.hpp"
+
+#include <deque>
+
+namespace mqb::object_store {
+
+// Lists only the objects near the position that it is asked about. Threads: one. Errors: as for bucket.
+class written_ranges {
+public:
+    // Bounds how far before a position the object that holds it can begin.
+    static constexpr std::uint64_t max_records = 1'000'000;
+
+    explicit written_ranges(std::string stem) : stem_(std::move(stem)) {}
+
+    // The checksum keeps an object from replacing one with other content.
+    std::string key_for(std::uint64_t first, std::uint64_t last, std::string_view content, std::string_view extension) const;
+    // Whether the position directly follows the last one that was asked about.
+    bool is_next(std::uint64_t position) const noexcept { return last_asked_ && *last_asked_ + 1 == position; }
+    bool skips_to(std::uint64_t position) const noexcept { return last_asked_ && *last_asked_ + 1 < position; }
+    // An object that was written before `created_ms` cannot hold the record: its log has been recreated since.
+    bool contains(bucket& store, std::uint64_t position, std::int64_t created_ms);
+
+private:
+    struct range {
+        std::uint64_t first, last;
+        std::int64_t written_ms;
+    };
+
+    std::string stem_, after_, continuation_;
+    std::deque<range> ranges_;
+    std::optional<std::uint64_t> last_asked_;
+    bool is_listed_ = false;
+    broker::pace listed_;
+};
+
+}  // namespace mqb::object_store

@@ -1,0 +1,10 @@
+# redis_streams: Redis Streams as inputs and outputs, and Redis as a store.
+find_package(PkgConfig QUIET)
+pkg_check_modules(hiredis QUIET IMPORTED_TARGET hiredis)
+mqb_plugin_needs(redis_streams hiredis_FOUND "hiredis (Debian: libhiredis-dev)")
+find_package(OpenSSL REQUIRED)
+mqb_add_room(sdk/lib/support)
+
+# Of sdk/lib/net only the TLS contexts are needed, which do not depend on Boost.
+mqb_add_plugin(redis_streams LIBS mqb::support PkgConfig::hiredis OpenSSL::SSL
+    SOURCES config.cpp connection.cpp consumer.cpp plugin.cpp publisher.cpp socket.cpp store.cpp ../../sdk/lib/net/tls.cpp)

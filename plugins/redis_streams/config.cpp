@@ -1,0 +1,75 @@
+#include "config.hpp"
+
+#include <mqb/sdk/broker/failover.hpp>
+#include <mqb/sdk/broker/start_position.hpp>
+#include <mqb/sdk/source_metadata.hpp>
+
+namespace mqb::redis_streams {
+
+namespace {
+
+constexpr broker::scheme schemes[] = {{"redis", 6379}, {"rediss", 6379, true}, {"valkey", 6379}, {"valkeys", 6379, true}};
+
+bool is_unix_url(std::string_view text) noexcept { return text.starts_with("redis+unix:///") || text.starts_with("valkey+unix:///"); }
+
+}  // namespace
+
+server::server(const std::string& text) : url(is_unix_url(text) ? "localhost" + text.substr(text.find(":///") + 3) : text, schemes) {
+    if (is_unix_url(text))
+        socket_path = '/' + path;
+    else
+        database = path;
+    for (const auto& [key, value] : parameters) {
+        if (key != "db") throw sdk::bad_config("url: the parameter ", broker::quoted(key), " is unknown; only db is supported");
+        database = value;
+    }
+    if (!database.empty() && !broker::number_in<std::uint32_t>(database))
+        throw sdk::bad_config("url: the path must be a database number; select the stream with the option `stream`");
+}
+
+std::vector<server> server_settings::servers() const {
+    check_shared();
+    std::vector<server> all;
+    for (const std::string& one : is_unix_url(url) ? std::vector{url} : broker::split_servers(url)) all.emplace_back(one);
+    return all;
+}
+
+void server_settings::warn_of_server_risks(sdk::host_ref host) const {
+    for (const server& one : servers()) warn_of_risks(host, one.address(), (password || one.password) && !one.has_tls && !tls.is_on());
+}
+
+void config::check(std::uint32_t side) const {
+    static_cast<void>(servers());
+    broker::check_name_field("stream", stream, side);
+    if (start && read_from_start) throw sdk::bad_config("start: cannot be combined with read_from_start");
+    static_cast<void>(start_id());
+}
+
+config config::in_route(const sdk::context& made) const {
+    config out = *this;
+    if (!stream.is_set()) out.stream = made.route();
+    out.source_metadata = source_metadata || sdk::environment_asks_for_source();
+    warn_of_server_risks(made.host());
+    return out;
+}
+
+std::string config::start_id() const {
+    const std::string text = start.value_or(read_from_start ? "earliest" : "latest");
+    if (text == "earliest" || text == "latest") return text == "latest" ? "$" : "0-0";
+    if (entry_id::parse(text)) return text;
+    const auto time = broker::parse_rfc3339(text);
+    if (!time || time->ms() <= 0)
+        throw sdk::bad_config(
+            "start: must be earliest, latest, an entry id such as 1767225600000-0, or a time such as 2026-01-31T10:00:00Z");
+    return entry_id{static_cast<std::uint64_t>(time->ms() - 1), UINT64_MAX}.text();
+}
+
+std::optional<entry_id> entry_id::parse(std::string_view text) noexcept {
+    const std::size_t dash = text.find('-');
+    if (dash == std::string_view::npos) return {};
+    const auto time = broker::number_in<std::uint64_t>(text.substr(0, dash)),
+               number = broker::number_in<std::uint64_t>(text.substr(dash + 1));
+    return time && number ? std::optional(entry_id{*time, *number}) : std::nullopt;
+}
+
+}  // namespace mqb::redis_streams

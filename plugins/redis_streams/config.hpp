@@ -1,0 +1,137 @@
+// The options of the redis_streams endpoint.
+#pragma once
+
+#include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/headers.hpp>
+#include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/broker/url.hpp>
+#include <mqb/sdk/context.hpp>
+
+namespace mqb::redis_streams {
+
+namespace broker = sdk::broker;
+
+// The fields of an entry that are not metadata.
+inline constexpr std::string_view payload_field = "payload", id_field = "mqb_message_id";
+inline constexpr broker::dialect redis_dialect{"redis.", {}};
+
+struct server : broker::url {
+    // Throws bad_config.
+    explicit server(const std::string& text);
+    std::string name() const { return socket_path.empty() ? address() : socket_path; }
+    std::string socket_path, database;
+};
+
+struct server_settings : broker::settings {
+    std::string url;
+    int command_timeout_ms = 0;
+
+    static constexpr auto server_options() {
+        return login_options() + connection_options() +
+               sdk::options(sdk::option("command_timeout_ms", &server_settings::command_timeout_ms)
+                                .by_default(20'000)
+                                .at_least(1)
+                                .doc("How long the server may stay silent before the connection counts as lost."));
+    }
+    // Throws bad_config.
+    std::vector<server> servers() const;
+    void warn_of_server_risks(sdk::host_ref host) const;
+};
+
+struct config : server_settings {
+    sdk::name_field stream;
+    std::optional<std::string> group, consumer_name, start;
+    bool subscriber_mode, read_from_start, approx_trim;
+    int block_ms;
+    std::int64_t redelivery_timeout_ms;
+    std::uint32_t max_destinations;
+    std::optional<std::int64_t> maxlen, internal_buffer_size, reader_connections;
+
+    static constexpr auto options() {
+        using sdk::option;
+        constexpr std::string_view only_for_groups = R"([{"with":{"subscriber_mode":"true"},"text":"has no effect with subscriber_mode"}])";
+        return sdk::options(
+                   option("url", &config::url)
+                       .required()
+                       .not_empty()
+                       .uri_driver()
+                       .address("server")
+                       .doc("`redis://HOST[:PORT][/DB]`, `rediss://…` for TLS, or `redis+unix:///PATH`. Of a comma-separated list, the "
+                            "primary is used."),
+                   option("stream", &config::stream)
+                       .not_empty()
+                       .destination()
+                       .address("name")
+                       .doc("The key of the stream; the default is the route's name. An output takes a template."),
+                   option("group", &config::group)
+                       .not_empty()
+                       .consumer_only()
+                       .warns(only_for_groups)
+                       .doc("The consumer group. The default is `mq-bridge-STREAM`."),
+                   option("consumer_name", &config::consumer_name)
+                       .not_empty()
+                       .consumer_only()
+                       .warns(only_for_groups)
+                       .doc("The name within the group. The default is derived from the machine, the state directory and the route."),
+                   option("subscriber_mode", &config::subscriber_mode)
+                       .by_default(false)
+                       .consumer_only()
+                       .warns(R"([{"is":"true","loss":true,"text":"a subscriber has no saved position"}])")
+                       .doc("Reads without a group and without acknowledging."),
+                   option("start", &config::start)
+                       .consumer_only()
+                       .doc("Where a new group or a subscriber begins: `earliest`, `latest` (the default), an RFC 3339 time, or the entry "
+                            "id to continue after."),
+                   option("read_from_start", &config::read_from_start)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc("The same as `start: earliest`."),
+                   option("block_ms", &config::block_ms)
+                       .by_default(5000)
+                       .at_least(1)
+                       .consumer_only()
+                       .doc("How long one read waits for new entries."),
+                   option("redelivery_timeout_ms", &config::redelivery_timeout_ms)
+                       .by_default(60'000)
+                       .at_least(0)
+                       .at_most(INT32_MAX)
+                       .consumer_only()
+                       .warns(only_for_groups)
+                       .doc("After how long the unacknowledged entries of a silent consumer are taken over. 0 turns that off."),
+                   option("maxlen", &config::maxlen)
+                       .at_least(1)
+                       .publisher_only()
+                       .doc("Trims the stream to this many entries, whether or not they have been read."),
+                   option("approx_trim", &config::approx_trim)
+                       .by_default(true)
+                       .publisher_only()
+                       .warns(R"([{"without":["maxlen"],"text":"has no effect without maxlen"}])")
+                       .doc("Lets the server keep somewhat more than `maxlen` entries, which is faster."),
+                   broker::max_destinations_option(&config::max_destinations),
+                   option("internal_buffer_size", &config::internal_buffer_size)
+                       .consumer_only()
+                       .without_effect()
+                       .doc("Accepted for compatibility with mq-bridge and has no effect."),
+                   option("reader_connections", &config::reader_connections)
+                       .consumer_only()
+                       .without_effect()
+                       .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
+               server_options() + source_options();
+    }
+
+    // These throw bad_config.
+    void check(std::uint32_t side) const;
+    config in_route(const sdk::context& made) const;
+    // The id after which reading begins; "$" for the end of the stream.
+    std::string start_id() const;
+};
+
+struct entry_id {
+    std::uint64_t milliseconds = 0, sequence = 0;
+
+    static std::optional<entry_id> parse(std::string_view text) noexcept;
+    std::string text() const { return sdk::join(milliseconds, '-', sequence); }
+    auto operator<=>(const entry_id&) const = default;
+};
+
+}  // namespace mqb::redis_streams

@@ -1,0 +1,17 @@
+// The endpoint redis_streams and the store redis, each also under the schemes of its URLs.
+#include "consumer.hpp"
+#include "publisher.hpp"
+#include "store.hpp"
+
+#include <mqb/sdk/plugin.hpp>
+
+using namespace mqb::redis_streams;
+
+template <mqb::sdk::fixed_text Name>
+using stream_endpoint = mqb::sdk::offer_endpoint<Name, config, consumer, publisher>;
+template <mqb::sdk::fixed_text Name>
+using key_store = mqb::sdk::offer_store<Name, store_config, store>;
+
+MQB_PLUGIN("redis_streams", "0.1.0", "Apache-2.0", stream_endpoint<"redis_streams">, stream_endpoint<"redis">, stream_endpoint<"rediss">,
+           stream_endpoint<"valkey">, stream_endpoint<"valkeys">, key_store<"redis">, key_store<"rediss">, key_store<"valkey">,
+           key_store<"valkeys">);

@@ -1,0 +1,100 @@
+#include "publisher.hpp"
+
+#include <mqb/sdk/broker/secrets.hpp>
+
+namespace mqb::redis_streams {
+
+void publisher::open() {
+    constexpr std::size_t default_limit = 512 << 20;
+    broker::reread_secrets(config_);
+    server_ = connection::to_primary(config_, cancellation_);
+    if (const std::string problem = durability_problem(*server_); !problem.empty()) guarantee_.weakened(problem);
+    // The server closes the connection for a larger value. Hosted servers often refuse CONFIG.
+    max_value_bytes_ = default_limit;
+    for (const std::string_view name : {"proto-max-bulk-len", "client-query-buffer-limit"}) {
+        server_->queue({"CONFIG", "GET", name});
+        const reply limit = server_->await_reply();
+        const std::size_t bytes = broker::number_in<std::size_t>(reply_view(limit.get())[1].text()).value_or(default_limit);
+        max_value_bytes_ =
+            std::min(max_value_bytes_, name.starts_with("client") ? bytes - std::min<std::size_t>(bytes / 2, 64 << 10) : bytes);
+    }
+}
+
+void publisher::close() noexcept {
+    server_.reset();
+    unconfirmed_.clear();
+}
+
+// The id 0-0 is invalid, but the server checks the user's permissions first.
+void publisher::try_permissions() {
+    if (stream_.is_templated()) return;
+    server_->queue({"XADD", config_.stream, "0-0", payload_field, ""});
+    const reply refusal = server_->await_reply();
+    if (const std::string_view text = reply_view(refusal.get()).text(); !text.starts_with("ERR The ID")) throw failure_of(text);
+    server_->queue({"XLEN", config_.stream});
+    const reply length = server_->await_reply();
+    if (const std::string_view text = reply_view(length.get()).text(); text.starts_with("WRONGTYPE")) throw failure_of(text);
+}
+
+bool publisher::publish(broker::ticket number, sdk::message_view message) {
+    constexpr std::size_t max_queued = 128 << 10;
+    if (server_->queued_bytes() >= max_queued) server_->flush();
+    const std::string& stream = stream_.of(message);
+    if (stream_.is_templated()) {
+        if (stream.size() > 1024 || stream.starts_with("mqb_")) stream_.reject("is longer than 1024 bytes, or is reserved");
+        streams_.get(stream, [] { return true; });
+    }
+    if (const std::size_t size = message.payload().size() + message.metadata().raw().size; size > max_value_bytes_)
+        throw sdk::rejected("the message has ", size, " bytes, and the server accepts ", max_value_bytes_);
+    fields_.clear();
+    broker::each_header(
+        redis_dialect, message, [](const sdk::metadata_entry&) { return false; },
+        [&](std::string_view name, const sdk::metadata_entry& entry) {
+            if (name == payload_field || name == id_field)
+                left_out_.add(name, "an entry has a field of that name");
+            else
+                fields_.emplace_back(name, entry);
+        });
+    const bool is_tombstone = broker::is_tombstone(message);
+    server_->begin(7 + 2 * fields_.size() + (config_.maxlen ? 3 : 0) + (is_tombstone ? 2 : 0));
+    server_->add("XADD");
+    server_->add(stream);
+    if (config_.maxlen) {
+        server_->add("MAXLEN");
+        server_->add(config_.approx_trim ? "~" : "=");
+        server_->add(std::to_string(*config_.maxlen));
+    }
+    server_->add("*");
+    const auto add_field = [&](std::string_view name, std::string_view value) { server_->add(name), server_->add(value); };
+    add_field(payload_field, message.text());
+    add_field(id_field, broker::hex_of(message.id().data()));
+    if (is_tombstone) add_field(broker::keys::tombstone, "true");
+    for (const auto& [name, entry] : fields_) add_field(name, broker::bytes_form(entry, text_));
+    if (unconfirmed_.empty()) last_progress_ = broker::clock::now();
+    unconfirmed_.push_back(number);
+    return true;
+}
+
+void publisher::serve() {
+    const std::size_t before = unconfirmed_.size();
+    while (const reply one = server_->poll_reply()) {
+        const std::string_view text = reply_view(one.get()).text();
+        if (unconfirmed_.empty()) throw sdk::disconnected("the server sent a reply without a command");
+        const broker::ticket number = unconfirmed_.front();
+        unconfirmed_.pop_front();
+        one->type == REDIS_REPLY_ERROR ? take_error(number, text) : confirmed(number);
+    }
+    const auto now = broker::clock::now();
+    if (unconfirmed_.size() != before) last_progress_ = now;
+    if (!unconfirmed_.empty() && now - last_progress_ > std::chrono::milliseconds(config_.command_timeout_ms))
+        throw server_->socket().timed_out();
+}
+
+void publisher::take_error(broker::ticket number, std::string_view error) {
+    const sdk::failure failed = failure_of(error);
+    if (failed.answer == sdk::status::retry) return put_off(number, failed.what());
+    if (failed.answer != sdk::status::bad_config || !stream_.is_templated() || error.starts_with("NOAUTH")) throw sdk::failure(failed);
+    refused(number, failed.what());
+}
+
+}  // namespace mqb::redis_streams

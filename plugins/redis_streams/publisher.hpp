@@ -1,0 +1,45 @@
+// Appends messages to a stream with pipelined XADD commands.
+#pragma once
+
+#include "connection.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/broker/publisher.hpp>
+
+#include <deque>
+
+namespace mqb::redis_streams {
+
+class publisher final : public broker::publisher {
+public:
+    publisher(const sdk::context& made, const config& with)
+        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made) {}
+    ~publisher() override { stop(); }
+
+private:
+    void open() override;
+    void close() noexcept override;
+    void interrupt() noexcept override { cancellation_.interrupt(); }
+    void serve() override;
+    pollfd watched() override { return {server_->socket().descriptor(), POLLIN, 0}; }
+    void try_permissions() override;
+    bool publish(broker::ticket number, sdk::message_view message) override;
+    void flush() override { server_->flush(); }
+
+    void take_error(broker::ticket number, std::string_view error);
+
+    config config_;
+    broker::guarantee guarantee_;
+    support::interrupter cancellation_;
+    std::unique_ptr<connection> server_;
+    broker::destination stream_{host(), "stream", config_.stream};
+    broker::destination_cache<bool> streams_{config_.max_destinations};
+    broker::omissions left_out_{host()};
+    std::size_t max_value_bytes_ = 0;
+    std::deque<broker::ticket> unconfirmed_;
+    broker::clock::time_point last_progress_;
+    std::vector<std::pair<std::string_view, sdk::metadata_entry>> fields_;  // scratch
+    std::string text_;                                                      // scratch
+};
+
+}  // namespace mqb::redis_streams

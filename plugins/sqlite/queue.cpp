@@ -1,0 +1,114 @@
+#include "queue.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+namespace mqb::sqlite {
+
+namespace {
+
+constexpr std::uint64_t queue_format = 1;
+
+std::unique_ptr<connection> open_queues(const queue_config& with) {
+    const std::filesystem::path directory = std::filesystem::absolute(with.path);
+    if (std::error_code unknown; std::filesystem::exists(directory / "conf", unknown) && std::filesystem::exists(directory / "db", unknown))
+        throw sdk::bad_config("path: '", with.path,
+                              "' holds a sled database, which mqbridge cannot read; empty it with mq-bridge, and use a new directory");
+    auto file = std::make_unique<connection>(directory / "queues.sqlite");
+    const std::uint64_t format = statement(*file, "PRAGMA user_version")().number(0);
+    if (format > queue_format)
+        throw sdk::bad_config(file->name(), " has the format ", format, ", and this plugin reads ", queue_format,
+                              ": use the version that wrote it");
+    file->run("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 16777216");
+    if (format == 0)
+        file->run(sdk::join(
+            "BEGIN IMMEDIATE; CREATE TABLE IF NOT EXISTS mqb_messages(number INTEGER PRIMARY KEY AUTOINCREMENT, tree BLOB, id BLOB, "
+            "metadata BLOB, is_null INTEGER, payload BLOB); CREATE INDEX IF NOT EXISTS mqb_trees ON mqb_messages(tree); "
+            "PRAGMA user_version = ",
+            queue_format, "; COMMIT"));
+    return file;
+}
+
+}  // namespace
+
+void queue_publisher::connect() { file_ = open_queues(config_); }
+
+void queue_publisher::send(sdk::send_call& call) {
+    constexpr std::size_t max_payload = 900'000'000;  // SQLite's limit for a row is 1 GB
+    if (call.flushes()) return;
+    if (!file_) throw sdk::disconnected("the queue is not open");
+    try {
+        const statement insert(*file_, "INSERT INTO mqb_messages(tree, id, metadata, is_null, payload) VALUES (?, ?, ?, ?, ?)");
+        sdk::metadata_block metadata;
+        file_->run("BEGIN IMMEDIATE");
+        for (const sdk::message_view message : call) {
+            metadata.clear();
+            metadata.append_without(message.metadata(),
+                                    [](std::string_view key) { return key.starts_with(sdk::broker::keys::source_prefix); });
+            if (message.payload().size() <= max_payload)
+                insert(config_.tree, sdk::view(message.id()), sdk::view(metadata.buffer()), std::uint64_t{message.is_null()},
+                       message.text());
+        }
+        file_->run("COMMIT");
+    } catch (const sdk::failure&) {
+        sqlite3_exec(file_->get(), "ROLLBACK", nullptr, nullptr, nullptr);
+        throw;
+    }
+    for (const sdk::message_view message : call)
+        message.payload().size() <= max_payload ? call.done(message.index())
+                                                : call.refused(message.index(), "the payload is larger than 900 MB");
+}
+
+sdk::promises queue_consumer::promise(const queue_config& with) {
+    sdk::promises all;
+    all.acknowledges(sdk::settles::prefix).stable_identity();
+    if (with.delete_after_read) return all.keeps_position();
+    return with.read_from_start ? all : all.clear(MQB_ACKNOWLEDGES);
+}
+
+void queue_consumer::open() {
+    file_ = open_queues(config_);
+    const bool starts_at_end = !config_.read_from_start && !config_.delete_after_read;
+    if (!settled_) settled_ = starts_at_end ? statement(*file_, "SELECT max(number) FROM mqb_messages")().number(0) : 0;
+    read_ = *settled_;
+    flush();
+}
+
+void queue_consumer::take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) {
+    constexpr std::chrono::milliseconds poll_interval{20};
+    const statement select(*file_,
+                           "SELECT number, id, metadata, is_null, payload FROM mqb_messages WHERE tree = ? AND number > ? ORDER BY number");
+    for (auto rows = select(config_.tree, read_); rows && to.takes(call, rows.bytes(4).size()); rows.next()) {
+        const sdk::metadata_view metadata(sdk::borrowed(rows.bytes(2)));
+        if (rows.bytes(1).size() != sizeof(sdk::message_id) || !metadata.is_valid())
+            to.add_broken(rows.bytes(4), sdk::join("the message ", rows.number(0), " in ", file_->name(), " is damaged"));
+        else
+            (rows.number(3) != 0 ? to.add_null() : to.add(rows.bytes(4))).id(sdk::bytes_of(rows.bytes(1)).data()).metadata(metadata);
+        read_ = rows.number(0);
+        receipts.push_back({read_, rewinds_});
+    }
+    hurry(poll_interval);
+}
+
+bool queue_consumer::record(const queue_receipt& of, const sdk::settle_entry& /*entry*/) {
+    if (of.rewinds == rewinds_) settled_ = of.number;
+    return of.rewinds == rewinds_;
+}
+
+void queue_consumer::give_back(const queue_receipt& of) {
+    if (of.rewinds != rewinds_) return;
+    ++rewinds_;
+    read_ = settled_.value_or(0);
+}
+
+void queue_consumer::flush() {
+    const std::uint64_t settled = settled_.value_or(0);
+    if (!config_.delete_after_read || settled <= deleted_) return;
+    statement(*file_, "DELETE FROM mqb_messages WHERE tree = ? AND number <= ?")(config_.tree, settled);
+    deleted_ = settled;
+}
+
+std::optional<std::uint64_t> queue_consumer::lag() {
+    return statement(*file_, "SELECT count(*) FROM mqb_messages WHERE tree = ? AND number > ?")(config_.tree, read_).number(0);
+}
+
+}  // namespace mqb::sqlite

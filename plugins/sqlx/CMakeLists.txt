@@ -1,0 +1,17 @@
+# sqlx: SQL tables as inputs, outputs and stores, and change capture from PostgreSQL.
+find_package(PkgConfig QUIET)
+pkg_check_modules(libpq QUIET IMPORTED_TARGET libpq>=14)
+mqb_plugin_needs(sqlx libpq_FOUND "libpq 14 or later (Debian: libpq-dev)")
+pkg_check_modules(libmariadb QUIET IMPORTED_TARGET libmariadb)
+mqb_plugin_needs(sqlx libmariadb_FOUND "MariaDB Connector/C (Debian: libmariadb-dev)")
+find_package(OpenSSL REQUIRED)
+mqb_add_room(sdk/lib/support)
+
+mqb_add_plugin(sqlx LIBS mqb::support PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 simdjson::simdjson OpenSSL::Crypto SOURCES
+    config.cpp plugin.cpp store.cpp value.cpp
+    capture/change_encoder.cpp capture/change_source.cpp capture/pgoutput.cpp capture/replication_stream.cpp capture/slot.cpp
+    capture/snapshot.cpp
+    drivers/connection.cpp drivers/mariadb.cpp drivers/postgres.cpp drivers/sqlite.cpp
+    input/checkpoint.cpp input/consumer.cpp input/cursor_source.cpp input/queue_source.cpp input/writer_barrier.cpp
+    output/bulk.cpp output/json_fields.cpp output/publisher.cpp output/query_template.cpp output/table_mapper.cpp)
+target_include_directories(plugin_sqlx PRIVATE .)

@@ -1,0 +1,79 @@
+#include "replication_stream.hpp"
+
+#include "snapshot.hpp"
+
+namespace mqb::sqlx {
+
+replication_stream::replication_stream(const capture_config& with, postgres& replication, postgres& database, backlog& messages, lsn start)
+    : config_(with), replication_(replication), database_(database), backlog_(messages), settled_end_(messages.end()), received_(start),
+      confirmed_(start), reported_(start) {
+    replication.begin_copy(sdk::join("START_REPLICATION SLOT \"", with.slot_name, "\" LOGICAL ", lsn_text(start),
+                                     " (proto_version '1', publication_names '\"", with.publication, "\"')"));
+}
+
+bool replication_stream::read(change_encoder& encoder, const sdk::receive_call& call) {
+    constexpr std::size_t max_bytes = 2 << 20, max_events = 100'000;
+    for (std::size_t events = 0; backlog_.size() < call.max_messages() && backlog_.bytes() < max_bytes && events < max_events; ++events) {
+        const std::optional<std::string_view> message = replication_.next_copy_data();
+        if (!message) {
+            if (unanswered_since_ && broker::clock::now() - *unanswered_since_ > milliseconds(config_.query_timeout_ms))
+                throw sdk::disconnected("the server did not respond within query_timeout_ms (", config_.query_timeout_ms, ')');
+            return false;
+        }
+        unanswered_since_.reset();
+        handle(decoder_.decode(*message), encoder);
+    }
+    return true;
+}
+
+// A keepalive between transactions covers WAL without published changes. Confirming it lets the server remove that WAL.
+void replication_stream::handle(const replication_event& event, change_encoder& encoder) {
+    using kind = replication_event::kind;
+    switch (event.what) {
+        case kind::other: break;
+        case kind::keepalive:
+            if (!is_in_transaction_) reach(event.position);
+            if (event.wants_reply) send_status(false);
+            break;
+        case kind::begin:
+            is_in_transaction_ = true;
+            encoder.begin_transaction();
+            break;
+        case kind::commit:
+            is_in_transaction_ = false;
+            reach(event.position);
+            break;
+        case kind::relation:
+            if (event.tables.front()->has_full_identity) use_primary_key(*event.tables.front(), database_);
+            break;
+        default: encoder.add_change(event, database_);
+    }
+}
+
+void replication_stream::reach(lsn position) {
+    if (position <= received_) return;
+    received_ = position;
+    if (!boundaries_.empty() && boundaries_.back().first == backlog_.end()) boundaries_.pop_back();
+    boundaries_.emplace_back(backlog_.end(), position);
+    settled(settled_end_);
+}
+
+void replication_stream::settled(std::uint64_t end) {
+    settled_end_ = end;
+    for (; !boundaries_.empty() && boundaries_.front().first <= end; boundaries_.pop_front()) confirmed_ = boundaries_.front().second;
+}
+
+void replication_stream::report() {
+    if (status_.is_due(milliseconds(config_.status_interval_ms)))
+        send_status(true);
+    else if (confirmed_ != reported_)
+        send_status(false);
+}
+
+void replication_stream::send_status(bool wants_reply) {
+    replication_.put_copy_data(status_update(received_, confirmed_, wants_reply));
+    reported_ = confirmed_;
+    if (wants_reply && !unanswered_since_) unanswered_since_ = broker::clock::now();
+}
+
+}  // namespace mqb::sqlx

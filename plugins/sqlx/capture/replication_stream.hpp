@@ -1,0 +1,49 @@
+// The stream of changes from a slot, and the position that may be confirmed to the server.
+#pragma once
+
+#include "change_encoder.hpp"
+#include "drivers/postgres.hpp"
+
+#include <deque>
+
+namespace mqb::sqlx {
+
+// Transactions are passed on as they arrive, so their size does not matter. Threads: one. Errors: as for connection.
+class replication_stream {
+public:
+    // All references must outlive it. `start` is the position before which everything is settled.
+    replication_stream(const capture_config& with, postgres& replication, postgres& database, backlog& messages, lsn start);
+    replication_stream(const replication_stream&) = delete;
+    ~replication_stream() { replication_.end_replication(); }
+
+    // Adds what has arrived to the backlog, until that holds a batch. Returns false if it has run out of data.
+    bool read(change_encoder& encoder, const sdk::receive_call& call);
+    // The messages before this number are settled.
+    void settled(std::uint64_t end);
+    // Sends a status update if the position has advanced or one is due.
+    void report();
+    // Asks the server how far it has read.
+    void request_position() { send_status(true); }
+
+    lsn confirmed() const noexcept { return confirmed_; }
+    // Every transaction that was committed before this position has been read.
+    lsn received() const noexcept { return received_; }
+
+private:
+    void handle(const replication_event& event, change_encoder& encoder);
+    void reach(lsn position);
+    void send_status(bool wants_reply);
+
+    const capture_config& config_;
+    postgres &replication_, &database_;
+    backlog& backlog_;
+    pgoutput_decoder decoder_;
+    std::deque<std::pair<std::uint64_t, lsn>> boundaries_;  // the position to confirm once the messages before a number are settled
+    std::uint64_t settled_end_;
+    lsn received_, confirmed_, reported_;
+    bool is_in_transaction_ = false;
+    broker::pace status_;
+    std::optional<broker::clock::time_point> unanswered_since_;
+};
+
+}  // namespace mqb::sqlx

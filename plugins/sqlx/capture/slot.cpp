@@ -1,0 +1,130 @@
+#include "slot.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+
+namespace mqb::sqlx {
+
+namespace {
+
+void drop_slot(postgres& database, const std::string& name) {
+    database.query(database.sql("SELECT pg_drop_replication_slot(") << value{type::text, name} << ")");
+}
+
+std::vector<std::string> replication_command(postgres& replication, const std::string& command) {
+    std::vector<std::string> cells;
+    replication.simple_query(command, [&](columns, values row) {
+        for (const value cell : row) cells.emplace_back(cell.data);
+    });
+    if (cells.size() < 4) throw sdk::disconnected("unexpected response to ", command);
+    return cells;
+}
+
+}  // namespace
+
+void prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database) {
+    const value name{type::text, with.publication};
+    if (!database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << name).empty()) return;
+    if (!with.create_publication)
+        throw sdk::bad_config("the publication ", broker::quoted(with.publication),
+                              " does not exist; create it, or set create_publication");
+    std::vector<std::string> tables;
+    for (const std::string& table : with.publication_tables) tables.push_back(database.require_table(table).sql_name);
+    database.execute(sdk::join("CREATE PUBLICATION ", quote(dialect::postgres, with.publication), " FOR ",
+                               tables.empty() ? "ALL TABLES" : "TABLE " + joined(tables)));
+    for (const auto& row :
+         database.rows(database.sql("SELECT c.oid::regclass::text FROM pg_publication_tables JOIN pg_class c ON c.oid = "
+                                    "format('%I.%I', schemaname, tablename)::regclass WHERE relreplident IN ('d', 'n') AND NOT EXISTS "
+                                    "(SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AND pubname = ")
+                       << name))
+        host.warning("the server now refuses UPDATE and DELETE on the published table ", row[0],
+                     "; give it a primary key or REPLICA IDENTITY FULL");
+}
+
+replication_slot::replication_slot(const sdk::context& made, const capture_config& with) : host_(made.host()), config_(with) {
+    const std::string name = "postgres_cdc:" + with.cursor_id.value_or(with.slot_name);
+    if (with.temporary_slot) return;
+    if (with.checkpoint_store)
+        record_.emplace(support::checkpoint_path(*with.checkpoint_store).value_or(""), name);
+    else if (!made.directory().empty())
+        record_.emplace(sdk::join(made.directory(), "/slots.json"), name);
+}
+
+std::optional<replication_slot::listing> replication_slot::find(postgres& database, const std::string& name) const {
+    const text_rows found = database.rows(database.sql("SELECT plugin = 'pgoutput' AND database = current_database(), confirmed_flush_lsn, "
+                                                       "wal_status FROM pg_replication_slots WHERE slot_name = ")
+                                          << value{type::text, name});
+    if (found.empty()) return {};
+    if (found[0][0] != "true")
+        throw sdk::bad_config("slot_name: the slot ", broker::quoted(name), " belongs to another database or does not use pgoutput");
+    const bool is_invalidated = found[0][2] == "lost";
+    const std::optional<lsn> position = parse_lsn(found[0][1]);
+    if (!position && !is_invalidated) throw sdk::disconnected("the slot ", broker::quoted(name), " is still being created");
+    return listing{position.value_or(0), is_invalidated};
+}
+
+replication_slot::state replication_slot::open(postgres& database, postgres& replication) {
+    const std::vector<std::string> system = replication_command(replication, "IDENTIFY_SYSTEM");
+    const std::string place = sdk::join(system[0], '/', system[3], '/', config_.slot_name);
+    state out;
+    out.timeline = sdk::join(system[0], '/', system[1]);
+    created_.clear();
+    if (config_.temporary_slot) return create(replication, out), out;
+    const std::optional<listing> finished = find(database, config_.slot_name), pending = find(database, pending_name());
+    const std::optional<listing>& found = finished ? finished : pending;
+    if (finished && pending) drop_slot(database, pending_name());
+    if (record_) used_in_ = record_->load().value_or("");
+    if (found ? found->is_invalidated : used_in_ == place) {
+        const std::string loss =
+            sdk::join("the replication slot ", broker::quoted(config_.slot_name), found ? " was invalidated" : " was dropped",
+                      ", so the changes since its last position cannot be read");
+        if (config_.on_slot_lost == "fail") return out.loss = loss + "; set on_slot_lost: recreate to continue with a new slot", out;
+        broker::report_gap(host_, loss);
+        if (found) drop_slot(database, finished ? config_.slot_name : pending_name());
+    }
+    if (found && !found->is_invalidated) {
+        out.position = found->position;
+        out.needs_snapshot = !finished && config_.consume == capture_mode::capture_all;
+        if (!finished && !out.needs_snapshot) finish_snapshot(database);
+    } else {
+        create(replication, out);
+    }
+    if (record_ && used_in_ != place) record_->save(place);
+    used_in_ = place;
+    return out;
+}
+
+// The server waits here for the transactions that are writing.
+void replication_slot::create(postgres& replication, state& to) {
+    if (!config_.create_slot)
+        throw sdk::bad_config("the replication slot ", broker::quoted(config_.slot_name), " does not exist, and create_slot is false");
+    to.needs_snapshot = config_.consume == capture_mode::capture_all;
+    const std::string name = to.needs_snapshot && !config_.temporary_slot ? pending_name() : config_.slot_name;
+    try {
+        const std::vector<std::string> made =
+            replication_command(replication, sdk::join("CREATE_REPLICATION_SLOT \"", name, config_.temporary_slot ? "\" TEMPORARY" : "\"",
+                                                       " LOGICAL pgoutput ", to.needs_snapshot ? "EXPORT_SNAPSHOT" : "NOEXPORT_SNAPSHOT"));
+        to.position = parse_lsn(made[1]).value_or(0);
+        to.exported_snapshot = made[2];
+    } catch (const sql_error& error) {
+        if (std::string_view(error.what()).find("SQLSTATE 42710") == std::string_view::npos) throw;
+        throw sdk::disconnected("another connection has the replication slot ", broker::quoted(name));
+    }
+    if (!config_.temporary_slot) created_ = name;
+}
+
+void replication_slot::finish_snapshot(postgres& database) const {
+    if (config_.temporary_slot) return;
+    const std::string pending = pending_name();
+    database.query(database.sql("SELECT pg_copy_logical_replication_slot(")
+                   << value{type::text, pending} << "," << value{type::text, config_.slot_name} << ")");
+    drop_slot(database, pending);
+}
+
+void replication_slot::undo_creation(postgres& database) {
+    if (created_.empty()) return;
+    if (record_) record_->save({});
+    used_in_.clear();
+    drop_slot(database, std::exchange(created_, {}));
+}
+
+}  // namespace mqb::sqlx

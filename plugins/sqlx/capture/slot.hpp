@@ -1,0 +1,50 @@
+// Sets up the publication and the replication slot.
+//
+// While the snapshot of `capture_all` is unfinished, the slot is named NAME_snapshot. The server alone thus records whether a restart
+// has to repeat the snapshot, and keeps the changes since the first attempt, including deletes of rows that it had delivered.
+#pragma once
+
+#include "drivers/postgres.hpp"
+#include "pgoutput.hpp"
+#include "support/checkpoint_file.hpp"
+
+namespace mqb::sqlx {
+
+// Creates the publication if the configuration says so. Throws bad_config if it is missing.
+void prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database);
+
+// Threads: one. Errors: as for connection.
+class replication_slot {
+public:
+    // `with` must outlive it.
+    replication_slot(const sdk::context& made, const capture_config& with);
+
+    struct state {
+        lsn position = 0;
+        bool needs_snapshot = false;
+        std::string exported_snapshot;  // of a slot that was just created
+        std::string timeline;           // positions of different timelines are not comparable
+        std::string loss;               // not empty: the slot that the route had used is gone, and nothing was created
+    };
+    state open(postgres& database, postgres& replication);
+    // Gives the slot its final name.
+    void finish_snapshot(postgres& database) const;
+    // Removes a slot that the last open() created, so that a mere check does not make the server retain WAL.
+    void undo_creation(postgres& database);
+
+private:
+    struct listing {
+        lsn position;
+        bool is_invalidated;
+    };
+    std::optional<listing> find(postgres& database, const std::string& name) const;
+    void create(postgres& replication, state& to);
+    std::string pending_name() const { return config_.slot_name + "_snapshot"; }
+
+    sdk::host_ref host_;
+    const capture_config& config_;
+    std::optional<support::checkpoint_file> record_;  // the database in which the slot was last seen
+    std::string used_in_, created_;
+};
+
+}  // namespace mqb::sqlx

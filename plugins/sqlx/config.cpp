@@ -1,0 +1,117 @@
+#include "config.hpp"
+
+#include "drivers/connection.hpp"
+#include "input/checkpoint.hpp"
+#include "output/query_template.hpp"
+
+#include <mqb/sdk/broker/failover.hpp>
+
+namespace mqb::sqlx {
+
+namespace {
+
+void require(bool holds, std::string_view problem) {
+    if (!holds) throw sdk::bad_config(problem);
+}
+
+void check_table_name(std::string_view option, std::string_view name) {
+    if (!is_table_name(name))
+        throw sdk::bad_config(option, ": ", broker::quoted(name),
+                              " is not NAME or SCHEMA.NAME with 1 to 63 letters, digits and _ in each part");
+}
+
+void check_input(const config& with) {
+    require(!with.publication || !with.cursor_column, "publication: cannot be combined with cursor_column");
+    require(!with.select_query || !(with.publication || with.cursor_column),
+            "select_query: applies only to a queue table; to filter a cursor, read from a view");
+    require(!with.auto_create_table || !(with.publication || with.cursor_column), "auto_create_table: creates only a queue table");
+    if (with.publication) return with.as_capture().check(MQB_SIDE_CONSUMER);
+    require(!with.create_publication, "create_publication: needs publication");
+    require(!with.checkpoint_store || with.cursor_id, "checkpoint_store: needs cursor_id");
+    if (with.checkpoint_store) checkpoint::check(with);
+}
+
+void check_output(const config& with) {
+    const bool inserts = !with.insert_query.text.empty(), looks_up = !with.lookup_query.text.empty();
+    require(inserts + looks_up + with.columns.has_value() <= 1, "only one of columns, insert_query and lookup_query can be set");
+    require(with.columns || !with.key, "key: needs columns: auto");
+    require(with.columns || !with.extra_column, "extra_column: needs columns: auto");
+    require(!with.auto_create_table || !(with.columns || looks_up),
+            "auto_create_table: creates only a queue table; create the table for columns or lookup_query yourself");
+    require(!with.bulk_copy || dialect_of(with.url) == dialect::postgres, "bulk_copy: requires PostgreSQL");
+    require(!with.table.has_tokens() || !(inserts || looks_up), "table: cannot be a template with insert_query or lookup_query");
+    if (inserts || looks_up) static_cast<void>(query_template::of(with));
+}
+
+}  // namespace
+
+dialect dialect_of(std::string_view url) {
+    const std::string_view scheme = url.substr(0, url.find(':'));
+    if (scheme == "sqlite") return dialect::sqlite;
+    if (url.substr(scheme.size()).starts_with("://")) {
+        if (scheme == "mysql" || scheme == "mariadb") return dialect::mariadb;
+        for (const std::string_view name : {"postgres", "postgresql", "postgres-cdc", "postgres_cdc", "pgcdc"})
+            if (scheme == name) return dialect::postgres;
+    }
+    throw sdk::bad_config("url: must begin with postgres://, mysql://, mariadb:// or sqlite://");
+}
+
+bool is_table_name(std::string_view name) noexcept {
+    const auto is_part = [](std::string_view part) {
+        return !part.empty() && part.size() <= 63 &&
+               part.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == std::string_view::npos;
+    };
+    const std::size_t dot = name.find('.');
+    return is_part(name.substr(0, dot)) && (dot == std::string_view::npos || is_part(name.substr(dot + 1)));
+}
+
+void server_settings::check_server() const {
+    check_shared();
+    if (dialect_of(url) == dialect::sqlite) {
+        require(!username && !password && !tls.is_on(), "username, password and tls do not apply to SQLite");
+        return check_sqlite_url(url);
+    }
+    for (const std::string& one : broker::split_servers(url)) {
+        require(dialect_of(one) == dialect_of(url), "url: all servers in a list must be of the same kind");
+        dialect_of(one) == dialect::postgres ? check_postgres_url(one) : check_mariadb_url(one);
+    }
+}
+
+void server_settings::warn_of_server_risks(sdk::host_ref host) const { warn_of_risks(host, "the database", false); }
+
+void capture_config::check(std::uint32_t /*side*/) const {
+    require(dialect_of(url) == dialect::postgres, "url: change capture requires PostgreSQL");
+    check_server();
+    require(!slot_name.empty() && slot_name.size() <= 54 &&
+                slot_name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string::npos,
+            "slot_name: must have 1 to 54 lower-case letters, digits and _");
+    require(publication.size() <= 63 && publication.find_first_of("'\"\\") == std::string::npos,
+            "publication: must have at most 63 bytes, and no quote or backslash");
+    require(create_slot || !temporary_slot, "temporary_slot: needs create_slot");
+    require(create_slot || consume != capture_mode::capture_all,
+            "consume: capture_all needs create_slot, because the snapshot comes with a new slot");
+    require(!checkpoint_store || support::checkpoint_path(*checkpoint_store), "checkpoint_store: must be a path or file:///PATH");
+    for (const std::string& name : publication_tables) check_table_name("publication_tables", name);
+}
+
+void config::check(std::uint32_t side) const {
+    check_server();
+    broker::check_name_field("table", table, side);
+    if (!table.has_tokens()) check_table_name("table", table);
+    side == MQB_SIDE_CONSUMER ? check_input(*this) : check_output(*this);
+}
+
+capture_config config::as_capture() const {
+    capture_config out;
+    static_cast<server_settings&>(out) = static_cast<const server_settings&>(*this);
+    out.publication = publication.value_or("");
+    out.slot_name = slot_name;
+    out.create_publication = create_publication;
+    out.publication_tables = {table};
+    out.cursor_id = cursor_id;
+    out.checkpoint_store = checkpoint_store;
+    out.timestamps = timestamps;
+    return out;
+}
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,281 @@
+// The options of the sqlx and postgres_cdc endpoints.
+#pragma once
+
+#include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/broker/values.hpp>
+#include <mqb/sdk/context.hpp>
+
+namespace mqb::sqlx {
+
+namespace broker = sdk::broker;
+
+enum class dialect { postgres, mariadb, sqlite };
+
+// Throws bad_config for an unknown scheme.
+dialect dialect_of(std::string_view url);
+// Letters, digits and underscores, with at most one dot between schema and table.
+bool is_table_name(std::string_view name) noexcept;
+
+struct server_settings : broker::settings {
+    std::string url;
+    int query_timeout_ms = 60'000;
+
+    static constexpr auto server_options() {
+        return login_options() + connection_options() +
+               sdk::options(sdk::option("query_timeout_ms", &server_settings::query_timeout_ms)
+                                .by_default(60'000)
+                                .at_least(1)
+                                .doc("How long the server may stay silent before the connection counts as lost."));
+    }
+    // Throws bad_config.
+    void check_server() const;
+    void warn_of_server_risks(sdk::host_ref host) const;
+};
+
+enum class capture_mode { capture_new, capture_all, snapshot };
+
+struct capture_config : server_settings {
+    std::string publication, slot_name, id_hash = "fnv1a", timestamps = "text", unchanged_values = "omit", on_slot_lost = "fail";
+    capture_mode consume = capture_mode::capture_new;
+    bool create_slot = true, temporary_slot = false, create_publication = false, split_key_change = false;
+    std::vector<std::string> publication_tables;
+    std::optional<std::string> cursor_id, checkpoint_store;
+    int status_interval_ms = 10'000;
+
+    static constexpr auto options() {
+        using sdk::option;
+        using self = capture_config;
+        return sdk::options(
+                   option("url", &self::url).required().not_empty().uri_driver().address("server").doc("A PostgreSQL connection URL."),
+                   option("publication", &self::publication).required().not_empty().doc("The publication that selects the tables."),
+                   option("consume", &self::consume)
+                       .by_default("capture_new")
+                       .value("capture_new", capture_mode::capture_new)
+                       .value("capture_all", capture_mode::capture_all)
+                       .value("snapshot", capture_mode::snapshot)
+                       .doc("`capture_new` reads the changes since the slot was created. `capture_all` first reads the existing rows. "
+                            "`snapshot` reads only those, without a slot, and ends."),
+                   option("slot_name", &self::slot_name).by_default("mq_bridge_slot").doc("The replication slot that keeps the position."),
+                   option("create_slot", &self::create_slot).by_default(true).doc("Creates the slot if it does not exist."),
+                   option("temporary_slot", &self::temporary_slot)
+                       .by_default(false)
+                       .warns(R"([{"is":"true","loss":true,"text":"changes made while the route is not connected are not captured"}])")
+                       .doc("Uses a slot that the server drops when the connection ends."),
+                   option("on_slot_lost", &self::on_slot_lost)
+                       .by_default("fail")
+                       .value("fail")
+                       .value("recreate")
+                       .doc("What happens if a slot that the route has used was dropped or invalidated. `recreate` accepts the gap."),
+                   option("create_publication", &self::create_publication)
+                       .by_default(false)
+                       .doc("Creates the publication if it does not exist."),
+                   option("publication_tables", &self::publication_tables)
+                       .by_default_json("[]")
+                       .warns(R"([{"without":["create_publication"],"text":"has no effect without create_publication"}])")
+                       .doc("The tables of a publication that the route creates. The default is all tables."),
+                   option("cursor_id", &self::cursor_id)
+                       .not_empty()
+                       .doc("The name under which the use of the slot is recorded. The default is `slot_name`."),
+                   option("checkpoint_store", &self::checkpoint_store)
+                       .not_empty()
+                       .doc("The file that records the use of the slot, so that its loss is noticed. The default is in the state "
+                            "directory."),
+                   option("status_interval_ms", &self::status_interval_ms)
+                       .by_default(10'000)
+                       .at_least(1)
+                       .doc("How often an idle input reports its position. It must be shorter than the server's `wal_sender_timeout`."),
+                   option("id_hash", &self::id_hash)
+                       .by_default("fnv1a")
+                       .value("fnv1a")
+                       .value("sha256")
+                       .doc("The hash that makes message ids."),
+                   option("split_key_change", &self::split_key_change)
+                       .by_default(false)
+                       .doc("Delivers an update of the key as a delete of the old key followed by the update."),
+                   option("unchanged_values", &self::unchanged_values)
+                       .by_default("omit")
+                       .value("omit")
+                       .value("fetch")
+                       .doc("What happens to a large value that an update did not change, which the server does not send. `fetch` reads "
+                            "its current value from the table."),
+                   option("timestamps", &self::timestamps)
+                       .by_default("text")
+                       .value("text")
+                       .value("rfc3339")
+                       .doc("The format of timestamps: the database's text or RFC 3339, both in UTC.")) +
+               server_options() + source_options();
+    }
+    // Throws bad_config.
+    void check(std::uint32_t side) const;
+};
+
+struct config : server_settings {
+    sdk::name_field table;
+    std::uint32_t max_destinations;
+    sdk::json_value insert_query, lookup_query;
+    std::optional<std::string> select_query, cursor_column, cursor_id, checkpoint_store, columns, key, extra_column, publication;
+    std::string slot_name, timestamps, on_unknown_field, on_delete, on_truncate;
+    bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer;
+    int polling_interval_ms, lease_seconds;
+    std::optional<int> max_polling_interval_ms, cursor_delay_ms;
+    std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
+    std::optional<bool> test_before_acquire, shared;
+
+    static constexpr auto input_options() {
+        using sdk::option;
+        return sdk::options(
+            option("delete_after_read", &config::delete_after_read)
+                .by_default(false)
+                .consumer_only()
+                .warns(R"([{"is":"true","with":{"cursor_column":"*"},"text":"has no effect with cursor_column"}])")
+                .doc("Deletes a row of a queue table when it is acknowledged. Otherwise the row is redelivered after each lease."),
+            option("lease_seconds", &config::lease_seconds)
+                .by_default(60)
+                .at_least(2)
+                .consumer_only()
+                .doc("How long after a crash the claimed rows of a queue table are redelivered."),
+            option("select_query", &config::select_query)
+                .not_empty()
+                .consumer_only()
+                .doc("A query that replaces the one that fetches from a queue table. It returns `id`; `$1` or `?` is the number of rows."),
+            option("cursor_column", &config::cursor_column)
+                .not_empty()
+                .consumer_only()
+                .doc("Reads rows in the order of this increasing column, and leaves the table unchanged."),
+            option("cursor_id", &config::cursor_id)
+                .not_empty()
+                .consumer_only()
+                .warns(R"([{"without":["cursor_column","publication"],"text":"has no effect without cursor_column"}])")
+                .doc("The name under which the cursor is saved. Without it, each run reads the whole table."),
+            option("checkpoint_store", &config::checkpoint_store)
+                .not_empty()
+                .consumer_only()
+                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                .doc("Where the cursor is saved: a table name, `file:///PATH`, or a PostgreSQL or MariaDB URL that ends in "
+                     "`/DATABASE/TABLE`. The default is the table `mqb_cursors_TABLE`."),
+            option("single_writer", &config::single_writer)
+                .by_default(false)
+                .consumer_only()
+                .doc("Declares that rows are committed in the order of `cursor_column`, so the cursor need not wait for other writers."),
+            option("cursor_delay_ms", &config::cursor_delay_ms)
+                .at_least(0)
+                .consumer_only()
+                .doc("How long the cursor waits before it reads rows that it has discovered. The default is 1000 on MariaDB, 100 for a "
+                     "PostgreSQL column that is not an integer, and otherwise 0."),
+            option("polling_interval_ms", &config::polling_interval_ms)
+                .by_default(100)
+                .at_least(1)
+                .consumer_only()
+                .doc("How often a table without new rows is polled."),
+            option("max_polling_interval_ms", &config::max_polling_interval_ms)
+                .at_least(1)
+                .consumer_only()
+                .doc("Doubles the polling interval up to this value while there are no new rows."),
+            option("timestamps", &config::timestamps)
+                .by_default("text")
+                .value("text")
+                .value("rfc3339")
+                .doc("The format of timestamps in rows that are read: the database's text or RFC 3339, both in UTC."),
+            option("publication", &config::publication)
+                .not_empty()
+                .consumer_only()
+                .doc("Captures the changes of this PostgreSQL publication, as `postgres_cdc` does."),
+            option("slot_name", &config::slot_name)
+                .by_default("mq_bridge_slot")
+                .consumer_only()
+                .doc("The replication slot for `publication`."),
+            option("create_publication", &config::create_publication)
+                .by_default(false)
+                .consumer_only()
+                .doc("Creates `publication` for `table` if it does not exist."));
+    }
+    static constexpr auto output_options() {
+        using sdk::option;
+        constexpr std::string_view sql = R"("type":"string","minLength":1,"x-mqb-own-tokens":true)";
+        return sdk::options(
+            option("columns", &config::columns)
+                .value("auto")
+                .publisher_only()
+                .doc("`auto` writes each JSON field to the column of the same name."),
+            option("key", &config::key)
+                .not_empty()
+                .publisher_only()
+                .doc("The comma-separated columns of a unique key. A row with the same key is updated. Requires `columns: auto`."),
+            option("extra_column", &config::extra_column)
+                .not_empty()
+                .publisher_only()
+                .doc("A column that receives the fields without a column of their own, as a JSON object. Requires `columns: auto`."),
+            option("on_unknown_field", &config::on_unknown_field)
+                .by_default("warn")
+                .value("warn")
+                .value("reject")
+                .publisher_only()
+                .doc("What happens to a field without a column. `warn` writes the row without it and counts `fields_dropped`."),
+            option("on_delete", &config::on_delete)
+                .by_default("delete")
+                .value("delete")
+                .value("ignore")
+                .publisher_only()
+                .doc("What an output with `key` does with a delete from `postgres_cdc`."),
+            option("on_truncate", &config::on_truncate)
+                .by_default("reject")
+                .value("reject")
+                .value("delete")
+                .value("ignore")
+                .publisher_only()
+                .doc("What `columns: auto` does with a truncate from `postgres_cdc`. `delete` deletes all rows of the table."),
+            option("insert_query", &config::insert_query)
+                .schema(sql)
+                .publisher_only()
+                .doc("The statement to run for each message. Tokens such as `${payload:id}` become bound parameters."),
+            option("lookup_query", &config::lookup_query)
+                .schema(sql)
+                .publisher_only()
+                .doc("A query with tokens. The output responds with its first row."),
+            option("auto_create_table", &config::auto_create_table)
+                .by_default(false)
+                .doc("Creates `table` as a queue table if it does not exist."),
+            option("bulk_copy", &config::bulk_copy)
+                .by_default(false)
+                .publisher_only()
+                .warns(R"([{"is":"true","with":{"insert_query":"*"},"text":"has no effect with insert_query; use columns: auto"},)"
+                       R"({"is":"true","with":{"key":"*"},"text":"has no effect with key, because COPY cannot update rows"}])")
+                .doc("Inserts with PostgreSQL's `COPY`, which is faster."),
+            broker::max_destinations_option(&config::max_destinations));
+    }
+    static constexpr auto pool_options() {
+        constexpr auto unused = [](std::string_view name, auto member) {
+            return sdk::option(name, member).without_effect().doc("Accepted for compatibility with mq-bridge and has no effect.");
+        };
+        return sdk::options(unused("max_connections", &config::max_connections), unused("min_connections", &config::min_connections),
+                            unused("acquire_timeout_ms", &config::acquire_timeout_ms), unused("idle_timeout_ms", &config::idle_timeout_ms),
+                            unused("max_lifetime_ms", &config::max_lifetime_ms),
+                            unused("test_before_acquire", &config::test_before_acquire), unused("shared", &config::shared));
+    }
+    static constexpr auto options() {
+        return sdk::options(sdk::option("url", &config::url)
+                                .required()
+                                .not_empty()
+                                .uri_driver()
+                                .address("server")
+                                .warns(R"([{"prefix":"m","with":{"cursor_column":"*"},"without":["single_writer"],"loss":true,)"
+                                       R"("text":"on MariaDB a cursor skips a row that is committed after a row with a higher value; )"
+                                       R"(set single_writer if that cannot happen"}])")
+                                .doc("The database: `postgres://…`, `mysql://…`, `mariadb://…` or `sqlite://FILE`."),
+                            sdk::option("table", &config::table)
+                                .required()
+                                .not_empty()
+                                .destination(".")
+                                .address("name")
+                                .doc("The table, as `NAME` or `SCHEMA.NAME`. An output takes a template.")) +
+               input_options() + output_options() + server_options() + source_options() + pool_options();
+    }
+
+    // Throws bad_config.
+    void check(std::uint32_t side) const;
+    // The same input as a postgres_cdc configuration. Requires `publication`.
+    capture_config as_capture() const;
+};
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,70 @@
+// A PostgreSQL connection on libpq. The socket is non-blocking, so that every wait has a timeout.
+#pragma once
+
+#include "connection.hpp"
+
+#include <libpq-fe.h>
+#include <unordered_map>
+
+namespace mqb::sqlx {
+
+class postgres final : public connection {
+public:
+    enum class role { reader, writer, replication };
+    postgres(const server_settings& with, const std::string& url, role as, support::interrupter& cancellation);
+    ~postgres() override { cancellation_.forget(); }
+
+    void query(const statement& what, const row_visitor& each = {}) override;
+    void check_statement(const std::string& text) override { prepare(text); }
+    void execute(const std::string& text) override { simple_query(text, {}); }
+    std::optional<table_description> describe(std::string_view name) override;
+    void submit(std::span<const statement> all) override;
+    bool finish(bool waits) override;
+    pollfd watched() const noexcept override { return {PQsocket(raw()), POLLIN, 0}; }
+
+    // Without preparing it, as replication commands and FETCH require.
+    void simple_query(const std::string& text, const row_visitor& each);
+
+    // Runs a command that starts COPY or replication.
+    void begin_copy(const std::string& command);
+    void put_copy_data(std::string_view data);
+    // The next message, valid until the next call, or nothing if none has arrived. Throws when the server ends the stream.
+    std::optional<std::string_view> next_copy_data();
+    // Ends replication, and waits briefly until the server has read everything that was sent.
+    void end_replication() noexcept;
+
+private:
+    using result = broker::owned<PGresult, PQclear>;
+    struct prepared {
+        std::string name;
+        std::vector<bool> is_bytea;  // for each parameter
+    };
+
+    PGconn* raw() const noexcept { return handle_.get(); }
+    void require(int sent) const;
+    sql_error error_of(const PGresult* failed) const;
+    sql_error timed_out() const;
+    void wait(short events);
+    void flush();
+    result next_result();
+    result last_result();
+    const prepared& prepare(const std::string& text);
+    const prepared& prepare_for(const statement& what);
+    void limit_prepared();
+    void send(const statement& what, const prepared& as);
+    void send_copy(const statement& what);
+    void visit(const PGresult* rows, const row_visitor& each) const;
+
+    support::interrupter& cancellation_;
+    const std::chrono::milliseconds timeout_;
+    broker::owned<PGconn, PQfinish> handle_;
+    std::unordered_map<std::string, prepared> prepared_;
+    std::uint64_t statements_ = 0;
+    bool is_submitted_ = false;
+    broker::clock::time_point last_progress_;
+    std::optional<sql_error> first_error_;  // of the submitted transaction
+    broker::owned<char, PQfreemem> copy_message_;
+    std::string terminated_;  // scratch for parameters
+};
+
+}  // namespace mqb::sqlx

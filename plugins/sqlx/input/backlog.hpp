@@ -1,0 +1,62 @@
+// Messages that were read from the database and that the route has not taken yet.
+#pragma once
+
+#include "source.hpp"
+
+namespace mqb::sqlx {
+
+// Numbers the messages. Threads: one.
+class backlog {
+public:
+    void push(std::string_view payload, sdk::metadata_view metadata, const sdk::message_id& id, std::string position = {}) {
+        entries_.push_back({bytes_.size(), payload.size(), metadata.raw().size, id, std::move(position)});
+        bytes_.append(payload).append(sdk::view(metadata.raw()));
+    }
+    // The position of the last message, which the route must not have taken.
+    std::string& last_position() noexcept { return entries_.back().position; }
+
+    void move_to(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+        for (; next_ < entries_.size() && to.takes(call, entries_[next_].payload_size); ++next_) {
+            entry& one = entries_[next_];
+            const std::string_view rest = std::string_view(bytes_).substr(one.offset);
+            const sdk::metadata_view metadata(sdk::borrowed(rest.substr(one.payload_size, one.metadata_size)));
+            to.add(rest.substr(0, one.payload_size)).id(one.id.data()).metadata(metadata);
+            receipts.push_back({taken_++, std::move(one.position)});
+        }
+        if (next_ == entries_.size()) drop_entries();
+    }
+
+    // Forgets the waiting messages, and disowns those that the route has.
+    void reset() noexcept {
+        drop_entries();
+        first_current_ = taken_;
+    }
+    bool is_current(const receipt& of) const noexcept { return of.number >= first_current_; }
+
+    std::size_t size() const noexcept { return entries_.size() - next_; }
+    std::size_t bytes() const noexcept { return bytes_.size(); }
+    // The number that the next pushed message gets.
+    std::uint64_t end() const noexcept { return taken_ + size(); }
+
+private:
+    struct entry {
+        std::size_t offset, payload_size, metadata_size;
+        sdk::message_id id;
+        std::string position;
+    };
+
+    void drop_entries() noexcept {
+        constexpr std::size_t max_kept_capacity = 16 << 20;
+        if (bytes_.capacity() > max_kept_capacity) std::string().swap(bytes_);
+        bytes_.clear();
+        entries_.clear();
+        next_ = 0;
+    }
+
+    std::string bytes_;
+    std::vector<entry> entries_;
+    std::size_t next_ = 0;
+    std::uint64_t taken_ = 0, first_current_ = 0;
+};
+
+}  // namespace mqb::sqlx

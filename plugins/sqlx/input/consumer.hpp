@@ -1,0 +1,39 @@
+// The input of both endpoints, which reads through the source that the configuration selects.
+#pragma once
+
+#include "source.hpp"
+
+#include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/promises.hpp>
+
+namespace mqb::sqlx {
+
+class consumer final : public broker::consumer<receipt> {
+public:
+    consumer(const sdk::context& made, const config& with);
+    consumer(const sdk::context& made, const capture_config& with);
+    ~consumer() override { stop(); }
+    static sdk::promises promise(const config& with);
+    static sdk::promises promise(const capture_config& with);
+
+    sdk::status control(sdk::control_call& call);
+
+private:
+    void open() override;
+    void close() noexcept override { source_->close(); }
+    void interrupt() noexcept override { source_->interrupt(); }
+    void serve() override { source_->serve(); }
+    pollfd watched() override { return is_asked() ? source_->watched() : pollfd{-1, 0, 0}; }
+    void try_permissions() override { source_->try_permissions(); }
+    void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
+    bool is_drained() override { return source_->is_drained(); }
+    bool is_finite() const noexcept override { return source_->is_finite(); }
+    bool record(const receipt& of, const sdk::settle_entry& /*entry*/) override { return source_->record(of); }
+    void reply(const receipt& /*of*/, sdk::message_view /*question*/, sdk::message_view /*answer*/) override {}
+    void give_back(const receipt& of) override { source_->give_back(of); }
+    void flush() override { source_->flush(); }
+
+    std::unique_ptr<source> source_;
+};
+
+}  // namespace mqb::sqlx

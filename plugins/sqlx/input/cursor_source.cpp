@@ -1,0 +1,169 @@
+#include "cursor_source.hpp"
+
+#include <mqb/sdk/broker/secrets.hpp>
+#include <mqb/sdk/source_metadata.hpp>
+
+namespace mqb::sqlx {
+
+cursor_source::cursor_source(const sdk::context& made, const config& with)
+    : host_(made.host()), config_(with), guarantee_(made), polls_(with), encoder_(with.timestamps == "rfc3339") {
+    config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
+}
+
+void cursor_source::open() {
+    broker::reread_secrets(config_);
+    database_ = connect_to(config_, checkpoint::is_in_source(config_) ? access::write : access::read, cancellation_);
+    const table_description table = database_->require_table(config_.table);
+    const column* const cursor = table.find(config_.cursor_column.value_or(""));
+    if (cursor == nullptr)
+        throw sdk::bad_config("cursor_column: the table ", table.sql_name, " has no column ",
+                              broker::quoted(config_.cursor_column.value_or("")));
+    table_ = table.sql_name;
+    choose_order(table, *cursor);
+    barrier_.emplace(host_, config_, *database_, table, *cursor, guarantee_);
+    if (config_.cursor_id) checkpoint_.emplace(config_, *database_, checkpoint_cancellation_);
+    if (!has_loaded_) {
+        if (checkpoint_) settled_ = saved_ = checkpoint_->load();
+        report_null_rows();
+    }
+    rewind();
+    has_loaded_ = true;
+}
+
+void cursor_source::close() noexcept {
+    barrier_.reset();
+    checkpoint_.reset();
+    database_.reset();
+}
+
+void cursor_source::try_permissions() {
+    if (checkpoint_) checkpoint_->save(saved_);
+}
+
+void cursor_source::choose_order(const table_description& table, const column& cursor) {
+    order_ = {quote(database_->language, cursor.name)};
+    is_order_unique_ = std::ranges::find(table.unique_keys, std::vector{cursor.name}) != table.unique_keys.end();
+    if (is_order_unique_) return;
+    for (const std::string& name : table.primary_key)
+        if (name != cursor.name) order_.push_back(quote(database_->language, name));
+    const value name{type::text, config_.table};
+    if (order_.size() == 1 && database_->language == dialect::sqlite &&
+        !database_->rows(database_->sql("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ") << name << " COLLATE NOCASE")
+             .empty())
+        order_.emplace_back("rowid");
+    is_order_unique_ = order_.size() > 1;
+}
+
+void cursor_source::report_null_rows() {
+    const text_rows counted =
+        database_->rows(database_->sql(sdk::join("SELECT count(*) FROM ", table_, " WHERE ", order_.front(), " IS NULL")));
+    const std::int64_t rows = broker::number_in<std::int64_t>(counted.at(0).at(0)).value_or(0);
+    if (rows == 0) return;
+    host_.count("rows_without_cursor", rows);
+    host_.warn(sdk::join("rows of ", table_, " in which ", order_.front(), " is NULL are not read; there are ", rows));
+}
+
+void cursor_source::rewind() {
+    backlog_.reset();
+    horizon_.reset();
+    is_caught_up_ = false;
+    read_ = decode_position(settled_);
+}
+
+// A position that was saved under another primary key still has a valid first value.
+statement cursor_source::unread_rows(std::string_view selected) const {
+    statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_, " t WHERE t.", order_.front()));
+    if (read_.empty()) return std::move(query << " IS NOT NULL");
+    query << (read_.size() == 1 ? " > " : " >= ") << read_.front().view();
+    if (read_.size() == 1 || read_.size() != order_.size()) return query;
+    query << " AND (t." << joined(order_, ", t.") << ") > (";
+    for (const owned_value& cell : read_) query << (&cell == read_.data() ? "" : ",") << cell.view();
+    return std::move(query << ")");
+}
+
+std::optional<owned_value> cursor_source::first_value(const statement& query) {
+    std::optional<owned_value> found;
+    database_->query(query, [&](columns, values row) { found.emplace(row.front()); });
+    return found;
+}
+
+milliseconds cursor_source::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    const milliseconds pause = backlog_.size() == 0 ? fill(call.drains()) : milliseconds{};
+    backlog_.move_to(to, receipts, call);
+    return pause;
+}
+
+milliseconds cursor_source::fill(bool drains) {
+    constexpr milliseconds barrier_poll{20};
+    is_caught_up_ = false;
+    if (!horizon_) {
+        if (!drains && polls_.remaining() > milliseconds{}) return polls_.remaining();
+        horizon_ = first_value(unread_rows("t." + order_.front()) << " ORDER BY t." << order_.front() << " DESC LIMIT 1");
+        is_caught_up_ = !horizon_;
+        horizon_ ? polls_.found_rows() : polls_.found_nothing();
+        if (!horizon_) return polls_.remaining();
+        barrier_.value().begin();
+    }
+    if (!barrier_.value().is_passed()) return barrier_poll;
+    if (!read_page(*horizon_)) horizon_.reset();
+    return {};
+}
+
+// Returns whether more rows may follow below the horizon. Without a unique order, a page cannot end between rows with the same value.
+bool cursor_source::read_page(const owned_value& horizon) {
+    constexpr std::size_t max_ties = 100'000;
+    const std::string order = "t." + joined(order_, ", t.");
+    const auto up_to = [&](std::string_view selected, const owned_value& last) {
+        return std::move(unread_rows(selected) << " AND t." << order_.front() << " <= " << last.view() << " ORDER BY " << order
+                                               << " LIMIT ");
+    };
+    const std::optional<owned_value> page_end =
+        is_order_unique_ ? std::nullopt : first_value(up_to(order, horizon) << sdk::join("1 OFFSET ", page_.rows() - 1));
+    const std::size_t limit = page_.rows() + (is_order_unique_ ? 0 : max_ties);
+    database_->query(up_to("t.*, " + order, page_end ? *page_end : horizon) << std::to_string(limit),
+                     [&](columns names, values row) { add_row(names, row); });
+    const std::size_t rows = backlog_.size();
+    if (!is_order_unique_ && rows == limit)
+        throw sdk::bad_config("more than ", max_ties, " rows of ", table_, " have the same ", order_.front(),
+                              "; add a primary key to the table");
+    if (rows > 0) read_ = decode_position(backlog_.last_position());
+    page_.adapt(rows, backlog_.bytes());
+    return page_end || rows == limit;
+}
+
+// Only the last row of a tie may save the position. The database may also consider different texts equal.
+void cursor_source::add_row(columns names, values row) {
+    const values ordering = row.last(order_.size());
+    std::string position = encode_position(ordering);
+    if (!is_order_unique_ && backlog_.size() > 0) {
+        ties_ = backlog_.last_position() == position ? ties_ + 1 : 0;
+        if (ties_ > 0 || ordering.front().kind == type::text || ordering.front().kind == type::number) backlog_.last_position().clear();
+    } else {
+        ties_ = 0;
+    }
+    const std::string_view payload = encoder_.encode(names, row.first(row.size() - order_.size()));
+    metadata_.clear();
+    if (config_.source_metadata)
+        metadata_.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(ordering.front()));
+    identity_.assign(table_).append(position).append(ties_ > 0 ? sdk::join('#', ties_) : "").append(payload);
+    backlog_.push(payload, metadata_.view(), sdk::id_from_text(identity_), std::move(position));
+}
+
+bool cursor_source::record(const receipt& of) {
+    if (backlog_.is_current(of) && !of.position.empty()) settled_ = of.position;
+    return backlog_.is_current(of);
+}
+
+void cursor_source::give_back(const receipt& of) {
+    if (backlog_.is_current(of)) rewind();
+}
+
+void cursor_source::flush() {
+    if (!checkpoint_ || saved_ == settled_) return;
+    checkpoint_->save(settled_);
+    saved_ = settled_;
+}
+
+std::optional<std::string> cursor_source::lag() { return count_as_lag(*database_, unread_rows("1"), backlog_.size()); }
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,59 @@
+// Reads a table in the order of an increasing column, without changing it.
+#pragma once
+
+#include "backlog.hpp"
+#include "checkpoint.hpp"
+#include "writer_barrier.hpp"
+
+namespace mqb::sqlx {
+
+// Each round finds the highest new value (the horizon), waits for the writers that could still add rows below it, and reads up to it.
+class cursor_source final : public source {
+public:
+    cursor_source(const sdk::context& made, const config& with);
+
+    void open() override;
+    void close() noexcept override;
+    void interrupt() noexcept override { cancellation_.interrupt(), checkpoint_cancellation_.interrupt(); }
+    void serve() override {}
+    void try_permissions() override;
+    milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
+    bool is_drained() override { return is_caught_up_; }
+    bool record(const receipt& of) override;
+    void give_back(const receipt& of) override;
+    void flush() override;
+    std::optional<std::string> lag() override;
+
+private:
+    void choose_order(const table_description& table, const column& cursor);
+    void report_null_rows();
+    void rewind();
+    statement unread_rows(std::string_view selected) const;
+    std::optional<owned_value> first_value(const statement& query);
+    milliseconds fill(bool drains);
+    bool read_page(const owned_value& horizon);
+    void add_row(columns names, values row);
+
+    sdk::host_ref host_;
+    config config_;
+    broker::guarantee guarantee_;
+    support::interrupter cancellation_, checkpoint_cancellation_;
+    std::unique_ptr<connection> database_;
+    std::optional<checkpoint> checkpoint_;
+    std::optional<writer_barrier> barrier_;
+    std::string table_;
+    std::vector<std::string> order_;  // the cursor column, then those that break ties; quoted
+    bool is_order_unique_ = false, has_loaded_ = false, is_caught_up_ = false;
+    std::string settled_, saved_;    // positions
+    std::vector<owned_value> read_;  // the position of the last row that was read
+    std::optional<owned_value> horizon_;
+    std::size_t ties_ = 0;  // rows before the last one with the same position
+    backlog backlog_;
+    poll_timer polls_;
+    page_size page_;
+    row_encoder encoder_;
+    sdk::metadata_block metadata_;
+    std::string identity_;  // scratch
+};
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,174 @@
+#include "queue_source.hpp"
+
+#include "output/query_template.hpp"
+
+#include <mqb/sdk/broker/secrets.hpp>
+#include <mqb/sdk/source_metadata.hpp>
+
+namespace mqb::sqlx {
+
+queue_source::queue_source(const sdk::context& made, const config& with)
+    : config_(with), polls_(with), encoder_(with.timestamps == "rfc3339") {
+    config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
+    if (!with.delete_after_read && !with.select_query)
+        made.host().warn(sdk::join("each row of ", broker::quoted(with.table), " is delivered again every ", with.lease_seconds,
+                                   " s; set delete_after_read: true, or cursor_column to read the table without changing it"));
+}
+
+void queue_source::open() {
+    broker::reread_secrets(config_);
+    database_ = connect_to(config_, config_.auto_create_table ? access::create : access::write, cancellation_);
+    const table_description table =
+        config_.auto_create_table ? database_->create_queue_table(config_.table) : database_->require_table(config_.table);
+    table_ = table.sql_name;
+    has_leases_ = table.find("locked_until") != nullptr;
+    if (table.find("id") == nullptr || (!has_leases_ && !config_.delete_after_read && !config_.select_query))
+        throw sdk::bad_config(table_,
+                              " is not a queue table: that needs the column id, and locked_until or delete_after_read; "
+                              "set cursor_column to read any other table");
+    // Losing a lease or a deletion in a crash of the server only causes a redelivery.
+    if (database_->language == dialect::postgres) database_->execute("SET synchronous_commit = off");
+    // The route has given up the rows of the last connection.
+    for (auto& [number, id] : std::exchange(held_, {})) returned_.push_back(std::move(id));
+    held_ids_.clear();
+    flush();
+}
+
+void queue_source::try_permissions() {
+    if (config_.select_query) database_->check_statement(fetch(1).sql);
+    database_->rows(available_rows("*") << " LIMIT 0");
+    if (has_leases_) database_->execute(sdk::join("UPDATE ", table_, " SET locked_until = NULL WHERE 1 = 0"));
+    if (config_.delete_after_read) database_->execute(sdk::join("DELETE FROM ", table_, " WHERE 1 = 0"));
+}
+
+std::string queue_source::time_from_now(int seconds) const {
+    switch (database_->language) {
+        case dialect::postgres: return sdk::join("now() + interval '", seconds, " seconds'");
+        case dialect::mariadb: return sdk::join("NOW(3) + INTERVAL ", seconds, " SECOND");
+        default: return sdk::join("strftime('%Y-%m-%d %H:%M:%f', 'now', '+", seconds, " seconds')");
+    }
+}
+
+statement queue_source::available_rows(std::string_view selected) const {
+    statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_));
+    if (has_leases_) query << " WHERE locked_until IS NULL OR locked_until < " << time_from_now(0);
+    return query;
+}
+
+// Without leases, the rows in flight are fetched again and skipped.
+statement queue_source::fetch(std::size_t rows) {
+    limit_ = std::to_string(has_leases_ ? rows : rows + held_.size());
+    const value limit{type::integer, limit_};
+    if (config_.select_query) {
+        const query_template custom("select_query", *config_.select_query, database_->language, config_.table);
+        statement query = database_->sql(custom.sql());
+        query.parameters.assign(custom.parameter_count(), limit);
+        return query;
+    }
+    const bool locks = has_leases_ && database_->language != dialect::sqlite;
+    return std::move(available_rows("*") << " ORDER BY id LIMIT " << limit << (locks ? " FOR UPDATE SKIP LOCKED" : ""));
+}
+
+// False: the batch is full.
+bool queue_source::add_row(columns names, values row, sdk::batch& to, const sdk::receive_call& call) {
+    const auto index_of = [&](std::string_view name) {
+        return static_cast<std::size_t>(std::ranges::find_if(names, [&](const column& one) { return lower_case(one.name) == name; }) -
+                                        names.begin());
+    };
+    const std::size_t id = index_of("id"), payload = index_of("payload");
+    if (id == names.size() || row[id].is_null()) throw sdk::bad_config("a row of ", table_, " has no id");
+    if (held_ids_.contains(row[id].data)) return true;
+    value body = payload < row.size() ? row[payload] : value{type::json, {}};
+    if (payload == row.size()) {
+        encoder_.clear();
+        for (std::size_t i = 0; i < row.size(); ++i)
+            if (names[i].name != "locked_until") encoder_.add(names[i].name, row[i]);
+        body.data = encoder_.finish();
+    }
+    if (!to.takes(call, body.data.size())) return false;
+    sdk::added_message message = body.is_null() ? to.add_null() : to.add(body.data);
+    // With the payload in it, an id that a recreated table uses again is not taken for a duplicate.
+    message.id(sdk::id_from_text(sdk::join(table_, '\n', row[id].data, '\n', body.data)).data());
+    if (config_.source_metadata) message.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(row[id]));
+    claimed_.emplace_back(row[id]);
+    return true;
+}
+
+milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    if (polls_.remaining() > milliseconds{}) return polls_.remaining();
+    claimed_.clear();
+    const auto claim = [&] {
+        bool has_room = true;
+        database_->query(fetch(std::min<std::size_t>(page_.rows(), call.max_messages())),
+                         [&](columns names, values row) { has_room = has_room && add_row(names, row, to, call); });
+        set_lease(time_from_now(config_.lease_seconds), claimed_);
+    };
+    has_leases_ ? database_->transaction(claim) : claim();
+    for (owned_value& id : claimed_) {
+        held_ids_.insert(id.data);
+        held_.emplace(next_number_, std::move(id));
+        receipts.push_back({next_number_++});
+    }
+    page_.adapt(to.size(), to.payload_bytes());
+    to.size() > 0 ? polls_.found_rows() : polls_.found_nothing();
+    return polls_.remaining();
+}
+
+// Rows that a crashed input has leased become available again, so a drain waits for them.
+bool queue_source::is_drained() {
+    if (config_.select_query) return true;
+    const bool counts_leased = config_.delete_after_read;
+    statement rows = counts_leased ? database_->sql("SELECT 1 FROM " + table_) : available_rows("1");
+    const std::string offset = std::to_string(counts_leased ? held_.size() : 0);
+    return database_->rows(rows << " LIMIT 1 OFFSET " << value{type::integer, offset}).empty();
+}
+
+void queue_source::change(std::string_view start, const std::vector<owned_value>& ids) {
+    constexpr std::size_t max_ids = 1024;
+    std::vector<value> some;
+    for (const owned_value& id : ids) {
+        some.push_back(id.view());
+        if (some.size() < max_ids && &id != &ids.back()) continue;
+        database_->query((database_->sql(start) << " WHERE id IN ").in_list(some));
+        some.clear();
+    }
+}
+
+void queue_source::set_lease(std::string_view until, const std::vector<owned_value>& ids) {
+    if (has_leases_) change(sdk::join("UPDATE ", table_, " SET locked_until = ", until), ids);
+}
+
+void queue_source::serve() {
+    if (!renewed_.is_due(milliseconds(config_.lease_seconds * std::int64_t{1000} / 3))) return;
+    std::vector<owned_value> ids;
+    for (const auto& [number, id] : held_) ids.push_back(id);
+    set_lease(time_from_now(config_.lease_seconds), ids);
+}
+
+void queue_source::release(const receipt& of, std::vector<owned_value>& to) {
+    auto held = held_.extract(of.number);
+    if (!held) return;
+    held_ids_.erase(held.mapped().data);
+    to.push_back(std::move(held.mapped()));
+}
+
+void queue_source::flush() {
+    try {
+        if (config_.delete_after_read) change("DELETE FROM " + table_, acknowledged_);
+    } catch (const sql_error& error) {
+        if (error.answer != sdk::status::rejected) throw;
+        throw sdk::bad_config("cannot delete delivered rows from ", table_, ": ", error.what());
+    }
+    acknowledged_.clear();
+    set_lease("NULL", returned_);
+    returned_.clear();
+}
+
+std::optional<std::string> queue_source::lag() {
+    if (config_.select_query) return {};
+    statement rows = available_rows("1");
+    if (!has_leases_) rows.sql = sdk::join("SELECT 1 FROM (", rows.sql, " LIMIT 1000000 OFFSET ", held_.size(), ") waiting");
+    return count_as_lag(*database_, std::move(rows));
+}
+
+}  // namespace mqb::sqlx

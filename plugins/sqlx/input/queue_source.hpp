@@ -1,0 +1,51 @@
+// Reads a table as a work queue. Rows are leased through the column `locked_until`, so several inputs can share the table.
+#pragma once
+
+#include "source.hpp"
+
+#include <map>
+#include <set>
+
+namespace mqb::sqlx {
+
+class queue_source final : public source {
+public:
+    queue_source(const sdk::context& made, const config& with);
+
+    void open() override;
+    void close() noexcept override { database_.reset(); }
+    void interrupt() noexcept override { cancellation_.interrupt(); }
+    void serve() override;
+    void try_permissions() override;
+    milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
+    bool is_drained() override;
+    bool record(const receipt& of) override { return release(of, acknowledged_), true; }
+    void give_back(const receipt& of) override { release(of, returned_); }
+    void flush() override;
+    std::optional<std::string> lag() override;
+
+private:
+    std::string time_from_now(int seconds) const;
+    statement available_rows(std::string_view selected) const;
+    statement fetch(std::size_t rows);
+    bool add_row(columns names, values row, sdk::batch& to, const sdk::receive_call& call);
+    void change(std::string_view start, const std::vector<owned_value>& ids);
+    void set_lease(std::string_view until, const std::vector<owned_value>& ids);
+    void release(const receipt& of, std::vector<owned_value>& to);
+
+    config config_;
+    support::interrupter cancellation_;
+    std::unique_ptr<connection> database_;
+    std::string table_, limit_;
+    bool has_leases_ = false;
+    std::map<std::uint64_t, owned_value> held_;  // the ids of unsettled rows, by receipt
+    std::set<std::string, std::less<>> held_ids_;
+    std::vector<owned_value> claimed_, acknowledged_, returned_;
+    std::uint64_t next_number_ = 0;
+    poll_timer polls_;
+    page_size page_;
+    broker::pace renewed_;
+    row_encoder encoder_;
+};
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,72 @@
+#include "writer_barrier.hpp"
+
+namespace mqb::sqlx {
+
+writer_barrier::writer_barrier(sdk::host_ref host, const config& with, connection& database, const table_description& table,
+                               const column& cursor, broker::guarantee& guarantee)
+    : host_(host), database_(database) {
+    const bool is_postgres = database.language == dialect::postgres, is_integer = cursor.kind == type::integer;
+    // PostgreSQL reads the clock for now() shortly before a transaction appears in pg_locks.
+    const int usual_delay = with.single_writer ? 0 : database.language == dialect::mariadb ? 1000 : is_postgres && !is_integer ? 100 : 0;
+    delay_ = milliseconds(with.cursor_delay_ms.value_or(usual_delay));
+    if (!is_postgres || with.single_writer) return;
+    if (database.rows(database.sql("SELECT pg_is_in_recovery()")).at(0).at(0) == "true") {
+        guarantee.weakened("a standby cannot see the primary's open transactions, so the cursor can skip rows; read from the primary");
+        return;
+    }
+    const std::string here = "database = (SELECT oid FROM pg_database WHERE datname = current_database())";
+    if (!is_integer) {
+        condition_ = sdk::join("(pid IS NULL AND ", here,
+                               ") OR (locktype = 'virtualxid' AND granted AND pid IN "
+                               "(SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND usesysid IS NOT NULL))");
+        return;
+    }
+    // nextval() locks its sequence until the transaction ends. Without a known sequence, any writer counts.
+    condition_ = sdk::join("locktype = 'relation' AND mode = 'RowExclusiveLock' AND ", here);
+    for (const auto& sequence :
+         database.rows(database.sql("SELECT seqrelid, seqcache FROM pg_sequence WHERE seqrelid = to_regclass(pg_get_serial_sequence(")
+                       << value{type::text, table.sql_name} << "," << value{type::text, cursor.name} << "))")) {
+        condition_ += " AND relation = " + sequence[0];
+        if (sequence[1] != "1")
+            guarantee.weakened(sdk::join("the sequence of ", broker::quoted(cursor.name), " has CACHE ", sequence[1],
+                                         ", so its values are used out of order and the cursor can skip rows; set CACHE 1"));
+    }
+}
+
+void writer_barrier::begin() {
+    began_ = broker::clock::now();
+    awaited_.reset();
+    has_warned_ = false;
+}
+
+writer_barrier::transactions writer_barrier::running() const {
+    transactions all;
+    statement query = database_.sql("SELECT virtualtransaction, pid FROM pg_locks WHERE pid IS DISTINCT FROM pg_backend_pid() AND (");
+    for (const auto& row : database_.rows(query << condition_ << ")")) all.emplace(row[0], row[1]);
+    return all;
+}
+
+bool writer_barrier::is_passed() {
+    constexpr std::chrono::seconds patience{30};
+    const auto waited = broker::clock::now() - began_;
+    if (waited < delay_) return false;
+    if (condition_.empty() || (awaited_ && awaited_->empty())) return true;
+    const transactions now = running();
+    if (!awaited_) awaited_ = now;
+    bool may_have_prepared = false;  // PREPARE TRANSACTION changes the name
+    std::erase_if(*awaited_, [&](const auto& one) {
+        may_have_prepared = may_have_prepared || (!now.contains(one.first) && !one.second.empty());
+        return !now.contains(one.first);
+    });
+    for (const auto& one : now)
+        if (may_have_prepared && one.second.empty()) awaited_->insert(one);
+    if (!awaited_->empty() && waited > patience + delay_ && !std::exchange(has_warned_, true)) {
+        const std::string& process = awaited_->begin()->second;
+        host_.warning("new rows are held back until ",
+                      process.empty() ? "a prepared transaction" : "the transaction of server process " + process,
+                      " ends, because it could still add earlier rows");
+    }
+    return awaited_->empty();
+}
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,40 @@
+// Keeps a cursor from passing rows that are not committed yet.
+//
+// A transaction takes its sequence value or timestamp before it commits, so a row can appear behind one that is already visible. Such a
+// transaction was running when the visible row was discovered. PostgreSQL lists running transactions in pg_locks, for any user.
+#pragma once
+
+#include "source.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+
+#include <map>
+
+namespace mqb::sqlx {
+
+// Threads: one. Errors: as for connection.
+class writer_barrier {
+public:
+    // `database` must outlive it. Reports to `guarantee` what makes waiting insufficient.
+    writer_barrier(sdk::host_ref host, const config& with, connection& database, const table_description& table, const column& cursor,
+                   broker::guarantee& guarantee);
+
+    // Call it after discovering new rows.
+    void begin();
+    // Whether every transaction that could still add a row before those has ended.
+    bool is_passed();
+
+private:
+    using transactions = std::map<std::string, std::string>;  // the process of each; empty for a prepared transaction
+    transactions running() const;
+
+    sdk::host_ref host_;
+    connection& database_;
+    std::string condition_;  // on pg_locks; empty if there is nothing to look up
+    milliseconds delay_{};
+    broker::clock::time_point began_;
+    std::optional<transactions> awaited_;
+    bool has_warned_ = false;
+};
+
+}  // namespace mqb::sqlx

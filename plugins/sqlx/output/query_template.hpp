@@ -1,0 +1,41 @@
+// A statement from the route file, in which each token is a bound parameter.
+#pragma once
+
+#include "config.hpp"
+#include "json_fields.hpp"
+
+#include <mqb/sdk/message.hpp>
+
+namespace mqb::sqlx {
+
+// Threads: one.
+class query_template {
+public:
+    // Throws bad_config. A statement without tokens receives the payload in its one placeholder, if it has one.
+    query_template(std::string_view option, std::string_view text, dialect language, std::string_view table);
+    // Of insert_query or lookup_query.
+    static query_template of(const config& with);
+
+    const std::string& sql() const noexcept { return sql_; }
+    std::size_t parameter_count() const noexcept { return parameters_.size(); }
+    // Valid until the next call. A missing value is NULL. Throws rejected if a token needs a JSON payload and there is none.
+    values bind(sdk::message_view message);
+
+private:
+    enum class origin { field, metadata, id, payload };
+    struct parameter {
+        origin from;
+        std::vector<std::string> path = {};  // of a field; one element for a metadata key
+        std::string scratch = {};
+    };
+
+    void add_token(std::string_view option, std::string_view token);
+    value field(parameter& wanted, std::span<const json_field> members, bool is_object);
+
+    std::string sql_;
+    std::vector<parameter> parameters_;
+    std::vector<value> bound_;
+    std::shared_ptr<json_fields> top_ = std::make_shared<json_fields>(), nested_ = std::make_shared<json_fields>();
+};
+
+}  // namespace mqb::sqlx

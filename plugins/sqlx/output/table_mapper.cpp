@@ -1,0 +1,259 @@
+#include "table_mapper.hpp"
+
+#include <mqb/sdk/broker/start_position.hpp>
+#include <mqb/sdk/broker/url.hpp>
+
+namespace mqb::sqlx {
+
+namespace {
+
+void append_array_literal(std::string& to, std::string_view json, std::size_t depth) {
+    constexpr std::size_t max_dimensions = 6;
+    if (depth >= max_dimensions) throw sdk::rejected("an array has more than 6 dimensions");
+    json_fields reader;
+    to += '{';
+    for (const json_field& element : reader.read(json)) {
+        if (to.back() != '{') to += ',';
+        if (element.raw.starts_with('[')) {
+            append_array_literal(to, element.raw, depth + 1);
+        } else if (element.parsed.is_null()) {
+            to += "NULL";
+        } else {
+            to += '"';
+            for (const char c : element.parsed.data) to.append(c == '"' || c == '\\' ? "\\" : "").push_back(c);
+            to += '"';
+        }
+    }
+    to += '}';
+}
+
+// MariaDB accepts no UTC offset. Nothing: the text has none.
+std::optional<std::string> as_utc_datetime(std::string_view text) {
+    std::string written(text);
+    if (written.size() > 10) written[10] = 'T';
+    const auto time = broker::parse_rfc3339(written);
+    if (!time) return {};
+    std::string out;
+    sdk::append_rfc3339(out, *time);
+    out.pop_back();
+    std::ranges::replace(out, 'T', ' ');
+    return out;
+}
+
+std::string_view metadata_text(sdk::message_view message, std::string_view key) {
+    const auto entry = message.metadata().get(key);
+    return entry ? entry->value() : "";
+}
+
+}  // namespace
+
+table_mapper::table_mapper(sdk::host_ref host, const config& with, const connection& database, std::function<table_description()> describe)
+    : host_(host), config_(with), database_(database), describe_(std::move(describe)) {
+    adopt(describe_());
+}
+
+std::size_t table_mapper::index_of(std::string_view option, std::string_view name) const {
+    const column* const found = table_.find(name);
+    if (found == nullptr) throw sdk::bad_config("the table ", table_.sql_name, " has no column ", broker::quoted(name), option);
+    return static_cast<std::size_t>(found - table_.columns.data());
+}
+
+void table_mapper::adopt(table_description table) {
+    table_ = std::move(table);
+    shapes_.clear();
+    key_.clear();
+    cells_.resize(table_.columns.size());
+    scratch_.resize(table_.columns.size());
+    if (!config_.insert_query.text.empty()) return;
+    if (!config_.columns) payload_ = index_of("; set `columns: auto` to write JSON fields to the columns of the same names", "payload");
+    if (config_.extra_column) extra_ = index_of(", which extra_column names", *config_.extra_column);
+    if (!config_.key) return;
+    std::vector<std::string> names;
+    for (const std::string& name : broker::split(*config_.key, ','))
+        names.push_back(table_.columns[key_.emplace_back(index_of(", which key names", name))].name);
+    if (std::ranges::none_of(table_.unique_keys, [&](const auto& unique) { return std::ranges::is_permutation(unique, names); }))
+        throw sdk::bad_config("key: the table ", table_.sql_name, " has no primary key or unique index on exactly (", joined(names), ')');
+}
+
+// Fields usually come in the order of the columns.
+const column* table_mapper::column_for(std::string_view name, std::size_t position) const {
+    return position < table_.columns.size() && table_.columns[position].name == name ? &table_.columns[position] : table_.find(name);
+}
+
+std::span<const json_field> table_mapper::read_object(std::string_view json) {
+    const std::span<const json_field> fields = reader_.read(json);
+    if (!reader_.is_object()) throw sdk::rejected("the payload is a JSON array; the `split` middleware makes a message of each element");
+    return fields;
+}
+
+// A field without a column may belong to one that was added since the table was described.
+void table_mapper::notice_new_columns(std::span<const json_field> fields) {
+    constexpr std::size_t max_remembered = 256, max_name_size = 64;
+    bool has_unknown = false, has_new = false;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        if (column_for(fields[i].name, i) != nullptr || fields[i].name.size() > max_name_size) continue;
+        has_unknown = true;
+        if (unknown_names_.size() < max_remembered && !unknown_names_.contains(fields[i].name))
+            has_new = unknown_names_.emplace(fields[i].name).second;
+    }
+    if (!has_new && !(has_unknown && described_.is_due(std::chrono::seconds(1)))) return;
+    if (table_description current = describe_(); current != table_) adopt(std::move(current));
+}
+
+void table_mapper::drop_field(std::string_view name) {
+    if (config_.on_unknown_field == "reject")
+        throw sdk::rejected("the table ", table_.sql_name, " has no column for the field ", broker::quoted(name));
+    host_.count("fields_dropped", 1);
+    if (std::exchange(has_warned_, true)) return;
+    host_.warn(sdk::join("the field ", broker::quoted(name), " is dropped because the table ", table_.sql_name,
+                         " has no such column; further ones are only counted. Set extra_column to keep them, or on_unknown_field: reject"));
+}
+
+value table_mapper::convert(const json_field& field, const column& to, std::string& scratch) const {
+    const value given = field.parsed;
+    if (given.is_null()) return given;
+    if (to.kind == type::json) return {type::json, field.raw};
+    if (to.kind == type::text) return {type::text, given.data};
+    if (to.kind == type::binary) {
+        scratch.clear();
+        if (given.kind != type::text || (!given.data.empty() && !broker::decode_base64(given.data, scratch)))
+            throw sdk::rejected("the field ", broker::quoted(field.name), " must be a base64 string, because its column is binary");
+        return {type::binary, scratch};
+    }
+    if (to.kind == type::array && field.raw.starts_with('[')) {
+        scratch.clear();
+        append_array_literal(scratch, field.raw, 0);
+        return {type::text, scratch};
+    }
+    if (to.kind == type::timestamp && database_.language == dialect::mariadb)
+        if (auto converted = as_utc_datetime(given.data)) return {type::text, scratch = std::move(*converted)};
+    return given;
+}
+
+void table_mapper::assign(std::span<const json_field> fields, bool only_key) {
+    is_present_.assign(table_.columns.size(), '\0');
+    std::string extra;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        const column* const target = column_for(fields[i].name, i);
+        const std::size_t at = target != nullptr ? static_cast<std::size_t>(target - table_.columns.data()) : SIZE_MAX;
+        if (only_key && std::ranges::find(key_, at) == key_.end()) continue;
+        if (target != nullptr && at != extra_) {
+            if (target->is_generated) continue;
+            cells_[at] = convert(fields[i], *target, scratch_[at]);
+            is_present_[at] = 1;
+        } else if (extra_) {
+            extra += extra.empty() ? '{' : ',';
+            append_json_string(extra, fields[i].name);
+            extra.append(":").append(fields[i].raw);
+        } else {
+            drop_field(fields[i].name);
+        }
+    }
+    if (extra_ && !extra.empty()) {
+        cells_[*extra_] = {type::json, scratch_[*extra_] = extra + '}'};
+        is_present_[*extra_] = 1;
+    }
+    for (const std::size_t at : key_)
+        if (is_present_[at] == 0 || cells_[at].is_null())
+            throw sdk::rejected("the message has no value for the key column ", broker::quoted(table_.columns[at].name));
+    if (is_present_.find('\1') == std::string::npos)
+        throw sdk::rejected("no field of the message matches a column of the table ", table_.sql_name);
+}
+
+bool table_mapper::map(std::uint64_t ticket, sdk::message_view message, bulk& to) {
+    if (payload_) {
+        is_present_.assign(table_.columns.size(), '\0');
+        is_present_[*payload_] = 1;
+        cells_[*payload_] =
+            message.is_null() ? value{} : value{table_.columns[*payload_].kind == type::binary ? type::binary : type::text, message.text()};
+        return add_row(ticket, action::insert, to), true;
+    }
+    const std::string_view operation = metadata_text(message, "postgres.operation");
+    if (operation == "truncate") {
+        if (config_.on_truncate == "reject") throw sdk::rejected("the source table was truncated; set on_truncate to delete or ignore");
+        is_present_.assign(table_.columns.size(), '\0');
+        return config_.on_truncate == "delete" && (add_row(ticket, action::remove_all, to), true);
+    }
+    const bool applies_change = !key_.empty() && !operation.empty(), removes = applies_change && operation == "delete";
+    if (removes && config_.on_delete == "ignore") return false;
+    const std::span<const json_field> fields = read_object(message.text());
+    notice_new_columns(fields);
+    assign(fields, removes);
+    const std::string_view old_key = applies_change && !removes ? metadata_text(message, "postgres.old_key") : "";
+    if (!old_key.empty() && config_.on_delete == "delete") {
+        if (const std::span<const json_field> old_fields = read_object(old_key); names_key(old_fields)) {
+            assign(old_fields, true);
+            add_row(ticket, action::remove, to);
+        }
+        assign(read_object(message.text()), false);
+    }
+    // An INSERT that lacks a NOT NULL column fails even if it would end as an update.
+    const bool is_partial = applies_change && !metadata_text(message, "postgres.unchanged").empty();
+    if (is_partial && std::cmp_equal(std::ranges::count(is_present_, '\1'), key_.size())) return true;  // nothing to set
+    add_row(ticket, removes ? action::remove : is_partial ? action::update : action::insert, to);
+    return true;
+}
+
+// The old key of a captured update identifies a row only if it has all columns of this table's key.
+bool table_mapper::names_key(std::span<const json_field> fields) const {
+    return std::ranges::all_of(key_, [&](std::size_t at) {
+        return std::ranges::any_of(fields, [&](const json_field& field) { return table_.find(field.name) == &table_.columns[at]; });
+    });
+}
+
+void table_mapper::add_row(std::uint64_t ticket, action what, bulk& to) {
+    constexpr std::size_t max_shapes = 256;
+    signature_.assign(1, static_cast<char>(what)).append(is_present_);
+    auto shape = shapes_.find(signature_);
+    if (shape == shapes_.end()) {
+        if (shapes_.size() >= max_shapes) shapes_.clear();
+        shape = shapes_.emplace(signature_, std::make_shared<const row_shape>(make_shape(what))).first;
+    }
+    ordered_.clear();
+    std::size_t bytes = 0, key_hash = 0;
+    for (std::size_t at = 0; at < is_present_.size(); ++at)
+        if (is_present_[at] != 0 && (what == action::insert || std::ranges::find(key_, at) == key_.end()))
+            bytes += ordered_.emplace_back(cells_[at]).data.size();
+    if (bytes > database_.max_statement_bytes())
+        throw sdk::rejected("the row has ", bytes, " bytes, and the server accepts ", database_.max_statement_bytes());
+    for (const std::size_t at : key_) {
+        if (what == action::insert) key_hash = (key_hash * 31 + std::hash<std::string_view>{}(cells_[at].data)) | 1;
+        if (what == action::update || what == action::remove) ordered_.push_back(cells_[at]);
+    }
+    to.add(ticket, shape->second, ordered_, key_hash);
+}
+
+row_shape table_mapper::make_shape(action what) const {
+    const dialect language = database_.language;
+    std::vector<std::string> present, key, others;
+    for (const std::size_t at : key_) key.push_back(quote(language, table_.columns[at].name));
+    for (std::size_t at = 0; at < is_present_.size(); ++at) {
+        if (is_present_[at] == 0) continue;
+        present.push_back(quote(language, table_.columns[at].name));
+        if (std::ranges::find(key_, at) == key_.end()) others.push_back(present.back());
+    }
+    if (what == action::insert) {
+        const std::string target = sdk::join(table_.sql_name, " (", joined(present), ')');
+        if (config_.bulk_copy && key.empty()) return {row_shape::form::copy, sdk::join("COPY ", target, " FROM STDIN")};
+        return {row_shape::form::multi,
+                sdk::join("INSERT INTO ", target, language == dialect::postgres ? " OVERRIDING SYSTEM VALUE" : "", " VALUES "),
+                key.empty() ? "" : database_.upsert_clause(key, others)};
+    }
+    statement text = database_.sql(what == action::update ? "UPDATE " : "DELETE FROM ");
+    text << table_.sql_name;
+    for (std::size_t i = 0; i < others.size() && what == action::update; ++i)
+        text << (i == 0 ? " SET " : ", ") << others[i] << " = " << value{};
+    for (std::size_t i = 0; i < key.size() && what != action::remove_all; ++i)
+        text << (i == 0 ? " WHERE " : " AND ") << key[i] << " = " << value{};
+    return {row_shape::form::single, text.sql};
+}
+
+std::string table_mapper::permission_probe() const {
+    const auto writable = std::ranges::find(table_.columns, false, &column::is_generated);
+    const std::string name = quote(database_.language, (payload_ ? table_.columns[*payload_] : *writable).name);
+    const bool is_postgres = database_.language == dialect::postgres;
+    return sdk::join("INSERT INTO ", table_.sql_name, " (", name, ')', is_postgres ? " OVERRIDING SYSTEM VALUE" : "", " SELECT NULL",
+                     database_.language == dialect::mariadb ? " FROM DUAL" : "", " WHERE 1 = 0");
+}
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,117 @@
+#include "value.hpp"
+
+#include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/json.hpp>
+#include <mqb/sdk/message_id.hpp>
+
+#include <algorithm>
+
+namespace mqb::sqlx {
+
+bool is_json_number(std::string_view text) noexcept {
+    std::size_t at = text.starts_with('-') ? 1 : 0;
+    const auto skip_digits = [&] {
+        const std::size_t begin = at;
+        while (at < text.size() && text[at] >= '0' && text[at] <= '9') ++at;
+        return at - begin;
+    };
+    const auto skip_one_of = [&](char first, char second) {
+        const bool is_there = at < text.size() && (text[at] == first || text[at] == second);
+        at += is_there ? 1 : 0;
+        return is_there;
+    };
+    const std::size_t digits = skip_digits();
+    if (digits == 0 || (digits > 1 && text[at - digits] == '0')) return false;
+    if (skip_one_of('.', '.') && skip_digits() == 0) return false;
+    if (skip_one_of('e', 'E')) {
+        skip_one_of('+', '-');
+        if (skip_digits() == 0) return false;
+    }
+    return at == text.size();
+}
+
+void append_json_string(std::string& to, std::string_view utf8) {
+    unsigned char needs_escapes = 0;  // without an early exit, the compiler vectorizes the loop
+    for (const char c : utf8)
+        needs_escapes |= static_cast<unsigned char>((static_cast<unsigned char>(c) < 0x20) | (c == '"') | (c == '\\'));
+    if (needs_escapes != 0) return sdk::append_json_text(to, utf8);
+    to += '"';
+    to += utf8;
+    to += '"';
+}
+
+std::string printable(value cell) {
+    std::string text;
+    cell.kind == type::binary ? sdk::append_base64(text, cell.data) : void(text = cell.data);
+    return text;
+}
+
+void row_encoder::add(std::string_view name, value cell) {
+    if (text_.size() > 1) text_ += ',';
+    append_json_string(text_, name);
+    text_ += ':';
+    const bool is_numeric = cell.kind == type::integer || cell.kind == type::number;
+    if (cell.is_null()) {
+        text_ += "null";
+    } else if (cell.kind == type::boolean || (is_numeric && is_json_number(cell.data))) {
+        text_ += cell.data;
+    } else if (cell.kind == type::json) {
+        const auto begin = static_cast<std::ptrdiff_t>(text_.size());
+        text_ += cell.data;
+        std::replace_if(
+            text_.begin() + begin, text_.end(), [](char c) { return c == '\n' || c == '\r'; }, ' ');
+    } else if (cell.kind == type::binary) {
+        text_ += '"';
+        sdk::append_base64(text_, cell.data);
+        text_ += '"';
+    } else if (cell.kind == type::timestamp && has_rfc3339_timestamps_) {
+        append_timestamp(cell.data);
+    } else {
+        append_json_string(text_, cell.data);
+    }
+}
+
+// Sessions use UTC. Values that RFC 3339 cannot express, such as `infinity`, keep their text.
+void row_encoder::append_timestamp(std::string_view text) {
+    const std::string_view local = text.substr(0, text.size() - (text.ends_with("+00") ? 3 : 0));
+    if (local.size() < 19 || local[4] != '-' || local[10] != ' ' || local.find_first_not_of("0123456789:.", 11) != std::string_view::npos)
+        return append_json_string(text_, text);
+    text_.append(1, '"').append(local.substr(0, 10)).append(1, 'T').append(local.substr(11)).append("Z\"");
+}
+
+std::string_view row_encoder::encode(columns names, values row) {
+    clear();
+    for (std::size_t i = 0; i < row.size(); ++i) add(names[i].name, row[i]);
+    return finish();
+}
+
+// The OIDs of built-in types never change: pg_type.dat in PostgreSQL's source.
+type postgres_type(std::uint32_t oid) noexcept {
+    switch (oid) {
+        case 16: return type::boolean;
+        case 17: return type::binary;
+        case 20:
+        case 21:
+        case 23:
+        case 26: return type::integer;
+        case 700:
+        case 701:
+        case 1700: return type::number;
+        case 114:
+        case 3802: return type::json;
+        case 1114:
+        case 1184: return type::timestamp;
+        default: return type::text;
+    }
+}
+
+value postgres_value(type kind, std::string_view text, std::string& scratch) {
+    if (kind == type::boolean) return {kind, text == "t" ? "true" : "false"};
+    if (kind != type::binary || !text.starts_with("\\x")) return {kind, text};
+    const auto digit = [&](std::size_t at) { return sdk::detail::digit_values[static_cast<unsigned char>(text[at])]; };
+    scratch.resize(text.size() / 2 - 1);
+    for (std::size_t i = 0; i < scratch.size(); ++i) scratch[i] = static_cast<char>(digit(2 * i + 2) << 4 | digit(2 * i + 3));
+    return {kind, scratch};
+}
+
+}  // namespace mqb::sqlx

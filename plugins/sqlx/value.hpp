@@ -1,0 +1,67 @@
+// Values as they pass between SQL and JSON. Numbers stay text, so no digit is lost.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace mqb::sqlx {
+
+enum class type : std::uint8_t { null, text, integer, number, boolean, binary, json, timestamp, array };
+
+// `data` is borrowed. A boolean is "true" or "false", and binary data is not encoded.
+struct value {
+    type kind = type::null;
+    std::string_view data;
+    bool is_null() const noexcept { return kind == type::null; }
+};
+using values = std::span<const value>;
+
+struct owned_value {
+    explicit owned_value(value from) : kind(from.kind), data(from.data) {}
+    value view() const noexcept { return {kind, data}; }
+    type kind;
+    std::string data;
+};
+
+struct column {
+    std::string name;
+    type kind = type::text;
+    std::string declared_type = {};
+    bool is_generated = false;
+    bool operator==(const column&) const = default;
+};
+using columns = std::span<const column>;
+
+bool is_json_number(std::string_view text) noexcept;
+void append_json_string(std::string& to, std::string_view utf8);
+
+// The text of a value, with binary data as base64.
+std::string printable(value cell);
+
+// Writes rows as JSON objects.
+class row_encoder {
+public:
+    explicit row_encoder(bool has_rfc3339_timestamps = false) noexcept : has_rfc3339_timestamps_(has_rfc3339_timestamps) {}
+
+    void clear() { text_ = '{'; }
+    void add(std::string_view name, value cell);
+    // Valid until the next call.
+    std::string_view finish() { return text_ += '}'; }
+    std::string_view encode(columns names, values row);
+
+private:
+    void append_timestamp(std::string_view text);
+
+    bool has_rfc3339_timestamps_;
+    std::string text_;
+};
+
+// The kind of a built-in PostgreSQL type; `text` for all others.
+type postgres_type(std::uint32_t oid) noexcept;
+// Converts PostgreSQL's text format. Binary data is decoded into `scratch`.
+value postgres_value(type kind, std::string_view text, std::string& scratch);
+
+}  // namespace mqb::sqlx

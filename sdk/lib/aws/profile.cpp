@@ -1,0 +1,79 @@
+#include "profile.hpp"
+
+#include <algorithm>
+#include <fstream>
+
+namespace mqb::aws {
+
+namespace {
+
+std::string_view trimmed(std::string_view text) noexcept {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
+    return text.substr(0, text.find_last_not_of(" \t\r") + 1);
+}
+
+// A comment after a value needs a space before it.
+std::string_view without_comment(std::string_view line) noexcept {
+    for (std::size_t at = 0; (at = line.find_first_of("#;", at)) != std::string_view::npos; ++at)
+        if (at == 0 || line[at - 1] == ' ' || line[at - 1] == '\t') return line.substr(0, at);
+    return line;
+}
+
+std::string section_name(std::string_view line) {
+    const std::string_view name = trimmed(line.substr(1, line.find(']') - 1));
+    return name.starts_with("profile ") ? "profile " + std::string(trimmed(name.substr(8))) : std::string(name);
+}
+
+}  // namespace
+
+std::optional<std::string> environment(std::initializer_list<const char*> names) {
+    for (const char* const name : names)
+        if (const char* const value = std::getenv(name); value != nullptr && *value != '\0') return value;
+    return {};
+}
+
+std::optional<std::string> read_small_file(const std::string& path) {
+    std::ifstream file(path);
+    if (!file) return {};
+    std::string text(1 << 20, '\0');
+    file.read(text.data(), std::ssize(text));
+    text.resize(static_cast<std::size_t>(file.gcount()));
+    return text.erase(text.find_last_not_of("\r\n") + 1);
+}
+
+std::optional<parameters> read_section(std::string_view text, std::string_view section) {
+    std::optional<parameters> found;
+    bool is_inside = false;
+    std::size_t indent = std::string_view::npos;  // of the last setting; a line with more belongs to that setting
+    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+    while (!text.empty()) {
+        const std::string_view whole = text.substr(0, text.find('\n')), line = trimmed(without_comment(whole));
+        text.remove_prefix(std::min(whole.size() + 1, text.size()));
+        const std::size_t equals = line.find('=');
+        if (line.starts_with('[')) {
+            is_inside = section_name(line) == section;
+            indent = std::string_view::npos;
+            if (is_inside && !found) found.emplace();
+        } else if (found && is_inside && equals != std::string_view::npos && whole.find_first_not_of(" \t") <= indent) {
+            indent = whole.find_first_not_of(" \t");
+            std::string name(trimmed(line.substr(0, equals)));
+            std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+            (*found)[name] = trimmed(line.substr(equals + 1));
+        }
+    }
+    return found;
+}
+
+std::optional<parameters> read_profile(const std::string& name) {
+    const std::string directory = environment({"HOME"}).value_or("") + "/.aws/";
+    const std::string secrets =
+        read_small_file(environment({"AWS_SHARED_CREDENTIALS_FILE"}).value_or(directory + "credentials")).value_or("");
+    const std::string config = read_small_file(environment({"AWS_CONFIG_FILE"}).value_or(directory + "config")).value_or("");
+    std::optional<parameters> all;
+    for (auto part : {read_section(secrets, name), read_section(config, "profile " + name),
+                      name == "default" ? read_section(config, name) : std::nullopt})
+        if (part) all ? all->merge(*part) : void(all = std::move(part));
+    return all;
+}
+
+}  // namespace mqb::aws

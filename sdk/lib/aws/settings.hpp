@@ -1,0 +1,56 @@
+// The options of every endpoint that calls an AWS service.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <mqb/sdk/broker/settings.hpp>
+
+namespace mqb::aws {
+
+// What an endpoint keeps across its connections.
+struct endpoint_state {
+    std::atomic<bool> is_interrupted = false;            // another thread sets it to end a wait
+    std::chrono::system_clock::duration clock_offset{};  // the service's time minus this machine's
+};
+
+struct settings : sdk::broker::settings {
+    std::optional<std::string> region, endpoint_url, access_key, secret_key, session_token, profile;
+
+    static constexpr auto service_options() {
+        using sdk::option;
+        return sdk::options(option("region", &settings::region)
+                                .not_empty()
+                                .doc("The AWS region, if it is not in the address, the environment or the profile."),
+                            option("endpoint_url", &settings::endpoint_url)
+                                .not_empty()
+                                .doc("The URL of a compatible service or a private endpoint, instead of AWS's public one."),
+                            option("access_key", &settings::access_key)
+                                .not_empty()
+                                .doc("The access key id. Without it, credentials come from the environment, a profile or a role."),
+                            option("secret_key", &settings::secret_key).not_empty().secret().doc("The secret access key."),
+                            option("session_token", &settings::session_token)
+                                .not_empty()
+                                .secret()
+                                .doc("The session token of temporary credentials."),
+                            option("profile", &settings::profile)
+                                .not_empty()
+                                .doc("The profile in the AWS configuration files. The default is `AWS_PROFILE`."),
+                            option("request_timeout_ms", &sdk::broker::settings::request_timeout_ms)
+                                .by_default(30'000)
+                                .at_least(1)
+                                .doc("The time limit for one request.")) +
+               connection_options();
+    }
+
+    // Throws bad_config.
+    void check_service() const {
+        check_shared();
+        if (access_key.has_value() != secret_key.has_value()) throw sdk::bad_config("access_key and secret_key must be set together");
+        if (session_token && !access_key) throw sdk::bad_config("session_token: needs access_key and secret_key");
+        if (profile && access_key) throw sdk::bad_config("profile: cannot be combined with access_key");
+        if (endpoint_url && !endpoint_url->starts_with("https://") && (tls.is_on() || !endpoint_url->starts_with("http://")))
+            throw sdk::bad_config("endpoint_url: must begin with https://", tls.is_on() ? ", because tls is set" : " or http://");
+    }
+};
+
+}  // namespace mqb::aws

@@ -1,0 +1,89 @@
+#include "signature.hpp"
+
+#include <mqb/sdk/text.hpp>
+
+#include <openssl/hmac.h>
+#include <openssl/sha.h>
+#include <array>
+#include <ctime>
+
+namespace mqb::aws {
+
+namespace {
+
+using digest = std::array<std::uint8_t, SHA256_DIGEST_LENGTH>;
+
+std::string hex(const digest& bytes) {
+    constexpr std::string_view digits = "0123456789abcdef";
+    std::string text;
+    for (const unsigned byte : bytes) text.append({digits[byte >> 4], digits[byte & 15]});
+    return text;
+}
+
+digest hmac(sdk::byte_view key, std::string_view text) {
+    digest out{};
+    HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), sdk::bytes_of(text).data(), text.size(), out.data(), nullptr);
+    return out;
+}
+
+}  // namespace
+
+std::string uri_encode(std::string_view text, bool keeps_slashes) {
+    constexpr std::string_view digits = "0123456789ABCDEF";
+    std::string out;
+    for (const unsigned byte : sdk::bytes_of(text)) {
+        const char c = static_cast<char>(byte);
+        const bool is_alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+        if (is_alphanumeric || c == '-' || c == '.' || c == '_' || c == '~' || (keeps_slashes && c == '/'))
+            out += c;
+        else
+            out.append({'%', digits[byte >> 4], digits[byte & 15]});
+    }
+    return out;
+}
+
+std::string encode_parameters(const parameters& all) {
+    parameters encoded;
+    for (const auto& [name, value] : all) encoded.emplace(uri_encode(name), uri_encode(value));
+    std::string out;
+    for (const auto& [name, value] : encoded) out.append(out.empty() ? "" : "&").append(name).append("=").append(value);
+    return out;
+}
+
+std::string encode_form(const parameters& all) {
+    const std::string query = encode_parameters(all);
+    std::string form;
+    for (std::size_t at = 0; at < query.size(); ++at) form += query.compare(at, 3, "%20") == 0 ? (at += 2, '+') : query[at];
+    return form;
+}
+
+std::string sha256_hex(std::string_view bytes) {
+    digest out{};
+    SHA256(sdk::bytes_of(bytes).data(), bytes.size(), out.data());
+    return hex(out);
+}
+
+void sign(const signed_parts& request, const credentials& as, wall_clock::time_point now, parameters& headers) {
+    const std::time_t seconds = wall_clock::to_time_t(now);
+    std::tm utc{};
+    std::string time(32, '\0');
+    time.resize(std::strftime(time.data(), time.size(), "%Y%m%dT%H%M%SZ", ::gmtime_r(&seconds, &utc)));
+    headers["x-amz-date"] = time;
+    if (!as.session_token.empty()) headers["x-amz-security-token"] = as.session_token;
+
+    std::string lines, names;
+    for (const auto& [name, value] : headers) {
+        lines += sdk::join(name, ':', value, '\n');
+        names.append(names.empty() ? "" : ";").append(name);
+    }
+    const std::string canonical =
+        sdk::join(request.method, '\n', request.path, '\n', request.query, '\n', lines, '\n', names, '\n', request.payload_hash);
+    const std::string date = time.substr(0, 8), scope = sdk::join(date, '/', request.region, '/', request.service, "/aws4_request");
+    digest key = hmac(sdk::bytes_of("AWS4" + as.secret_key), date);
+    for (const std::string_view part : {request.region, request.service, std::string_view("aws4_request")}) key = hmac(key, part);
+    const std::string signature = hex(hmac(key, sdk::join("AWS4-HMAC-SHA256\n", time, '\n', scope, '\n', sha256_hex(canonical))));
+    headers["authorization"] =
+        sdk::join("AWS4-HMAC-SHA256 Credential=", as.access_key, '/', scope, ", SignedHeaders=", names, ", Signature=", signature);
+}
+
+}  // namespace mqb::aws

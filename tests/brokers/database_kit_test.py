@@ -1,0 +1,86 @@
+"""The conformance suite on the database and cloud plugins, against their servers."""
+
+import json
+import subprocess
+
+import bridge
+import databases
+from aws_stub import Stub
+
+PATIENT = {"patience_ms": 20000}
+PAYLOAD_ONLY = PATIENT | {"keeps_null": True, "keeps_metadata": False, "keeps_types": False}
+TEXT_METADATA = PATIENT | {"keeps_id": True, "keeps_types": False}
+
+
+class Kit(bridge.Case):
+    def run_kit(self, plugin, subjects, least_passes):
+        config = self.write("conformance.json", json.dumps(subjects))
+        command = [bridge.BINARY, "conformance", bridge.PLUGINS / f"libmqb_{plugin}.so", "--config", config, "--limit", "90000"]
+        done = subprocess.run(command, cwd=self.folder, env=bridge.environment(), stdout=subprocess.PIPE, text=True, check=False)
+        print(done.stdout)
+        self.assertEqual(done.returncode, 0)
+        self.assertGreaterEqual(sum(line.startswith("pass") for line in done.stdout.splitlines()), least_passes)
+
+    @staticmethod
+    def endpoint(server, quirks):
+        sides = {"consumer": server.input("${TOPIC}")[server.type], "publisher": server.output("${TOPIC}")[server.type]}
+        return {"endpoint": server.type, "quirks": quirks} | sides
+
+    @staticmethod
+    def store(server):
+        return {"store": server.url().split(":")[0], "config": {"url": server.url(), "table": "mqb_${TOPIC}"}, "quirks": PATIENT}
+
+    def test_sqlx(self):
+        for kind in (databases.Postgres, databases.MariaDb, databases.Sqlite):
+            with self.subTest(kind.__name__), kind() as server:
+                subject = self.endpoint(server, PAYLOAD_ONLY)
+                subject["consumer"] |= {"polling_interval_ms": 10}
+                self.run_kit("sqlx", [subject] + [self.store(server)] * server.has_socket, 30)
+
+    def test_postgres_cdc(self):
+        """The sqlx form, so that the suite can write to the captured table."""
+        server = self.enterContext(databases.Postgres())
+        quirks = PAYLOAD_ONLY | {
+            "keeps_null": False,
+            "keeps_empty": False,
+            "keeps_binary": False,
+            "json_payload": True,
+            "consumer_first": True,
+        }
+        statements = "CREATE TABLE ${TOPIC} (n TEXT); CREATE PUBLICATION p${TOPIC} FOR TABLE ${TOPIC}"
+        cleanup = "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active"
+        subject = {
+            "endpoint": "sqlx",
+            "consumer": server.table("${TOPIC}", publication="p${TOPIC}", slot_name="${TOPIC}")["sqlx"],
+            "publisher": server.table("${TOPIC}", columns="auto")["sqlx"],
+            "prepare": {"command": f"psql -q -o /dev/null {server.url()} -c '{cleanup}' -c '{statements}'"},
+            "quirks": quirks | {"payload": '{"n":"message-${N}"}'},
+        }
+        self.run_kit("sqlx", [subject], 25)
+
+    def test_redis_streams(self):
+        server = self.enterContext(databases.Redis())
+        self.run_kit("redis_streams", [self.endpoint(server, TEXT_METADATA | {"keeps_null": True}), self.store(server)], 45)
+
+    def test_object_store(self):
+        server = self.enterContext(databases.Minio())
+        self.run_kit("object_store", [self.endpoint(server, TEXT_METADATA | {"keeps_repeated": False})], 30)
+
+    def test_aws(self):
+        server = self.enterContext(databases.Moto())
+        quirks = TEXT_METADATA | {
+            "keeps_id": False,
+            "keeps_empty": False,
+            "keeps_repeated": False,
+            "keeps_order": False,
+            "max_payload": 100000,
+        }
+        subject = self.endpoint(server, quirks)
+        front = self.enterContext(Stub(lambda call: (server.create_queue(call.path[1:]), call.reply())))
+        subject["prepare"] = {"command": f"curl -fsS --noproxy '*' {front.url}/${{TOPIC}}"}
+        subject["publisher"]["binary_payload_mode"] = True
+        self.run_kit("aws", [subject], 30)
+
+
+if __name__ == "__main__":
+    bridge.main()

@@ -1,0 +1,358 @@
+"""The sqlx endpoint on PostgreSQL, MariaDB and SQLite."""
+
+import contextlib
+import decimal
+import json
+
+import bridge
+import databases
+import durable
+from routes import Case, file, numbers, route
+
+
+def exact(text):
+    return json.loads(text, parse_float=decimal.Decimal)
+
+
+class Tables:
+    """What holds on all three databases."""
+
+    kind = None
+    serial = "BIGSERIAL PRIMARY KEY"
+    timestamp = "TIMESTAMP(6)"
+    typed_columns = None
+    timeout_option = "query_timeout_ms"
+    forbidden_values = ("a.b", 'a"b', "a b", "a;DROP TABLE x")
+
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(cls.kind())
+
+    def create(self, columns, suffix=""):
+        self.server.sql(f"CREATE TABLE {self.name}{suffix} ({columns})")
+
+    def rows(self, columns="*", suffix=""):
+        return self.server.sql(f"SELECT {columns} FROM {self.name}{suffix} ORDER BY 1")
+
+    def write_rows(self, rows, **options):
+        return self.send(map(json.dumps, rows), self.server.table(self.name, **options))
+
+    def cursor(self, column="id", **more):
+        return self.server.table(self.name, **{"cursor_column": column, "cursor_id": "c", "cursor_delay_ms": 0} | more)
+
+    def read(self, column="id", **more):
+        return [exact(line) for line in self.received(self.cursor(column, **more))]
+
+    def ways_to_insert(self):
+        return [{"columns": "auto"}, {"insert_query": "INSERT INTO {table} (id, v) VALUES (${payload:id}, ${payload:v})"}]
+
+    def test_one_bad_row_fails_alone(self):
+        self.create("id INTEGER PRIMARY KEY, v INTEGER, CONSTRAINT small CHECK (v < 1000)")
+        for options in self.ways_to_insert():
+            with self.subTest(options):
+                self.server.sql(f"DELETE FROM {self.name}")
+                rows = [{"id": n, "v": 5000 if n == 500 else 1} for n in range(1010)]
+                running = self.send(map(json.dumps, rows), self.server.table(self.name, **options), batch_size=1000)
+                self.assertEqual(self.rows("id"), [(n,) for n in range(1010) if n != 500])
+                self.assertEqual(["small" in error for error in self.errors(running)], [True])
+
+    def test_values_survive_both_ways(self):
+        self.create(self.typed_columns)
+        self.create(self.typed_columns, "_copy")
+        line = (
+            '{"id":9223372036854775807,"amount":12345678901234567890.0123456789,"at":"2026-01-31T10:00:00.856665Z","bytes":"AP9cClx4",'
+            '"doc":{"a":[1,"\\n",null]},"flag":true,"ratio":0.1,"words":"tab\\t \\\\N \'q\' \\"ü😀\\""}'
+        )
+        empty = dict.fromkeys(exact(line)) | {"id": -9223372036854775808}
+        wanted = [empty, exact(line)]
+        if self.kind is databases.Sqlite:  # it has no decimal type, so the column is text
+            wanted[1]["amount"] = str(wanted[1]["amount"])
+        for options in self.ways_to_insert():
+            if "columns" not in options:
+                continue
+            with self.subTest(options):
+                self.server.sql(f"DELETE FROM {self.name}", f"DELETE FROM {self.name}_copy")
+                self.assertEqual(self.errors(self.send([line, json.dumps(empty)], self.server.table(self.name, **options))), [])
+                self.assertEqual(self.read(cursor_id=None, timestamps="rfc3339"), wanted)
+                self.assertEqual(bytes(self.rows("id, bytes")[1][1]), b"\0\xff\\\n\\x")
+                self.drain(self.cursor(cursor_id=None), self.server.table(self.name + "_copy", **options))
+                self.assertEqual(
+                    self.server.sql(f"SELECT count(*) FROM {self.name} a JOIN {self.name}_copy b USING (id, amount, at, bytes, words)"),
+                    [(1,)],
+                )
+
+    def test_names_and_values_are_never_spliced_into_sql(self):
+        self.create("id INTEGER PRIMARY KEY, name TEXT, rest TEXT")
+        attack = "x'); DROP TABLE t; -- \\"
+        self.write_rows([{"id": 1, "NAME": attack, attack: 2}], columns="auto", extra_column="rest")
+        query = "INSERT INTO {table} (id, name, rest) VALUES (${payload:a.1.id}, ${payload:name}, ${metadata:none}) /* '${x' */"
+        self.write_rows([{"a": [0, {"id": 2}], "name": attack}], insert_query=query)
+        self.assertEqual(self.rows(), [(1, attack, json.dumps({attack: 2}, separators=",:")), (2, attack, None)])
+
+    def test_a_field_without_a_column_is_counted_or_rejected_and_a_new_column_is_used(self):
+        self.create("id INTEGER PRIMARY KEY, v INTEGER DEFAULT 7")
+        running = self.host(r=route(self.append(['{"id":1,"w":1}', "[1]", "no", '{"x":1}']), self.server.table(self.name, columns="auto")))
+        self.until(lambda: self.status(running).get("dead_lettered") == 3 and self.rows())
+        self.server.sql(f"ALTER TABLE {self.name} ADD COLUMN u INTEGER")
+        self.append(['{"id":2,"u":5,"v":null}'])
+        self.until(lambda: self.rows() == [(1, 7, None), (2, None, 5)])
+        self.stop(running)
+        self.assertEqual((self.counts(running), '"w" is dropped' in running.text), ({"fields_dropped": 2}, True))
+        strict = self.write_rows([{"id": 3, "w": 1}], columns="auto", on_unknown_field="reject")
+        self.assertRegex(self.errors(strict)[0], 'no column for the field "w"')
+
+    def test_an_upsert_keeps_the_last_value_of_each_key(self):
+        self.create("a INTEGER, b VARCHAR(9), v INTEGER, PRIMARY KEY (a, b)")
+        running = self.write_rows([{"a": n % 7, "b": "k", "v": n} for n in range(3000)] + [{"a": 1}], columns="auto", key="b, a")
+        self.assertEqual(self.rows(), sorted((n % 7, "k", n) for n in range(2993, 3000)))
+        self.assertRegex(self.errors(running)[0], 'no value for the key column "b"')
+        self.assert_fails(self.append([]), self.server.table(self.name, columns="auto", key="v"), "no primary key or unique index")
+
+    def test_a_lookup_responds_with_the_first_row(self):
+        self.create("id INTEGER PRIMARY KEY, name TEXT")
+        self.server.sql(f"INSERT INTO {self.name} VALUES (1, 'Ada')")
+        asked = self.server.table(self.name, lookup_query="SELECT name FROM {table} WHERE id IN (${payload:id})")
+        self.send(['{"id":1}', '{"id":2}'], file("out") | {"middlewares": [{"lookup": {"into": "who", "from": asked}}]})
+        self.assertEqual(self.lines(), ['{"id":1,"who":{"name":"Ada"}}', '{"id":2,"who":null}'])
+
+    def test_a_missing_table_fails_the_route(self):
+        self.server.sql("CREATE TABLE IF NOT EXISTS other (n INTEGER)")
+        self.assert_fails(self.append(["x"]), self.server.table(self.name), "does not exist; create it, or set auto_create_table")
+        self.assert_fails(self.cursor(), None, "does not exist")
+        self.assert_fails(self.append(["x"]), self.server.table("other"), "columns: auto")
+        running = self.host(r=route(self.append(['{"n":1}']), self.server.table(self.name + "_${payload:n}", columns="auto")))
+        self.until(lambda: self.status(running).get("dead_lettered") == 2)
+
+    def test_a_cursor_resumes_inside_a_tie_and_counts_null_rows(self):
+        times = ["00.856665", "00.856665", "01.000001", "01.000001", "02.5"]
+        rows = ", ".join(f"({n}, '2026-01-01 00:00:{time}')" for n, time in enumerate(times))
+        for key in ("PRIMARY KEY", ""):
+            with self.subTest(key):
+                self.name += "k"
+                self.create(f"id INTEGER {key}, at {self.timestamp} NULL")
+                self.server.sql(f"INSERT INTO {self.name} VALUES {rows}, (9, NULL)")
+                got = []
+                for accepted in (1, 2):
+                    self.write("script.log", "")
+                    output = self.scripted(*[{"answer": "ok"}] * accepted, *[{"answer": "again"}] * 1000)
+                    running = self.host(r=route(self.cursor("at"), output, batch_size=1, require=["ordered"]))
+                    self.until(lambda count=accepted: len(self.sends()) > count + 1)
+                    running.close()
+                    got += [json.loads(payload)["id"] for _, payload in self.sends()[:accepted]]
+                running = self.drain(self.cursor("at"), file(self.name))
+                got += [json.loads(line)["id"] for line in self.lines(self.name)]
+                self.assert_all(got, range(5), most_repeats=0 if key else 2)
+                self.assertEqual(self.counts(running), {"rows_without_cursor": 1})
+                self.server.sql(f"INSERT INTO {self.name} VALUES (8, '2020-01-01 00:00:00')")
+                self.assertEqual(self.read("at"), [])
+
+    def test_a_cursor_pages_through_many_equal_values(self):
+        self.create("n INTEGER, v INTEGER")
+        self.write_rows([{"n": n, "v": n // 700} for n in range(3000)], columns="auto")
+        self.assertEqual(sorted(row["n"] for row in self.read("v")), list(range(3000)))
+
+    def test_each_place_for_a_cursor_keeps_it(self):
+        self.create(f"id {self.serial}, v INTEGER")
+        places = ["marks", f"file://{self.folder}/a/marks.json"] + [self.server.url() + "/far"] * self.server.has_socket
+        for count in (2, 3):
+            self.write_rows([{"v": count}] * count, columns="auto")
+            for place in places:
+                self.assertEqual([row["v"] for row in self.read(checkpoint_store=place)], [count] * count)
+        self.assert_fails(self.cursor("v", checkpoint_store="marks"), None, "saved for another cursor_column")
+        self.assertEqual(self.lag_while_stalled(self.cursor(cursor_id=None, single_writer=True))["messages"], 4)
+
+    def test_an_outbox_without_leases_delivers_whole_rows_once(self):
+        self.create(f"id {self.serial}, v INTEGER")
+        self.write_rows([{"v": n} for n in range(2000)], columns="auto")
+        odd = self.server.table(
+            self.name, delete_after_read=True, select_query="SELECT * FROM {table} WHERE v % 2 = 1 ORDER BY id LIMIT $1"
+        )
+        self.assertEqual([json.loads(line)["v"] for line in self.received(odd)], list(range(1, 2000, 2)))
+        rest = self.received(self.server.table(self.name, delete_after_read=True))
+        self.assertEqual((rest[0], len(rest), self.rows()), ('{"id":1,"v":0}', 1000, []))
+
+    def test_two_inputs_share_a_queue_and_a_lease_outlasts_a_slow_output(self):
+        source, target = self.prepare()
+        self.send(numbers(20), target)
+        slow = file("slow") | {"middlewares": [{"delay": {"delay_ms": 4500}}]}
+        first = self.host(r=route(source, slow, batch_size=5, send_window=1, max_in_flight_bytes=1))
+        self.until(lambda: self.status(first).get("in_flight"))
+        self.drain(source, file("out"))
+        self.assert_all(self.lines("slow", "out"), numbers(20))
+
+    def test_copy_takes_a_uri(self):
+        self.write("in", "a\nb\n")
+        self.copy("file://in?format=raw", f"{self.server.url()}?table={self.name}&auto_create_table=true")
+        self.assertEqual(self.copy(f"{self.server.url()}?table={self.name}&delete_after_read=true", "-?format=raw"), ["a", "b"])
+
+
+class Servers(Tables, durable.Database):
+    def test_a_deadlock_is_retried(self):
+        self.create("id INTEGER PRIMARY KEY, v INTEGER")
+        self.server.sql(f"INSERT INTO {self.name} VALUES " + ", ".join(f"({n}, 0)" for n in range(50)))
+        with contextlib.closing(self.server.session()) as link:
+            other = link.cursor()
+            for statement in ("BEGIN", *self.survives_deadlocks, f"UPDATE {self.name} SET v = 9 WHERE id >= 2"):
+                other.execute(statement)
+            target = self.server.table(self.name, columns="auto", key="id")
+            running = self.host("--drain", r=route(self.append(['{"id":1,"v":1}', '{"id":2,"v":1}']), target))
+            self.until(lambda: self.server.sql(self.lock_waits)[0][0])
+            other.execute(f"UPDATE {self.name} SET v = 9 WHERE id = 1")
+            other.execute("COMMIT")
+        self.assertEqual((running.end(), self.errors(running), self.rows()[1:3]), (0, [], [(1, 1), (2, 1)]))
+
+    def test_a_wrong_type_fails_alone(self):
+        self.create("id INTEGER PRIMARY KEY, v INTEGER NOT NULL, t VARCHAR(3), b " + self.binary)
+        bad = [{"v": "x"}, {"v": 2**40}, {"v": None}, {}, {"v": 1, "t": "long"}, {"v": 1, "b": "?"}, {"v": 1, "id": 0}]
+        rows = [{"id": n} | row for n, row in enumerate([{"v": 1}, *bad, {"v": 2}])]
+        running = self.write_rows(rows, columns="auto")
+        self.assertEqual((self.rows("v"), len(self.errors(running))), ([(1,), (2,)], len(bad)))
+
+    def test_a_widened_column_rejects_nothing(self):
+        self.create("id INTEGER PRIMARY KEY, v INTEGER")
+        running = self.host(r=route(self.append(['{"id":1,"v":1}']), self.server.table(self.name, columns="auto")))
+        self.until(self.rows)
+        self.server.sql(f"ALTER TABLE {self.name} {self.widens}")
+        self.append([json.dumps({"id": 2, "v": 2**40})])
+        self.until(lambda: running.wait_a_moment() and self.rows() == [(1, 1), (2, 2**40)])
+
+
+class PostgreSql(Servers, Case):
+    kind, binary, widens = databases.Postgres, "BYTEA", "ALTER v TYPE BIGINT"
+    typed_columns = "id BIGINT PRIMARY KEY, amount NUMERIC, at TIMESTAMPTZ, bytes BYTEA, doc JSONB, flag BOOL, ratio FLOAT8, words TEXT"
+    survives_deadlocks = ("SET LOCAL deadlock_timeout = '1h'",)
+    lock_waits = "SELECT count(*) FROM pg_locks WHERE NOT granted"
+
+    def ways_to_insert(self):
+        return [*super().ways_to_insert(), {"columns": "auto", "bulk_copy": True}]
+
+    def test_a_failed_batch_leaves_no_open_transaction(self):
+        self.create("id INTEGER PRIMARY KEY, t TEXT, tags TEXT[], twice INTEGER GENERATED ALWAYS AS (2 * id) STORED")
+        rows = [{"id": 1, "tags": ['a"\\', None], "twice": 0}, {"id": 1}, {"id": 2, "t": "a\0b"}, {"id": 3, "t": "x"}]
+        for options in ({}, {"bulk_copy": True}):
+            self.server.sql(f"DELETE FROM {self.name}")
+            source = self.append(map(json.dumps, rows), f"in{len(options)}")
+            running = self.host(r=route(source, self.server.table(self.name, columns="auto", **options)))
+            self.until(lambda host=running: [self.status(host).get(name) for name in ("delivered", "dead_lettered")] == [2, 2])
+            self.assertEqual(self.server.sql("SELECT pid FROM pg_stat_activity WHERE state LIKE 'idle in%'"), [])
+            self.assertEqual(self.rows(), [(1, None, ['a"\\', None], 2), (3, "x", None, 6)])
+
+    def test_a_cursor_waits_for_an_earlier_transaction(self):
+        self.create("id BIGSERIAL PRIMARY KEY, at TIMESTAMPTZ DEFAULT now(), v TEXT")
+        late = f"INSERT INTO {self.name} (v) VALUES ('late')"
+        for column, before, after in (
+            ("id", [late], ["COMMIT"]),
+            ("id", [late, "PREPARE TRANSACTION 'p'"], ["COMMIT PREPARED 'p'"]),
+            ("at", ["SELECT 1"], [late, "COMMIT"]),
+        ):
+            with self.subTest(column=column, before=before), contextlib.closing(self.server.session()) as link:
+                self.server.sql(f"DELETE FROM {self.name}")
+                self.write("out", "")
+                for statement in ("BEGIN", *before):
+                    link.cursor().execute(statement)
+                self.server.sql(f"INSERT INTO {self.name} (v) VALUES ('early')")
+                running = self.host("--drain", r=route(self.cursor(column, cursor_id=None), file("out")))
+                waiting = "SELECT pid FROM pg_stat_activity WHERE application_name = 'mqbridge' AND query LIKE '%pg_locks%'"
+                self.until(lambda query=waiting: self.lines() or self.server.sql(query))
+                for statement in after:
+                    link.cursor().execute(statement)
+                self.assertEqual((running.end(), [json.loads(line)["v"] for line in self.lines()]), (0, ["late", "early"]))
+
+    def test_a_cached_sequence_weakens_the_guarantee(self):
+        self.create("id BIGINT GENERATED ALWAYS AS IDENTITY (CACHE 20)")
+        self.assert_weakened(self.cursor(), None, "CACHE 20")
+
+    def test_a_standby_is_skipped_for_writing_and_weakens_a_cursor(self):
+        self.prepare()
+        standby = self.enterContext(databases.standby_of(self.server))
+        waiting = self.host(r=route(self.append(["x"]), standby.output(self.name)))
+        self.assertTrue(waiting.wait_for("read-only"))
+        self.send(["x"], self.server.output(self.name, url=f"{standby.url()},{self.server.url()}"))
+        self.assertEqual((len(self.rows()), self.status(waiting)["dead_lettered"]), (1, 0))
+        self.assert_weakened(standby.table(self.name, cursor_column="id"), None, "standby")
+
+    def test_check_connect_finds_a_missing_privilege(self):
+        self.prepare()
+        self.server.sql("CREATE USER bob PASSWORD 'b'", f"GRANT SELECT ON {self.name} TO bob")
+        bob = {"url": self.server.url(user="bob:b")}
+        done = self.check(self.server.input(self.name, **bob), self.server.output(self.name, **bob), "--connect")
+        self.assertEqual((done.returncode, (done.stdout + done.stderr).count("permission denied")), (1, 2), done.stdout)
+
+    def test_check_names_mistakes(self):
+        self.assert_refused(
+            [
+                ("output", {"url": "oracle://h/d"}, "must begin with postgres://"),
+                ("output", {"url": "postgres://h/d?tabel=t"}, "tabel"),
+                ("output", {"table": "a b"}, "is not NAME or SCHEMA.NAME"),
+                ("output", {"key": "id"}, "key: needs columns: auto"),
+                ("output", {"insert_query": "INSERT INTO t VALUES ('${payload:a}')"}, "remove the quotes"),
+                ("output", {"insert_query": "INSERT INTO t VALUES (${gen:uuid})"}, "${gen:uuid} is not"),
+                ("output", {"url": "sqlite://f", "bulk_copy": True}, "requires PostgreSQL"),
+                ("input", {"publication": "p", "cursor_column": "id"}, "cannot be combined"),
+                ("input", {"cursor_column": "id", "cursor_id": "c", "checkpoint_store": "mongodb://h/d/c"}, "checkpoint_store: must be"),
+            ]
+        )
+
+
+class MariaDb(Servers, Case):
+    kind, binary, widens = databases.MariaDb, "BLOB", "MODIFY v BIGINT"
+    serial, timestamp = "BIGINT AUTO_INCREMENT PRIMARY KEY", "DATETIME(6)"
+    typed_columns = (
+        "id BIGINT PRIMARY KEY, amount DECIMAL(30,10), at DATETIME(6), bytes BLOB, doc JSON, flag BOOL, ratio DOUBLE, words TEXT"
+    )
+    survives_deadlocks = ()  # InnoDB rolls back the smaller transaction
+    lock_waits = "SELECT variable_value > 0 FROM information_schema.global_status WHERE variable_name = 'innodb_row_lock_current_waits'"
+
+    def test_a_cursor_is_at_most_once_unless_there_is_a_single_writer(self):
+        self.assertRegex(self.check(self.cursor(), None).stderr, "at most once: on MariaDB a cursor skips")
+        self.assertIn("at least once", self.check(self.cursor(single_writer=True), file("out")).stdout)
+
+    def test_a_row_larger_than_the_packet_limit_fails_alone(self):
+        source, target = self.prepare()
+        self.server.sql("SET GLOBAL max_allowed_packet = 1048576")
+        self.addCleanup(self.server.sql, "SET GLOBAL max_allowed_packet = DEFAULT")
+        running = self.send(["a", "x" * 900_000, "y" * 900_000, "x" * 1_048_570, "z"], target)
+        self.assertEqual([len(line) for line in self.received(source)], [1, 900_000, 900_000, 1])
+        self.assertRegex(self.errors(running)[0], "the server accepts")
+
+    def test_a_read_only_server_is_waited_for(self):
+        _, target = self.prepare()
+        self.server.sql("SET GLOBAL read_only = 1")
+        running = self.host("--drain", r=route(self.append(["x"]), target))
+        has_noticed = running.wait_for("read-only")
+        self.server.sql("SET GLOBAL read_only = 0")
+        self.assertEqual((has_noticed, running.end(), len(self.rows())), (True, 0, 1))
+
+
+class Sqlite(Tables, durable.FastQueue, Case):
+    kind, serial = databases.Sqlite, "INTEGER PRIMARY KEY"
+    typed_columns = "id INTEGER PRIMARY KEY, amount TEXT, at DATETIME, bytes BLOB, doc JSON, flag BOOLEAN, ratio REAL, words TEXT"
+
+    def test_a_locked_database_is_waited_for(self):
+        _, target = self.prepare()
+        with contextlib.closing(self.server.session()) as link:
+            link.execute("BEGIN IMMEDIATE")
+            running = self.host("--drain", r=route(self.append(["x"]), target))
+            self.assertTrue(running.wait_for("locked"))
+        self.assertEqual((running.end(), len(self.rows())), (0, 1))
+
+
+class Sled(durable.FastQueue, Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(databases.Sled())
+
+    def test_only_delete_after_read_removes_messages(self):
+        self.send(numbers(3), self.server.output(self.name))
+        self.assertEqual(self.received(self.server.output(self.name)), [])
+        for _ in range(2):
+            self.assertEqual(self.received(self.server.output(self.name, read_from_start=True)), numbers(3))
+        self.assertEqual(self.lag_while_stalled(self.server.output(self.name, read_from_start=True))["messages"], 2)
+        self.assertEqual(
+            self.copy(f"sled://{self.server.folder}/queues?tree={self.name}&delete_after_read=true", "-?format=raw"), numbers(3)
+        )
+        self.assertEqual(self.received(self.server.input(self.name)), [])
+
+
+if __name__ == "__main__":
+    bridge.main()
