@@ -347,7 +347,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     if (what.config && where.side == core::publisher_side)
         for (const entry& one : what.config->entries)
             if (const property* option = (*schema)->find(one.key);
-                option && (one.value->what == shape::map || one.value->text.find("${") != std::string::npos))
+                option && (option->what.is_template ? one.value->text.find("${") != std::string::npos : one.value->text != "false"))
                 out_.send_window = std::max(out_.send_window, option->what.send_window);
     if ((*schema)->rereads_secrets && !secret_files.empty()) out.insert(1, R"("x-mqb-secret-files":{)" + secret_files + "},");
     return out;

@@ -29,7 +29,7 @@ constexpr std::string_view schema_text = R"({
     "batch_size": {"type": "integer", "minimum": 1, "maximum": 100000000, "default": 512, "description": "The maximum number of messages in a batch."},
     "batch_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 16777216, "description": "The maximum size of a batch. A larger message is sent in a batch of its own."},
     "max_in_flight_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 67108864, "description": "The maximum size of all messages in flight. A larger message waits until it is the only one."},
-    "send_window": {"type": "integer", "minimum": 1, "maximum": 65536, "default": 8, "description": "The maximum number of sends that are started, in order, before the first is confirmed. An output with a templated destination may raise the default."},
+    "send_window": {"type": "integer", "minimum": 1, "maximum": 65536, "default": 8, "description": "The maximum number of sends that are started, in order, before the first is confirmed. Some outputs raise the default."},
     "commit_concurrency_limit": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 4096, "description": "The maximum number of pending acknowledgement calls to the input."},
     "order_by": {"type": "string", "description": "The ordering key: a template or `${lane}`. With `concurrency` above 1, messages with the same key stay in order."},
     "max_deliveries": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 0, "description": "The number of delivery attempts before a message is dead-lettered. 0 means no limit."},

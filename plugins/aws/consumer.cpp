@@ -25,7 +25,15 @@ void consumer::open() {
     visibility_ = std::chrono::seconds(std::max(broker::number_in<int>(text_in(attributes, "VisibilityTimeout")).value_or(30), 2));
 }
 
+// At a stop, what the route has not taken becomes visible at once.
 void consumer::close() noexcept {
+    try {
+        if (service_ && is_stopping()) {
+            config_.request_timeout_ms = std::min(config_.request_timeout_ms, 1000U);
+            for (const auto& [receipt, message] : backlog_) release(receipt, 0);
+            flush();
+        }
+    } catch (const std::exception& error) { host().debug("cannot release the waiting messages: ", error.what()); }
     service_.reset();
     polls_.clear();
     backlog_.clear();
@@ -47,14 +55,14 @@ void consumer::try_permissions() {
 void consumer::serve() {
     service_->network().rearm();
     for (auto at = polls_.begin(); at != polls_.end();) {
-        const bool is_done = at->call.is_done();
+        const bool is_done = at->is_done();
         if (is_done) finish_poll(*at);
         at = is_done ? polls_.erase(at) : at + 1;
     }
     if (extended_.is_due(tick)) extend_visibility();
 }
 
-// A short poll asks only some of the service's servers, and a FIFO queue withholds a group while one of its messages is in flight.
+// A drain waits a second, because a short poll asks only some of the service's servers.
 void consumer::start_polls(bool drains) {
     if (broker::clock::now() < next_poll_ || (drains && is_empty_)) return;
     const int wait = drains ? 1 : config_.wait_time_seconds;
@@ -66,14 +74,14 @@ void consumer::start_polls(bool drains) {
                                                          {"AttributeNames", json::array{"All"}},
                                                          {"MessageAttributeNames", json::array{"All"}}});
         receive.extra_time = std::chrono::seconds(wait);
-        polls_.push_back({service_->start(std::move(receive)), drains && (held_.empty() || !queue_url_.ends_with(".fifo"))});
+        polls_.push_back(service_->start(std::move(receive)));
     }
 }
 
-void consumer::finish_poll(poll& done) {
+void consumer::finish_poll(service::call& done) {
     json::object response;
     try {
-        response = parse_sqs_response(service_->finish(done.call));
+        response = parse_sqs_response(service_->finish(done));
     } catch (const service_error& error) {
         if (error.answer == sdk::status::rejected) throw sdk::bad_config("cannot receive: ", error.what());
         if (error.answer == sdk::status::bad_config || held_.empty()) throw;
@@ -88,9 +96,20 @@ void consumer::finish_poll(poll& done) {
                                               broker::clock::now() + broker::clock::duration(visibility_) / 3});
         backlog_.emplace_back(received_++, message);
     }
-    is_empty_ = messages.empty() && done.is_conclusive && backlog_.empty();
+    is_empty_ = messages.empty() && backlog_.empty();
     wanted_polls_ = messages.empty() ? 1 : std::min<std::size_t>(wanted_polls_ + 1, config_.max_requests);
     if (messages.empty() && config_.wait_time_seconds == 0) next_poll_ = broker::clock::now() + tick;
+}
+
+// Messages that a crashed consumer has left invisible will return, and a FIFO queue withholds a group while one of its messages is held.
+bool consumer::is_drained() {
+    if (!polls_.empty() || !std::exchange(is_empty_, false)) return false;
+    const json::value counts =
+        queue_attributes(*service_, queue_url_, {"ApproximateNumberOfMessages", "ApproximateNumberOfMessagesNotVisible"});
+    const auto count = [&](std::string_view name) { return broker::number_in<std::size_t>(text_in(counts, name)).value_or(0); };
+    hurry();
+    return count("ApproximateNumberOfMessages") == 0 && count("ApproximateNumberOfMessagesNotVisible") <= held_.size() &&
+           (held_.empty() || !queue_url_.ends_with(".fifo"));
 }
 
 void consumer::extend_visibility() {

@@ -25,7 +25,7 @@ private:
     pollfd watched() override { return service_->network().watched(); }
     void try_permissions() override;
     void take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) override;
-    bool is_drained() override { return is_empty_ && polls_.empty(); }
+    bool is_drained() override;
     bool record(const std::uint64_t& of, const sdk::settle_entry& entry) override;
     void reply(const std::uint64_t& /*of*/, sdk::message_view /*question*/, sdk::message_view /*answer*/) override {}
     void give_back(const std::uint64_t& of) override { release(of, 0); }
@@ -36,13 +36,9 @@ private:
         std::string handle;
         broker::clock::time_point extend_at;
     };
-    struct poll {
-        service::call call;
-        bool is_conclusive;  // an empty response means that the queue is empty
-    };
 
     void start_polls(bool drains);
-    void finish_poll(poll& done);
+    void finish_poll(service::call& done);
     void extend_visibility();
     void add_message(const json::value& message, sdk::batch& to);
     void release(std::uint64_t receipt, std::uint64_t delay_seconds);
@@ -54,7 +50,7 @@ private:
     std::unique_ptr<service> service_;
     std::string queue_url_;
     std::chrono::seconds visibility_{};
-    std::vector<poll> polls_;
+    std::vector<service::call> polls_;
     std::size_t wanted_polls_ = 1;
     broker::clock::time_point next_poll_;
     bool is_empty_ = false, has_warned_ = false;

@@ -23,7 +23,7 @@ bool is_missing_destination(const sdk::failure& failed) {
 publisher::publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with) {
     with.warn_of_risks(host(), "the service", false);
     if (with.deduplication_id && !destination_.is_templated() && !is_fifo(with.destination()))
-        host().warn("deduplication_id has no effect, because the destination is not FIFO");
+        host().warning("deduplication_id has no effect, because the destination is not FIFO");
 }
 
 sdk::promises publisher::promise(const config& with) {
@@ -131,8 +131,8 @@ void publisher::take_results(const batch& done, const std::vector<entry_result>&
         } else {
             std::string reason;
             sdk::append_as_utf8(sdk::join(result->code, ": ", result->message).substr(0, 400), reason);
-            const bool is_throttled = result->code.find("Throttl") != std::string::npos;
-            result->is_sender_fault && !is_throttled ? refused(number, reason) : put_off(number, reason);
+            const bool blames_message = result->is_sender_fault && class_of_error(400, result->code) == sdk::status::rejected;
+            blames_message ? refused(number, reason) : put_off(number, reason);
         }
     }
 }

@@ -196,6 +196,7 @@ struct config : aws::settings {
                                 .required()
                                 .not_empty()
                                 .uri_driver()
+                                .templated_send_window("32")
                                 .address("path")
                                 .doc("`s3://BUCKET/PREFIX`, or a directory as `file:///PATH` or `local-store:///PATH`.")) +
                format_options() + input_options() + output_options() + service_options() + source_options();

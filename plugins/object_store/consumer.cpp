@@ -7,11 +7,10 @@
 namespace mqb::object_store {
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : broker::consumer<std::uint64_t>(made), config_(with), formats_(with.as_file()), state_directory_(made.directory()),
-      settled_(static_cast<std::int64_t>(made.host().wall() / 1'000'000)) {
+    : broker::consumer<std::uint64_t>(made), config_(with), formats_(with.as_file()), state_directory_(made.directory()) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the object store", false);
-    for (const std::string& text : formats_.warnings(MQB_SIDE_CONSUMER)) host().warn(text);
+    for (const std::string& text : formats_.warnings(MQB_SIDE_CONSUMER)) host().warning(text);
 }
 
 sdk::promises consumer::promise(const config& with) {
@@ -29,8 +28,14 @@ void consumer::open() {
     else if (std::error_code unknown; !has_loaded_ && !std::filesystem::is_directory(where.prefix, unknown))
         host().warning("the directory '", where.prefix, "' does not exist yet");
     if (config_.cursor_id) position_.emplace(host(), config_, state_directory_, state_);
-    if (const auto saved = position_ && !has_loaded_ ? position_->load() : std::nullopt) settled_ = progress::parse(*saved);
-    has_loaded_ = true;
+    if (!has_loaded_) {
+        // The store's clock may be this much behind without refusing a signature.
+        const auto store_time = aws::wall_clock::now() + state_.clock_offset - std::chrono::minutes(15);
+        const std::optional<std::string> saved = position_ ? position_->load() : std::nullopt;
+        settled_ = saved ? progress::parse(*saved)
+                         : progress(std::chrono::duration_cast<std::chrono::milliseconds>(store_time.time_since_epoch()).count());
+        has_loaded_ = true;
+    }
     rewind();
 }
 
@@ -61,7 +66,7 @@ void consumer::rewind() {
     damage_.reset();
     milestones_.clear();
     first_current_ = settled_end_ = next_receipt_;
-    feed_.emplace(config_, *bucket_, settled_);
+    feed_.emplace(host(), config_, *bucket_, settled_);
 }
 
 void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) {
@@ -74,13 +79,13 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const 
         for (std::uint32_t i = 0; i < to.size(); ++i) receipts.push_back(next_receipt_++);
         records_ += to.size();
         if (is_finished || to.size() > 0)
-            milestones_.push_back({next_receipt_ - to.size(), next_receipt_, *object, 0, records_, is_finished});
+            milestones_.push_back({next_receipt_ - to.size(), next_receipt_, *object, {}, records_, is_finished});
         if (is_finished) {
             reader_.reset();
             feed.pop();
         }
     }
-    if (const auto horizon = feed.take_horizon()) milestones_.push_back({next_receipt_, next_receipt_, std::nullopt, *horizon});
+    if (const auto survey = feed.take_survey()) milestones_.push_back({next_receipt_, next_receipt_, std::nullopt, *survey});
     flush();
 }
 
@@ -126,6 +131,7 @@ void consumer::label(const object_info& object, sdk::batch& to) const {
     const broker::position_ids ids(sdk::join(config_.url, ' ', object.key, ' ', object.version));
     for (std::uint32_t i = 0; i < to.size(); ++i) {
         sdk::added_message message(to, i);
+        message.lane(lane_);
         if (!sdk::message_view(&message.raw()).has_id()) message.id(ids.at(records_ + i).data());
         if (!config_.source_metadata) continue;
         sdk::is_utf8(object.key) ? message.text("mqb.src.object_key", object.key) : message.raw_bytes("mqb.src.object_key", object.key);
@@ -141,6 +147,7 @@ bool consumer::record(const std::uint64_t& of, const sdk::settle_entry& /*entry*
 void consumer::give_back(const std::uint64_t& of) {
     if (of < first_current_) return;
     flush();
+    ++lane_;
     rewind();
 }
 
@@ -148,7 +155,7 @@ void consumer::flush() {
     for (; !milestones_.empty() && milestones_.front().end <= settled_end_; milestones_.pop_front()) {
         const milestone& reached = milestones_.front();
         if (!reached.object)
-            settled_.advance_horizon(reached.horizon_ms);
+            is_dirty_ = settled_.adopt(reached.survey) || is_dirty_;
         else if (reached.is_finished)
             settled_.add(*reached.object);
         else

@@ -36,8 +36,8 @@ private:
     // What is to be saved once the messages before `end` are settled.
     struct milestone {
         std::uint64_t begin, end;
-        std::optional<object_info> object;  // otherwise `horizon_ms`
-        std::int64_t horizon_ms = 0;
+        std::optional<object_info> object;  // otherwise `survey`
+        progress::survey survey = {};
         std::uint64_t records = 0;  // of the object, up to `end`
         bool is_finished = false;
     };
@@ -60,7 +60,7 @@ private:
     std::uint64_t records_ = 0, to_skip_ = 0;  // of the current object
     progress settled_;
     std::deque<milestone> milestones_;
-    std::uint64_t next_receipt_ = 0, first_current_ = 0, settled_end_ = 0;
+    std::uint64_t next_receipt_ = 0, first_current_ = 0, settled_end_ = 0, lane_ = 0;
     bool has_loaded_ = false, is_dirty_ = false;
     broker::clock::time_point next_save_;
 };

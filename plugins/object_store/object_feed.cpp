@@ -1,12 +1,14 @@
 #include "object_feed.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 namespace mqb::object_store {
 
 using std::chrono::milliseconds;
 
-object_feed::object_feed(const config& with, bucket& from, progress start)
-    : config_(with), bucket_(from), max_object_bytes_(with.max_object_bytes.value_or(with.encryption ? 256 << 20 : UINT64_MAX)),
-      listed_(std::move(start)) {}
+object_feed::object_feed(sdk::host_ref host, const config& with, bucket& from, progress start)
+    : host_(host), config_(with), bucket_(from),
+      max_object_bytes_(with.max_object_bytes.value_or(with.encryption ? 256 << 20 : UINT64_MAX)), listed_(std::move(start)) {}
 
 const object_info* object_feed::next(bool drains) {
     if (queue_.empty()) {
@@ -34,8 +36,14 @@ void object_feed::list_page(pass& current) {
     const auto now = broker::clock::now();
     if (current.after.empty()) {
         // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
-        horizon_ = newest_ms_ - progress::margin_ms;
-        listed_.advance_horizon(*horizon_);
+        survey_ = {newest_ms_ - progress::margin_ms, current.listed};
+        if (current.listed > listed_.known_objects())
+            broker::report_gap(
+                host_,
+                sdk::join(
+                    current.listed - listed_.known_objects(), " objects in ", bucket_.url_of(""),
+                    " are not read, because they appeared with an old modification time and a key before the position; write them again"));
+        listed_.adopt(*survey_);
         next_rescan_ = now + milliseconds(current.listed < cheap_listing ? 0 : config_.rescan_interval_ms);
     }
     newest_ms_ = std::max(newest_ms_, current.newest_ms);
@@ -71,7 +79,7 @@ milliseconds object_feed::pause() const noexcept {
     return pass_ ? milliseconds{} : std::max(std::chrono::ceil<milliseconds>(next_poll_ - broker::clock::now()), milliseconds{});
 }
 
-std::optional<std::int64_t> object_feed::take_horizon() noexcept { return queue_.empty() ? std::exchange(horizon_, {}) : std::nullopt; }
+std::optional<progress::survey> object_feed::take_survey() noexcept { return queue_.empty() ? std::exchange(survey_, {}) : std::nullopt; }
 
 std::uint64_t object_feed::waiting_bytes() const noexcept {
     std::uint64_t bytes = 0;

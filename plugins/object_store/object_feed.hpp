@@ -11,7 +11,7 @@ namespace mqb::object_store {
 class object_feed {
 public:
     // `with` and `from` must outlive it. `start` is what counts as read.
-    object_feed(const config& with, bucket& from, progress start);
+    object_feed(sdk::host_ref host, const config& with, bucket& from, progress start);
 
     // The next object, or null if there is none now. It lists at most one page.
     const object_info* next(bool drains);
@@ -25,8 +25,8 @@ public:
     std::chrono::milliseconds pause() const noexcept;
     // Whether a listing from the first key has found nothing new.
     bool is_caught_up() const noexcept { return is_caught_up_; }
-    // Once, when everything that a complete listing found has been popped: the time up to which all objects have been.
-    std::optional<std::int64_t> take_horizon() noexcept;
+    // Once, when everything that a complete listing found has been popped.
+    std::optional<progress::survey> take_survey() noexcept;
     // The size of what has been listed and not popped.
     std::uint64_t waiting_bytes() const noexcept;
 
@@ -45,6 +45,7 @@ private:
     void list_page(pass& current);
     void prefetch();
 
+    sdk::host_ref host_;
     const config& config_;
     bucket& bucket_;
     const std::uint64_t max_object_bytes_;
@@ -52,7 +53,7 @@ private:
     std::deque<waiting> queue_;
     std::optional<pass> pass_;
     std::int64_t newest_ms_ = 0;  // of the passes that have ended
-    std::optional<std::int64_t> horizon_;
+    std::optional<progress::survey> survey_;
     broker::clock::time_point next_poll_, next_rescan_;
     bool is_caught_up_ = false;
 };

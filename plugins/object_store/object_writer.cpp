@@ -34,20 +34,22 @@ object_writer::object_writer(sdk::host_ref host, const config& with)
     : host_(host), formats_(with.as_file()), date_format_(!with.date_partition                  ? ""
                                                           : with.date_partition_style == "hive" ? "year=%Y/month=%m/day=%d/"
                                                                                                 : "%Y/%m/%d/"),
-      extension_(with.extension.value_or(default_extension(formats_))), records_(formats_) {
+      extension_(with.extension.value_or(default_extension(formats_))) {
     if (!extension_.starts_with('.')) extension_.insert(0, 1, '.');
     if (formats_.packed().compression != codec::compression::none) compressor_ = codec::make_compressor(formats_.packed().compression);
     if (formats_.encryption) sealer_.emplace(formats_.encryption->sealer());
-    for (const std::string& text : formats_.warnings(MQB_SIDE_PUBLISHER)) host.warn(text);
+    for (const std::string& text : formats_.warnings(MQB_SIDE_PUBLISHER)) host.warning(text);
 }
 
-void object_writer::append(sdk::message_view message, std::string& text) {
-    constexpr std::size_t usual_record = 256 << 10;
+void object_writer::append(sdk::message_view message, object_text& to) {
+    constexpr std::size_t usual_record = 256 << 10, max_warnings = 32;
+    file::record_writer& records = to.records ? *to.records : to.records.emplace(formats_);
     record_.clear(usual_record);
-    if (const std::string_view refusal = records_.append(message, text.empty(), record_); !refusal.empty()) throw sdk::rejected(refusal);
-    text += record_.text();
-    for (const std::string& warning : records_.take_warnings()) host_.warn(warning);
-    if (const std::int64_t rows = records_.take_lossy_rows(); rows > 0) host_.count(file::lossy_rows_counter, rows);
+    if (const std::string_view refusal = records.append(message, to.bytes.empty(), record_); !refusal.empty()) throw sdk::rejected(refusal);
+    to.bytes += record_.text();
+    for (const std::string& warning : records.take_warnings())
+        if (warnings_.size() < max_warnings && warnings_.insert(warning).second) host_.warn(warning);
+    if (const std::int64_t rows = records.take_lossy_rows(); rows > 0) host_.count(file::lossy_rows_counter, rows);
 }
 
 std::string object_writer::pack(std::string text) {

@@ -5,7 +5,15 @@
 #include "codec/compressor.hpp"
 #include "config.hpp"
 
+#include <set>
+
 namespace mqb::object_store {
+
+// The text of one object. It has a writer of its own, because a CSV object takes its columns from its first record.
+struct object_text {
+    std::string bytes;
+    std::optional<file::record_writer> records;
+};
 
 // Threads: one.
 class object_writer {
@@ -13,7 +21,7 @@ public:
     object_writer(sdk::host_ref host, const config& with);
 
     // Appends a record to the text of an object. Throws rejected.
-    void append(sdk::message_view message, std::string& text);
+    void append(sdk::message_view message, object_text& to);
     // Compresses and encrypts.
     std::string pack(std::string text);
 
@@ -27,7 +35,7 @@ private:
     const file::config formats_;
     const std::string date_format_;
     std::string extension_;
-    file::record_writer records_;
+    std::set<std::string> warnings_;
     file::text_buffer record_;
     std::unique_ptr<codec::compressor> compressor_;
     std::optional<codec::sealer> sealer_;

@@ -18,21 +18,24 @@ bool progress::has_read(const object_info& object) const noexcept {
 }
 
 void progress::add(const object_info& object) {
+    ++known_objects_;
     last_key_ = std::max(last_key_, object.key);
     if (object.modified_ms > horizon_ms_) recent_[fingerprint(object)] = object.modified_ms;
     if (fingerprint(object) == partial_) partial_ = partial_records_ = 0;
 }
 
-void progress::advance_horizon(std::int64_t time_ms) {
-    horizon_ms_ = std::max(horizon_ms_, time_ms);
+bool progress::adopt(const survey& seen) {
+    horizon_ms_ = std::max(horizon_ms_, seen.horizon_ms);
     std::erase_if(recent_, [&](const auto& one) { return one.second <= horizon_ms_; });
+    return std::exchange(known_objects_, seen.objects) != seen.objects;
 }
 
 // The key is base64, because that of a local file need not be UTF-8.
 std::string progress::serialize() const {
     std::string text = R"({"format":1,"last_key":")";
     sdk::append_base64(text, last_key_);
-    text += sdk::join(R"(","horizon_ms":)", horizon_ms_, R"(,"partial":")", partial_, ' ', partial_records_, R"(","recent":")");
+    text += sdk::join(R"(","horizon_ms":)", horizon_ms_, R"(,"objects":)", known_objects_, R"(,"partial":")", partial_, ' ',
+                      partial_records_, R"(","recent":")");
     for (const auto& [hash, modified_ms] : recent_) text += sdk::join(hash, ' ', modified_ms, ' ');
     return text + "\"}";
 }
@@ -56,6 +59,7 @@ progress progress::parse(const std::string& saved) {
         (!key.empty() && !broker::decode_base64(key, out.last_key_)))
         throw invalid();
     out.horizon_ms_ = *horizon;
+    out.known_objects_ = broker::number_in<std::uint64_t>(text("objects")).value_or(0);
     std::uint64_t hash = 0;
     for (std::int64_t modified_ms = 0; recent >> hash >> modified_ms;) out.recent_[hash] = modified_ms;
     return out;

@@ -26,8 +26,15 @@ public:
     const std::string& last_key() const noexcept { return last_key_; }
     bool has_read(const object_info& object) const noexcept;
     void add(const object_info& object);
-    // Every object that was modified up to this time has been added.
-    void advance_horizon(std::int64_t time_ms);
+    // The result of a listing from the first key, all of whose objects have been added.
+    struct survey {
+        std::int64_t horizon_ms = 0;  // it saw every object that was modified up to this time
+        std::uint64_t objects = 0;
+    };
+    // Returns whether anything has changed that needs saving.
+    bool adopt(const survey& seen);
+    // At most this many objects in the store have been read. More than that count as read if some appeared with an old time.
+    std::uint64_t known_objects() const noexcept { return known_objects_; }
 
     // How many records of an unfinished object are settled.
     std::uint64_t partial_records(const object_info& object) const noexcept {
@@ -41,7 +48,7 @@ private:
     std::string last_key_;
     std::int64_t horizon_ms_;
     std::unordered_map<std::uint64_t, std::int64_t> recent_;  // modification times, by fingerprint
-    std::uint64_t partial_ = 0, partial_records_ = 0;
+    std::uint64_t partial_ = 0, partial_records_ = 0, known_objects_ = 0;
 };
 
 }  // namespace mqb::object_store

@@ -1,6 +1,7 @@
 #include "publisher.hpp"
 
 #include "../file/output/rolling_period.hpp"
+#include "aws/service.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 
@@ -8,7 +9,7 @@ namespace mqb::object_store {
 
 // Held messages count against the route's max_in_flight_bytes. Half of it leaves room for the next object while one is written.
 publisher::publisher(const sdk::context& made, const config& with)
-    : broker::publisher(made, with), config_(with),
+    : broker::publisher(made, with), config_(with), route_tag_(aws::sha256_hex(made.route()).substr(0, 8)),
       max_age_(file::duration_of(with.rolling ? with.rolling->every : "").value_or(std::chrono::milliseconds{})),
       max_bytes_(with.rolling ? with.rolling->max_bytes : 16 << 20),
       max_held_bytes_(made.byte_budget() == 0 ? UINT64_MAX : made.byte_budget() / 2), writer_(made.host(), with),
@@ -49,6 +50,11 @@ void publisher::close() noexcept {
     held_bytes_ = 0;
 }
 
+void publisher::try_permissions() {
+    bucket_->check_writable();
+    if (config_.names_by_position()) bucket_->list("part-", "", "");
+}
+
 void publisher::set_prefix(sdk::message_view message) {
     stem_ = prefix_.of(message);
     if (prefix_.is_templated() && !is_key_prefix(stem_)) prefix_.reject(key_prefix_rule);
@@ -72,6 +78,8 @@ bool publisher::is_stored(const file::source_position& at, sdk::message_view mes
     stem_.append("part-")
         .append(at.source)
         .append(1, '-')
+        .append(route_tag_)
+        .append(1, '-')
         .append(partition_digits - std::min(partition.size(), partition_digits), '0')
         .append(partition) += '-';
     if (partitions_.size() >= max_partitions && !partitions_.contains(stem_)) {
@@ -83,12 +91,20 @@ bool publisher::is_stored(const file::source_position& at, sdk::message_view mes
     if (const auto open = objects_.find(stem_); open != objects_.end() && !ranges.is_next(at.number)) write(open);
     const auto stamp = message.metadata().get(broker::keys::timestamp);
     const auto created = stamp ? broker::time_of(*stamp) : std::nullopt;
-    if (ranges.contains(*bucket_, at.number, created ? created->ms() : 0)) {
+    bool is_known = false, may_list = true;
+    try {
+        is_known = ranges.contains(*bucket_, at.number, created ? created->ms() : 0);
+    } catch (const aws::service_error& error) {
+        if (!error.is_access_denied() || config_.names_by_position()) throw;
+        may_list = false;
+    }
+    if (is_known) {
         if (const auto open = objects_.find(stem_); open != objects_.end()) write(open);
         return true;
     }
-    if (has_gap && !config_.names_by_position()) {
-        host().info("the source positions have gaps, so objects are named by write time from now on");
+    if ((has_gap || !may_list) && !config_.names_by_position()) {
+        host().info(may_list ? "the source positions have gaps" : "the bucket may not be listed",
+                    ", so objects are named by write time from now on");
         uses_positions_ = false;
         stem_.resize(prefix_size);
     }
@@ -119,7 +135,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const std::size_t bytes = message.payload().size() + message.metadata().raw().size + bytes_per_message;
     object.held_bytes += bytes;
     held_bytes_ += bytes;
-    const bool is_full = object.text.size() >= max_bytes_ || object.tickets.size() >= written_ranges::max_records;
+    const bool is_full = object.text.bytes.size() >= max_bytes_ || object.tickets.size() >= written_ranges::max_records;
     if (is_full) write(open);
     if (held_bytes_ >= max_held_bytes_) write_all();
     return true;
@@ -144,7 +160,7 @@ void publisher::write(object_map::iterator object) {
     open_object& done = taken.mapped();
     held_bytes_ -= done.held_bytes;
     if (done.tickets.empty()) return;
-    const auto content = std::make_shared<const std::string>(writer_.pack(std::move(done.text)));
+    const auto content = std::make_shared<const std::string>(writer_.pack(std::move(done.text.bytes)));
     const std::string key = done.first_position ? written_ranges(taken.key())
                                                       .key_for(*done.first_position, *done.first_position + done.tickets.size() - 1,
                                                                *content, writer_.extension())

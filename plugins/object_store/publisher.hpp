@@ -23,12 +23,12 @@ private:
     void interrupt() noexcept override { state_.is_interrupted = true; }
     void serve() override {}
     pollfd watched() override { return {-1, 0, 0}; }
-    void try_permissions() override { bucket_->check_writable(); }
+    void try_permissions() override;
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
     struct open_object {
-        std::string text;
+        object_text text;
         std::vector<broker::ticket> tickets;
         std::size_t held_bytes = 0;  // that the route counts for its messages
         std::optional<std::uint64_t> first_position;
@@ -44,6 +44,7 @@ private:
     void complete_flushes() noexcept;
 
     config config_;
+    const std::string route_tag_;  // keeps routes apart that read logs of the same name
     const std::chrono::milliseconds max_age_;
     const std::uint64_t max_bytes_, max_held_bytes_;
     aws::endpoint_state state_;

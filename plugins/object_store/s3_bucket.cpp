@@ -2,6 +2,9 @@
 #include "aws/service.hpp"
 #include "bucket.hpp"
 
+#include <mqb/sdk/base64.hpp>
+
+#include <openssl/evp.h>
 #include <deque>
 
 namespace mqb::object_store {
@@ -47,6 +50,10 @@ public:
     }
 
     pending_read start_read(const object_info& object, std::uint64_t offset, std::size_t size) override {
+        // libcurl would remove these from the path.
+        if (const std::string path = path_of(object.key) + '/';
+            path.find("/./") != std::string::npos || path.find("/../") != std::string::npos)
+            return []() -> std::string { throw sdk::rejected("keys with the part . or .. are not supported"); };
         aws::request request{"GET", path_of(object.key)};
         if (size != object.size) request.headers["range"] = sdk::join("bytes=", offset, '-', offset + size - 1);
         if (!object.version.empty()) request.headers["if-match"] = object.version;
@@ -75,20 +82,16 @@ public:
         }
     }
 
+    // A bucket with Object Lock demands a checksum, which is too slow to compute for all the others.
     void put(const std::string& key, std::shared_ptr<const std::string> content) override {
-        if (content->size() <= part_bytes_) return void(perform({"PUT", path_of(key), {}, binary_content(), std::move(content)}, key));
-        const std::string upload = begin_upload(key);
         try {
-            const auto parts = std::make_shared<const std::string>(upload_parts(key, upload, content));
-            const pugi::xml_document result =
-                aws::parse_xml(perform({"POST", path_of(key), {{"uploadId", upload}}, {{"content-type", "application/xml"}}, parts}, key));
-            if (result.child("CompleteMultipartUploadResult").empty())  // an error can come with status 200
-                throw sdk::disconnected("cannot complete ", url_of(key), ": ", result.document_element().child_value("Code"));
+            return upload_object(key, content);
         } catch (const aws::service_error& error) {
-            if (error.http_status != 0) abort_upload(key, upload);
-            if (error.code == "NoSuchUpload") throw sdk::disconnected(error.what());
-            throw;
+            const std::string_view text = error.what();
+            if (sends_md5_ || (text.find("Content-MD5") == std::string_view::npos && error.code != "MissingContentMD5")) throw;
         }
+        sends_md5_ = true;
+        upload_object(key, content);
     }
 
     void check_reachable() override {
@@ -126,6 +129,35 @@ private:
         } catch (const aws::service_error& error) { throw in_context(error, key); }
     }
 
+    aws::request put_request(const std::string& key, aws::parameters query, const std::shared_ptr<const std::string>& content,
+                             std::size_t offset) const {
+        aws::request request{"PUT", path_of(key), std::move(query), binary_content(), content, offset, part_bytes_};
+        if (!sends_md5_) return request;
+        const std::string_view body = std::string_view(*content).substr(offset, part_bytes_);
+        std::uint8_t digest[EVP_MAX_MD_SIZE];
+        unsigned size = 0;
+        EVP_Digest(body.data(), body.size(), digest, &size, EVP_md5(), nullptr);
+        sdk::append_base64(request.headers["content-md5"], sdk::view(sdk::byte_view(digest, size)));
+        return request;
+    }
+
+    void upload_object(const std::string& key, const std::shared_ptr<const std::string>& content) {
+        if (content->size() <= part_bytes_) return void(perform(put_request(key, {}, content, 0), key));
+        const std::string upload = begin_upload(key);
+        try {
+            const auto parts = std::make_shared<const std::string>(upload_parts(key, upload, content));
+            const pugi::xml_document result =
+                aws::parse_xml(perform({"POST", path_of(key), {{"uploadId", upload}}, {{"content-type", "application/xml"}}, parts}, key));
+            if (result.child("CompleteMultipartUploadResult").empty())  // an error can come with status 200
+                throw aws::service_error(sdk::status::disconnected,
+                                         sdk::join("cannot complete ", url_of(key), ": ", result.document_element().child_value("Code")));
+        } catch (const aws::service_error& error) {
+            abort_upload(key, upload);
+            if (error.code == "NoSuchUpload") throw sdk::disconnected(error.what());
+            throw;
+        }
+    }
+
     std::string begin_upload(const std::string& key) {
         return aws::parse_xml(perform({"POST", path_of(key), {{"uploads", ""}}, binary_content()}, key))
             .document_element()
@@ -147,13 +179,8 @@ private:
         std::deque<aws::service::call> running;
         for (std::size_t started = 0, finished = 0; finished < count; running.pop_front()) {
             for (; started < count && running.size() < max_concurrent; ++started)
-                running.push_back(s3_.start({"PUT",
-                                             path_of(key),
-                                             {{"partNumber", std::to_string(started + 1)}, {"uploadId", upload}},
-                                             binary_content(),
-                                             content,
-                                             started * part_bytes_,
-                                             part_bytes_}));
+                running.push_back(s3_.start(
+                    put_request(key, {{"partNumber", std::to_string(started + 1)}, {"uploadId", upload}}, content, started * part_bytes_)));
             try {
                 const std::string_view tag = aws::header_of(s3_.finish_with_retries(running.front()), "etag");
                 parts += sdk::join("<Part><PartNumber>", ++finished, "</PartNumber><ETag>", tag, "</ETag></Part>");
@@ -165,6 +192,7 @@ private:
     const location where_;
     const std::string bucket_path_;  // empty if the bucket is in the host name
     const std::size_t part_bytes_;
+    bool sends_md5_ = false;
     aws::service s3_;
 };
 

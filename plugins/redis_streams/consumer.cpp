@@ -104,11 +104,13 @@ void consumer::serve() {
     set_idle_time("0", ids);
 }
 
-void consumer::set_idle_time(std::string_view idle_ms, std::span<const std::string> ids) {
-    if (ids.empty()) return;
+// Returns how many of the entries no longer exist.
+std::size_t consumer::set_idle_time(std::string_view idle_ms, std::span<const std::string> ids) {
+    if (ids.empty()) return 0;
     std::vector<std::string> arguments(ids.begin(), ids.end());
     arguments.insert(arguments.end(), {"IDLE", std::string(idle_ms), "JUSTID"});
-    commands_->command({"XCLAIM", config_.stream, group_, name_, "0"}, arguments);
+    const server_reply claimed = commands_->command({"XCLAIM", config_.stream, group_, name_, "0"}, arguments);
+    return ids.size() - std::min(ids.size(), reply_view(claimed.get()).size());
 }
 
 void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::receive_call& call) {
@@ -273,7 +275,7 @@ void consumer::flush() {
     if (!acknowledged_.empty()) commands_->command({"XACK", config_.stream, group_}, acknowledged_);
     acknowledged_.clear();
     if (returned_.empty()) return;
-    set_idle_time(idle_when_returned, std::exchange(returned_, {}));
+    report_deleted(set_idle_time(idle_when_returned, std::exchange(returned_, {})));
     next_reclaim_ = {};
 }
 

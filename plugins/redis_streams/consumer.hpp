@@ -44,7 +44,7 @@ private:
     void report_trimmed();
     void report_deleted(std::size_t entries);
     reply_view own_group(const server_reply& groups) const;
-    void set_idle_time(std::string_view idle_ms, std::span<const std::string> ids);
+    std::size_t set_idle_time(std::string_view idle_ms, std::span<const std::string> ids);
 
     config config_;
     const std::string group_, name_;

@@ -93,7 +93,9 @@ void publisher::serve() {
 void publisher::take_error(broker::ticket number, std::string_view error) {
     const sdk::failure failed = failure_of(error);
     if (failed.answer == sdk::status::retry) return put_off(number, failed.what());
-    if (failed.answer != sdk::status::bad_config || !stream_.is_templated() || error.starts_with("NOAUTH")) throw sdk::failure(failed);
+    const bool is_about_key =
+        error.starts_with("WRONGTYPE") || (error.starts_with("NOPERM") && error.find("key") != std::string_view::npos);
+    if (!is_about_key || !stream_.is_templated()) throw sdk::failure(failed);
     refused(number, failed.what());
 }
 

@@ -83,6 +83,7 @@ void queue_consumer::take(sdk::batch& to, std::vector<queue_receipt>& receipts, 
             to.add_broken(rows.bytes(4), sdk::join("the message ", rows.number(0), " in ", file_->name(), " is damaged"));
         else
             (rows.number(3) != 0 ? to.add_null() : to.add(rows.bytes(4))).id(sdk::bytes_of(rows.bytes(1)).data()).metadata(metadata);
+        sdk::added_message(to, to.size() - 1).lane(rewinds_);
         read_ = rows.number(0);
         receipts.push_back({read_, rewinds_});
     }

@@ -1,8 +1,8 @@
 // The sled endpoint: durable queues in an SQLite file, which the processes of one machine can share.
 #pragma once
 
+#include "config.hpp"
 #include "connection.hpp"
-#include "queue_config.hpp"
 
 #include <mqb/sdk/blocking_publisher.hpp>
 #include <mqb/sdk/blocking_publisher_edge.hpp>

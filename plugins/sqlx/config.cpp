@@ -72,6 +72,9 @@ void server_settings::check_server() const {
         return check_sqlite_url(url);
     }
     for (const std::string& one : broker::split_servers(url)) {
+        const std::string_view address = std::string_view(one).substr(0, one.find('?'));
+        require(address.find('@', address.find('/', address.find("://") + 3)) == std::string_view::npos,
+                "url: in a password, write / as %2F");
         require(dialect_of(one) == dialect_of(url), "url: all servers in a list must be of the same kind");
         dialect_of(one) == dialect::postgres ? check_postgres_url(one) : check_mariadb_url(one);
     }
@@ -87,6 +90,7 @@ void capture_config::check(std::uint32_t /*side*/) const {
             "slot_name: must have 1 to 54 lower-case letters, digits and _");
     require(publication.size() <= 63 && publication.find_first_of("'\"\\") == std::string::npos,
             "publication: must have at most 63 bytes, and no quote or backslash");
+    require(!slot_name.ends_with("_snapshot"), "slot_name: the ending _snapshot is reserved");
     require(create_slot || !temporary_slot, "temporary_slot: needs create_slot");
     require(create_slot || consume != capture_mode::capture_all,
             "consume: capture_all needs create_slot, because the snapshot comes with a new slot");

@@ -36,7 +36,7 @@ struct server_settings : broker::settings {
 enum class capture_mode { capture_new, capture_all, snapshot };
 
 struct capture_config : server_settings {
-    std::string publication, slot_name, id_hash = "fnv1a", timestamps = "text", unchanged_values = "omit", on_slot_lost = "fail";
+    std::string publication, slot_name, id_hash = "fnv1a", timestamps = "text", unchanged_values = "fetch", on_slot_lost = "fail";
     capture_mode consume = capture_mode::capture_new;
     bool create_slot = true, temporary_slot = false, create_publication = false, split_key_change = false;
     std::vector<std::string> publication_tables;
@@ -76,11 +76,11 @@ struct capture_config : server_settings {
                        .doc("The tables of a publication that the route creates. The default is all tables."),
                    option("cursor_id", &self::cursor_id)
                        .not_empty()
-                       .doc("The name under which the use of the slot is recorded. The default is `slot_name`."),
+                       .doc("The name of the entries in the checkpoint file. The default is `slot_name`."),
                    option("checkpoint_store", &self::checkpoint_store)
                        .not_empty()
-                       .doc("The file that records the use of the slot, so that its loss is noticed. The default is in the state "
-                            "directory."),
+                       .doc("The file that records that the slot exists, and how much of a transaction is settled. The default is in the "
+                            "state directory."),
                    option("status_interval_ms", &self::status_interval_ms)
                        .by_default(10'000)
                        .at_least(1)
@@ -94,9 +94,9 @@ struct capture_config : server_settings {
                        .by_default(false)
                        .doc("Delivers an update of the key as a delete of the old key followed by the update."),
                    option("unchanged_values", &self::unchanged_values)
-                       .by_default("omit")
-                       .value("omit")
+                       .by_default("fetch")
                        .value("fetch")
+                       .value("omit")
                        .doc("What happens to a large value that an update did not change, which the server does not send. `fetch` reads "
                             "its current value from the table."),
                    option("timestamps", &self::timestamps)
@@ -161,8 +161,8 @@ struct config : server_settings {
             option("cursor_delay_ms", &config::cursor_delay_ms)
                 .at_least(0)
                 .consumer_only()
-                .doc("How long the cursor waits before it reads rows that it has discovered. The default is 1000 on MariaDB, 100 for a "
-                     "PostgreSQL column that is not an integer, and otherwise 0."),
+                .doc("How long the cursor waits before it reads rows that it has discovered. The default is 100 for a PostgreSQL "
+                     "timestamp, 1000 for another column that is not unique or on MariaDB, and otherwise 0."),
             option("polling_interval_ms", &config::polling_interval_ms)
                 .by_default(100)
                 .at_least(1)
@@ -237,11 +237,12 @@ struct config : server_settings {
                 .by_default(false)
                 .doc("Creates `table` as a queue table if it does not exist."),
             option("bulk_copy", &config::bulk_copy)
+                .templated_send_window("48")
                 .by_default(false)
                 .publisher_only()
                 .warns(R"([{"is":"true","with":{"insert_query":"*"},"text":"has no effect with insert_query; use columns: auto"},)"
                        R"({"is":"true","with":{"key":"*"},"text":"has no effect with key, because COPY cannot update rows"}])")
-                .doc("Inserts with PostgreSQL's `COPY`, which is faster."),
+                .doc("Inserts with PostgreSQL's `COPY`, which is faster, and raises the default `send_window` to 48."),
             broker::max_destinations_option(&config::max_destinations));
     }
     static constexpr auto pool_options() {

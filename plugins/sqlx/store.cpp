@@ -22,6 +22,7 @@ std::uint64_t remaining_ns(std::int64_t expires_at, std::int64_t now) noexcept {
 store_config store_config::resolved() const {
     store_config out = *this;
     if (dialect_of(url) == dialect::sqlite) throw sdk::bad_config("url: write an SQLite store as sqlite://FILE");
+    check_server();
     std::tie(out.url, out.table) = split_table_url(url);
     if (out.table.empty()) out.table = table.starts_with("mqb_") ? derived_table_name(table) : table;
     if (!is_table_name(out.table)) throw sdk::bad_config(broker::quoted(out.table), " is not a valid table name");

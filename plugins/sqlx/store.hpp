@@ -24,7 +24,7 @@ struct store_config : server_settings {
     }
     // With the table moved out of the URL. Throws bad_config.
     store_config resolved() const;
-    void check(std::uint32_t /*side*/) const { resolved().check_server(); }
+    void check(std::uint32_t /*side*/) const { static_cast<void>(resolved()); }
 };
 
 // An apply locks the rows of its keys, decides each entry, and writes the changes in the same transaction.

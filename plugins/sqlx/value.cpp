@@ -4,7 +4,9 @@
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/message_id.hpp>
 
+#include <endian.h>
 #include <algorithm>
+#include <cstring>
 
 namespace mqb::sqlx {
 
@@ -30,11 +32,39 @@ bool is_json_number(std::string_view text) noexcept {
     return at == text.size();
 }
 
+// Eight bytes at a time: subtracting from a byte borrows into its top bit only if the byte is smaller.
+bool may_need_escapes(std::string_view text) noexcept {
+    constexpr std::uint64_t ones = 0x0101010101010101;
+    std::uint64_t found = 0;
+    std::size_t at = 0;
+    for (std::uint64_t word = 0; at + sizeof word <= text.size(); at += sizeof word) {
+        std::memcpy(&word, text.data() + at, sizeof word);
+        found |= ((word - 0x20 * ones) | ((word ^ '"' * ones) - ones) | ((word ^ '\\' * ones) - ones)) & ~word;
+    }
+    return (found & 0x80 * ones) != 0 ||
+           std::any_of(text.begin() + at, text.end(), [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\'; });
+}
+
+// Each round is a bijection of the state, so texts that differ in one word never collide.
+std::array<std::uint8_t, 16> content_id(std::string_view text) noexcept {
+    using number = sdk::detail::number128;
+    constexpr number multiplier = number{0x2360ed051fc65da4} << 64 | 0x4385df649fccf645;
+    number state = multiplier + text.size();
+    const auto mix = [&](std::uint64_t word) {
+        state = (state ^ word) * multiplier;
+        state ^= state >> 64;
+    };
+    for (; !text.empty(); text.remove_prefix(std::min<std::size_t>(text.size(), 8))) {
+        std::uint64_t word = 0;
+        text.size() >= 8 ? std::memcpy(&word, text.data(), 8) : std::memcpy(&word, text.data(), text.size());
+        mix(le64toh(word));
+    }
+    mix(0);
+    return sdk::detail::id_of(state);
+}
+
 void append_json_string(std::string& to, std::string_view utf8) {
-    unsigned char needs_escapes = 0;  // without an early exit, the compiler vectorizes the loop
-    for (const char c : utf8)
-        needs_escapes |= static_cast<unsigned char>((static_cast<unsigned char>(c) < 0x20) | (c == '"') | (c == '\\'));
-    if (needs_escapes != 0) return sdk::append_json_text(to, utf8);
+    if (may_need_escapes(utf8)) return sdk::append_json_text(to, utf8);
     to += '"';
     to += utf8;
     to += '"';

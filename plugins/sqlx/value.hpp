@@ -1,6 +1,7 @@
 // Values as they pass between SQL and JSON. Numbers stay text, so no digit is lost.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -36,6 +37,10 @@ struct column {
 using columns = std::span<const column>;
 
 bool is_json_number(std::string_view text) noexcept;
+// Whether the text has a control character, a backslash or a double quote.
+bool may_need_escapes(std::string_view text) noexcept;
+// A stable 128-bit hash, several times faster than sdk::id_from_text for a whole row. Stored deduplication keys depend on it.
+std::array<std::uint8_t, 16> content_id(std::string_view text) noexcept;
 void append_json_string(std::string& to, std::string_view utf8);
 
 // The text of a value, with binary data as base64.

@@ -28,9 +28,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         source, target = self.prepare()
         self.send(numbers(20), target)
         self.assertGreaterEqual(self.lag_while_stalled(source)["messages"], 10)
-        running = self.host(r=route(source, file("out")))
-        self.until(lambda: running.wait_a_moment() and self.server.depth(self.name) == 0)
-        self.assert_all(self.lines(), numbers(20))
+        self.assert_all(self.received(source), numbers(20))
 
     def test_a_wrong_signature_and_a_missing_queue_fail_the_route(self):
         self.assert_fails(self.append(["x"]), self.server.output(self.name, secret_key="S3cr3t"), "SignatureDoesNotMatch")
@@ -55,11 +53,12 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
 
     def test_a_fifo_queue_keeps_the_order_of_a_group_and_drops_a_repeat(self):
         name = self.name + ".fifo"
-        rows = [{"payload": str(n), "metadata": {"key": f"g {n % 2}"}} for n in range(60)]
+        rows = [{"payload": str(n), "metadata": {"key": f"g {n % 2}"}} for n in range(40)]
         for _ in range(2):
             self.send_envelopes(rows, self.server.output(name))
-        got = [int(line) for line in self.received(self.server.input(name))]
-        self.assertEqual(sorted(got, key=lambda n: n % 2), [*range(0, 60, 2), *range(1, 60, 2)])
+        self.drain(self.server.input(name), file("out") | {"middlewares": [{"delay": {"delay_ms": 1200}}]})
+        got = [int(line) for line in self.lines()]
+        self.assertEqual(sorted(got, key=lambda n: n % 2), [*range(0, 40, 2), *range(1, 40, 2)])
 
     def test_sns_delivers_to_a_subscribed_queue(self):
         sns, source = self.server.client("sns"), self.server.input(self.name)

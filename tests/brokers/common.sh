@@ -85,7 +85,7 @@ add_extra() { [ ! -e "$DIR/extra.conf" ] || cat "$DIR/extra.conf" >>"$1"; }
 # server_dir USER: prints a directory that USER owns and can reach, which DIR may not be. DIR/private links to it.
 server_dir() {
   if [ ! -d "$DIR/private/" ]; then
-    ln -sfn "$(mktemp -d /tmp/mqb-XXXXXX)" "$DIR/private"
+    ln -sfn "$(mktemp -d -p /tmp)" "$DIR/private"
     cp "$DIR"/*.pem "$DIR"/*.key "$DIR/private/" 2>/dev/null || true
     if [ "$(id -u)" = 0 ]; then chown -R "$1" "$DIR/private/"; fi
   fi

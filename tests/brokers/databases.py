@@ -8,6 +8,7 @@ import shutil
 import signal
 import sqlite3
 import subprocess
+import tempfile
 import warnings
 
 from servers import PASSWORD, Server
@@ -224,16 +225,11 @@ class Moto(Aws):
 
     input = output
 
-    def depth(self, name):
-        """The number of messages, visible or not."""
-        found = self.client("sqs").get_queue_attributes(QueueUrl=self.create_queue(name), AttributeNames=["All"])["Attributes"]
-        return int(found["ApproximateNumberOfMessages"]) + int(found["ApproximateNumberOfMessagesNotVisible"])
-
 
 def standby_of(primary):
     """A PostgreSQL server that is not started yet and will follow `primary`."""
     standby = Postgres()
-    private = subprocess.run(["mktemp", "-d", "/tmp/mqb-XXXXXX"], check=True, capture_output=True, text=True).stdout.strip()
+    private = tempfile.mkdtemp(dir="/tmp")
     (standby.folder / "private").symlink_to(private)
     subprocess.run(["pg_basebackup", "-d", primary.url(), "-D", f"{private}/data", "-R", "-N", "-c", "fast"], check=True)
     if os.geteuid() == 0:

@@ -2,6 +2,7 @@
 
 import base64
 import gzip
+import hashlib
 import json
 import re
 import urllib.parse
@@ -85,6 +86,15 @@ class S3(durable.Served, Case):
         running = self.send(["x"], self.server.output(self.name, endpoint_url=stub.url))
         self.assertEqual((running.ledgers()["r"]["delivered"], "SlowDown" in running.text), (1, True))
 
+    def test_a_checksum_is_sent_once_the_bucket_demands_it(self):
+        def script(call):
+            is_valid = call.command != "PUT" or call.headers["content-md5"] == base64.b64encode(hashlib.md5(call.body).digest()).decode()
+            call.reply("<ListBucketResult/>") if is_valid else call.reply("<Error><Code>MissingContentMD5</Code></Error>", 400)
+
+        self.assert_delivered(
+            self.send(["x"], self.server.output(self.name, endpoint_url=self.enterContext(Stub(script)).url)).ledgers()["r"], 1
+        )
+
     def test_copy_takes_a_uri_and_other_clouds_are_refused_by_name(self):
         uri = f"s3://bucket/{self.name}?format=raw&{urllib.parse.urlencode(self.server.service_options())}"
         self.write("in", "a\nb\n")
@@ -122,10 +132,19 @@ class Directory(Case):
     def test_objects_older_than_the_horizon_are_remembered_by_the_last_key(self):
         for name in "ac":
             (self.store / name).write_text(name)
-        saved = {"format": 1, "last_key": base64.b64encode(b"b").decode(), "horizon_ms": 2**50, "partial": "0 0", "recent": ""}
+        saved = {
+            "format": 1,
+            "last_key": base64.b64encode(b"b").decode(),
+            "horizon_ms": 2**50,
+            "objects": 1,
+            "partial": "0 0",
+            "recent": "",
+        }
         self.write("saved.json", json.dumps({f"file://{self.store}:c": json.dumps(saved)}))
         self.assertEqual(self.lag_while_stalled(self.source()), {"bytes": 1})
         self.assertEqual((self.received(self.source()), self.received(self.source())), (["c"], []))
+        (self.store / "b").write_text("late")
+        self.assertEqual(self.counts(self.drain(self.source(), None)), {"source_gaps": 1})
 
     def test_a_damaged_object_is_named_and_the_others_are_read(self):
         whole = gzip.compress(b"first\n")
@@ -168,6 +187,10 @@ class Directory(Case):
         written = {path.parent.name: len(path.read_text().splitlines()) for path in self.folder.rglob("*.bin")}
         self.assertEqual((written, len(self.errors(running))), ({"web": 2, "db": 1}, 4))
 
+    def test_each_prefix_has_its_own_csv_columns(self):
+        self.send(['{"t":"a","x":1}', '{"t":"b","y":2}'], local(self.store, key_prefix="${payload:t}", format="csv"))
+        self.assertEqual([path.read_text() for path in sorted(self.store.rglob("*.csv"))], ["t,x\na,1\n", "t,y\nb,2\n"])
+
     def test_kafka_positions_name_objects_until_the_topic_is_recreated(self):
         def archive(timestamp):
             position = {"mqb.src.kafka_topic": "t", "mqb.src.kafka_partition": "3", "mqb.src.kafka_offset": "${payload:n}"}
@@ -180,7 +203,7 @@ class Directory(Case):
             [archive(time)["duplicate"] for time in ("2020-01-01T00:00:00Z", "2020-01-01T00:00:00Z", "2199-01-01T00:00:00Z")], [0, 5, 0]
         )
         self.assertEqual(
-            [bool(re.match(r"part-kafka-t-\w+-0+3-0{20}-0+4-\d+\.bin$", path.name)) for path in self.store.iterdir()], [True] * 2
+            [bool(re.match(r"part-kafka-t-\w+-\w+-0+3-0{20}-0+4-\d+\.bin$", path.name)) for path in self.store.iterdir()], [True] * 2
         )
 
 

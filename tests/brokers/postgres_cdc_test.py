@@ -56,13 +56,15 @@ class Capture(Case):
     def test_the_snapshot_and_the_changes_have_the_same_form(self):
         self.sql(
             "CREATE DOMAIN {t}_d AS NUMERIC",
-            "ALTER TABLE {t} ADD a {t}_d, ADD b BYTEA, ADD j JSON, ADD f BOOL, ADD at TIMESTAMPTZ, ADD l INT[], ADD x FLOAT8, ADD secret INT",
+            "ALTER TABLE {t} ADD a {t}_d, ADD b BYTEA, ADD j JSON, ADD f BOOL",
+            "ALTER TABLE {t} ADD at TIMESTAMPTZ, ADD l INT[], ADD x FLOAT8, ADD secret INT",
             "ALTER PUBLICATION {t} SET TABLE {t} (id, v, a, b, j, f, at, l, x) WHERE (id < 10)",
         )
         self.changes()
         row = "'é', 12345678901234567890.120, '\\x00ff', E'{\"k\":\\n1}', true, '2026-01-31 11:00:00.5+01', '{1,2}', 'NaN', 7"
         self.sql(f"INSERT INTO {{t}} VALUES (1, {row}), (10, {row})")
-        wanted = '{"id":1,"v":"é","a":12345678901234567890.120,"b":"AP8=","j":{"k": 1},"f":true,"at":"2026-01-31T10:00:00.5Z","l":"{1,2}","x":"NaN"}'
+        wanted = '{"id":1,"v":"é","a":12345678901234567890.120,"b":"AP8=","j":{"k": 1},'
+        wanted += '"f":true,"at":"2026-01-31T10:00:00.5Z","l":"{1,2}","x":"NaN"}'
         for mode in ("capture_new", "snapshot"):
             self.assertEqual(self.received(self.source(consume=mode, timestamps="rfc3339")), [wanted])
 
@@ -84,6 +86,18 @@ class Capture(Case):
         first, second = (self.received(self.source(slot_name=self.name + suffix), "json") for suffix in ("", "_again"))
         self.assertEqual((len({one["message_id"] for one in first}), first), (2, second))
 
+    def test_a_clean_stop_inside_a_transaction_repeats_nothing(self):
+        source = self.source(checkpoint_store="saved.json")
+        self.received(source)
+        self.sql("INSERT INTO {t} SELECT generate_series(1, 3000)")
+        for _ in range(2):
+            before = len(self.lines())
+            running = self.host(r=route(source, file("out") | {"middlewares": [{"delay": {"delay_ms": 50}}]}, batch_size=20))
+            self.until(lambda count=before: len(self.lines()) > count)
+            self.stop(running)
+        self.assertLess(len(self.lines()), 3000)
+        self.assertEqual([json.loads(line)["id"] for line in self.lines() + self.received(source)], list(range(1, 3001)))
+
     def test_an_idle_table_does_not_retain_wal(self):
         self.until_state(self.host(r=route(self.source(status_interval_ms=100), file("out"))))
         self.sql("CREATE TABLE {t}_other AS SELECT generate_series(1, 20000)")
@@ -98,11 +112,11 @@ class Capture(Case):
             self.changes(slot_name=self.name + slot)
         self.sql(f"INSERT INTO {{t}} VALUES (1, {LARGE}, 0), (2, {LARGE}, 0)", "UPDATE {t} SET n = 1 WHERE id = 1")
         self.sql("UPDATE {t} SET id = 3 WHERE id = 2", "UPDATE {t} SET id = 4 WHERE id = 3")
-        self.assertEqual(self.dead_letters(self.drain(self.source(), self.mirror())), [])
+        self.assertEqual(self.dead_letters(self.drain(self.source(unchanged_values="omit"), self.mirror())), [])
         self.assert_mirrored()
-        omitted = self.received(self.source(slot_name=self.name + "_omit"), "json")[2]
+        omitted = self.received(self.source(slot_name=self.name + "_omit", unchanged_values="omit"), "json")[2]
         self.assertEqual((omitted["payload"], omitted["metadata"]["postgres.unchanged"]), ({"id": 1, "n": 1}, '["v"]'))
-        self.assertEqual(len(self.changes(slot_name=self.name + "_fetch", unchanged_values="fetch")[2][1]["v"]), 12800)
+        self.assertEqual(len(self.changes(slot_name=self.name + "_fetch")[2][1]["v"]), 12800)
 
     def test_a_full_replica_identity_keeps_the_primary_key_and_a_key_change_can_be_split(self):
         self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL", "INSERT INTO {t} VALUES (1, 'a')")
@@ -152,9 +166,15 @@ class Capture(Case):
         for mode in ("capture_new", "capture_all"):
             done = self.check(self.source(consume=mode), None, "--connect")
             self.assertEqual((done.returncode, self.slots()), (0, []), done.stdout + done.stderr)
+        self.assertEqual(self.check(self.source(publication="none", create_publication=True), None, "--connect").returncode, 0)
         self.assert_fails(self.source(publication="none"), None, 'publication "none" does not exist')
         self.assert_fails(self.source(create_slot=False), None, "create_slot is false")
         self.assertEqual(self.slots(), [])
+
+    def test_two_publications_cannot_share_a_slot(self):
+        self.sql("CREATE PUBLICATION {t}_b")
+        running = self.host(a=route(self.source(), None), b=route(self.source(publication=self.name + "_b"), None))
+        self.assertTrue(running.wait_for("give each route a slot of its own"))
 
     def test_the_sqlx_form_and_a_uri_create_the_publication(self):
         source = self.server.table(self.name, publication=self.name + "_p", slot_name=self.name, create_publication=True)

@@ -3,6 +3,7 @@
 import contextlib
 import decimal
 import json
+import time
 
 import bridge
 import databases
@@ -81,6 +82,15 @@ class Tables:
                     [(1,)],
                 )
 
+    def test_long_values_are_read_whole_in_any_column(self):
+        self.create("id INTEGER PRIMARY KEY, a TEXT, b TEXT, c TEXT")
+        rows = [
+            {"id": n, "a": "a" * size, "b": None if n == 1 else "b" * 2 * size, "c": "c"}
+            for n, size in enumerate((511, 512, 513, 30000, 1))
+        ]
+        self.write_rows(rows, columns="auto")
+        self.assertTrue(self.read() == rows)
+
     def test_names_and_values_are_never_spliced_into_sql(self):
         self.create("id INTEGER PRIMARY KEY, name TEXT, rest TEXT")
         attack = "x'); DROP TABLE t; -- \\"
@@ -121,7 +131,7 @@ class Tables:
         self.assert_fails(self.cursor(), None, "does not exist")
         self.assert_fails(self.append(["x"]), self.server.table("other"), "columns: auto")
         running = self.host(r=route(self.append(['{"n":1}']), self.server.table(self.name + "_${payload:n}", columns="auto")))
-        self.until(lambda: self.status(running).get("dead_lettered") == 2)
+        self.until(lambda: self.status(running).get("dead_lettered") == 3)
 
     def test_a_cursor_resumes_inside_a_tie_and_counts_null_rows(self):
         times = ["00.856665", "00.856665", "01.000001", "01.000001", "02.5"]
@@ -134,7 +144,7 @@ class Tables:
                 got = []
                 for accepted in (1, 2):
                     self.write("script.log", "")
-                    output = self.scripted(*[{"answer": "ok"}] * accepted, *[{"answer": "again"}] * 1000)
+                    output = self.scripted(*[{"answer": "done"}] * accepted, *[{"answer": "again"}] * 1000)
                     running = self.host(r=route(self.cursor("at"), output, batch_size=1, require=["ordered"]))
                     self.until(lambda count=accepted: len(self.sends()) > count + 1)
                     running.close()
@@ -145,6 +155,29 @@ class Tables:
                 self.assertEqual(self.counts(running), {"rows_without_cursor": 1})
                 self.server.sql(f"INSERT INTO {self.name} VALUES (8, '2020-01-01 00:00:00')")
                 self.assertEqual(self.read("at"), [])
+
+    def test_a_cursor_waits_out_the_second_of_a_coarse_timestamp(self):
+        self.create("id INTEGER PRIMARY KEY, at TIMESTAMP(0) DEFAULT CURRENT_TIMESTAMP")
+        self.until_state(
+            self.host(r=route(self.cursor("at", cursor_delay_ms=None, single_writer=True, polling_interval_ms=5), file("out")))
+        )
+        for n in range(8, 0, -1):
+            self.server.sql(f"INSERT INTO {self.name} (id) VALUES ({n})")
+            time.sleep(0.05)
+        self.until(lambda: len(self.lines()) == 8)
+
+    def test_a_cursor_beyond_all_rows_and_a_queue_without_a_unique_id_are_reported(self):
+        self.create("id INTEGER")
+        self.server.sql(f"INSERT INTO {self.name} VALUES (9)")
+        self.read()
+        self.server.sql(f"UPDATE {self.name} SET id = 1")
+        self.assertIn("is beyond all rows", self.drain(self.cursor(), None).text)
+        self.assert_weakened(self.server.table(self.name, delete_after_read=True), None, "no unique index")
+
+    def test_an_upsert_does_not_overwrite_a_row_with_another_key(self):
+        self.create("id INTEGER PRIMARY KEY, mail VARCHAR(9) UNIQUE, v INTEGER")
+        running = self.write_rows([{"id": n, "mail": "a", "v": v} for v, n in enumerate((1, 1, 2))], columns="auto", key="id")
+        self.assertEqual((self.rows(), len(self.errors(running))), ([(1, "a", 1)], 1))
 
     def test_a_cursor_pages_through_many_equal_values(self):
         self.create("n INTEGER, v INTEGER")
@@ -227,15 +260,21 @@ class PostgreSql(Servers, Case):
         return [*super().ways_to_insert(), {"columns": "auto", "bulk_copy": True}]
 
     def test_a_failed_batch_leaves_no_open_transaction(self):
-        self.create("id INTEGER PRIMARY KEY, t TEXT, tags TEXT[], twice INTEGER GENERATED ALWAYS AS (2 * id) STORED")
-        rows = [{"id": 1, "tags": ['a"\\', None], "twice": 0}, {"id": 1}, {"id": 2, "t": "a\0b"}, {"id": 3, "t": "x"}]
+        self.create("id INTEGER PRIMARY KEY, t TEXT, tags TEXT[], words TSVECTOR, twice INTEGER GENERATED ALWAYS AS (2 * id) STORED")
+        rows = [
+            {"id": 1, "tags": ['a"\\', None], "twice": 0},
+            {"id": 1},
+            {"id": 2, "t": "a\0b"},
+            {"id": 3, "t": "x"},
+            {"id": 4, "words": "'"},
+        ]
         for options in ({}, {"bulk_copy": True}):
             self.server.sql(f"DELETE FROM {self.name}")
             source = self.append(map(json.dumps, rows), f"in{len(options)}")
             running = self.host(r=route(source, self.server.table(self.name, columns="auto", **options)))
-            self.until(lambda host=running: [self.status(host).get(name) for name in ("delivered", "dead_lettered")] == [2, 2])
+            self.until(lambda host=running: [self.status(host).get(name) for name in ("delivered", "dead_lettered")] == [2, 3])
             self.assertEqual(self.server.sql("SELECT pid FROM pg_stat_activity WHERE state LIKE 'idle in%'"), [])
-            self.assertEqual(self.rows(), [(1, None, ['a"\\', None], 2), (3, "x", None, 6)])
+            self.assertEqual(self.rows("id, t, tags, twice"), [(1, None, ['a"\\', None], 2), (3, "x", None, 6)])
 
     def test_a_cursor_waits_for_an_earlier_transaction(self):
         self.create("id BIGSERIAL PRIMARY KEY, at TIMESTAMPTZ DEFAULT now(), v TEXT")
@@ -289,7 +328,7 @@ class PostgreSql(Servers, Case):
                 ("output", {"insert_query": "INSERT INTO t VALUES (${gen:uuid})"}, "${gen:uuid} is not"),
                 ("output", {"url": "sqlite://f", "bulk_copy": True}, "requires PostgreSQL"),
                 ("input", {"publication": "p", "cursor_column": "id"}, "cannot be combined"),
-                ("input", {"cursor_column": "id", "cursor_id": "c", "checkpoint_store": "mongodb://h/d/c"}, "checkpoint_store: must be"),
+                ("input", {"cursor_id": "c", "checkpoint_store": "mongodb://h/d/c"}, "checkpoint_store: must be"),
             ]
         )
 

@@ -141,12 +141,6 @@ class Others(Chaos):
 class Sqs(Chaos):
     messages, restarts = MESSAGES // 10, 0  # moto is slow and keeps nothing over a restart
 
-    def finish(self, source, target):
-        """A drain does not wait for the messages that a killed bridge has left invisible."""
-        super().finish(source, target)
-        while "aws" in source and self.server.depth(source["aws"]["queue"]):
-            super().finish(source, target)
-
     def test_aws(self):
         self.both_ways(databases.Moto)
 

@@ -142,6 +142,9 @@ void change_encoder::fetch_unchanged(const replication_event& change, const rela
         });
     } catch (const sql_error& error) {
         const std::string_view text = error.what();
+        if (text.find("SQLSTATE 42501") != std::string_view::npos)
+            throw sdk::bad_config("cannot fetch unchanged values: ", text,
+                                  "; grant SELECT, set REPLICA IDENTITY FULL, or set unchanged_values: omit");
         if (text.find("SQLSTATE 42P01") == std::string_view::npos && text.find("SQLSTATE 42703") == std::string_view::npos) throw;
     }
 }

@@ -6,7 +6,7 @@
 namespace mqb::sqlx {
 
 change_source::change_source(const sdk::context& made, const capture_config& with)
-    : host_(made.host()), config_(with), slot_(made, config_) {
+    : host_(made.host()), config_(with), slot_(made, config_), partial_file_(capture_record(made, with, "postgres_cdc_transaction:")) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
@@ -22,7 +22,8 @@ void change_source::connect() {
 // The base class retries a failed reconnection for ever, so a slot that was lost in the meantime is reported by take().
 void change_source::open() {
     connect();
-    prepare_publication(host_, config_, *database_);
+    database_->execute("SET row_security = off");  // a policy that would hide rows is then an error
+    has_created_publication_ = prepare_publication(host_, config_, *database_);
     backlog_.reset();
     settled_end_ = backlog_.end();
     must_rewind_ = false;
@@ -31,22 +32,51 @@ void change_source::open() {
     loss_ = found.loss;
     if (!loss_.empty() && !was_open_) throw sdk::bad_config(loss_);
     was_open_ = true;
-    confirmed_ = std::max(found.position, std::exchange(timeline_, found.timeline) == found.timeline ? confirmed_ : 0);
+    if (std::exchange(timeline_, found.timeline) != found.timeline) {
+        confirmed_ = 0;
+        load_partial();
+    }
+    confirmed_ = std::max(confirmed_, found.position);
     if (found.needs_snapshot) snapshot_.emplace(config_, *database_, found.exported_snapshot, found.position);
 }
 
 void change_source::close() noexcept {
-    if (stream_) confirmed_ = stream_->confirmed();
+    try {
+        if (stream_) confirmed_ = stream_->confirmed();
+        save_partial();
+    } catch (const std::exception& error) { host_.warning(error.what()); }
     stream_.reset();
     snapshot_.reset();
     replication_.reset();
     database_.reset();
 }
 
+// These decide which messages a transaction has.
+std::string change_source::partial_context() const {
+    return sdk::join(timeline_, ' ', config_.publication, ' ', config_.split_key_change, '\n');
+}
+
+void change_source::load_partial() {
+    const std::string saved = partial_file_ ? partial_file_->load().value_or("") : "", context = partial_context();
+    partial_ = {};
+    if (saved.starts_with(context))
+        std::istringstream(saved.substr(context.size())) >> partial_.commit >> partial_.time_us >> partial_.settled;
+    saved_partial_ = partial_;
+}
+
+void change_source::save_partial() {
+    if (stream_) partial_ = stream_->partial();
+    if (!partial_file_ || partial_ == saved_partial_) return;
+    partial_file_->save(sdk::join(partial_context(), partial_.commit, ' ', partial_.time_us, ' ', partial_.settled));
+    saved_partial_ = partial_;
+}
+
 void change_source::try_permissions() {
     if (snapshot_ && !snapshot_->is_read()) database_->execute("ROLLBACK");
     snapshot_.reset();
     slot_.undo_creation(*database_);
+    if (std::exchange(has_created_publication_, false))
+        database_->execute("DROP PUBLICATION " + quote(dialect::postgres, config_.publication));
     must_rewind_ = true;
 }
 
@@ -73,10 +103,12 @@ milliseconds change_source::fill(const sdk::receive_call& call) {
     if (snapshot_ && !snapshot_->is_read()) return snapshot_->read_page(encoder_), milliseconds{};
     finish_settled_snapshot();
     if (snapshot_) return idle;
-    if (!stream_) stream_.emplace(config_, *replication_, *database_, backlog_, confirmed_);
+    if (!stream_) stream_.emplace(config_, *replication_, *database_, backlog_, confirmed_, partial_);
     if (const auto now = broker::clock::now(); now < next_read_) return std::chrono::ceil<milliseconds>(next_read_ - now);
     if (call.drains() && !drain_end_) drain_end_ = server_position();
-    if (stream_->read(encoder_, call)) return {};
+    const bool had_begun = stream_->has_begun_transaction(), has_more = stream_->read(encoder_, call);
+    if (!had_begun) save_partial();  // a record that does not apply must be gone before anything is delivered
+    if (has_more) return {};
     if (backlog_.size() > 0) {
         next_read_ = broker::clock::now() + gathering;
         return gathering;
@@ -108,6 +140,7 @@ bool change_source::record(const receipt& of) {
 
 void change_source::give_back(const receipt& of) {
     if (!backlog_.is_current(of)) return;
+    backlog_.end_lane();
     backlog_.reset();
     must_rewind_ = true;
 }
@@ -116,6 +149,7 @@ void change_source::flush() {
     finish_settled_snapshot();
     if (!stream_) return;
     stream_->settled(settled_end_);
+    if (saved_.is_due(milliseconds(250))) save_partial();
     stream_->report();
 }
 

@@ -31,6 +31,9 @@ private:
     milliseconds fill(const sdk::receive_call& call);
     void finish_settled_snapshot();
     lsn server_position();
+    std::string partial_context() const;
+    void load_partial();
+    void save_partial();
 
     sdk::host_ref host_;
     capture_config config_;
@@ -43,11 +46,13 @@ private:
     std::optional<replication_stream> stream_;
     std::string timeline_, loss_;
     lsn confirmed_ = 0;  // on that timeline; the server forgets recent confirmations when it restarts
+    std::optional<support::checkpoint_file> partial_file_;
+    partial_transaction partial_, saved_partial_;
     std::optional<lsn> drain_end_;
     std::uint64_t settled_end_ = 0;
-    bool must_rewind_ = false, was_open_ = false;
+    bool must_rewind_ = false, has_created_publication_ = false, was_open_ = false;
     broker::clock::time_point next_read_;
-    broker::pace asked_;
+    broker::pace asked_, saved_;
 };
 
 }  // namespace mqb::sqlx

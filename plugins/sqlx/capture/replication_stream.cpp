@@ -4,9 +4,10 @@
 
 namespace mqb::sqlx {
 
-replication_stream::replication_stream(const capture_config& with, postgres& replication, postgres& database, backlog& messages, lsn start)
-    : config_(with), replication_(replication), database_(database), backlog_(messages), settled_end_(messages.end()), received_(start),
-      confirmed_(start), reported_(start) {
+replication_stream::replication_stream(const capture_config& with, postgres& replication, postgres& database, backlog& messages, lsn start,
+                                       partial_transaction resumed)
+    : config_(with), replication_(replication), database_(database), backlog_(messages), resumed_(resumed), settled_end_(messages.end()),
+      received_(start), confirmed_(start), reported_(start) {
     replication.begin_copy(sdk::join("START_REPLICATION SLOT \"", with.slot_name, "\" LOGICAL ", lsn_text(start),
                                      " (proto_version '1', publication_names '\"", with.publication, "\"')"));
 }
@@ -36,7 +37,7 @@ void replication_stream::handle(const replication_event& event, change_encoder& 
             if (event.wants_reply) send_status(false);
             break;
         case kind::begin:
-            is_in_transaction_ = true;
+            begin_transaction(event);
             encoder.begin_transaction();
             break;
         case kind::commit:
@@ -50,6 +51,23 @@ void replication_stream::handle(const replication_event& event, change_encoder& 
     }
 }
 
+// Settled messages are skipped only in the first transaction. After an earlier one has been redelivered, they must follow it again.
+void replication_stream::begin_transaction(const replication_event& event) {
+    const partial_transaction resumed = std::exchange(resumed_, {}).value_or(partial_transaction{});
+    const std::uint64_t skipped = resumed.commit == event.commit && resumed.time_us == event.time_us ? resumed.settled : 0;
+    backlog_.skip(skipped);
+    if (!unconfirmed_.empty() && unconfirmed_.back().first == backlog_.end()) unconfirmed_.pop_back();
+    unconfirmed_.push_back({backlog_.end(), {event.commit, event.time_us, skipped}});
+    is_in_transaction_ = true;
+}
+
+partial_transaction replication_stream::partial() const noexcept {
+    if (unconfirmed_.empty()) return resumed_.value_or(partial_transaction{});
+    partial_transaction oldest = unconfirmed_.front().second;
+    oldest.settled += settled_end_ - std::min(settled_end_, unconfirmed_.front().first);
+    return oldest.settled > 0 ? oldest : partial_transaction{};
+}
+
 void replication_stream::reach(lsn position) {
     if (position <= received_) return;
     received_ = position;
@@ -61,6 +79,7 @@ void replication_stream::reach(lsn position) {
 void replication_stream::settled(std::uint64_t end) {
     settled_end_ = end;
     for (; !boundaries_.empty() && boundaries_.front().first <= end; boundaries_.pop_front()) confirmed_ = boundaries_.front().second;
+    while (!unconfirmed_.empty() && unconfirmed_.front().second.commit < confirmed_) unconfirmed_.pop_front();
 }
 
 void replication_stream::report() {

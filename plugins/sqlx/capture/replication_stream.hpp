@@ -8,11 +8,20 @@
 
 namespace mqb::sqlx {
 
+// How many messages of the oldest unconfirmed transaction are settled. The server can only resend a transaction as a whole.
+struct partial_transaction {
+    lsn commit = 0;
+    std::int64_t time_us = 0;
+    std::uint64_t settled = 0;
+    bool operator==(const partial_transaction&) const = default;
+};
+
 // Transactions are passed on as they arrive, so their size does not matter. Threads: one. Errors: as for connection.
 class replication_stream {
 public:
     // All references must outlive it. `start` is the position before which everything is settled.
-    replication_stream(const capture_config& with, postgres& replication, postgres& database, backlog& messages, lsn start);
+    replication_stream(const capture_config& with, postgres& replication, postgres& database, backlog& messages, lsn start,
+                       partial_transaction resumed);
     replication_stream(const replication_stream&) = delete;
     ~replication_stream() { replication_.end_replication(); }
 
@@ -26,11 +35,14 @@ public:
     void request_position() { send_status(true); }
 
     lsn confirmed() const noexcept { return confirmed_; }
+    partial_transaction partial() const noexcept;
+    bool has_begun_transaction() const noexcept { return !resumed_; }
     // Every transaction that was committed before this position has been read.
     lsn received() const noexcept { return received_; }
 
 private:
     void handle(const replication_event& event, change_encoder& encoder);
+    void begin_transaction(const replication_event& event);
     void reach(lsn position);
     void send_status(bool wants_reply);
 
@@ -39,6 +51,8 @@ private:
     backlog& backlog_;
     pgoutput_decoder decoder_;
     std::deque<std::pair<std::uint64_t, lsn>> boundaries_;  // the position to confirm once the messages before a number are settled
+    std::deque<std::pair<std::uint64_t, partial_transaction>> unconfirmed_;  // by the number of the first message
+    std::optional<partial_transaction> resumed_;                             // until the first transaction
     std::uint64_t settled_end_;
     lsn received_, confirmed_, reported_;
     bool is_in_transaction_ = false;

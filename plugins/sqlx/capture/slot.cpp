@@ -19,11 +19,25 @@ std::vector<std::string> replication_command(postgres& replication, const std::s
     return cells;
 }
 
+// Routes with different publications would confirm each other's changes without delivering them.
+std::shared_ptr<const std::string> claim_slot(const std::string& place, const capture_config& with) {
+    static std::mutex mutex;
+    static std::map<std::string, std::weak_ptr<const std::string>> publications;
+    const std::lock_guard lock(mutex);
+    std::erase_if(publications, [](const auto& one) { return one.second.expired(); });
+    std::shared_ptr<const std::string> claim = publications[place].lock();
+    if (!claim) publications[place] = claim = std::make_shared<const std::string>(with.publication);
+    if (*claim != with.publication)
+        throw sdk::bad_config("slot_name: another route reads the publication ", broker::quoted(*claim), " from the slot ",
+                              broker::quoted(with.slot_name), "; give each route a slot of its own");
+    return claim;
+}
+
 }  // namespace
 
-void prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database) {
+bool prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database) {
     const value name{type::text, with.publication};
-    if (!database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << name).empty()) return;
+    if (!database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << name).empty()) return false;
     if (!with.create_publication)
         throw sdk::bad_config("the publication ", broker::quoted(with.publication),
                               " does not exist; create it, or set create_publication");
@@ -38,16 +52,17 @@ void prepare_publication(sdk::host_ref host, const capture_config& with, postgre
                        << name))
         host.warning("the server now refuses UPDATE and DELETE on the published table ", row[0],
                      "; give it a primary key or REPLICA IDENTITY FULL");
+    return true;
 }
 
-replication_slot::replication_slot(const sdk::context& made, const capture_config& with) : host_(made.host()), config_(with) {
-    const std::string name = "postgres_cdc:" + with.cursor_id.value_or(with.slot_name);
-    if (with.temporary_slot) return;
-    if (with.checkpoint_store)
-        record_.emplace(support::checkpoint_path(*with.checkpoint_store).value_or(""), name);
-    else if (!made.directory().empty())
-        record_.emplace(sdk::join(made.directory(), "/slots.json"), name);
+std::optional<support::checkpoint_file> capture_record(const sdk::context& made, const capture_config& with, std::string_view kind) {
+    if (with.temporary_slot || (!with.checkpoint_store && made.directory().empty())) return {};
+    const std::string place = with.checkpoint_store.value_or(sdk::join(made.directory(), "/slots.json"));
+    return support::checkpoint_file(support::checkpoint_path(place).value_or(""), sdk::join(kind, with.cursor_id.value_or(with.slot_name)));
 }
+
+replication_slot::replication_slot(const sdk::context& made, const capture_config& with)
+    : host_(made.host()), config_(with), record_(capture_record(made, with, "postgres_cdc:")) {}
 
 std::optional<replication_slot::listing> replication_slot::find(postgres& database, const std::string& name) const {
     const text_rows found = database.rows(database.sql("SELECT plugin = 'pgoutput' AND database = current_database(), confirmed_flush_lsn, "
@@ -65,6 +80,7 @@ std::optional<replication_slot::listing> replication_slot::find(postgres& databa
 replication_slot::state replication_slot::open(postgres& database, postgres& replication) {
     const std::vector<std::string> system = replication_command(replication, "IDENTIFY_SYSTEM");
     const std::string place = sdk::join(system[0], '/', system[3], '/', config_.slot_name);
+    claim_ = claim_slot(place, config_);
     state out;
     out.timeline = sdk::join(system[0], '/', system[1]);
     created_.clear();
@@ -115,8 +131,13 @@ void replication_slot::create(postgres& replication, state& to) {
 void replication_slot::finish_snapshot(postgres& database) const {
     if (config_.temporary_slot) return;
     const std::string pending = pending_name();
-    database.query(database.sql("SELECT pg_copy_logical_replication_slot(")
-                   << value{type::text, pending} << "," << value{type::text, config_.slot_name} << ")");
+    try {
+        database.query(database.sql("SELECT pg_copy_logical_replication_slot(")
+                       << value{type::text, pending} << "," << value{type::text, config_.slot_name} << ")");
+    } catch (const sql_error& error) {
+        if (std::string_view(error.what()).find("SQLSTATE 53400") == std::string_view::npos) throw;
+        throw sdk::bad_config("finishing the snapshot needs a second replication slot for a moment; raise max_replication_slots");
+    }
     drop_slot(database, pending);
 }
 

@@ -10,8 +10,11 @@
 
 namespace mqb::sqlx {
 
-// Creates the publication if the configuration says so. Throws bad_config if it is missing.
-void prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database);
+// Creates the publication if the configuration says so, and returns whether it did. Throws bad_config if it is missing.
+bool prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database);
+
+// An entry of the local checkpoint file; nothing if there is no such file.
+std::optional<support::checkpoint_file> capture_record(const sdk::context& made, const capture_config& with, std::string_view kind);
 
 // Threads: one. Errors: as for connection.
 class replication_slot {
@@ -45,6 +48,7 @@ private:
     const capture_config& config_;
     std::optional<support::checkpoint_file> record_;  // the database in which the slot was last seen
     std::string used_in_, created_;
+    std::shared_ptr<const std::string> claim_;
 };
 
 }  // namespace mqb::sqlx

@@ -26,12 +26,12 @@ void use_primary_key(relation& table, connection& database) {
     }
 }
 
-// With row_security off, a policy that would hide rows is an error. Column lists and row filters exist since PostgreSQL 15.
+// Column lists and row filters exist since PostgreSQL 15.
 snapshot::snapshot(const capture_config& with, postgres& database, const std::string& exported, lsn start)
     : database_(database), start_(start) {
     database.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
     if (!exported.empty()) database.execute(sdk::join("SET TRANSACTION SNAPSHOT '", exported, '\''));
-    database.execute("SET LOCAL row_security = off; SET LOCAL idle_in_transaction_session_timeout = 0");
+    database.execute("SET LOCAL idle_in_transaction_session_timeout = 0");
     const value publication{type::text, with.publication};
     for (const auto& row :
          database.rows(database.sql("SELECT schemaname, tablename, to_jsonb(p) ->> 'rowfilter', relkind = 'p' FROM pg_publication_tables p "

@@ -45,10 +45,12 @@ sql_error mariadb_error(unsigned code, std::string_view state, std::string_view 
         answer = sdk::status::retry;
     else if (state.starts_with("22") || state.starts_with("23") || state.starts_with("44") || state.starts_with("45") || state == "21000" ||
              is_any({WARN_DATA_TRUNCATED, ER_NO_DEFAULT_FOR_FIELD, ER_TRUNCATED_WRONG_VALUE_FOR_FIELD, ER_NO_PARTITION_FOR_GIVEN_VALUE,
-                     ER_SIGNAL_EXCEPTION, ER_TOO_BIG_ROWSIZE, ER_INVALID_CHARACTER_STRING, mysql_check_violated}))
+                     ER_SIGNAL_EXCEPTION, ER_TOO_BIG_ROWSIZE, ER_INVALID_CHARACTER_STRING, ER_WRONG_VALUE_FOR_TYPE,
+                     ER_CANT_AGGREGATE_2COLLATIONS, ER_CANT_AGGREGATE_3COLLATIONS, ER_CANT_AGGREGATE_NCOLLATIONS, mysql_check_violated}))
         answer = sdk::status::rejected;
     else if ((state.starts_with("42") && !is_any({ER_TOO_MANY_USER_CONNECTIONS, ER_USER_LIMIT_REACHED})) || state.starts_with("28") ||
-             state == "21S01" || (code == CR_SSL_CONNECTION_ERROR && broker::is_certificate_error(message)))
+             state == "21S01" || is_any({ER_NON_UPDATABLE_TABLE, ER_NON_INSERTABLE_TABLE, ER_NONUPDATEABLE_COLUMN, ER_VIEW_INVALID}) ||
+             (code == CR_SSL_CONNECTION_ERROR && broker::is_certificate_error(message)))
         answer = sdk::status::bad_config;
     return {answer, sdk::join(message, " (error ", code, ')'), code == ER_DUP_ENTRY};
 }
@@ -230,7 +232,7 @@ private:
     static void fetch(MYSQL_STMT* handle, const row_visitor& each) {
         struct cell {
             std::string buffer = std::string(512, '\0');
-            unsigned long size = 0;
+            unsigned long reported_size = 0, size = 0;
             my_bool is_null = 0;
         };
         const std::vector<column> names = columns_of(handle);
@@ -242,7 +244,7 @@ private:
                 bound[i].buffer_type = MYSQL_TYPE_STRING;
                 bound[i].buffer = cells[i].buffer.data();
                 bound[i].buffer_length = cells[i].buffer.size();
-                bound[i].length = &cells[i].size;
+                bound[i].length = &cells[i].reported_size;
                 bound[i].is_null = &cells[i].is_null;
             }
             if (mysql_stmt_bind_result(handle, bound.data()) != 0) throw error_of(handle);
@@ -251,6 +253,7 @@ private:
         const broker::owned<MYSQL_STMT, mysql_stmt_free_result> unread_rows(handle);
         for (int state = 0; (state = mysql_stmt_fetch(handle)) != MYSQL_NO_DATA;) {
             if (state == 1) throw error_of(handle);
+            for (cell& one : cells) one.size = one.reported_size;  // binding again resets the reported ones
             for (std::size_t i = 0; i < cells.size(); ++i) {
                 if (cells[i].is_null == 0 && cells[i].size > cells[i].buffer.size()) {
                     cells[i].buffer.resize(cells[i].size);

@@ -89,14 +89,18 @@ void postgres::require(int sent) const {
     if (sent != 1) throw sql_error(sdk::status::disconnected, PQerrorMessage(raw()));
 }
 
-sql_error postgres::error_of(const PGresult* failed) const {
+sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const {
     const auto field = [&](int which) {
         const char* const text = PQresultErrorField(failed, which);
         return std::string_view(text != nullptr ? text : "");
     };
     const std::string_view code = field(PG_DIAG_SQLSTATE), message = field(PG_DIAG_MESSAGE_PRIMARY), detail = field(PG_DIAG_MESSAGE_DETAIL);
     if (code.empty()) return {sdk::status::disconnected, PQerrorMessage(raw())};
-    const sdk::status answer = PQstatus(raw()) == CONNECTION_OK ? class_of_sqlstate(code, message) : sdk::status::disconnected;
+    // Once a statement is parsed, these come from the input functions of types such as tsvector and geometry.
+    const bool is_bad_value = has_only_values && (code == "42601" || code == "XX000");
+    const sdk::status answer = PQstatus(raw()) != CONNECTION_OK ? sdk::status::disconnected
+                               : is_bad_value                   ? sdk::status::rejected
+                                                                : class_of_sqlstate(code, message);
     return {answer, sdk::join(message, " (SQLSTATE ", code, ')', detail.empty() ? "" : ": ", detail), code == "23505"};
 }
 
@@ -248,7 +252,7 @@ bool postgres::finish(bool waits) {
         }
         const result one = next_result();
         last_progress_ = broker::clock::now();
-        if (one && PQresultStatus(one.get()) == PGRES_FATAL_ERROR && !first_error_) first_error_ = error_of(one.get());
+        if (one && PQresultStatus(one.get()) == PGRES_FATAL_ERROR && !first_error_) first_error_ = error_of(one.get(), true);
         if (first_error_ && first_error_->answer == sdk::status::disconnected) break;
         require(PQstatus(raw()) == CONNECTION_OK ? 1 : 0);
         if (one && PQresultStatus(one.get()) == PGRES_PIPELINE_SYNC) require(PQexitPipelineMode(raw()));

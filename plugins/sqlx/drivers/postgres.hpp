@@ -42,7 +42,7 @@ private:
 
     PGconn* raw() const noexcept { return handle_.get(); }
     void require(int sent) const;
-    sql_error error_of(const PGresult* failed) const;
+    sql_error error_of(const PGresult* failed, bool has_only_values = false) const;
     sql_error timed_out() const;
     void wait(short events);
     void flush();

@@ -9,9 +9,12 @@ namespace mqb::sqlx {
 class backlog {
 public:
     void push(std::string_view payload, sdk::metadata_view metadata, const sdk::message_id& id, std::string position = {}) {
+        if (to_skip_ > 0) return void(--to_skip_);
         entries_.push_back({bytes_.size(), payload.size(), metadata.raw().size, id, std::move(position)});
         bytes_.append(payload).append(sdk::view(metadata.raw()));
     }
+    // Discards this many of the next messages.
+    void skip(std::uint64_t count) noexcept { to_skip_ = count; }
     // The position of the last message, which the route must not have taken.
     std::string& last_position() noexcept { return entries_.back().position; }
 
@@ -20,7 +23,7 @@ public:
             entry& one = entries_[next_];
             const std::string_view rest = std::string_view(bytes_).substr(one.offset);
             const sdk::metadata_view metadata(sdk::borrowed(rest.substr(one.payload_size, one.metadata_size)));
-            to.add(rest.substr(0, one.payload_size)).id(one.id.data()).metadata(metadata);
+            to.add(rest.substr(0, one.payload_size)).id(one.id.data()).lane(lane_).metadata(metadata);
             receipts.push_back({taken_++, std::move(one.position)});
         }
         if (next_ == entries_.size()) drop_entries();
@@ -30,7 +33,10 @@ public:
     void reset() noexcept {
         drop_entries();
         first_current_ = taken_;
+        to_skip_ = 0;
     }
+    // A lane ends when the route frees one of its messages unsettled.
+    void end_lane() noexcept { ++lane_; }
     bool is_current(const receipt& of) const noexcept { return of.number >= first_current_; }
 
     std::size_t size() const noexcept { return entries_.size() - next_; }
@@ -56,7 +62,7 @@ private:
     std::string bytes_;
     std::vector<entry> entries_;
     std::size_t next_ = 0;
-    std::uint64_t taken_ = 0, first_current_ = 0;
+    std::uint64_t taken_ = 0, first_current_ = 0, to_skip_ = 0, lane_ = 0;
 };
 
 }  // namespace mqb::sqlx

@@ -27,7 +27,7 @@ void cursor_source::open() {
         report_null_rows();
     }
     rewind();
-    has_loaded_ = true;
+    if (!std::exchange(has_loaded_, true)) report_cursor_ahead();
 }
 
 void cursor_source::close() noexcept {
@@ -61,6 +61,16 @@ void cursor_source::report_null_rows() {
     if (rows == 0) return;
     host_.count("rows_without_cursor", rows);
     host_.warn(sdk::join("rows of ", table_, " in which ", order_.front(), " is NULL are not read; there are ", rows));
+}
+
+// A table that was emptied and numbered anew looks like this, and so does one whose newest rows were deleted.
+void cursor_source::report_cursor_ahead() {
+    if (read_.empty()) return;
+    const std::string rows = "SELECT 1 FROM " + table_;
+    if (database_->rows(database_->sql(rows) << " WHERE " << order_.front() << " >= " << read_.front().view() << " LIMIT 1").empty() &&
+        !database_->rows(database_->sql(rows) << " LIMIT 1").empty())
+        host_.warn(sdk::join("the saved cursor ", broker::quoted(printable(read_.front().view())), " is beyond all rows of ", table_,
+                             "; if the table was recreated, choose another cursor_id, or its rows are not read"));
 }
 
 void cursor_source::rewind() {
@@ -146,7 +156,7 @@ void cursor_source::add_row(columns names, values row) {
     if (config_.source_metadata)
         metadata_.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(ordering.front()));
     identity_.assign(table_).append(position).append(ties_ > 0 ? sdk::join('#', ties_) : "").append(payload);
-    backlog_.push(payload, metadata_.view(), sdk::id_from_text(identity_), std::move(position));
+    backlog_.push(payload, metadata_.view(), content_id(identity_), std::move(position));
 }
 
 bool cursor_source::record(const receipt& of) {
@@ -155,7 +165,9 @@ bool cursor_source::record(const receipt& of) {
 }
 
 void cursor_source::give_back(const receipt& of) {
-    if (backlog_.is_current(of)) rewind();
+    if (!backlog_.is_current(of)) return;
+    backlog_.end_lane();
+    rewind();
 }
 
 void cursor_source::flush() {

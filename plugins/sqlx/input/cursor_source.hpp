@@ -27,6 +27,7 @@ public:
 private:
     void choose_order(const table_description& table, const column& cursor);
     void report_null_rows();
+    void report_cursor_ahead();
     void rewind();
     statement unread_rows(std::string_view selected) const;
     std::optional<owned_value> first_value(const statement& query);

@@ -8,11 +8,11 @@
 namespace mqb::sqlx {
 
 queue_source::queue_source(const sdk::context& made, const config& with)
-    : config_(with), polls_(with), encoder_(with.timestamps == "rfc3339") {
+    : config_(with), guarantee_(made), polls_(with), encoder_(with.timestamps == "rfc3339") {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     if (!with.delete_after_read && !with.select_query)
-        made.host().warn(sdk::join("each row of ", broker::quoted(with.table), " is delivered again every ", with.lease_seconds,
-                                   " s; set delete_after_read: true, or cursor_column to read the table without changing it"));
+        made.host().warning("each row of ", broker::quoted(with.table), " is delivered again every ", with.lease_seconds,
+                            " s; set delete_after_read: true, or cursor_column to read the table without changing it");
 }
 
 void queue_source::open() {
@@ -26,6 +26,9 @@ void queue_source::open() {
         throw sdk::bad_config(table_,
                               " is not a queue table: that needs the column id, and locked_until or delete_after_read; "
                               "set cursor_column to read any other table");
+    if (config_.delete_after_read && std::ranges::find(table.unique_keys, std::vector{table.find("id")->name}) == table.unique_keys.end())
+        guarantee_.weakened(
+            sdk::join("the column id of ", table_, " has no unique index, and all rows with the id of a delivered one are deleted"));
     // Losing a lease or a deletion in a crash of the server only causes a redelivery.
     if (database_->language == dialect::postgres) database_->execute("SET synchronous_commit = off");
     // The route has given up the rows of the last connection.
@@ -55,9 +58,9 @@ statement queue_source::available_rows(std::string_view selected) const {
     return query;
 }
 
-// Without leases, the rows in flight are fetched again and skipped.
+// Without leases, or with a query that ignores them, the rows in flight are fetched again and skipped.
 statement queue_source::fetch(std::size_t rows) {
-    limit_ = std::to_string(has_leases_ ? rows : rows + held_.size());
+    limit_ = std::to_string(has_leases_ && !config_.select_query ? rows : rows + held_.size());
     const value limit{type::integer, limit_};
     if (config_.select_query) {
         const query_template custom("select_query", *config_.select_query, database_->language, config_.table);
@@ -66,7 +69,9 @@ statement queue_source::fetch(std::size_t rows) {
         return query;
     }
     const bool locks = has_leases_ && database_->language != dialect::sqlite;
-    return std::move(available_rows("*") << " ORDER BY id LIMIT " << limit << (locks ? " FOR UPDATE SKIP LOCKED" : ""));
+    // Rows that stay in the table must not keep the new ones waiting.
+    const std::string_view order = config_.delete_after_read ? " ORDER BY id" : " ORDER BY locked_until IS NOT NULL, id";
+    return std::move(available_rows("*") << order << " LIMIT " << limit << (locks ? " FOR UPDATE SKIP LOCKED" : ""));
 }
 
 // False: the batch is full.
@@ -88,7 +93,7 @@ bool queue_source::add_row(columns names, values row, sdk::batch& to, const sdk:
     if (!to.takes(call, body.data.size())) return false;
     sdk::added_message message = body.is_null() ? to.add_null() : to.add(body.data);
     // With the payload in it, an id that a recreated table uses again is not taken for a duplicate.
-    message.id(sdk::id_from_text(sdk::join(table_, '\n', row[id].data, '\n', body.data)).data());
+    message.id(content_id(sdk::join(table_, '\n', row[id].data, '\n', body.data)).data());
     if (config_.source_metadata) message.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(row[id]));
     claimed_.emplace_back(row[id]);
     return true;

@@ -3,6 +3,8 @@
 
 #include "source.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 #include <map>
 #include <set>
 
@@ -34,6 +36,7 @@ private:
     void release(const receipt& of, std::vector<owned_value>& to);
 
     config config_;
+    broker::guarantee guarantee_;
     support::interrupter cancellation_;
     std::unique_ptr<connection> database_;
     std::string table_, limit_;

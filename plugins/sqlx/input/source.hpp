@@ -64,7 +64,7 @@ class page_size {
 public:
     std::size_t rows() const noexcept { return rows_; }
     void adapt(std::size_t fetched_rows, std::size_t bytes) noexcept {
-        constexpr std::size_t wanted_bytes = 2 << 20, max_rows = 8192;
+        constexpr std::size_t wanted_bytes = 2 << 20, max_rows = 2048;
         if (fetched_rows == 0) return;
         rows_ = std::bit_floor(std::clamp<std::size_t>(wanted_bytes / (bytes / fetched_rows + 1), 1, std::min(4 * rows_, max_rows)));
     }

@@ -2,13 +2,27 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+// Rows can still get a value that is not unique until the clock has moved on, which takes a second for many column types. PostgreSQL
+// reads the clock for now() shortly before a transaction appears in pg_locks.
+int usual_delay_ms(const config& with, dialect language, const table_description& table, const column& cursor) {
+    const bool is_unique = std::ranges::find(table.unique_keys, std::vector{cursor.name}) != table.unique_keys.end();
+    if (language == dialect::postgres && cursor.kind == type::timestamp && cursor.declared_type.find("(0)") == std::string::npos)
+        return 100;
+    return !is_unique || (language == dialect::mariadb && !with.single_writer) ? 1000 : 0;
+}
+
+}  // namespace
+
 writer_barrier::writer_barrier(sdk::host_ref host, const config& with, connection& database, const table_description& table,
                                const column& cursor, broker::guarantee& guarantee)
     : host_(host), database_(database) {
     const bool is_postgres = database.language == dialect::postgres, is_integer = cursor.kind == type::integer;
-    // PostgreSQL reads the clock for now() shortly before a transaction appears in pg_locks.
-    const int usual_delay = with.single_writer ? 0 : database.language == dialect::mariadb ? 1000 : is_postgres && !is_integer ? 100 : 0;
-    delay_ = milliseconds(with.cursor_delay_ms.value_or(usual_delay));
+    delay_ = milliseconds(with.cursor_delay_ms.value_or(usual_delay_ms(with, database.language, table, cursor)));
+    if (lower_case(cursor.declared_type) == "date")
+        guarantee.weakened(
+            "cursor_column is a date, so a row that is added later on the same day can be skipped; use a timestamp or a sequence");
     if (!is_postgres || with.single_writer) return;
     if (database.rows(database.sql("SELECT pg_is_in_recovery()")).at(0).at(0) == "true") {
         guarantee.weakened("a standby cannot see the primary's open transactions, so the cursor can skip rows; read from the primary");

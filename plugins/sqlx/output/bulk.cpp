@@ -20,9 +20,7 @@ void append_copy_value(std::string& to, value cell) {
         for (const unsigned byte : sdk::bytes_of(cell.data)) to[at++] = digits[byte >> 4], to[at++] = digits[byte & 15];
         return;
     }
-    unsigned char needs_escapes = 0;
-    for (const char c : cell.data) needs_escapes |= static_cast<unsigned char>((static_cast<unsigned char>(c) < 0x20) | (c == '\\'));
-    if (needs_escapes == 0) {
+    if (!may_need_escapes(cell.data)) {
         to += cell.data;
         return;
     }

@@ -34,7 +34,8 @@ public:
     // Removes the last rows, which statements() must not have seen.
     void truncate(std::size_t size) { rows_.resize(size); }
     std::span<const row> rows() const noexcept { return rows_; }
-    bool is_full() const noexcept { return bytes_ >= (4 << 20) || rows_.size() >= 32'768; }
+    // It should fit into the socket buffers, so that the next one can be prepared while the server works.
+    bool is_full() const noexcept { return bytes_ >= (3 << 20) || rows_.size() >= 32'768; }
 
     // The statements for all rows. A further call converts only the rows added since.
     std::span<const statement> statements();

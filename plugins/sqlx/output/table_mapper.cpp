@@ -223,6 +223,15 @@ void table_mapper::add_row(std::uint64_t ticket, action what, bulk& to) {
     to.add(ticket, shape->second, ordered_, key_hash);
 }
 
+// MariaDB also updates a row that collides on another unique index. Setting its primary key to NULL turns that into an error.
+std::string table_mapper::key_guard(std::span<const std::string> key) const {
+    const auto is_primary = [&](std::size_t at) { return std::ranges::count(table_.primary_key, table_.columns[at].name) != 0; };
+    std::string guard;
+    if (database_.language != dialect::mariadb || table_.unique_keys.size() < 2 || !std::ranges::all_of(key_, is_primary)) return guard;
+    for (const std::string& name : key) guard += sdk::join(", ", name, " = IF(", name, " = VALUES(", name, "), ", name, ", NULL)");
+    return guard;
+}
+
 row_shape table_mapper::make_shape(action what) const {
     const dialect language = database_.language;
     std::vector<std::string> present, key, others;
@@ -237,7 +246,7 @@ row_shape table_mapper::make_shape(action what) const {
         if (config_.bulk_copy && key.empty()) return {row_shape::form::copy, sdk::join("COPY ", target, " FROM STDIN")};
         return {row_shape::form::multi,
                 sdk::join("INSERT INTO ", target, language == dialect::postgres ? " OVERRIDING SYSTEM VALUE" : "", " VALUES "),
-                key.empty() ? "" : database_.upsert_clause(key, others)};
+                key.empty() ? "" : database_.upsert_clause(key, others) + key_guard(key)};
     }
     statement text = database_.sql(what == action::update ? "UPDATE " : "DELETE FROM ");
     text << table_.sql_name;

@@ -36,6 +36,7 @@ private:
     void drop_field(std::string_view name);
     value convert(const json_field& field, const column& to, std::string& scratch) const;
     void add_row(std::uint64_t ticket, action what, bulk& to);
+    std::string key_guard(std::span<const std::string> key) const;
     row_shape make_shape(action what) const;
 
     sdk::host_ref host_;

@@ -46,6 +46,8 @@ bool contains_any(std::string_view text, std::initializer_list<std::string_view>
 
 bool means_expired(std::string_view code) { return contains_any(code, {"ExpiredToken", "TokenRefreshRequired"}); }
 
+}  // namespace
+
 // An error without a code comes from something else than the service, so it is not blamed on the request.
 sdk::status class_of_error(int http_status, std::string_view code) {
     if (contains_any(code, {"Throttl", "SlowDown", "TooManyRequests", "LimitExceeded", "OverLimit", "RequestTimeout", "OperationAborted",
@@ -58,8 +60,6 @@ sdk::status class_of_error(int http_status, std::string_view code) {
                             "InvalidAddress", "InvalidBucket", "Kms", "KMS", "UnrecognizedClient", "Unsupported"});
     return http_status != 400 || code.empty() || needs_operator ? sdk::status::bad_config : sdk::status::rejected;
 }
-
-}  // namespace
 
 std::string region_of(const settings& with, std::string_view in_address) {
     if (with.region || !in_address.empty()) return with.region.value_or(std::string(in_address));
@@ -79,7 +79,7 @@ service::service(sdk::host_ref host, const settings& with, std::string name, con
 }
 
 service::call service::start(request what) {
-    constexpr std::size_t max_other_bytes = 64 << 20;
+    constexpr std::size_t max_other_bytes = 64 << 20, slowest_bytes_per_ms = 64;
     auto exchange = std::make_shared<transport::exchange>();
     http_client::request& raw = exchange->request;
     if (what.body) raw.body = std::string_view(*what.body).substr(what.body_offset, what.body_size);
@@ -98,7 +98,8 @@ service::call service::start(request what) {
     }
     raw.method = what.method;
     raw.url = sdk::join(origin_, path, query.empty() ? "" : "?", query);
-    raw.timeout = std::chrono::milliseconds(settings_.request_timeout_ms) + what.extra_time;
+    const std::chrono::milliseconds transfer_time((raw.body.size() + what.expected_bytes) / slowest_bytes_per_ms);
+    raw.timeout = std::chrono::milliseconds(settings_.request_timeout_ms) + what.extra_time + transfer_time;
     raw.max_response_bytes = what.expected_bytes + max_other_bytes;
     exchange->expected_bytes = what.expected_bytes;
     transport_.start(exchange);
@@ -123,8 +124,7 @@ http_client::response& service::finish_with_retries(call& one) {
         try {
             return finish(one);
         } catch (const service_error& error) {
-            const bool may_pass =
-                error.answer == sdk::status::retry || (error.answer == sdk::status::disconnected && attempt == 1 && error.http_status != 0);
+            const bool may_pass = error.answer == sdk::status::retry || (error.answer == sdk::status::disconnected && attempt == 1);
             if (!may_pass || attempt == max_attempts) throw;
         }
         std::this_thread::sleep_for(50ms * (1 << attempt));

@@ -28,6 +28,8 @@ struct service_error : sdk::failure {
     int http_status;
 };
 
+sdk::status class_of_error(int http_status, std::string_view code);
+
 // The region from the option, from `in_address`, from the environment or from the profile; empty if there is none.
 std::string region_of(const settings& with, std::string_view in_address = {});
 

@@ -38,7 +38,7 @@ struct settings : sdk::broker::settings {
                             option("request_timeout_ms", &sdk::broker::settings::request_timeout_ms)
                                 .by_default(30'000)
                                 .at_least(1)
-                                .doc("The time limit for one request.")) +
+                                .doc("The time limit for one request. It grows by a second for each 64 kB of an object.")) +
                connection_options();
     }
 
