@@ -3,18 +3,22 @@
 
 usage: lint_new.py BUILD_DIRECTORY      a configured build with compile_commands.json; MQB_LINTERS is the directory of ruff and mypy"""
 
+import functools
+import hashlib
 import json
 import os
 import re
 import shlex
 import subprocess
 import sys
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 RELEASE = "a78fc15"
 FROZEN = "tests/old-plugins/v1/"  # unchanged copies of released files
 ROOT = Path(__file__).resolve().parent.parent
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "mqbridge/tidy"
 
 Command = list[str]
 
@@ -53,6 +57,15 @@ def included_by(path: Path) -> list[str]:
     return re.findall(r'^#include ["<](.+?)[">]', path.read_text(), re.M)
 
 
+def digest(*parts: object) -> str:
+    return hashlib.sha256(repr(parts).encode()).hexdigest()
+
+
+@functools.cache
+def content_digest(path: str) -> str:
+    return hashlib.sha256(Path(path).read_bytes()).hexdigest() if os.path.isfile(path) else ""
+
+
 def tidy_commands(files: list[str], build: Path) -> list[Command]:
     """Lints the new sources of each unity unit together, because parsing their headers takes most of the time."""
     sources = {ROOT / name for name in files if name.endswith((".c", ".cpp"))}
@@ -70,7 +83,7 @@ def tidy_commands(files: list[str], build: Path) -> list[Command]:
             continue
         unbuilt.difference_update(members)
         # The static analyzer examines included sources only if the main file has "UnifiedSource" in its name.
-        main = build / f"UnifiedSource-{len(commands)}{unit.suffix}"
+        main = build / f"UnifiedSource-{digest(*members)[:16]}{unit.suffix}"
         main.write_text("".join(f'#include "{member}"  // NOLINT(bugprone-suspicious-include)\n' for member in members))
         words = shlex.split(entry["command"])
         commands.append([*tidy, str(main), "--", *words[1 : words.index("-o")]])
@@ -98,8 +111,28 @@ def passes(command: Command, files: list[str]) -> bool:
     return False
 
 
+def passes_tidy(command: Command, files: list[str]) -> bool:
+    """Skips a run that has passed before, if every file that it read is unchanged and is still exempt or new."""
+    record = CACHE / digest([word for word in command if not word.startswith("--header-filter")])
+
+    def state_of(inputs: list[str]) -> list[str]:
+        return [digest(content_digest(path), os.path.relpath(path, ROOT) in files) for path in inputs]
+
+    if record.exists() and state_of((saved := json.loads(record.read_text()))["inputs"]) == saved["state"]:
+        return True
+    with tempfile.TemporaryDirectory(dir=CACHE) as scratch:
+        dependencies = Path(scratch, "dependencies")
+        if not passes([command[0], f"--extra-arg=-Wp,-MD,{dependencies}", *command[1:]], files):
+            return False
+        inputs = [*shlex.split(dependencies.read_text().replace("\\\n", " "))[1:], str(ROOT / ".clang-tidy"), f"/usr/bin/{command[0]}"]
+        dependencies.write_text(json.dumps({"inputs": inputs, "state": state_of(inputs)}))
+        dependencies.replace(record)
+    return True
+
+
 def main(build: Path) -> int:
     os.chdir(ROOT)
+    CACHE.mkdir(parents=True, exist_ok=True)
     files = new_files()
     tools = Path(os.environ.get("MQB_LINTERS", ""))
     python = [name for name in files if is_script(name, ".py", "python3")]
@@ -114,7 +147,7 @@ def main(build: Path) -> int:
     mypy = [str(tools / "mypy"), "--strict", "--follow-imports=silent", f"--cache-dir={build / 'mypy'}"]
     commands += [[*mypy, name] for name in typed]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        failures = list(pool.map(lambda command: passes(command, files), commands)).count(False)
+        failures = list(pool.map(lambda command: (passes_tidy if "--" in command else passes)(command, files), commands)).count(False)
     print(f"lint: {len(files)} new files, {len(commands)} linter runs, {failures} with findings")
     return int(failures > 0)
 

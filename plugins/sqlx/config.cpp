@@ -40,7 +40,7 @@ void check_output(const config& with) {
             "auto_create_table: creates only a queue table; create the table for columns or lookup_query yourself");
     require(!with.bulk_copy || dialect_of(with.url) == dialect::postgres, "bulk_copy: requires PostgreSQL");
     require(!with.table.has_tokens() || !(inserts || looks_up), "table: cannot be a template with insert_query or lookup_query");
-    if (inserts || looks_up) static_cast<void>(query_template::of(with));
+    if (inserts || looks_up) static_cast<void>(with.query());
 }
 
 }  // namespace
@@ -103,6 +103,11 @@ void config::check(std::uint32_t side) const {
     broker::check_name_field("table", table, side);
     if (!table.has_tokens()) check_table_name("table", table);
     side == MQB_SIDE_CONSUMER ? check_input(*this) : check_output(*this);
+}
+
+query_template config::query() const {
+    const bool looks_up = !lookup_query.text.empty();
+    return {looks_up ? "lookup_query" : "insert_query", (looks_up ? lookup_query : insert_query).text, dialect_of(url), table};
 }
 
 capture_config config::as_capture() const {

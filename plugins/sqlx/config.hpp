@@ -10,6 +10,8 @@ namespace mqb::sqlx {
 
 namespace broker = sdk::broker;
 
+class query_template;
+
 enum class dialect { postgres, mariadb, sqlite };
 
 // Throws bad_config for an unknown scheme.
@@ -275,6 +277,8 @@ struct config : server_settings {
 
     // Throws bad_config.
     void check(std::uint32_t side) const;
+    // Of insert_query or lookup_query. Throws bad_config.
+    query_template query() const;
     // The same input as a postgres_cdc configuration. Requires `publication`.
     capture_config as_capture() const;
 };

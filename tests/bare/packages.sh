@@ -22,7 +22,9 @@ install /packages/mqbridge-plugin-*.deb
 if command -v cc gcc g++ clang; then echo "a compiler was installed" && exit 1; fi
 ls /usr/share/man/man1/mqbridge.1* /usr/share/bash-completion/completions/mqbridge /usr/lib/systemd/system/mqbridge.service
 mqbridge plugins
-for plugin in amqp file http ibmmq kafka memory mongodb mqtt nats otel websocket zeromq; do mqbridge describe "$plugin" >/dev/null; done
+for plugin in amqp aws file http ibmmq kafka memory mongodb mqtt nats object_store otel redis_streams sqlx websocket zeromq; do
+  mqbridge describe "$plugin" >/dev/null
+done
 
 nats-server --jetstream --addr 127.0.0.1 --port "$PORT" --store_dir /tmp/nats >/tmp/nats.log 2>&1 &
 cd /var/lib/mqbridge

@@ -7,7 +7,7 @@ find_program(MQB_BROKER_PYTHON python3 HINTS /usr/bin REQUIRED)
 
 function(mqb_add_broker_test name label script)
     add_test(NAME ${label}.${name} COMMAND "${MQB_BROKER_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/${script}" ${ARGN})
-    set_tests_properties(${label}.${name} PROPERTIES LABELS ${label} TIMEOUT 3600 SKIP_REGULAR_EXPRESSION "needs mongod" ENVIRONMENT
+    set_tests_properties(${label}.${name} PROPERTIES LABELS ${label} TIMEOUT 3600 SKIP_REGULAR_EXPRESSION "needs (mongod|minio)" ENVIRONMENT
         "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_BUILD=${PROJECT_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/end-to-end:${PROJECT_SOURCE_DIR}/tests/brokers:${PROJECT_SOURCE_DIR}/tests/web;PYTHONDONTWRITEBYTECODE=1")
 endfunction()
 
@@ -56,7 +56,8 @@ if(TARGET plugin_amqp AND TARGET plugin_kafka AND TARGET plugin_mqtt AND TARGET 
     mqb_add_broker_test(broker_access e2e access_test.py)
     mqb_add_broker_test(broker_pairs e2e pairs_test.py)
     mqb_add_broker_test(getting_started e2e getting_started_test.py)
-    if(TARGET plugin_http AND TARGET plugin_ibmmq AND TARGET plugin_mongodb AND TARGET plugin_sqlite)
+    if(TARGET plugin_http AND TARGET plugin_ibmmq AND TARGET plugin_mongodb AND TARGET plugin_sqlite AND TARGET plugin_sqlx
+       AND TARGET plugin_redis_streams AND TARGET plugin_aws AND TARGET plugin_object_store)
         mqb_add_broker_test(gallery e2e gallery_test.py)
     endif()
 endif()
@@ -71,7 +72,7 @@ endif()
 function(mqb_add_database_test plugin label name script)
     if(TARGET plugin_${plugin} AND TARGET plugin_sqlite)
         mqb_add_broker_test(${name} ${label} ${script} ${ARGN})
-        set_tests_properties(${label}.${name} PROPERTIES COST 40 SKIP_REGULAR_EXPRESSION "needs minio")
+        set_tests_properties(${label}.${name} PROPERTIES COST 40)
     endif()
 endfunction()
 mqb_add_database_test(sqlx e2e postgres sqlx_test.py PostgreSql)

@@ -39,9 +39,9 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         running = self.send_envelopes(
             [{"payload_base64": "AP8=", "metadata": metadata}], self.server.output(self.name, binary_payload_mode=True)
         )
+        self.assertEqual(self.counts(running), {"headers_left_out": 4})
         (got,) = self.received(self.server.input(self.name), "normal")
         self.assertEqual((got["payload_base64"], sorted(got["metadata"])), ("AP8=", [f"k{n:02}" for n in range(9)] + ["timestamp"]))
-        self.assertEqual(self.counts(running), {"headers_left_out": 4})
 
     def test_a_message_beyond_a_limit_fails_alone(self):
         url = self.server.create_queue(self.name, MaximumMessageSize="200000")
@@ -120,7 +120,7 @@ class Faults(Scripted):
                 fault(call) if "10" in bodies and attempts["10"] <= 2 else call.accept_all()
 
             self.assertEqual(self.errors(self.send(numbers(20), self.queue(script))), [])
-            self.assertEqual(([attempts[n] for n in numbers(10)], attempts["19"]), ([1] * 10, 3))
+            self.assertEqual(([attempts[n] for n in numbers(10)], attempts["10"]), ([1] * 10, 3))
 
     def test_visibility_is_extended_while_the_output_is_slow(self):
         visible_at, handles, timeouts = dict.fromkeys(numbers(20), 0), collections.Counter(), set()

@@ -7,6 +7,7 @@ import shutil
 from unittest import mock
 
 import bridge
+import databases
 import servers
 import web
 from routes import file, route
@@ -19,7 +20,7 @@ class Gallery(web.Case):
     @functools.cache
     def up(cls, kind):
         server = cls.enterClassContext(kind())
-        os.environ[f"{kind.type.upper()}_URL"] = server.url()
+        os.environ[f"{(kind.script if kind.__module__ == 'databases' else kind.type).upper()}_URL"] = server.url()
         return server
 
     def example(self, *options, **environ):
@@ -43,7 +44,7 @@ class Gallery(web.Case):
 
     def test_none_is_left_out(self):
         names = [one.name for one in GALLERY.iterdir() if (one / "README.md").exists()]
-        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 13)
+        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 18)
 
     def test_etl_dead_letters(self):
         good, bad = self.drained("orders.jsonl", "rejected.jsonl")
@@ -123,6 +124,53 @@ class Gallery(web.Case):
         self.send(['{"customer_id":"ada"}', '{"customer_id":"\\"bo"}'], nats.output("placed", subject="placed.orders"))
         self.assertEqual(self.drained("unknown-customers.jsonl"), [[{"customer_id": '"bo', "customer": None}]])
         self.assertEqual(self.received(nats.input("enriched", subject="enriched.orders")), ['{"customer_id":"ada","customer":{"_id":"ada"}}'])
+
+    def create_table(self, *servers_to_prepare):
+        readme = GALLERY / self.id().split(".test_")[-1].replace("_", "-") / "README.md"
+        for server in servers_to_prepare:
+            server.sql(readme.read_text().split("```sql")[1].split("```")[0])
+
+    def use_aws(self, server):
+        login = {"AWS_ACCESS_KEY_ID": server.login["access_key"], "AWS_SECRET_ACCESS_KEY": server.login["secret_key"]}
+        self.enterContext(mock.patch.dict(os.environ, login, AWS_ENDPOINT_URL=server.url()))
+        return server
+
+    def test_outbox(self):
+        postgres, kafka = self.up(databases.Postgres), self.up(servers.Kafka)
+        self.create_table(postgres)
+        postgres.sql("INSERT INTO outbox (topic, order_id, event) VALUES ('paid', '17', '{\"total\": 20}')")
+        self.drained()
+        self.assertEqual([(one["payload"], one["metadata"]["key"]) for one in self.received(kafka.input("shop-paid"), "json")], [({"total": 20}, "17")])
+        self.assertEqual(postgres.sql("SELECT * FROM outbox"), [])
+
+    def test_mirror_table(self):
+        postgres, mirror = self.up(databases.Postgres), self.enterContext(databases.Sqlite())
+        (self.folder / "mirror.db").symlink_to(mirror.folder / "data.db")
+        self.create_table(postgres, mirror)
+        for change in ("INSERT INTO customers VALUES (1, 'Ada'), (2, 'Bo')", "DELETE FROM customers WHERE id = 1"):
+            postgres.sql(change)
+            self.drained()
+            self.assertEqual(mirror.sql("SELECT * FROM customers"), postgres.sql("SELECT * FROM customers"))
+
+    def test_redis_workers(self):
+        redis = self.up(databases.Redis)
+        self.send(['{"mail":"a"}'] * 2, redis.output("signups"))
+        self.drained()
+        self.assertEqual(self.received(redis.input("welcome-mails")), ['{"mail":"a"}'])
+
+    def test_sqs_to_table(self):
+        postgres = self.up(databases.Postgres)
+        self.create_table(postgres)
+        self.send(['{"id":"a","amount":5,"via":"card"}'] * 2 + ['{"id":"b","amount":-1}'], self.use_aws(self.up(databases.Moto)).output("payments"))
+        self.drained()
+        self.assertEqual(postgres.sql("SELECT * FROM payments"), [("a", 5, {"via": "card"})])
+
+    def test_kafka_archive(self):
+        minio = self.use_aws(self.up(databases.Minio))
+        self.send(["1", "2"], self.up(servers.Kafka).output("clicks"))
+        running = self.example("--drain", BUCKET="bucket")
+        self.assertEqual(running.end(), 0, running.text)
+        self.assert_all(self.received(minio.input("clicks", format="json", compression="zstd")), ["1", "2"])
 
 
 if __name__ == "__main__":

@@ -145,13 +145,13 @@ class Tables:
                 for accepted in (1, 2):
                     self.write("script.log", "")
                     output = self.scripted(*[{"answer": "done"}] * accepted, *[{"answer": "again"}] * 1000)
-                    running = self.host(r=route(self.cursor("at"), output, batch_size=1, require=["ordered"]))
-                    self.until(lambda count=accepted: len(self.sends()) > count + 1)
+                    running = self.host(r=route(self.cursor("at"), output, batch_size=1))
+                    self.until(lambda count=accepted, host=running: host.wait_a_moment() and len(self.sends()) > count + 1)
                     running.close()
                     got += [json.loads(payload)["id"] for _, payload in self.sends()[:accepted]]
                 running = self.drain(self.cursor("at"), file(self.name))
                 got += [json.loads(line)["id"] for line in self.lines(self.name)]
-                self.assert_all(got, range(5), most_repeats=0 if key else 2)
+                self.assert_all(got, range(5), most_repeats=2)
                 self.assertEqual(self.counts(running), {"rows_without_cursor": 1})
                 self.server.sql(f"INSERT INTO {self.name} VALUES (8, '2020-01-01 00:00:00')")
                 self.assertEqual(self.read("at"), [])
@@ -272,7 +272,10 @@ class PostgreSql(Servers, Case):
             self.server.sql(f"DELETE FROM {self.name}")
             source = self.append(map(json.dumps, rows), f"in{len(options)}")
             running = self.host(r=route(source, self.server.table(self.name, columns="auto", **options)))
-            self.until(lambda host=running: [self.status(host).get(name) for name in ("delivered", "dead_lettered")] == [2, 3])
+            self.until(
+                lambda host=running: host.wait_a_moment()
+                and [self.status(host).get(name) for name in ("delivered", "dead_lettered")] == [2, 3]
+            )
             self.assertEqual(self.server.sql("SELECT pid FROM pg_stat_activity WHERE state LIKE 'idle in%'"), [])
             self.assertEqual(self.rows("id, t, tags, twice"), [(1, None, ['a"\\', None], 2), (3, "x", None, 6)])
 

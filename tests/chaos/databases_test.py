@@ -104,7 +104,7 @@ class Capture(Chaos):
     def test_postgres_cdc_into_an_upsert(self):
         """Each change has its own n. The first ones are a snapshot; the others insert, update, change keys and come with deletes."""
         self.server = server = self.enterContext(databases.Postgres())
-        large = "(SELECT string_agg(md5(i::text), '') FROM generate_series(1, 300) i)"
+        large = "(SELECT string_agg(md5(g::text), '') FROM generate_series(1, 300) g)"
         existing = self.messages // 500
         server.sql(
             "CREATE TABLE source (id INT PRIMARY KEY, n INT, large TEXT); CREATE TABLE mirror (LIKE source INCLUDING ALL)",

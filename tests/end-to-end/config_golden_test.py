@@ -17,9 +17,14 @@ WARNINGS = {
     "07-null-forms.yaml": [
         f"{route}.output: is missing or empty, so all messages will be acknowledged and discarded" for route in "ad"
     ],
+    "13-object-store-local.yaml": ["put.output.object_store.fsync_interval_ms: has no effect"],
     "14-memory-forms.yaml": ["b.output: is missing or empty, so all messages will be acknowledged and discarded"],
     "16-fanout-switch.yaml": ["spread.output.fanout[2].middlewares[0].metrics: exports nothing"],
     "26-pace-and-observe.yaml": [f"slow.{place}.metrics: exports nothing" for place in ("input.middlewares[0]", "output.middlewares[3]")],
+    "29-sqlite.yaml": ["fill.output.sqlite.max_connections: has no effect"] + [
+        f"tokens.output.sqlx.{name}: has no effect"
+        for name in ("shared", "min_connections", "acquire_timeout_ms", "idle_timeout_ms", "max_lifetime_ms", "test_before_acquire")
+    ],
     "32-http-echo.yaml": ["echo.input.http.workers: has no effect", "echo.input.http.inline_response_fast_path: has no effect"],
     "33-brokers-kafka-nats.yaml": [
         "k2n.output.nats.delayed_ack: has no effect",
@@ -44,6 +49,8 @@ WARNINGS = {
     "35-stores-mongo-redis-click.yaml": [
         "mongo_in.input.mongodb.change_stream: has no effect, because consume is set",
         "mongo_in.input.mongodb.meta_collection: has no effect",
+        "redis_in.input.redis_streams.internal_buffer_size: has no effect",
+        "redis_in.input.redis_streams.reader_connections: has no effect",
     ],
     "36-ibmmq-aws-grpc-ws.yaml": [
         "i.input.ibmmq.internal_buffer_size: has no effect",
@@ -67,14 +74,9 @@ REFUSED = {
 }
 # The endpoints that a later file lacks, as it spells them.
 MISSING = {
-    "13-object-store-local.yaml": {"object_store", "s3"},
-    "29-sqlite.yaml": {"sqlite", "sqlx"},
-    "30-sqlite-source.yaml": {"sqlx"},
-    "31-sled.yaml": {"sled"},
-    "35-stores-mongo-redis-click.yaml": {"click_house", "clickhouse", "redis", "redis_streams"},
-    "36-ibmmq-aws-grpc-ws.yaml": {"aws", "grpc"},
+    "35-stores-mongo-redis-click.yaml": {"click_house", "clickhouse"},
+    "36-ibmmq-aws-grpc-ws.yaml": {"grpc"},
     "37-http-client-bulk.yaml": {"elasticsearch", "http-bulk", "http_bulk", "meilisearch", "qdrant", "typesense"},
-    "38-cdc-and-reader.yaml": {"postgres", "postgres_cdc"},
 }
 # Each bad file: how its one finding begins; … stands for any text.
 BAD = {

@@ -60,6 +60,12 @@ endif()
 if(TARGET plugin_split)
     mqb_add_fuzz(split SOURCES split.cpp ../../plugins/split/elements.cpp LIBS simdjson::simdjson)
 endif()
+add_library(sqlx_headers INTERFACE)
+target_include_directories(sqlx_headers INTERFACE "${PROJECT_SOURCE_DIR}/plugins/sqlx")
+mqb_add_fuzz(pgoutput SOURCES pgoutput.cpp ../../plugins/sqlx/capture/pgoutput.cpp ../../plugins/sqlx/value.cpp LIBS mqb::sdk sqlx_headers)
+mqb_add_fuzz(sql_text LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_text.cpp ../../plugins/sqlx/output/json_fields.cpp
+    ../../plugins/sqlx/output/query_template.cpp ../../plugins/sqlx/value.cpp)
+mqb_add_fuzz(aws_profile SOURCES aws_profile.cpp ../../sdk/lib/aws/profile.cpp)
 mqb_add_fuzz(items SOURCES items.cpp ../../plugins/http/item_splitter.cpp LIBS mqb::sdk)
 mqb_add_fuzz(broker_options SOURCES broker_options.cpp LIBS mqb::sdk)
 

@@ -232,7 +232,7 @@ private:
     static void fetch(MYSQL_STMT* handle, const row_visitor& each) {
         struct cell {
             std::string buffer = std::string(512, '\0');
-            unsigned long reported_size = 0, size = 0;
+            unsigned long size = 0;
             my_bool is_null = 0;
         };
         const std::vector<column> names = columns_of(handle);
@@ -244,7 +244,7 @@ private:
                 bound[i].buffer_type = MYSQL_TYPE_STRING;
                 bound[i].buffer = cells[i].buffer.data();
                 bound[i].buffer_length = cells[i].buffer.size();
-                bound[i].length = &cells[i].reported_size;
+                bound[i].length = &cells[i].size;
                 bound[i].is_null = &cells[i].is_null;
             }
             if (mysql_stmt_bind_result(handle, bound.data()) != 0) throw error_of(handle);
@@ -253,11 +253,13 @@ private:
         const broker::owned<MYSQL_STMT, mysql_stmt_free_result> unread_rows(handle);
         for (int state = 0; (state = mysql_stmt_fetch(handle)) != MYSQL_NO_DATA;) {
             if (state == 1) throw error_of(handle);
-            for (cell& one : cells) one.size = one.reported_size;  // binding again resets the reported ones
+            bool has_grown = false;
             for (std::size_t i = 0; i < cells.size(); ++i) {
                 if (cells[i].is_null == 0 && cells[i].size > cells[i].buffer.size()) {
                     cells[i].buffer.resize(cells[i].size);
-                    bind_results();
+                    bound[i].buffer = cells[i].buffer.data();
+                    bound[i].buffer_length = cells[i].buffer.size();
+                    has_grown = true;
                     if (mysql_stmt_fetch_column(handle, &bound[i], static_cast<unsigned>(i), 0) != 0) throw error_of(handle);
                 }
                 row[i] = cells[i].is_null != 0 ? value{} : value{names[i].kind, {cells[i].buffer.data(), cells[i].size}};
@@ -267,6 +269,7 @@ private:
                     number == "0" || number == "1" ? value{type::boolean, number == "1" ? "true" : "false"} : value{type::integer, number};
             }
             if (each) each(names, row);
+            if (has_grown) bind_results();  // only now, because binding discards the current row
         }
     }
 

@@ -235,7 +235,10 @@ void postgres::submit(std::span<const statement> all) {
         send_copy(all.front());
     } else {
         return transaction([&] {
-            for (const statement& one : all) one.copy_data ? (send_copy(one), static_cast<void>(last_result())) : query(one);
+            for (const statement& one : all) {
+                submit({&one, 1});
+                finish(true);
+            }
         });
     }
     flush();

@@ -25,7 +25,7 @@ sdk::promises consumer::promise(const config& with) {
     if (with.publication) return promise(with.as_capture());
     sdk::promises all;
     if (!with.cursor_column) return all.acknowledges(sdk::settles::message).keeps_position().stable_identity();
-    all.acknowledges(sdk::settles::prefix);
+    all.acknowledges(sdk::settles::prefix).stable_identity();
     if (with.cursor_id) all.keeps_position();
     return dialect_of(with.url) == dialect::mariadb && !with.single_writer ? all.clear(MQB_ACKNOWLEDGES) : all;
 }

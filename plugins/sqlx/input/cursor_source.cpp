@@ -129,6 +129,7 @@ bool cursor_source::read_page(const owned_value& horizon) {
     };
     const std::optional<owned_value> page_end =
         is_order_unique_ ? std::nullopt : first_value(up_to(order, horizon) << sdk::join("1 OFFSET ", page_.rows() - 1));
+    copies_.clear();
     const std::size_t limit = page_.rows() + (is_order_unique_ ? 0 : max_ties);
     database_->query(up_to("t.*, " + order, page_end ? *page_end : horizon) << std::to_string(limit),
                      [&](columns names, values row) { add_row(names, row); });
@@ -145,17 +146,15 @@ bool cursor_source::read_page(const owned_value& horizon) {
 void cursor_source::add_row(columns names, values row) {
     const values ordering = row.last(order_.size());
     std::string position = encode_position(ordering);
-    if (!is_order_unique_ && backlog_.size() > 0) {
-        ties_ = backlog_.last_position() == position ? ties_ + 1 : 0;
-        if (ties_ > 0 || ordering.front().kind == type::text || ordering.front().kind == type::number) backlog_.last_position().clear();
-    } else {
-        ties_ = 0;
-    }
+    const bool may_tie = !is_order_unique_ && backlog_.size() > 0, ties = may_tie && backlog_.last_position() == position;
+    if (ties || (may_tie && (ordering.front().kind == type::text || ordering.front().kind == type::number)))
+        backlog_.last_position().clear();
     const std::string_view payload = encoder_.encode(names, row.first(row.size() - order_.size()));
     metadata_.clear();
     if (config_.source_metadata)
         metadata_.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(ordering.front()));
-    identity_.assign(table_).append(position).append(ties_ > 0 ? sdk::join('#', ties_) : "").append(payload);
+    identity_.assign(table_).append(position).append(payload);
+    if (!is_order_unique_) identity_ += std::to_string(copies_[content_id(identity_)]++);  // identical rows get different ids
     backlog_.push(payload, metadata_.view(), content_id(identity_), std::move(position));
 }
 

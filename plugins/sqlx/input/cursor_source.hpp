@@ -48,7 +48,7 @@ private:
     std::string settled_, saved_;    // positions
     std::vector<owned_value> read_;  // the position of the last row that was read
     std::optional<owned_value> horizon_;
-    std::size_t ties_ = 0;  // rows before the last one with the same position
+    std::map<sdk::message_id, std::size_t> copies_;  // of each row in the page, if the order is not unique
     backlog backlog_;
     poll_timer polls_;
     page_size page_;

@@ -7,7 +7,7 @@ namespace mqb::sqlx {
 publisher::publisher(const sdk::context& made, const config& with) : ordered_publisher(made, with), config_(with) {
     config_.warn_of_server_risks(host());
     if (config_.insert_query.text.empty() && config_.lookup_query.text.empty()) return;
-    query_shape_ = std::make_shared<const row_shape>(row_shape{row_shape::form::single, query_.emplace(query_template::of(config_)).sql()});
+    query_shape_ = std::make_shared<const row_shape>(row_shape{row_shape::form::single, query_.emplace(config_.query()).sql()});
 }
 
 sdk::promises publisher::promise(const config& with) {

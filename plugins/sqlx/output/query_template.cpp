@@ -54,12 +54,6 @@ query_template::query_template(std::string_view option, std::string_view text, d
     }
 }
 
-query_template query_template::of(const config& with) {
-    const bool looks_up = !with.lookup_query.text.empty();
-    return {looks_up ? "lookup_query" : "insert_query", (looks_up ? with.lookup_query : with.insert_query).text, dialect_of(with.url),
-            with.table};
-}
-
 void query_template::add_token(std::string_view option, std::string_view token) {
     const std::size_t colon = std::min(token.find(':'), token.size());
     const std::string space = broker::split(token.substr(0, colon), '\0').front();

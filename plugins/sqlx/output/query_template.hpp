@@ -13,8 +13,6 @@ class query_template {
 public:
     // Throws bad_config. A statement without tokens receives the payload in its one placeholder, if it has one.
     query_template(std::string_view option, std::string_view text, dialect language, std::string_view table);
-    // Of insert_query or lookup_query.
-    static query_template of(const config& with);
 
     const std::string& sql() const noexcept { return sql_; }
     std::size_t parameter_count() const noexcept { return parameters_.size(); }

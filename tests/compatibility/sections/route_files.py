@@ -8,6 +8,7 @@ import statistics
 from config_golden_test import GOLDEN, MISSING, WHEN, expected_of, said
 from rows import MARKED_RAW, Like, Line, Row, Section, envelope
 from scratch import IN, KEY, MORE, file
+from sections import tables
 from sections.middlewares import JOINED_BY_BRANCH, JOINED_BY_COUNT, LOOKED_UP, looked_up
 
 WRAPPED = [envelope(line, MARKED_RAW) for line in IN]
@@ -23,6 +24,12 @@ def every_file_field(s):
     s.drain(file("out09d.enc", compression="lz4", encryption={"key_id": "k1", "key": KEY}), file("opened"))
     unpacked = gzip.decompress(s.bytes("out09c.jsonl.gz")).decode().splitlines()
     return s.records("out09a.jsonl"), s.lines("out09b.jsonl"), s.bytes("in.jsonl.g9.offset"), unpacked, s.lines("opened")
+
+
+def stored_objects(s):
+    """The two routes run at once, so `get` may end before `put` has written. A further drain continues at its position."""
+    store = {"url": f"local-store://{s.folder}/store13/", "format": "raw", "compression": "zstd", "cursor_id": "g13", "checkpoint_store": "store13-cursor.json"}
+    return s.drain({"s3": store}, file("out13.jsonl")).lines("out13.jsonl"), len(list(s.folder.glob("store13/year=*/month=*/day=*/*.rows")))
 
 
 def answers(s):
@@ -65,6 +72,7 @@ RUNS = {
     11: (lambda s: (s.lines("out11a.csv"), s.lines("out11b.csv")),
          (["name\tid", "Ann; B\t1", "Bob\t2", "O'Neil\t3"], ["id|name|name_2", "1|Ann; B|x", "2|Bob|"])),
     12: (lambda s: (s.records("out12.jsonl"), list(s.folder.glob("spool12/*/*")), "FINISHED" in s.names("spool12")), (WRAPPED, [], True)),
+    13: (stored_objects, (IN, 1)),
     14: (lambda s: [s.ledger(route) for route in "abc"], [{"delivered": 5}, {}, {"delivered": 5}]),
     15: (lambda s: s.lines("out15.jsonl"), IN),
     16: (lambda s: [s.lines(f"out16-{name}.jsonl") for name in ("all", "big-de", "big", "small", "raw")],
@@ -86,8 +94,11 @@ RUNS = {
     26: (lambda s: s.lines("out26.jsonl"), IN),
     27: (looked_up, LOOKED_UP),
     28: (aggregated, list(map(aggregate_of, IN, [[150], [60], [150, 20.5], [120], [150, 20.5, 99]]))),
+    29: (lambda s: (tables.queue_table(s), len(tables.sql(s, "g29b.db", "SELECT * FROM t"))), (tables.QUEUE_TABLE, 5)),
+    30: (lambda s: (tables.cursor(s), tables.columns(s)), (tables.CURSOR, tables.COLUMNS)),
+    31: (lambda s: s.drain({"sled": {"path": "sled31", "tree": "q", "read_from_start": True}}, file("out")).lines(), IN),
 }
-NEED_SERVERS = {32, 33, 34}  # 32 needs a client; tests/web runs it
+NEED_SERVERS = {32, 33, 34, 38}  # 32 needs a client; tests/web runs it
 DIFFERS = {
     5: "`consumers` and `publishers` are refused, with the advice to write them as routes",
     24: "both routes end; in mq-bridge the second one never does",
@@ -101,6 +112,8 @@ def line_of(name):
 
     def observe(s):
         shutil.copy(GOLDEN / name, s.folder)
+        if number in (29, 30):
+            tables.prepare(s)
         return said(*s.command("check", name)), look(s.golden(name)) if is_run else None
 
     row = Row(name, observe, (expected_of(name), written), DIFFERS.get(number, ""), ", ".join(sorted(MISSING.get(name, []))))

@@ -12,6 +12,7 @@ import zmq
 import bridge
 from rows import FIRST_ID, Like, Row, envelope, saying, small_id
 from scratch import ENVELOPES, IN, file
+from sections import tables
 
 FRAME = (b"\x00\x00\x00\x80\x92"
          b"\x93\xd9\x24" + FIRST_ID.encode() + b'\xc4\x07{"v":1}\x82\xa5order\xa2o1\xa4part\xa1a'
@@ -112,7 +113,5 @@ ROWS = [
     Row("zeromq push raw_framed", lambda s: pushed(s, envelopes(s, ENVELOPES[:1]), 1), [[{"part": "a", "order": "o1"}, b'{"v":1}']]),
     Row("zeromq push in a drain", lambda s: [[payload.decode() for _, payload in pushed(s, file("in.jsonl"), 5)] for _ in range(4)],
         [IN] * 4, differs="everything arrives, in 4 of 4 runs"),
-    Row("sqlite auto_create_table", needs="sqlx"),
-    Row("sqlite cursor", needs="sqlx"),
-    Row("sqlite columns auto", needs="sqlx"),
+    *tables.ROWS,
 ]

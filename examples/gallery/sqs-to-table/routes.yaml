@@ -1,0 +1,7 @@
+routes:
+  payments:
+    require: [effectively_once]
+    input:
+      aws: {queue: payments}
+    output:
+      postgres: {url: "${POSTGRES_URL:-postgres://localhost/shop}", table: payments, columns: auto, key: id, extra_column: details}

@@ -1,0 +1,19 @@
+// Reads any bytes as a statement with tokens, as a JSON payload, and as a string to escape.
+#include "plugins/sqlx/output/query_template.hpp"
+
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    using namespace mqb::sqlx;
+    const std::string_view text(reinterpret_cast<const char*>(data), size), query = text.substr(0, text.find('\n'));
+    const bool has_special =
+        std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\'; });
+    if (may_need_escapes(text) != has_special) std::abort();
+    mqb_message message{};
+    message.payload = mqb::sdk::borrowed(text.substr(query.size()));
+    try {
+        query_template parsed("query", query, static_cast<dialect>(size % 3), "t");
+        if (parsed.bind(mqb::sdk::message_view(&message)).size() != parsed.parameter_count()) std::abort();
+    } catch (const mqb::sdk::failure&) { return 0; }
+    return 0;
+}
