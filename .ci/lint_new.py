@@ -12,6 +12,7 @@ import shlex
 import subprocess
 import sys
 import tempfile
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -19,6 +20,7 @@ RELEASE = "a78fc15"
 FROZEN = "tests/old-plugins/v1/"  # unchanged copies of released files
 ROOT = Path(__file__).resolve().parent.parent
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "mqbridge/tidy"
+STARTED = time.time()
 
 Command = list[str]
 
@@ -126,7 +128,8 @@ def passes_tidy(command: Command, files: list[str]) -> bool:
             return False
         inputs = [*shlex.split(dependencies.read_text().replace("\\\n", " "))[1:], str(ROOT / ".clang-tidy"), f"/usr/bin/{command[0]}"]
         dependencies.write_text(json.dumps({"inputs": inputs, "state": state_of(inputs)}))
-        dependencies.replace(record)
+        if all(os.path.getmtime(path) < STARTED for path in inputs if "UnifiedSource" not in path):  # otherwise it may have read older text
+            dependencies.replace(record)
     return True
 
 

@@ -14,12 +14,12 @@ const object_info* object_feed::next(bool drains) {
     if (queue_.empty()) {
         const auto now = broker::clock::now();
         if (!pass_ && (drains || now >= next_poll_)) pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key()};
-        if (pass_) list_page(*pass_);
+        if (pass_) list_page(*pass_, drains);
     }
     return queue_.empty() ? nullptr : &queue_.front().object;
 }
 
-void object_feed::list_page(pass& current) {
+void object_feed::list_page(pass& current, bool drains) {
     constexpr std::size_t cheap_listing = 1000;
     listing page = bucket_.list("", current.after, current.continuation);
     current.listed += page.objects.size();
@@ -36,6 +36,8 @@ void object_feed::list_page(pass& current) {
     const auto now = broker::clock::now();
     if (current.after.empty()) {
         // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
+        if (current.listed == 0 && drains)
+            host_.warning("there are no objects below ", bucket_.url_of(""), "; `url` names a directory or prefix, not one object");
         survey_ = {newest_ms_ - progress::margin_ms, current.listed};
         if (current.listed > listed_.known_objects())
             broker::report_gap(

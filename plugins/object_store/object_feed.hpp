@@ -42,7 +42,7 @@ private:
         std::int64_t newest_ms = 0;
     };
 
-    void list_page(pass& current);
+    void list_page(pass& current, bool drains);
     void prefetch();
 
     sdk::host_ref host_;

@@ -14,7 +14,7 @@ public:
     saved_position(sdk::host_ref host, const config& with, const std::string& state_directory, aws::endpoint_state& state)
         : name_(sdk::join(with.url, ':', with.cursor_id.value_or(""))) {
         if (!with.checkpoint_store && state_directory.empty())
-            throw sdk::bad_config("cursor_id: needs checkpoint_store, because this host has no state directory");
+            throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
         const std::string place = with.checkpoint_store.value_or(state_directory + "/positions.json");
         if (const auto path = support::checkpoint_path(place))
             file_.emplace(*path, name_);

@@ -95,7 +95,11 @@ void capture_config::check(std::uint32_t /*side*/) const {
     require(create_slot || consume != capture_mode::capture_all,
             "consume: capture_all needs create_slot, because the snapshot comes with a new slot");
     require(!checkpoint_store || support::checkpoint_path(*checkpoint_store), "checkpoint_store: must be a path or file:///PATH");
-    for (const std::string& name : publication_tables) check_table_name("publication_tables", name);
+    for (const std::string& name : listed_tables()) check_table_name("publication_tables", name);
+}
+
+std::vector<std::string> capture_config::listed_tables() const {
+    return publication_tables.empty() ? publication_tables : broker::split(joined(publication_tables, ","), ',');
 }
 
 void config::check(std::uint32_t side) const {

@@ -110,6 +110,8 @@ struct capture_config : server_settings {
     }
     // Throws bad_config.
     void check(std::uint32_t side) const;
+    // An element of `publication_tables` may hold several names, separated by commas.
+    std::vector<std::string> listed_tables() const;
 };
 
 struct config : server_settings {
@@ -213,7 +215,7 @@ struct config : server_settings {
                 .value("warn")
                 .value("reject")
                 .publisher_only()
-                .doc("What happens to a field without a column. `warn` writes the row without it and counts `fields_dropped`."),
+                .doc("What happens to a field without a column. `warn` writes the row without it and counts `rows_with_lost_cells`."),
             option("on_delete", &config::on_delete)
                 .by_default("delete")
                 .value("delete")

@@ -171,6 +171,20 @@ class Capture(Case):
         self.assert_fails(self.source(create_slot=False), None, "create_slot is false")
         self.assertEqual(self.slots(), [])
 
+    def test_partitions_and_foreign_keys_reach_their_mirrors(self):
+        parted = "CREATE TABLE {t}_p (id INT PRIMARY KEY) PARTITION BY HASH (id);"
+        parted += "CREATE TABLE {t}_p0 PARTITION OF {t}_p FOR VALUES WITH (MODULUS 1, REMAINDER 0)"
+        self.sql(
+            parted, "ALTER TABLE {t} ADD FOREIGN KEY (id) REFERENCES {t}_p", "INSERT INTO {t}_p VALUES (1); INSERT INTO {t} VALUES (1)"
+        )
+        options = {"publication": self.name + "_b", "create_publication": True, "publication_tables": [f"{self.name},{self.name}_p"]}
+        got = self.received(self.source(consume="capture_all", **options), "json")
+        self.assertEqual([one["metadata"]["postgres.table"] for one in got], [self.name + "_p", self.name])
+        self.assert_fails(self.source(**options | {"publication": "new"}), None, "give each route a slot of its own")
+        self.assertIn("does not list", self.drain(self.source(**options | {"publication": self.name}), None).text)
+        self.sql("CREATE TABLE {t}_copy (id INT PRIMARY KEY); ALTER PUBLICATION {t} SET TABLE {t}_p", "TRUNCATE {t}_p0 CASCADE")
+        self.assertRegex(self.dead_letters(self.drain(self.source(), self.mirror(on_truncate="delete")))[0]["error"], "a partition")
+
     def test_two_publications_cannot_share_a_slot(self):
         self.sql("CREATE PUBLICATION {t}_b")
         running = self.host(a=route(self.source(), None), b=route(self.source(publication=self.name + "_b"), None))

@@ -82,6 +82,12 @@ class Tables:
                     [(1,)],
                 )
 
+    def test_csv_cells_are_converted_and_empty_ones_are_null(self):
+        self.create("id INTEGER PRIMARY KEY, n INTEGER, day DATE, flag BOOLEAN, t TEXT")
+        self.write("in.csv", "ID,n,day,flag,t\n1,,,,\n2,5,2026-01-31,true,x\n")
+        self.drain(file("in.csv", format="csv"), self.server.table(self.name, columns="auto"))
+        self.assertEqual([list(row.values()) for row in self.read()], [[1, None, None, None, ""], [2, 5, "2026-01-31", True, "x"]])
+
     def test_long_values_are_read_whole_in_any_column(self):
         self.create("id INTEGER PRIMARY KEY, a TEXT, b TEXT, c TEXT")
         rows = [
@@ -107,7 +113,7 @@ class Tables:
         self.append(['{"id":2,"u":5,"v":null}'])
         self.until(lambda: self.rows() == [(1, 7, None), (2, None, 5)])
         self.stop(running)
-        self.assertEqual((self.counts(running), '"w" is dropped' in running.text), ({"fields_dropped": 2}, True))
+        self.assertEqual((self.counts(running), '"w" is dropped' in running.text), ({"rows_with_lost_cells": 2}, True))
         strict = self.write_rows([{"id": 3, "w": 1}], columns="auto", on_unknown_field="reject")
         self.assertRegex(self.errors(strict)[0], 'no column for the field "w"')
 

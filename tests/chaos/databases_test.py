@@ -15,7 +15,7 @@ BATCH = 100 if LONG else 20
 
 
 class Chaos(routes.Case):
-    messages, restarts = MESSAGES, RESTARTS
+    messages = MESSAGES
 
     def setUp(self):
         super().setUp()
@@ -35,7 +35,7 @@ class Chaos(routes.Case):
 
     def suffer(self, source, target, progress):
         """Runs the route through all faults, at a pace that leaves work for each. Every other restart is a crash."""
-        faults = [None] * KILLS + [["kill"] * (n % 2 == 0) for n in range(self.restarts * self.server.has_socket)]
+        faults = [None] * KILLS + [["kill"] * (n % 2 == 0) for n in range(RESTARTS * self.server.has_socket)]
         self.random.shuffle(faults)
         paced = route(
             source | {"middlewares": [{"limiter": {"messages_per_second": self.messages // (30 if LONG else 3)}}]}, target, batch_size=BATCH
@@ -139,10 +139,28 @@ class Others(Chaos):
 
 
 class Sqs(Chaos):
-    messages, restarts = MESSAGES // 10, 0  # moto is slow and keeps nothing over a restart
+    messages = MESSAGES // 10
 
     def test_aws(self):
-        self.both_ways(databases.Moto)
+        """moto slows down with the depth of a queue, so the sink and the source run side by side. It keeps nothing over a restart."""
+        self.server = self.enterContext(databases.Moto())
+        lines = self.append(f'{{"n":{n}}}' for n in range(self.messages))
+        queue = self.server.output(self.name)
+        paced = lines | {"middlewares": [{"limiter": {"messages_per_second": 150}}]}
+        both = [route(paced, queue, batch_size=10), route(queue, file("out"))]
+        hosts = [self.host(r=one) for one in both]
+        for victim in self.random.sample([0, 1] * KILLS, 2 * KILLS):
+            wanted = min(self.written() + self.random.randrange(1, self.messages // KILLS // 2), self.messages)
+            self.until(lambda count=wanted: all(host.wait_a_moment() for host in hosts) and self.written() >= count)
+            if LONG:
+                self.assertLess(self.acknowledged(), self.messages, "the kill would hit an idle bridge")
+            hosts[victim].close()
+            hosts[victim] = self.host(r=both[victim])
+        self.until(lambda: self.acknowledged() == self.messages)
+        for host in hosts:
+            host.close()
+        self.finish(queue, file("out"))
+        self.count("file -> aws -> file")
 
 
 if __name__ == "__main__":

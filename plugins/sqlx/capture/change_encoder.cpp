@@ -63,6 +63,12 @@ void change_encoder::add_change(const replication_event& change, connection& dat
     if (change.what == kind::truncate) {
         for (const relation* const table : change.tables) {
             begin_message("truncate", *table, {}, change.position);
+            const std::string name = qualified_name(*table);
+            if (!database
+                     .rows(database.sql("SELECT 1 FROM pg_class WHERE relispartition AND oid = to_regclass(")
+                           << value{type::text, name} << ")")
+                     .empty())
+                metadata_.text("postgres.partition", "true");
             push_change(change, "{}");
         }
         return;
@@ -128,7 +134,7 @@ void change_encoder::await_visibility(std::uint32_t transaction, connection& dat
 // If the row, the column or the table is gone, the values stay omitted.
 void change_encoder::fetch_unchanged(const replication_event& change, const relation& table, connection& database) {
     await_visibility(change.transaction, database);
-    const std::string name = sdk::join(quote(dialect::postgres, table.schema), '.', quote(dialect::postgres, table.name));
+    const std::string name = qualified_name(table);
     statement query = database.sql("SELECT ");
     for (const std::size_t at : unchanged_)
         query << (at == unchanged_.front() ? "" : ", ") << quote(dialect::postgres, table.columns[at].name);

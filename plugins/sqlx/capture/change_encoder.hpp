@@ -6,6 +6,10 @@
 
 namespace mqb::sqlx {
 
+inline std::string qualified_name(const relation& table) {
+    return sdk::join(quote(dialect::postgres, table.schema), '.', quote(dialect::postgres, table.name));
+}
+
 // Threads: one. Errors: as for connection.
 class change_encoder {
 public:

@@ -19,6 +19,42 @@ std::vector<std::string> replication_command(postgres& replication, const std::s
     return cells;
 }
 
+// Decoding looks a publication up as of each change, so an older slot would fail on the changes from before it existed.
+void create_publication(const capture_config& with, postgres& database) {
+    if (!with.create_publication)
+        throw sdk::bad_config("the publication ", broker::quoted(with.publication),
+                              " does not exist; create it, or set create_publication");
+    if (!database.rows(database.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = ") << value{type::text, with.slot_name}).empty())
+        throw sdk::bad_config("slot_name: the slot ", broker::quoted(with.slot_name),
+                              " is in use for another publication; give each route a slot of its own");
+    std::vector<std::string> tables;
+    for (const std::string& table : with.listed_tables()) tables.push_back(database.require_table(table).sql_name);
+    database.execute(sdk::join("CREATE PUBLICATION ", quote(dialect::postgres, with.publication), " FOR ",
+                               tables.empty() ? "ALL TABLES" : "TABLE " + joined(tables), " WITH (publish_via_partition_root)"));
+}
+
+void warn_of_tables(sdk::host_ref host, const capture_config& with, postgres& database, bool is_new) {
+    const text_rows tables = database.rows(database.sql("SELECT c.oid::regclass::text, relreplident IN ('d', 'n') AND indimmediate IS NOT "
+                                                        "TRUE, indimmediate IS FALSE FROM pg_publication_tables "
+                                                        "JOIN pg_class c ON c.oid = format('%I.%I', schemaname, tablename)::regclass LEFT "
+                                                        "JOIN pg_index ON indrelid = c.oid AND indisprimary WHERE pubname = ")
+                                           << value{type::text, with.publication});
+    for (const auto& row : tables) {
+        if (is_new && row[1] == "true")
+            host.warning("the server now refuses UPDATE and DELETE on the published table ", row[0],
+                         "; give it a primary key or REPLICA IDENTITY FULL");
+        if (row[2] == "true")
+            host.warning("the primary key of ", row[0],
+                         " is deferrable, so two rows can have the same key within a transaction, and an upsert would lose one");
+    }
+    for (const std::string& name : with.create_publication ? with.listed_tables() : std::vector<std::string>{}) {
+        const std::optional<table_description> table = database.describe(name);
+        if (std::ranges::none_of(tables, [&](const auto& row) { return table && row[0] == table->sql_name; }))
+            host.warning("the existing publication ", broker::quoted(with.publication), " does not list ", broker::quoted(name),
+                         "; change it with ALTER PUBLICATION");
+    }
+}
+
 // Routes with different publications would confirm each other's changes without delivering them.
 std::shared_ptr<const std::string> claim_slot(const std::string& place, const capture_config& with) {
     static std::mutex mutex;
@@ -36,23 +72,11 @@ std::shared_ptr<const std::string> claim_slot(const std::string& place, const ca
 }  // namespace
 
 bool prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database) {
-    const value name{type::text, with.publication};
-    if (!database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << name).empty()) return false;
-    if (!with.create_publication)
-        throw sdk::bad_config("the publication ", broker::quoted(with.publication),
-                              " does not exist; create it, or set create_publication");
-    std::vector<std::string> tables;
-    for (const std::string& table : with.publication_tables) tables.push_back(database.require_table(table).sql_name);
-    database.execute(sdk::join("CREATE PUBLICATION ", quote(dialect::postgres, with.publication), " FOR ",
-                               tables.empty() ? "ALL TABLES" : "TABLE " + joined(tables)));
-    for (const auto& row :
-         database.rows(database.sql("SELECT c.oid::regclass::text FROM pg_publication_tables JOIN pg_class c ON c.oid = "
-                                    "format('%I.%I', schemaname, tablename)::regclass WHERE relreplident IN ('d', 'n') AND NOT EXISTS "
-                                    "(SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AND pubname = ")
-                       << name))
-        host.warning("the server now refuses UPDATE and DELETE on the published table ", row[0],
-                     "; give it a primary key or REPLICA IDENTITY FULL");
-    return true;
+    const bool is_missing =
+        database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << value{type::text, with.publication}).empty();
+    if (is_missing) create_publication(with, database);
+    warn_of_tables(host, with, database, is_missing);
+    return is_missing;
 }
 
 std::optional<support::checkpoint_file> capture_record(const sdk::context& made, const capture_config& with, std::string_view kind) {
@@ -99,6 +123,10 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     }
     if (found && !found->is_invalidated) {
         out.position = found->position;
+        if (config_.slot_name == "mq_bridge_slot" && used_in_ != place &&
+            database.rows(database.sql("SELECT 1 FROM pg_publication")).size() > 1)
+            host_.warning(
+                "the default slot exists already; if it belongs to another publication, set slot_name, or that one's changes are lost");
         out.needs_snapshot = !finished && config_.consume == capture_mode::capture_all;
         if (!finished && !out.needs_snapshot) finish_snapshot(database);
     } else {

@@ -2,14 +2,6 @@
 
 namespace mqb::sqlx {
 
-namespace {
-
-std::string qualified_name(const relation& table) {
-    return sdk::join(quote(dialect::postgres, table.schema), '.', quote(dialect::postgres, table.name));
-}
-
-}  // namespace
-
 // An index that was chosen as the replica identity takes precedence, as it does in the stream of changes.
 void use_primary_key(relation& table, connection& database) {
     const std::string name = qualified_name(table);
@@ -26,17 +18,20 @@ void use_primary_key(relation& table, connection& database) {
     }
 }
 
-// Column lists and row filters exist since PostgreSQL 15.
+// A table follows those that its foreign keys refer to. Column lists and row filters exist since PostgreSQL 15.
 snapshot::snapshot(const capture_config& with, postgres& database, const std::string& exported, lsn start)
     : database_(database), start_(start) {
     database.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
     if (!exported.empty()) database.execute(sdk::join("SET TRANSACTION SNAPSHOT '", exported, '\''));
     database.execute("SET LOCAL idle_in_transaction_session_timeout = 0");
     const value publication{type::text, with.publication};
-    for (const auto& row :
-         database.rows(database.sql("SELECT schemaname, tablename, to_jsonb(p) ->> 'rowfilter', relkind = 'p' FROM pg_publication_tables p "
-                                    "JOIN pg_class c ON c.oid = format('%I.%I', schemaname, tablename)::regclass WHERE pubname = ")
-                       << publication << " ORDER BY c.oid"))
+    for (const auto& row : database.rows(
+             database.sql("SELECT schemaname, tablename, to_jsonb(p) ->> 'rowfilter', relkind = 'p' FROM pg_publication_tables p "
+                          "JOIN pg_class c ON c.oid = format('%I.%I', schemaname, tablename)::regclass WHERE pubname = ")
+             << publication
+             << " ORDER BY (WITH RECURSIVE referenced(oid, depth) AS (SELECT c.oid, 0 UNION SELECT confrelid, depth + 1 FROM pg_constraint "
+                "JOIN referenced r ON conrelid = r.oid WHERE contype = 'f' AND confrelid <> conrelid AND depth < 20) SELECT max(depth) "
+                "FROM referenced), c.oid"))
         add_table(row, publication);
     if (is_read()) database.execute("COMMIT");
 }

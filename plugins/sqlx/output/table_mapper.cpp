@@ -40,6 +40,12 @@ std::optional<std::string> as_utc_datetime(std::string_view text) {
     return out;
 }
 
+bool has_no_empty_value(const column& one) {
+    if (one.kind == type::text)
+        return one.declared_type.starts_with("date") || one.declared_type.starts_with("time") || one.declared_type == "uuid";
+    return one.kind != type::binary && one.kind != type::json && !one.declared_type.empty();
+}
+
 std::string_view metadata_text(sdk::message_view message, std::string_view key) {
     const auto entry = message.metadata().get(key);
     return entry ? entry->value() : "";
@@ -103,7 +109,6 @@ void table_mapper::notice_new_columns(std::span<const json_field> fields) {
 void table_mapper::drop_field(std::string_view name) {
     if (config_.on_unknown_field == "reject")
         throw sdk::rejected("the table ", table_.sql_name, " has no column for the field ", broker::quoted(name));
-    host_.count("fields_dropped", 1);
     if (std::exchange(has_warned_, true)) return;
     host_.warn(sdk::join("the field ", broker::quoted(name), " is dropped because the table ", table_.sql_name,
                          " has no such column; further ones are only counted. Set extra_column to keep them, or on_unknown_field: reject"));
@@ -112,6 +117,9 @@ void table_mapper::drop_field(std::string_view name) {
 value table_mapper::convert(const json_field& field, const column& to, std::string& scratch) const {
     const value given = field.parsed;
     if (given.is_null()) return given;
+    if (given.kind == type::text && given.data.empty() && has_no_empty_value(to)) return {};  // an empty CSV cell
+    if (const std::string word = to.kind == type::boolean ? lower_case(given.data) : ""; word == "true" || word == "false")
+        return {type::boolean, word == "true" ? "true" : "false"};
     if (to.kind == type::json) return {type::json, field.raw};
     if (to.kind == type::text) return {type::text, given.data};
     if (to.kind == type::binary) {
@@ -133,6 +141,7 @@ value table_mapper::convert(const json_field& field, const column& to, std::stri
 void table_mapper::assign(std::span<const json_field> fields, bool only_key) {
     is_present_.assign(table_.columns.size(), '\0');
     std::string extra;
+    bool has_dropped = false;
     for (std::size_t i = 0; i < fields.size(); ++i) {
         const column* const target = column_for(fields[i].name, i);
         const std::size_t at = target != nullptr ? static_cast<std::size_t>(target - table_.columns.data()) : SIZE_MAX;
@@ -147,8 +156,10 @@ void table_mapper::assign(std::span<const json_field> fields, bool only_key) {
             extra.append(":").append(fields[i].raw);
         } else {
             drop_field(fields[i].name);
+            has_dropped = true;
         }
     }
+    if (has_dropped) host_.count("rows_with_lost_cells", 1);
     if (extra_ && !extra.empty()) {
         cells_[*extra_] = {type::json, scratch_[*extra_] = extra + '}'};
         is_present_[*extra_] = 1;
@@ -171,9 +182,14 @@ bool table_mapper::map(std::uint64_t ticket, sdk::message_view message, bulk& to
     const std::string_view operation = metadata_text(message, "postgres.operation");
     if (operation == "truncate") {
         if (config_.on_truncate == "reject") throw sdk::rejected("the source table was truncated; set on_truncate to delete or ignore");
+        if (config_.on_truncate == "delete" && !metadata_text(message, "postgres.partition").empty() && !config_.table.has_tokens() &&
+            lower_case(metadata_text(message, "postgres.table")) != lower_case(config_.table.substr(config_.table.find('.') + 1)))
+            throw sdk::rejected("a partition of the source table was truncated, and its rows cannot be told from the others");
         is_present_.assign(table_.columns.size(), '\0');
         return config_.on_truncate == "delete" && (add_row(ticket, action::remove_all, to), true);
     }
+    if (key_.empty() && (operation == "update" || operation == "delete") && !std::exchange(has_warned_of_changes_, true))
+        host_.warn("captured updates and deletes are inserted as new rows; set `key` to apply them");
     const bool applies_change = !key_.empty() && !operation.empty(), removes = applies_change && operation == "delete";
     if (removes && config_.on_delete == "ignore") return false;
     const std::span<const json_field> fields = read_object(message.text());

@@ -49,7 +49,7 @@ private:
     std::map<std::string, std::shared_ptr<const row_shape>, std::less<>> shapes_;  // by action and `is_present_`
     std::set<std::string, std::less<>> unknown_names_;
     broker::pace described_;
-    bool has_warned_ = false;
+    bool has_warned_ = false, has_warned_of_changes_ = false;
 
     // The current row, by column.
     std::string is_present_;

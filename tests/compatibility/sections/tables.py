@@ -46,7 +46,7 @@ CURSOR = (
     ['{"id":1,"name":"a","v":1.5}', '{"id":2,"name":null,"v":null}', '{"id":3,"name":"c","v":2.0}'],
     {"mqb_checkpoint": 1, "source": "sqlx:t:id", "value": "int:3"},
 )
-COLUMNS = [(row.pop("id"), row.pop("amount"), row) for row in map(json.loads, IN)]
+COLUMNS = [(int(row.pop("id")), float(row.pop("amount")), row) for row in map(json.loads, IN)]
 
 ROWS = [
     Row("sqlite auto_create_table", lambda s: queue_table(prepare(s).golden("29-sqlite.yaml")), QUEUE_TABLE),
