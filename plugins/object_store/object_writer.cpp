@@ -9,6 +9,7 @@ namespace mqb::object_store {
 namespace {
 
 struct string_sink final : codec::sink {
+    virtual ~string_sink() = default;
     int take(std::string_view more) override { return bytes += more, 0; }
     std::string bytes;
 };

@@ -49,7 +49,11 @@ progress progress::parse(const std::string& saved) {
     try {
         record = sdk::parse_json(saved, {.bytes = saved.size()});
     } catch (const sdk::json_error&) { throw invalid(); }
-    const auto text = [&](std::string_view name) { return record.find(name) != nullptr ? record.find(name)->text : throw invalid(); };
+    const auto text = [&](std::string_view name) {
+        const sdk::json_value* const found = record.find(name);
+        if (found == nullptr) throw invalid();
+        return found->text;
+    };
     if (record.find("mqb_checkpoint") != nullptr)
         throw sdk::bad_config("cursor_id: the position was saved by mq-bridge; choose another cursor_id");
     const auto horizon = broker::number_in<std::int64_t>(text("horizon_ms"));

@@ -54,7 +54,7 @@ config config::in_route(const sdk::context& made) const {
 }
 
 std::string config::start_id() const {
-    const std::string text = start.value_or(read_from_start ? "earliest" : "latest");
+    std::string text = start.value_or(read_from_start ? "earliest" : "latest");
     if (text == "earliest" || text == "latest") return text == "latest" ? "$" : "0-0";
     if (entry_id::parse(text)) return text;
     const auto time = broker::parse_rfc3339(text);

@@ -131,7 +131,9 @@ struct entry_id {
 
     static std::optional<entry_id> parse(std::string_view text) noexcept;
     std::string text() const { return sdk::join(milliseconds, '-', sequence); }
-    auto operator<=>(const entry_id&) const = default;
+    bool operator<(const entry_id& other) const noexcept {
+        return std::tie(milliseconds, sequence) < std::tie(other.milliseconds, other.sequence);
+    }
 };
 
 }  // namespace mqb::redis_streams

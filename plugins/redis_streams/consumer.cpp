@@ -166,7 +166,8 @@ void consumer::start_read(const std::string& count, bool drains) {
     if (!config_.subscriber_mode && (checked_.is_due(tick) || may_be_behind_)) report_trimmed();
     std::vector<std::string> arguments{"COUNT", count};
     if (!drains) arguments.insert(arguments.end(), {"BLOCK", std::to_string(config_.block_ms)});
-    arguments.insert(arguments.end(), {"STREAMS", config_.stream, config_.subscriber_mode ? last_read_ : ">"});
+    arguments.insert(arguments.end(),
+                     {"STREAMS", std::string(std::string_view(config_.stream)), config_.subscriber_mode ? last_read_ : ">"});
     config_.subscriber_mode ? reads_->queue({"XREAD"}, arguments) : reads_->queue({"XREADGROUP", "GROUP", group_, name_}, arguments);
     reads_->flush();
     read_deadline_ = broker::clock::now() + milliseconds(drains ? 0 : config_.block_ms) + milliseconds(config_.command_timeout_ms);

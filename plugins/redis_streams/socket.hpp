@@ -5,6 +5,10 @@
 #include "net/tls.hpp"
 #include "support/interrupter.hpp"
 
+#include <openssl/ssl.h>
+#include <poll.h>
+#include <span>
+
 namespace mqb::redis_streams {
 
 // Threads: one. Errors: disconnected; bad_config for a certificate problem.

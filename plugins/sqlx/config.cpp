@@ -120,7 +120,7 @@ capture_config config::as_capture() const {
     out.publication = publication.value_or("");
     out.slot_name = slot_name;
     out.create_publication = create_publication;
-    out.publication_tables = {table};
+    out.publication_tables.emplace_back(std::string_view(table));
     out.cursor_id = cursor_id;
     out.checkpoint_store = checkpoint_store;
     out.timestamps = timestamps;

@@ -144,19 +144,25 @@ class Sqs(Chaos):
     def test_aws(self):
         """moto slows down with the depth of a queue, so the sink and the source run side by side. It keeps nothing over a restart."""
         self.server = self.enterContext(databases.Moto())
-        lines = self.append(f'{{"n":{n}}}' for n in range(self.messages))
-        queue = self.server.output(self.name)
-        paced = lines | {"middlewares": [{"limiter": {"messages_per_second": 150}}]}
-        both = [route(paced, queue, batch_size=10), route(queue, file("out"))]
+        queue, fed = self.server.output(self.name, max_requests=2), []
+        both = [route(self.append([]), queue), route(queue, file("out"))]
         hosts = [self.host(r=one) for one in both]
+
+        def has_written(count):
+            """Keeps the sink 150 messages ahead of the source."""
+            more = range(len(fed), min(self.written() + 150, self.messages))
+            fed.extend(more)
+            self.append(f'{{"n":{n}}}' for n in more)
+            return all(host.wait_a_moment() for host in hosts) and self.written() >= min(count, self.messages)
+
         for victim in self.random.sample([0, 1] * KILLS, 2 * KILLS):
-            wanted = min(self.written() + self.random.randrange(1, self.messages // KILLS // 2), self.messages)
-            self.until(lambda count=wanted: all(host.wait_a_moment() for host in hosts) and self.written() >= count)
+            wanted = self.written() + self.random.randrange(1, self.messages // KILLS // 2)
+            self.until(lambda count=wanted: has_written(count))
             if LONG:
-                self.assertLess(self.acknowledged(), self.messages, "the kill would hit an idle bridge")
+                self.assertLess(len(fed), self.messages, "the kill would hit an idle bridge")
             hosts[victim].close()
             hosts[victim] = self.host(r=both[victim])
-        self.until(lambda: self.acknowledged() == self.messages)
+        self.until(lambda: has_written(self.messages))
         for host in hosts:
             host.close()
         self.finish(queue, file("out"))

@@ -190,6 +190,7 @@ void postgres::send(const statement& what, const prepared& as) {
 void postgres::visit(const PGresult* rows, const row_visitor& each) const {
     if (!each || PQntuples(rows) == 0) return;
     std::vector<column> names;
+    names.reserve(static_cast<std::size_t>(PQnfields(rows)));
     for (int i = 0; i < PQnfields(rows); ++i) names.push_back({PQfname(rows, i), postgres_type(PQftype(rows, i))});
     std::vector<value> row(names.size());
     std::vector<std::string> scratch(names.size());
