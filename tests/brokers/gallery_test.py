@@ -26,7 +26,8 @@ class Gallery(web.Case):
     def example(self, *options, **environ):
         """That of the name of the test."""
         shutil.copytree(GALLERY / self.id().split(".test_")[-1].replace("_", "-"), self.folder, dirs_exist_ok=True)
-        tested, drawn = self.bridge("test", "routes.yaml"), self.bridge("graph", "routes.yaml", "--format", "svg")
+        with mock.patch.dict(os.environ, POSTGRES_URL="", REDIS_URL=""):
+            tested, drawn = self.bridge("test", "routes.yaml"), self.bridge("graph", "routes.yaml", "--format", "svg")
         self.assertEqual((tested.returncode, tested.stderr + drawn.stderr), (0, ""), tested.stdout)
         self.assertEqual(drawn.stdout, (self.folder / "routes.svg").read_text())
         self.enterContext(mock.patch.dict(os.environ, environ))  # the drawing shows the defaults

@@ -326,6 +326,11 @@ class PostgreSql(Servers, Case):
         done = self.check(self.server.input(self.name, **bob), self.server.output(self.name, **bob), "--connect")
         self.assertEqual((done.returncode, (done.stdout + done.stderr).count("permission denied")), (1, 2), done.stdout)
 
+    def test_a_password_parameter_is_redacted(self):
+        source = self.cursor(url=self.server.url() + "?password=S3cr3t1&sslpassword=S3cr3t2")
+        shown = self.bridge("explain", self.write("routes.json", json.dumps({"r": route(source, None)}))).stdout
+        self.assertEqual(("password=" in shown, "S3cr3t" in shown), (True, False))
+
     def test_check_names_mistakes(self):
         self.assert_refused(
             [
