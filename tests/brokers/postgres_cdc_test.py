@@ -14,7 +14,7 @@ LARGE = "(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 400) n)"  
 
 
 class Capture(Case):
-    copy, assert_fails, lag_while_stalled = durable.Queue.copy, durable.Queue.assert_fails, durable.Queue.lag_while_stalled
+    copy, assert_fails = durable.Queue.copy, durable.Queue.assert_fails
 
     @classmethod
     def setUpClass(cls):
@@ -82,7 +82,10 @@ class Capture(Case):
     def test_nothing_is_confirmed_before_it_is_settled_and_ids_are_stable(self):
         self.changes()
         self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "SELECT pg_copy_logical_replication_slot('{t}', '{t}_again')")
-        self.assertIn("bytes", self.lag_while_stalled(self.source(status_interval_ms=10)))
+        running = self.host(r=route(self.source(status_interval_ms=10), self.scripted(*[{"answer": "again"}] * 1000)))
+        self.until(lambda: self.sql("SELECT 1 FROM pg_stat_replication WHERE write_lsn >= pg_current_wal_flush_lsn()"))
+        self.until(lambda: "bytes" in (self.status(running)["lag"] or {}))
+        running.close()
         first, second = (self.received(self.source(slot_name=self.name + suffix), "json") for suffix in ("", "_again"))
         self.assertEqual((len({one["message_id"] for one in first}), first), (2, second))
 

@@ -48,10 +48,12 @@ class Streams(durable.Database, Case):
         self.assertEqual(self.received(named), numbers(10))
         self.send(numbers(10), target)
         source, slow = self.server.input(self.name), file("slow") | {"middlewares": [{"delay": {"delay_ms": 4000}}]}
+        self.server.command("CONFIG", "RESETSTAT")
         first = self.host(r=route(source, slow))
         self.until(lambda: self.status(first).get("in_flight") == 10)
         self.assertEqual(self.received(source), [])
         self.assertEqual(self.lines("slow"), numbers(10))
+        self.assertIn("cmdstat_xclaim", self.server.command("INFO", "commandstats"))
 
     def test_trimming_is_reported_as_a_gap(self):
         source, target = self.prepare()

@@ -327,7 +327,7 @@ class PostgreSql(Servers, Case):
         self.assertEqual((done.returncode, (done.stdout + done.stderr).count("permission denied")), (1, 2), done.stdout)
 
     def test_a_password_parameter_is_redacted(self):
-        source = self.cursor(url=self.server.url() + "?password=S3cr3t1&sslpassword=S3cr3t2")
+        source = self.cursor(url="postgres://h/d?password=S3cr3t1&sslpassword=S3cr3t2")
         shown = self.bridge("explain", self.write("routes.json", json.dumps({"r": route(source, None)}))).stdout
         self.assertEqual(("password=" in shown, "S3cr3t" in shown), (True, False))
 
