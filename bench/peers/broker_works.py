@@ -7,6 +7,7 @@ import itertools
 import json
 import os
 import pathlib
+import select
 import socket
 import subprocess
 import time
@@ -137,10 +138,14 @@ class Bench:
         return process.figures(count, seconds)
 
     def wait_for(self, name: str, count: int, process: Process) -> None:
-        try:
-            self.do(name, "wait", count)
-        except subprocess.TimeoutExpired:
-            process.fail(f"the target is not complete after {TIMEOUT} s")
+        with subprocess.Popen(self.probe(name, "wait", count)) as probe:
+            ends = [os.pidfd_open(pid) for pid in (probe.pid, process.pid)]
+            ended = select.select(ends, [], [], TIMEOUT)[0]
+            probe.kill()
+        for end in ends:
+            os.close(end)
+        if probe.returncode != 0:
+            process.fail("it ended before the target was complete" if ended else f"the target is not complete after {TIMEOUT} s")
 
     def full_queue(self, count: int, size: int) -> str:
         self.do(name := self.new_queue(), "send", count, size, 0, 0)

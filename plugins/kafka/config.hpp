@@ -32,6 +32,8 @@ struct config : broker::settings {
                        .not_empty()
                        .uri_authority()
                        .address("server")
+                       // Keeps the producer's batches full while earlier ones wait for linger.ms and for the broker.
+                       .templated_send_window("32")
                        .doc("The bootstrap servers, as `host:port[,host:port]`."),
                    option("topic", &config::topic)
                        .or_list()

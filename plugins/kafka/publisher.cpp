@@ -40,8 +40,7 @@ void publisher::open_producer() {
     const properties ours{{"enable.idempotence", waits_for_all(config_) ? "true" : "false"},
                           {"compression.type", compresses_ ? "lz4" : "none"},
                           {"partitioner", (config_.partitioner == "crc32" ? "consistent" : config_.partitioner) + "_random"},
-                          // The window of a route is soon full: 0 and 5 ms were both a quarter slower.
-                          {"linger.ms", "1"},
+                          {"linger.ms", "5"},
                           {"allow.auto.create.topics", "false"},
                           {"queue.buffering.max.kbytes", std::to_string(std::max(16 << 10, size_limit_ >> 9))},
                           {"message.max.bytes", std::to_string(std::clamp(size_limit_, 1000, 1'000'000'000))}};
@@ -171,17 +170,17 @@ void publisher::serve() {
         const bool was_alone = rd_kafka_event_message_count(reports.get()) == 1;
         while (const rd_kafka_message_t* record = rd_kafka_event_message_next(reports.get())) report(*record, was_alone);
     }
-    was_idle_ = in_flight_ == 0;
+    in_flight_before_turn_ = in_flight_;
     if (!answers_) return;
     while (const event fetched = answers_->next_event())
         if (const rd_kafka_message_t* record = rd_kafka_event_message_next(fetched.get())) take_answer(*record);
 }
 
-// A few records that find the producer idle skip linger.ms, unless the user has set it. The call ends the wait only while it blocks.
+// New records wait for linger.ms only under load, or if the user has set it. rd_kafka_flush ends the wait only while it blocks.
 void publisher::flush() {
-    constexpr std::uint64_t few = 4;
+    constexpr std::uint64_t loaded = 1024;
     const auto is_set = [this](const char* name) { return value_of(config_.producer_options, name).has_value(); };
-    if (was_idle_ && in_flight_ != 0 && in_flight_ <= few && !is_set("linger.ms") && !is_set("queue.buffering.max.ms"))
+    if (in_flight_ > in_flight_before_turn_ && in_flight_ <= loaded && !is_set("linger.ms") && !is_set("queue.buffering.max.ms"))
         rd_kafka_flush(producer_->get(), 1);
 }
 
