@@ -89,6 +89,8 @@ add_library(mqb_core STATIC
     middlewares/retry/retry_send.cpp
     middlewares/stage/message_stage.cpp
     middlewares/stage/parallel_stage.cpp
+    middlewares/stage/read_ahead.cpp
+    middlewares/stage/stage_chain.cpp
     middlewares/stage/stage_consumer.cpp
     middlewares/stage/stage_factory.cpp
     middlewares/stage/stage_publisher.cpp
@@ -177,7 +179,7 @@ mqb_add_test(core_middlewares SINGLE_THREADED LABEL unit
              SOURCES middlewares/dlq_test.cpp middlewares/filter_test.cpp middlewares/id_test.cpp metadata_edit_test.cpp middlewares/retry/ordered_retry_test.cpp
                      middlewares/retry/retry_test.cpp middlewares/stage/stage_test.cpp middlewares/stage/stage_warning_test.cpp middlewares/transform/transform_test.cpp
              LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_parallel_stage LABEL unit SOURCES middlewares/stage/parallel_stage_test.cpp LIBS mqb::core TIMEOUT 60)
+mqb_add_test(core_parallel_stage LABEL unit SOURCES middlewares/stage/parallel_stage_test.cpp middlewares/stage/read_ahead_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_cookies LABEL unit SOURCES middlewares/cookie_jar/cookie_jar_test.cpp middlewares/cookie_jar/cookie_text_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_pacing SINGLE_THREADED LABEL unit SOURCES middlewares/pacing/pace_test.cpp middlewares/pacing/paced_consumer_test.cpp middlewares/pacing/paced_publisher_test.cpp
                      middlewares/random_panic_test.cpp middlewares/timeout_test.cpp

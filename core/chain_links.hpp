@@ -42,7 +42,7 @@ public:
     [[nodiscard]] virtual std::size_t settling() const = 0;
     // Nothing more is read: it frees what it has not handed on.
     virtual void give_back() = 0;
-    // At a stop: it has messages that the source would not give again. It gets one more receive.
+    // At a stop: it has messages that the source would not give again. It is read until it has none.
     [[nodiscard]] virtual bool would_lose() const { return false; }
     // The time of the stop is over: it cancels what it waits for.
     virtual void give_up() = 0;

@@ -61,7 +61,10 @@ struct list {
     // Element i, as much of it as both sides know.
     [[nodiscard]] std::remove_const_t<T> copy(std::uint32_t i) const noexcept {
         std::remove_const_t<T> to{};
-        std::memcpy(static_cast<void*>(&to), &(*this)[i], size < sizeof to ? size : sizeof to);
+        if (size >= sizeof to) [[likely]]  // a constant size is copied without a call
+            std::memcpy(static_cast<void*>(&to), &(*this)[i], sizeof to);
+        else
+            std::memcpy(static_cast<void*>(&to), &(*this)[i], size);
         return to;
     }
     [[nodiscard]] list part(std::uint32_t from, std::uint32_t n) const noexcept {

@@ -30,6 +30,13 @@ public:
         if (value_.owner) value_.owner->release(value_.owner);
     }
     [[nodiscard]] const buffer& get() const noexcept { return value_; }
+    // Another reference to the same bytes.
+    [[nodiscard]] counted_block share() const noexcept {
+        counted_block other;
+        other.value_ = value_;
+        if (value_.owner) value_.owner->retain(value_.owner);
+        return other;
+    }
     // To be written before the first other holder.
     [[nodiscard]] std::uint8_t* bytes() const noexcept { return const_cast<std::uint8_t*>(value_.data); }
 

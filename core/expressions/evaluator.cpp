@@ -81,6 +81,8 @@ outcome<T> evaluated(const program& p, workspace& work, const buffer& payload, c
 }  // namespace
 
 evaluator::evaluator() : work_(std::make_unique<workspace>()) {}
+evaluator::evaluator(std::shared_ptr<json_document> shared)
+    : work_(std::make_unique<workspace>(workspace::most_memory, workspace::most_steps, std::move(shared))) {}
 evaluator::~evaluator() = default;
 evaluator::evaluator(evaluator&&) noexcept = default;
 evaluator& evaluator::operator=(evaluator&&) noexcept = default;

@@ -10,11 +10,14 @@
 
 namespace mqb::core::expressions {
 
+class json_document;
 struct workspace;
 
 class evaluator {
 public:
     evaluator();
+    // Parses payloads into a document that others use between its evaluations.
+    explicit evaluator(std::shared_ptr<json_document> shared);
     ~evaluator();
     evaluator(evaluator&&) noexcept;
     evaluator& operator=(evaluator&&) noexcept;

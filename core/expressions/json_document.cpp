@@ -22,7 +22,7 @@ constexpr std::size_t longest_text = 0xffff'fff0u;
 bool has_escape(std::string_view t) noexcept { return t.find('\\') != std::string_view::npos; }
 
 // What begins with the letter and is no text.
-inline bool is_scalar_good(char letter, std::string_view scalar) noexcept {
+[[gnu::always_inline]] inline bool is_scalar_good(char letter, std::string_view scalar) noexcept {
     switch (letter) {
         case 't': return scalar == "true";
         case 'f': return scalar == "false";
@@ -47,6 +47,15 @@ json_document::json_document() = default;
 json_document::~json_document() = default;
 
 std::string_view json_document::read(std::string_view text) {
+    const bool is_pinned = text.data() == pinned_.data() && text.size() == pinned_.size();
+    if (is_pinned && has_pinned_) return {};
+    has_pinned_ = false;
+    const std::string_view wrong = parse(text);
+    has_pinned_ = is_pinned && wrong.empty();
+    return wrong;
+}
+
+inline std::string_view json_document::parse(std::string_view text) {
     text_ = text;
     count_ = 0;
     if (text.empty()) return "it is empty";
@@ -86,6 +95,7 @@ std::string_view json_document::read(std::string_view text) {
 
 void json_document::shrink() noexcept {
     if (capacity_ <= usual_size) return;
+    has_pinned_ = false;
     parser_.reset();
     ends_.reset();
     top_keys_.reset();
@@ -148,30 +158,6 @@ std::string_view json_document::check(std::size_t escape) noexcept {
             in_object = depth != 0 && text[first[open[depth - 1]]] == '{';
         }
     }
-}
-
-value json_document::at(std::uint32_t place) const noexcept {
-    value v;
-    switch (letter(place)) {
-        case '{':
-        case '[':
-            v.what = letter(place) == '{' ? kind::raw_object : kind::raw_list;
-            v.at = place;
-            return v;
-        case '"': {
-            const std::string_view text = in_quotes(place);
-            return value::of(text, has_escapes_ && has_escape(text) ? kind::raw_text : kind::text);
-        }
-        case 't': return value::of(true);
-        case 'f': return value::of(false);
-        case 'n': return v;
-        default: return value::of(scalar(place), kind::raw_number);
-    }
-}
-
-std::string_view json_document::raw(std::uint32_t place) const noexcept {
-    if (letter(place) != '{' && letter(place) != '[') return scalar(place);
-    return text_.substr(places_[place], places_[ends_[place]] + 1 - places_[place]);
 }
 
 bool json_document::is_escaped_key(std::uint32_t place, std::string_view key) const noexcept {

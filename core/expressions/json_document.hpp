@@ -31,15 +31,37 @@ public:
 
     // Empty, or what is wrong with it. The text outlives what is read from it.
     [[nodiscard]] std::string_view read(std::string_view text);
+    // Until the next call, this text does not change, so `read` does not parse it twice in a row.
+    void pin(std::string_view text) noexcept { pinned_ = text, has_pinned_ = false; }
     // What a very long text needed is not kept.
     void shrink() noexcept;
 
     // The value at a place; the whole one stands at 0.
-    [[nodiscard]] value at(std::uint32_t place) const noexcept;
+    [[nodiscard]] value at(std::uint32_t place) const noexcept {
+        value v;
+        switch (letter(place)) {
+            case '{':
+            case '[':
+                v.what = letter(place) == '{' ? kind::raw_object : kind::raw_list;
+                v.at = place;
+                return v;
+            case '"': {
+                const std::string_view text = in_quotes(place);
+                return value::of(text, has_escapes_ && text.find('\\') != text.npos ? kind::raw_text : kind::text);
+            }
+            case 't': return value::of(true);
+            case 'f': return value::of(false);
+            case 'n': return v;
+            default: return value::of(scalar(place), kind::raw_number);
+        }
+    }
     [[nodiscard]] bool is_object(std::uint32_t place) const noexcept { return letter(place) == '{'; }
     [[nodiscard]] bool is_list(std::uint32_t place) const noexcept { return letter(place) == '['; }
     // As it stands in the text.
-    [[nodiscard]] std::string_view raw(std::uint32_t place) const noexcept;
+    [[nodiscard]] std::string_view raw(std::uint32_t place) const noexcept {
+        if (letter(place) != '{' && letter(place) != '[') return scalar(place);
+        return text_.substr(places_[place], places_[ends_[place]] + 1 - places_[place]);
+    }
     // Where the member of an object, the element of a list stands; 0: there is none.
     [[nodiscard]] std::uint32_t place_of_member(std::uint32_t object, std::string_view key) const noexcept;
     [[nodiscard]] std::uint32_t place_of_element(std::uint32_t list, std::uint64_t index) const noexcept;
@@ -104,6 +126,7 @@ private:
         if (size >= 2) return !differ(0, std::uint16_t{}) && a[size - 1] == b[size - 1];
         return size == 0 || *a == *b;
     }
+    [[nodiscard]] std::string_view parse(std::string_view text);
     template <bool has_escapes>
     [[nodiscard]] std::string_view check(std::size_t escape) noexcept;
     // A member of the whole value.
@@ -139,7 +162,8 @@ private:
         }
     }
 
-    std::string_view text_;
+    std::string_view text_, pinned_;
+    bool has_pinned_ = false;  // the index is that of pinned_
     std::unique_ptr<simdjson::internal::dom_parser_implementation> parser_;
     const std::uint32_t* places_ = nullptr;
     std::uint32_t count_ = 0;

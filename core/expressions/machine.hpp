@@ -6,6 +6,7 @@
 #include "core/expressions/metadata_value.hpp"
 #include "core/message.hpp"
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,11 +32,14 @@ struct workspace {
         std::uint64_t evaluation = 0;  // the one that read it
     };
 
-    explicit workspace(std::size_t bytes = most_memory, std::uint64_t steps = most_steps) : memory(bytes), step_limit(steps) {}
+    explicit workspace(std::size_t bytes = most_memory, std::uint64_t steps = most_steps,
+                       std::shared_ptr<json_document> parsed = std::make_shared<json_document>())
+        : memory(bytes), step_limit(steps), held_document(std::move(parsed)) {}
 
     arena memory;
     std::uint64_t step_limit;
-    json_document document;
+    const std::shared_ptr<json_document> held_document;
+    json_document& document = *held_document;
     std::vector<slot> fields, metadata;
     std::vector<value> locals;
     std::uint64_t evaluation = 0;

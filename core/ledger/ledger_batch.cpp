@@ -45,6 +45,7 @@ void ledger_batch::keep(std::uint32_t index, const settle_entry& entry, fate why
     fates[index] = why;
     if (entry.what == disposition::ack && entry.reason.size == 0) return;
     if (extras.empty()) extras.resize(messages.count);
+    if (why == fate::filtered && entry.what == disposition::ack && !entry.reply && entry.delay_ns == 0) return extras[index].reset();
     auto kept = std::make_unique<extra>();
     kept->entry = entry;
     kept->reason.assign(std::string_view{entry.reason});
@@ -58,6 +59,8 @@ settle_entry ledger_batch::entry(std::uint32_t index) const noexcept {
     if (!extras.empty() && extras[index]) return extras[index]->entry;
     settle_entry plain;
     plain.index = index;
+    constexpr std::string_view filtered = "filtered";  // is frequent, so keep() stores no copy of it
+    if (fates[index] == fate::filtered) plain.reason = {filtered.data(), filtered.size()};
     return plain;
 }
 

@@ -25,6 +25,7 @@ public:
     }
     std::string take_warning() override { return case_check_.take_warning(); }
     bool is_stateless() const noexcept override { return true; }
+    void use_document(const std::shared_ptr<expressions::json_document>& shared) override { evaluator_ = expressions::evaluator{shared}; }
 
 private:
     const expressions::program condition_;

@@ -53,7 +53,7 @@ bool running_route::read() {
 void running_route::received(status answer) {
     if (answer == status::ok && receive_.batch) {
         quiet_errors_ = 0;
-        waits_for_empty_ = false;
+        waits_for_empty_ = has_read_last_ = false;
         if (in_.observer) in_.observer->on_received(receive_.messages);
         take_off();
         update_bytes();
@@ -527,7 +527,7 @@ void running_route::set_up_flush(flushing& f, publisher& to, const char* path) {
 
 // Whoever holds messages back ends that now: nothing more comes for the time being.
 bool running_route::is_flushing() const noexcept {
-    return input_ended_ || waits_for_empty_ || stopping_ || paused_ || input_->book->leaf_is_at_end();
+    return input_ended_ || waits_for_empty_ || stopping_ || paused_ || (input_->book->leaf_is_at_end() && !links_.hold_messages());
 }
 
 bool running_route::is_flush_pending() const noexcept {

@@ -195,7 +195,7 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
 bool running_route::is_over() const noexcept {
     if (is_too_late_) return true;
     if (receive_.pending || is_flush_pending() || !ready_.empty() || queued_ != 0 || under_way_ != 0) return false;
-    return stopping_ || (input_ended_ && input_->book->is_empty() && !links_.hold_messages());
+    return stopping_ ? !may_read() : (input_ended_ && input_->book->is_empty() && !links_.hold_messages());
 }
 
 boost::asio::awaitable<void> running_route::move_messages() {

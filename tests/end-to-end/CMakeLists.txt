@@ -68,6 +68,7 @@ foreach(name IN ITEMS
         shape_scripted
         shutdown
         signals
+        stage_backlog
         state_directory
         state_docs
         stream_buffer

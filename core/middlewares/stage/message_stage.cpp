@@ -7,18 +7,19 @@ namespace mqb::core {
 
 void staged_messages::apply(message_stage& stage, std::string_view name, const message_list& all) {
     clear();
+    const auto named = [name](const std::string& text) { return name.empty() ? text : std::string{name} + ": " + text; };
     stage.begin_batch(all);
     for (std::uint32_t i = 0; i < all.count; ++i) {
         message m = all.copy(i);
         std::string why;
         const staged what = stage.apply(m, blocks_, why);
         const bool stays = what == staged::passes || what == staged::changed;
-        if (stays && !why.empty() && warning_.empty()) warning_ = std::string{name} + ": " + why;
+        if (stays && !why.empty() && warning_.empty()) warning_ = named(why);
         if (what != staged::passes && is_untouched()) copy_first(all, i);
         if (!stays) {
             if (removed_.empty())
                 for (std::uint32_t k = 0; k < i; ++k) index_.push_back(k);
-            if (!why.empty()) why.insert(0, std::string{name} + ": ");
+            if (!why.empty()) why = named(why);
             removed_.push_back({i, what, std::move(why)});
         } else if (!is_untouched() || what == staged::changed) {
             part_.push_back(m);
@@ -26,7 +27,7 @@ void staged_messages::apply(message_stage& stage, std::string_view name, const m
         }
     }
     if (warning_.empty())
-        if (const std::string text = stage.take_warning(); !text.empty()) warning_ = std::string{name} + ": " + text;
+        if (const std::string text = stage.take_warning(); !text.empty()) warning_ = named(text);
     onward_ = is_untouched() ? all : message_list{std::span<const message>{part_}};
 }
 

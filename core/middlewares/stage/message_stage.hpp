@@ -5,11 +5,16 @@
 #include "core/metadata_edit.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace mqb::core {
+
+namespace expressions {
+class json_document;
+}
 
 // What becomes of a message. The last three go no further: filtered and discarded count as such at the source, refused is a failure.
 enum class staged { passes, changed, filtered, discarded, refused };
@@ -33,6 +38,8 @@ public:
     [[nodiscard]] virtual std::string take_warning() { return {}; }
     // The result for a message does not depend on earlier ones, so several instances can share a batch.
     [[nodiscard]] virtual bool is_stateless() const noexcept { return false; }
+    // The document into which it parses payloads from now on. The stages of a chain share one.
+    virtual void use_document(const std::shared_ptr<expressions::json_document>&) {}
 };
 
 // The messages of one call behind a stage, and what became of the others. Used again and again.
@@ -44,7 +51,7 @@ public:
         std::string why;  // "filter: the payload is no JSON"
     };
 
-    // `name`: of the middleware, for the reasons. What goes on lives as long as `all` and this.
+    // `name`: of the middleware, for the reasons; empty if the stage adds it. What goes on lives as long as `all` and this.
     void apply(message_stage& stage, std::string_view name, const message_list& all);
     void clear() noexcept;
 

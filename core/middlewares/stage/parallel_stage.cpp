@@ -137,12 +137,11 @@ staged parallel_stage::apply(message& m, std::vector<counted_block>& made, std::
     return what;
 }
 
-// Every instance may find the same problem, and each would report it once.
+// Every instance may find the same problem, and each would report it.
 std::string parallel_stage::take_warning() {
-    std::string first;
     for (const shared_work::participant& one : work_->participants)
-        if (std::string text = one.stage->take_warning(); !text.empty() && !std::exchange(has_warned_, true)) first = std::move(text);
-    return first;
+        if (std::string text = one.stage->take_warning(); !text.empty() && warnings_.insert(text).second) return text;
+    return {};
 }
 
 }  // namespace mqb::core

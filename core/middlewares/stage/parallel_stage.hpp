@@ -7,6 +7,8 @@
 
 #include <chrono>
 #include <memory>
+#include <set>
+#include <string>
 #include <vector>
 
 namespace mqb::core {
@@ -38,7 +40,8 @@ private:
     std::chrono::nanoseconds cost_per_message_{0};
     std::chrono::steady_clock::time_point began_;
     std::uint32_t next_ = 0, count_ = 0;
-    bool is_shared_ = false, has_warned_ = false;
+    std::set<std::string> warnings_;
+    bool is_shared_ = false;
 };
 
 }  // namespace mqb::core

@@ -20,8 +20,9 @@ text_view view_of(std::string_view text) { return {text.data(), text.size()}; }
 
 }  // namespace
 
-stage_consumer::stage_consumer(consumer& inner, std::unique_ptr<message_stage> stage, mailbox& box, stage_log log)
-    : inner_(inner), stage_(std::move(stage)), box_(box), log_(std::move(log)) {
+stage_consumer::stage_consumer(consumer& inner, std::unique_ptr<message_stage> stage, mailbox& box, stage_log log,
+                               std::unique_ptr<read_ahead> ahead)
+    : inner_(inner), stage_(std::move(stage)), ahead_(std::move(ahead)), box_(box), log_(std::move(log)) {
     below_.self = this;
     below_.done = [](call& c, status answer) noexcept {
         stage_consumer& self = *static_cast<inner_receive&>(c).self;
@@ -56,7 +57,7 @@ status stage_consumer::read() {
         below_.messages = {};
         below_.batch = nullptr;
         below_.texts.clear();
-        const status answer = inner_.receive(below_);
+        const status answer = ahead_ ? ahead_->receive(below_) : inner_.receive(below_);
         if (answer == status::pending || took(answer)) return answer;
         waits_ = waits_for_settles();
         if (waits_) return status::pending;
@@ -83,7 +84,7 @@ bool stage_consumer::took(status answer) {
     std::swap(upper.texts, below_.texts);
     if (answer != status::ok || !below_.batch) return true;
     held_batch& h = hold(below_.batch);
-    h.messages.apply(*stage_, log_.name(), below_.messages);
+    if (!ahead_ || !ahead_->take_result(h.messages)) h.messages.apply(*stage_, log_.name(), below_.messages);
     log_.tell_warning(h.messages);
     const bool is_left = !h.messages.messages().empty();
     if (is_left) {
@@ -233,11 +234,12 @@ void stage_consumer::cancel(call& c) {
         again_.is_posted = true;
         box_.put(again_);
     } else if (!again_.is_posted) {
-        inner_.cancel(below_);
+        ahead_ ? ahead_->cancel() : inner_.cancel(below_);
     }
 }
 
 status stage_consumer::close(call& c) {
+    if (ahead_) ahead_->give_back();
     if (std::ranges::none_of(batches_, [](const auto& h) { return h->batch != nullptr; })) return status::ok;
     closing_ = &c;
     return status::pending;

@@ -4,6 +4,7 @@
 #include "core/consumer.hpp"
 #include "core/mailbox.hpp"
 #include "core/middlewares/stage/message_stage.hpp"
+#include "core/middlewares/stage/read_ahead.hpp"
 #include "core/middlewares/stage/stage_log.hpp"
 
 #include <memory>
@@ -13,9 +14,11 @@ namespace mqb::core {
 
 // Over a consumer of one route. A batch of which nothing is left is followed by the next one, so that a source whose messages go
 // no further is read as fast as any other; but not while a few of them wait for an answer to their settlement.
-class stage_consumer final : public consumer {
+class stage_consumer : public consumer {
 public:
-    stage_consumer(consumer& inner, std::unique_ptr<message_stage> stage, mailbox& box, stage_log log);
+    // `ahead`: over the same inner side, or null.
+    stage_consumer(consumer& inner, std::unique_ptr<message_stage> stage, mailbox& box, stage_log log,
+                   std::unique_ptr<read_ahead> ahead = {});
 
     status connect(call&) override { return status::ok; }
     status receive(receive_call& c) override;
@@ -76,6 +79,7 @@ private:
 
     consumer& inner_;
     const std::unique_ptr<message_stage> stage_;
+    const std::unique_ptr<read_ahead> ahead_;
     mailbox& box_;
     stage_log log_;
     inner_receive below_;

@@ -2,27 +2,98 @@
 
 #include "core/call.hpp"
 #include "core/middlewares/stage/parallel_stage.hpp"
+#include "core/middlewares/stage/stage_chain.hpp"
 #include "core/middlewares/stage/stage_consumer.hpp"
 #include "core/middlewares/stage/stage_publisher.hpp"
 
 #include <boost/asio/this_coro.hpp>
 
+#include <functional>
 #include <utility>
 
 namespace mqb::core {
 
 namespace {
 
-// `make` returns a result with a new instance of the stage.
-template <class Make>
-result<std::unique_ptr<message_stage>> with_helpers(const boost::asio::any_io_executor& pool, unsigned helpers, Make make) {
-    std::vector<std::unique_ptr<message_stage>> instances;
-    while (instances.size() <= helpers) {
-        auto made = make();
-        if (!made || helpers == 0 || !(*made)->is_stateless()) return made;
-        instances.push_back(std::move(*made));
+struct stage_recipe {
+    stage_log::place place;
+    std::function<result<std::unique_ptr<message_stage>>()> make;
+};
+using stage_recipes = std::vector<stage_recipe>;  // in the order in which a message passes them
+using stage_instances = std::vector<std::unique_ptr<message_stage>>;
+
+// A stage_consumer or stage_publisher of stateless stages. If another such stage wraps it, that one takes over its stages and its inner
+// side, and this one is left idle.
+template <class Wrapper, class Side>
+struct fusable final : Wrapper {
+    template <class... Rest>
+    fusable(stage_recipes of, Side& inner, Rest&&... rest)
+        : Wrapper(inner, std::forward<Rest>(rest)...), recipes(std::move(of)), below(inner) {}
+    const stage_recipes recipes;
+    Side& below;
+};
+
+result<stage_instances> instances_of(const stage_recipes& recipes, unsigned count) {
+    stage_instances all;
+    while (all.size() < count) {
+        std::vector<stage_chain::member> members;
+        for (const stage_recipe& one : recipes) {
+            auto made = one.make();
+            if (!made) return made.error();
+            members.push_back({one.place.name, std::move(*made)});
+        }
+        all.push_back(members.size() == 1 ? std::move(members[0].stage) : std::make_unique<stage_chain>(std::move(members)));
     }
-    return std::unique_ptr<message_stage>{std::make_unique<parallel_stage>(std::move(instances), pool)};
+    return all;
+}
+
+result<std::unique_ptr<message_stage>> with_helpers(const stage_recipes& recipes, const boost::asio::any_io_executor& pool,
+                                                    unsigned helpers) {
+    auto made = instances_of(recipes, helpers + 1);
+    if (!made) return made.error();
+    if (helpers == 0) return std::move(made->front());
+    return std::unique_ptr<message_stage>{std::make_unique<parallel_stage>(std::move(*made), pool)};
+}
+
+stage_log log_of(const stage_recipes& recipes, const instance_context& context) {
+    std::vector<stage_log::place> places;
+    for (const stage_recipe& one : recipes) places.push_back(one.place);
+    return {context.log, context.route, std::move(places)};
+}
+
+result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const instance_context& context, consumer& inner,
+                                                     const boost::asio::any_io_executor& pool) {
+    using wrapper = fusable<stage_consumer, consumer>;
+    const auto* const previous = dynamic_cast<wrapper*>(&inner);
+    consumer& source = previous ? previous->below : inner;
+    stage_recipes recipes = previous ? previous->recipes : stage_recipes{};
+    recipes.push_back(std::move(own));
+    const unsigned helpers = parallel_stage::useful_helpers();
+    auto stage = with_helpers(recipes, pool, helpers);
+    if (!stage) return stage.error();
+    stage_log log = log_of(recipes, context);
+    std::unique_ptr<read_ahead> ahead;
+    if (helpers != 0 && context.links) {
+        auto more = instances_of(recipes, helpers + 1);
+        if (!more) return more.error();
+        ahead = std::make_unique<read_ahead>(source, *context.links, std::move(*more), log.name(), pool, read_ahead::limits{});
+    }
+    return std::unique_ptr<consumer>{
+        std::make_unique<wrapper>(std::move(recipes), source, std::move(*stage), context.box, std::move(log), std::move(ahead))};
+}
+
+result<std::unique_ptr<publisher>> stateless_publisher(stage_recipe own, const instance_context& context, publisher& inner,
+                                                       const boost::asio::any_io_executor& pool) {
+    using wrapper = fusable<stage_publisher, publisher>;
+    const auto* const next = dynamic_cast<wrapper*>(&inner);
+    stage_recipes recipes = next ? next->recipes : stage_recipes{};
+    recipes.insert(recipes.begin(), std::move(own));
+    auto stage =
+        with_helpers(recipes, pool, context.concurrency > 1 ? 0 : parallel_stage::useful_helpers());  // workers are parallel already
+    if (!stage) return stage.error();
+    stage_log log = log_of(recipes, context);
+    return std::unique_ptr<publisher>{
+        std::make_unique<wrapper>(std::move(recipes), next ? next->below : inner, std::move(*stage), std::move(log))};
 }
 
 }  // namespace
@@ -44,8 +115,12 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> stage_factory::wrap(in
         co_return failure{status::bad_config,
                           '"' + name_ + "\" needs an input that can settle messages in any order: configure it on the route's input"};
     const auto pool = co_await boost::asio::this_coro::executor;
-    auto made = with_helpers(pool, parallel_stage::useful_helpers(), [&] { return make_at(context, config, consumer_side); });
+    auto made = make_at(context, config, consumer_side);
     if (!made) co_return made.error();
+    if ((*made)->is_stateless()) {
+        stage_recipe own{{name_, context.path}, [this, config] { return make(config, consumer_side); }};
+        co_return stateless_consumer(std::move(own), context, inner, pool);
+    }
     co_return std::unique_ptr<consumer>{std::make_unique<stage_consumer>(
         inner, std::move(*made), context.box, stage_log{context.log, name_, std::move(context.route), std::move(context.path)})};
 }
@@ -53,9 +128,12 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> stage_factory::wrap(in
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> stage_factory::wrap(instance_context context, std::string config,
                                                                                publisher& inner) {
     const auto pool = co_await boost::asio::this_coro::executor;
-    const unsigned helpers = context.concurrency > 1 ? 0 : parallel_stage::useful_helpers();  // workers already run side by side
-    auto made = with_helpers(pool, helpers, [&] { return make_at(context, config, publisher_side); });
+    auto made = make_at(context, config, publisher_side);
     if (!made) co_return made.error();
+    if ((*made)->is_stateless()) {
+        stage_recipe own{{name_, context.path}, [this, config] { return make(config, publisher_side); }};
+        co_return stateless_publisher(std::move(own), context, inner, pool);
+    }
     co_return std::unique_ptr<publisher>{std::make_unique<stage_publisher>(
         inner, std::move(*made), stage_log{context.log, name_, std::move(context.route), std::move(context.path)})};
 }

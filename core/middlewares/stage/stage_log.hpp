@@ -4,35 +4,55 @@
 #include "core/logger.hpp"
 #include "core/middlewares/stage/message_stage.hpp"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace mqb::core {
 
 class stage_log {
 public:
-    // name: of the middleware, as in a route file. path: of its endpoint.
+    struct place {
+        std::string name, path;  // of a middleware, as in a route file, and of its endpoint
+        bool has_told = false;
+    };
     stage_log(logger& log, std::string name, std::string route, std::string path)
-        : log_(&log), name_(std::move(name)), route_(std::move(route)), path_(std::move(path)) {}
+        : stage_log(log, std::move(route), {{std::move(name), std::move(path)}}) {}
+    // For a stage_chain, whose texts begin with the name of one of its members.
+    stage_log(logger& log, std::string route, std::vector<place> places)
+        : log_(&log), route_(std::move(route)), places_(std::move(places)) {
+        if (places_.size() == 1) name_ = places_[0].name;
+    }
 
+    // Empty for a chain.
     [[nodiscard]] const std::string& name() const noexcept { return name_; }
-    void warn(std::string_view text) { log_->write(log_level::warning, route_, path_, name_ + ": " + std::string{text}); }
+    void warn(std::string_view text) { write(places_[0].name + ": " + std::string{text}); }
     void tell_warning(const staged_messages& messages) {
-        if (!messages.first_warning().empty()) log_->write(log_level::warning, route_, path_, messages.first_warning());
+        if (!messages.first_warning().empty()) write(messages.first_warning());
     }
     // The first time; from then on they are only counted.
     void tell_of_discarded(const staged_messages& messages) {
-        const auto* first = has_told_ ? nullptr : messages.first_discarded();
+        const auto* first = messages.first_discarded();
         if (!first) return;
-        has_told_ = true;
-        log_->write(log_level::warning, route_, path_, first->why + "; the message is discarded, and further cases are only counted");
+        const auto from = std::ranges::find_if(places_, [&](const place& one) { return first->why.starts_with(one.name); });
+        if (!std::exchange((from == places_.end() ? places_[0] : *from).has_told, true))
+            write(first->why + "; the message is discarded, and further cases are only counted");
     }
 
 private:
+    // The text of a middleware that occurs twice in a chain gets the path of the list.
+    void write(const std::string& text) {
+        std::string_view path;
+        for (const place& one : places_)
+            if (text.starts_with(one.name)) path = path.empty() ? std::string_view{one.path} : path.substr(0, path.rfind('['));
+        log_->write(log_level::warning, route_, path.empty() ? places_[0].path : path, text);
+    }
+
     logger* log_;
-    std::string name_, route_, path_;
-    bool has_told_ = false;
+    std::string name_, route_;
+    std::vector<place> places_;
 };
 
 }  // namespace mqb::core

@@ -12,7 +12,7 @@
 namespace mqb::core {
 
 // Over a publisher; used by one route. A send of which every message goes on as it came is given on as it is.
-class stage_publisher final : public publisher {
+class stage_publisher : public publisher {
 public:
     stage_publisher(publisher& inner, std::unique_ptr<message_stage> stage, stage_log log);
 

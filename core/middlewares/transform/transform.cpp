@@ -28,6 +28,7 @@ constexpr std::uintmax_t largest_schema = 16u << 20;
 constexpr std::size_t most_memory = 64u << 20;
 // Of what was made for one message, kept for the next one.
 constexpr std::size_t most_kept = 1u << 20;
+constexpr std::size_t shared_block_size = 4096;
 
 enum class at_failure { reject, pass_through, drop };
 
@@ -50,9 +51,7 @@ public:
             inspects_ = case_check_.is_due();
             if (config_.mapping) map(m);
             if (config_.mapping && !config_.expression && !config_.schema) {
-                counted_block& block = made.emplace_back(mapped_.size());
-                mapped_.write(reinterpret_cast<char*>(block.bytes()));
-                m.payload = block.get();
+                mapped_.write(new_payload(m, mapped_.size(), made));
                 return staged::changed;
             }
             const std::string_view payload = m.payload.text();
@@ -60,9 +59,7 @@ public:
             // Nothing that is configured has changed anything.
             if (result.data() == payload.data() && !m.payload.is_null()) return staged::passes;
             if (m.payload.is_null() && result.empty()) return staged::passes;
-            counted_block& block = made.emplace_back(result.size());
-            std::memcpy(block.bytes(), result.data(), result.size());
-            m.payload = block.get();
+            std::memcpy(new_payload(m, result.size(), made), result.data(), result.size());
             return staged::changed;
         } catch (const transform_failure& failed) { why = failed.text; } catch (const expressions::arena::exhausted&) {
             why = "failed: the message needs more than " + std::to_string(most_memory >> 20) + " MiB of memory";
@@ -71,13 +68,32 @@ public:
     }
     std::string take_warning() override { return case_check_.take_warning(); }
     bool is_stateless() const noexcept override { return true; }
+    void use_document(const std::shared_ptr<expressions::json_document>& shared) override {
+        document_ = shared;
+        evaluator_ = expressions::evaluator{shared};
+    }
 
 private:
+    // Small payloads share a block.
+    char* new_payload(message& m, std::size_t size, std::vector<counted_block>& made) {
+        if (4 * size > shared_block_size) {
+            m.payload = made.emplace_back(size).get();
+            return reinterpret_cast<char*>(made.back().bytes());
+        }
+        if (block_.get().size - used_ <= size) {
+            block_ = counted_block{shared_block_size};
+            used_ = 0;
+        }
+        if (made.empty() || made.back().get().owner != block_.get().owner) made.push_back(block_.share());
+        m.payload = {block_.bytes() + used_, size, block_.get().owner};
+        return reinterpret_cast<char*>(block_.bytes()) + std::exchange(used_, used_ + size);
+    }
+
     void map(const message& m) {
         read(m.payload.text(), !m.payload.is_null());
         if (inspects_) case_check_.inspect(m.payload.text(), mapping_fields_);
         mapped_.clear();
-        config_.mapping->write(document_, memory_, mapped_);
+        config_.mapping->write(*document_, memory_, mapped_);
     }
 
     // What the expression and the schema make of it, behind the mapping.
@@ -104,16 +120,16 @@ private:
             if (inspects_) case_check_.inspect(now, schema_fields_);
             begin(checked_);
             config_.schema->shrink();
-            if (config_.schema->write(document_, memory_, checked_)) now = checked_;
+            if (config_.schema->write(*document_, memory_, checked_)) now = checked_;
         }
         return now;
     }
 
     void read(std::string_view text, bool is_there) {
         memory_.reset();
-        document_.shrink();
+        document_->shrink();
         if (!is_there) throw transform_failure("$", "parse", "the message has no payload");
-        const std::string_view wrong = document_.read(text);
+        const std::string_view wrong = document_->read(text);
         if (!wrong.empty()) throw transform_failure("$", "parse", "the payload is not structured JSON: " + std::string{wrong});
     }
 
@@ -137,11 +153,13 @@ private:
     }
 
     transform_config config_;
-    expressions::json_document document_;
+    std::shared_ptr<expressions::json_document> document_ = std::make_shared<expressions::json_document>();
     expressions::arena memory_{most_memory};
     expressions::evaluator evaluator_;
     text_pieces mapped_;  // of the payload
     std::string joined_, checked_;
+    counted_block block_;
+    std::size_t used_ = 0;
     field_case_check case_check_;
     std::vector<expressions::path> mapping_fields_, schema_fields_;
     bool inspects_ = false;  // the current message is in the sample of case_check_

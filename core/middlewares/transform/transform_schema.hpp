@@ -81,7 +81,7 @@ private:
         const char* copied;
 
         void copy_up_to(const char* place) {
-            to.append(copied, place);
+            to.append(copied, static_cast<std::size_t>(place - copied));
             copied = place;
         }
     };

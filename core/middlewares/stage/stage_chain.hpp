@@ -1,0 +1,31 @@
+// Adjacent stateless stages as one, so that a payload is parsed once for all that do not change it.
+#pragma once
+
+#include "core/middlewares/stage/message_stage.hpp"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace mqb::core {
+
+// Every reason and warning begins with the name of the middleware that gave it.
+class stage_chain final : public message_stage {
+public:
+    struct member {
+        std::string name;
+        std::unique_ptr<message_stage> stage;
+    };
+    // In the order in which a message passes them.
+    explicit stage_chain(std::vector<member> members);
+
+    staged apply(message& m, std::vector<counted_block>& made, std::string& why) override;
+    [[nodiscard]] std::string take_warning() override;
+    [[nodiscard]] bool is_stateless() const noexcept override { return true; }
+
+private:
+    const std::vector<member> members_;
+    const std::shared_ptr<expressions::json_document> document_;
+};
+
+}  // namespace mqb::core
