@@ -1,4 +1,4 @@
-"""From one queue of a broker to another: the rate with a backlog, and the latency of an open loop. All programs run at least once."""
+"""From one queue, table or HTTP port to another: the rate with a backlog, and the latency of an open loop."""
 
 import contextlib
 import dataclasses
@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import select
+import shutil
 import socket
 import subprocess
 import time
@@ -27,7 +28,7 @@ Command = Callable[[str, str], list[str]]  # from the names of the source and th
 @dataclasses.dataclass
 class Broker:
     title: str
-    script: str
+    script: str  # empty if there is no server
     messages: int  # of 200 bytes
     extra_config: str = ""
 
@@ -37,7 +38,15 @@ BROKERS = {
     "nats": Broker("JetStream", "nats", 100_000, "max_payload: 4000000"),
     "amqp": Broker("AMQP", "rabbitmq", 20_000),
     "mqtt": Broker("MQTT", "mosquitto", 30_000, "set_tcp_nodelay true"),
+    "redis": Broker("Redis", "redis", 100_000, "appendfsync everysec\nauto-aof-rewrite-percentage 0"),
+    "postgres": Broker("PostgreSQL", "postgres", 100_000, "max_wal_size = 20GB"),
+    "http": Broker("HTTP", "", 20_000),
 }
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return int(probe.getsockname()[1])
 
 
 class Bench:
@@ -51,15 +60,21 @@ class Bench:
         subprocess.run(self.probe(name, *arguments), check=True, timeout=TIMEOUT)
 
     def new_queue(self) -> str:
-        self.do(name := next(NAMES), "create")
+        self.do(name := str(free_port()) if self.kind == "http" else next(NAMES), "create")
         return name
 
     def copy(self, source: str, target: str) -> list[str]:
+        if self.kind == "http":
+            return ["copy", f"http://127.0.0.1:{source}", f"http://127.0.0.1:{target}/"]
+        if self.kind == "postgres":
+            url = f"postgres://mqb@{self.address}/postgres"
+            return ["copy", f"{url}?table={source}&cursor_column=id", f"{url}?table={target}&columns=auto&bulk_copy=true"]
         fields = {
             "kafka": (f"topic={source}&group_id={target}", f"topic={target}&partitions=4"),
             "nats": tuple(f"stream={name}&subject={name}.all" for name in (source, target)),
             "amqp": (f"queue={source}", f"queue={target}"),
             "mqtt": tuple(f"topic={name}&client_id={name}" for name in (source, target)),
+            "redis": (f"stream={source}&group=g&read_from_start=true", f"stream={target}"),
         }[self.kind]
         return ["copy", *(f"{self.kind}://{self.address}?{query}" for query in fields)]
 
@@ -73,9 +88,16 @@ class Bench:
         return self.setting.mq_bridge(*copy)
 
     def bento(self, is_loaded: bool, source: str, target: str) -> list[str]:
+        if self.kind == "http":
+            client: Config = {"url": f"http://127.0.0.1:{target}/", "max_in_flight": 64}
+            return self.setting.bento(
+                {"input": {"http_server": {"address": f"127.0.0.1:{source}", "path": "/"}}, "output": {"http_client": client}}
+            )
         urls = [f"{'tcp' if self.kind == 'mqtt' else self.kind}://{self.address}"]
         batching: Config = {"batching": {"count": 1024, "byte_size": 1 << 20, "period": "5ms"}} if is_loaded else {}
         group: Config = {"consumer_group": target, "checkpoint_limit": 100000, "fetch_max_wait": "100ms"}
+        stream: Config = {"url": urls[0], "body_key": "payload"}
+        table: Config = {"driver": "postgres", "dsn": f"postgres://mqb@{self.address}/postgres?sslmode=disable", "columns": ["id", "body"]}
         ends: dict[str, tuple[str, Config, Config]] = {
             "kafka": (
                 "kafka_franz",
@@ -97,9 +119,19 @@ class Bench:
                 {"urls": urls, "topics": [source], "client_id": source, "clean_session": False},
                 {"urls": urls, "topic": target, "client_id": target},
             ),
+            "redis": (
+                "redis_streams",
+                stream | {"streams": [source], "consumer_group": "g", "client_id": "c", "limit": 1024, "start_from_oldest": True},
+                stream | {"stream": target} | batching,
+            ),
+            "postgres": (
+                "sql_select",
+                table | {"table": source},
+                table | {"table": target, "args_mapping": "root = [this.id, this.body]"} | batching,
+            ),
         }
         name, reader, writer = ends[self.kind]
-        return self.setting.bento({"input": {name: reader}, "output": {name: writer | {"max_in_flight": 256}}})
+        return self.setting.bento({"input": {name: reader}, "output": {name.replace("select", "insert"): writer | {"max_in_flight": 256}}})
 
     def exactly_once(self, source: str, target: str) -> list[str]:
         ends = {
@@ -141,6 +173,8 @@ class Bench:
         with subprocess.Popen(self.probe(name, "wait", count)) as probe:
             ends = [os.pidfd_open(pid) for pid in (probe.pid, process.pid)]
             ended = select.select(ends, [], [], TIMEOUT)[0]
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                probe.wait(2)  # a program may end as soon as it has moved everything
             probe.kill()
         for end in ends:
             os.close(end)
@@ -172,7 +206,7 @@ class Bench:
     def rates(self, size: int) -> dict[str, Figures]:
         count = max(100, min(BROKERS[self.kind].messages * 1000 // (size + 800), 200_000_000 // size))
         commands = self.commands(is_loaded=True) | ({EXACTLY_ONCE: self.exactly_once} if self.kind == "kafka" else {})
-        if self.kind == "mqtt":  # it has no backlog without a session
+        if self.kind in ("mqtt", "http"):  # they have no backlog
             return self.setting.interleave({name: functools.partial(self.stream, one, count, size, 0) for name, one in commands.items()})
         backlog = self.full_queue(count, size) if self.kind == "kafka" else None
         self.drain(commands[OURS], backlog, count, size)  # warms the server up
@@ -180,6 +214,8 @@ class Bench:
 
     def latencies(self, rate: int) -> dict[str, Figures]:
         commands = self.commands(is_loaded=rate > LOW_RATE)
+        if self.kind == "postgres":
+            del commands["Bento"]  # it reads a table only once
         runs: dict[str, Callable[[], Figures]] = {
             name: functools.partial(self.stream, one, rate * LATENCY_SECONDS, 200, rate) for name, one in commands.items()
         }
@@ -188,15 +224,19 @@ class Bench:
 
 @contextlib.contextmanager
 def server(broker: Broker) -> Iterator[int]:
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        port = probe.getsockname()[1]
+    port = free_port()
+    if not broker.script:
+        yield port
+        return
     pathlib.Path(broker.script).mkdir()
     pathlib.Path(broker.script, "extra.conf").write_text(broker.extra_config + "\n")
     subprocess.run([SCRIPTS / f"start-{broker.script}.sh", broker.script, str(port)], check=True, env=os.environ | {"MQB_KAFKA_HEAP": "1g"})
     try:
         yield port
     finally:
-        subprocess.run([SCRIPTS / "stop.sh", broker.script, "kill"], check=True)
+        private = pathlib.Path(broker.script, "private").resolve()
+        subprocess.run([SCRIPTS / "stop.sh", broker.script, *([] if broker.script == "postgres" else ["kill"])], check=True)
+        shutil.rmtree(private, ignore_errors=True)
 
 
 def results(setting: Setting, kind: str, payloads: dict[str, int]) -> Iterator[tuple[str, dict[str, Figures]]]:

@@ -228,6 +228,9 @@ std::unique_ptr<queue> connect(std::string_view kind, int port, const std::strin
     if (kind == "nats") return std::make_unique<jetstream>(port, name);
     if (kind == "amqp") return std::make_unique<amqp_queue>(port, name);
     if (kind == "mqtt") return std::make_unique<mqtt_topic>(port, name);
+    if (kind == "redis") return redis_stream(port, name);
+    if (kind == "postgres") return postgres_table(port, name);
+    if (kind == "http") return http_port(std::stoi(name));
     throw std::runtime_error("unknown broker " + std::string(kind));
 }
 

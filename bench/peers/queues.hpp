@@ -26,7 +26,12 @@ public:
     virtual void receive(const receiver& take) = 0;
 };
 
-// `kind`: kafka, nats, amqp or mqtt.
+std::unique_ptr<queue> redis_stream(int port, const std::string& name);
+std::unique_ptr<queue> postgres_table(int port, const std::string& name);
+// Sends to a server on the port, or receives as that server.
+std::unique_ptr<queue> http_port(int port);
+
+// `kind`: kafka, nats, amqp, mqtt, redis, postgres or http. The name of an HTTP queue is its port.
 std::unique_ptr<queue> connect(std::string_view kind, int port, const std::string& name);
 
 }  // namespace mqb::bench

@@ -1,0 +1,129 @@
+// HTTP/1.1 on loopback as a queue: a client with 64 connections, or a server. Both need Content-Length.
+#include "queues.hpp"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <optional>
+#include <stdexcept>
+#include <thread>
+#include <utility>
+#include <vector>
+
+namespace mqb::bench {
+
+namespace {
+
+struct connection {
+    // False at the end of the stream.
+    bool read_more() {
+        static std::array<char, 1 << 16> part;
+        const ssize_t size = ::read(socket, part.data(), part.size());
+        if (size > 0) input.append(part.data(), static_cast<std::size_t>(size));
+        return size > 0;
+    }
+    // The body of the first message, if that is complete. It ends where the message ends.
+    [[nodiscard]] std::optional<std::string_view> body() const {
+        const std::size_t head = input.find("\r\n\r\n");
+        if (head == std::string::npos) return std::nullopt;
+        constexpr std::string_view key = "content-length:";
+        const auto found = std::ranges::search(std::string_view(input).substr(0, head), key, {}, [](char c) { return std::tolower(c); });
+        const std::size_t size = found.empty() ? 0 : std::strtoull(found.end(), nullptr, 10);
+        if (input.size() < head + 4 + size) return std::nullopt;
+        return std::string_view(input).substr(head + 4, size);
+    }
+    void consume(std::string_view body) { input.erase(0, static_cast<std::size_t>(body.end() - input.data())); }
+    void write(std::string_view text) const {
+        if (::send(socket, text.data(), text.size(), MSG_NOSIGNAL) != std::ssize(text)) throw std::runtime_error("cannot write a message");
+    }
+
+    int socket = -1;
+    std::string input = {};
+    bool awaits_response = false;
+};
+
+class http final : public queue {
+public:
+    explicit http(int port) {
+        address_.sin_family = AF_INET;
+        address_.sin_port = htons(static_cast<std::uint16_t>(port));
+        address_.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    }
+
+    void create() override {}
+    std::int64_t size() override { throw std::runtime_error("HTTP has no backlog"); }
+    void send(const std::string& payload) override {
+        constexpr std::size_t most_in_flight = 64;
+        const std::size_t turn = sent_++ % most_in_flight;
+        if (turn == links_.size()) links_.push_back(connect());
+        connection& link = links_[turn];
+        await_response(link);
+        link.write("POST / HTTP/1.1\r\nhost: bench\r\ncontent-length: " + std::to_string(payload.size()) + "\r\n\r\n" + payload);
+        link.awaits_response = true;
+    }
+    void flush() override { std::ranges::for_each(links_, await_response); }
+    void subscribe() override {
+        links_.push_back({new_socket()});
+        if (::bind(links_[0].socket, address(), sizeof address_) != 0 || ::listen(links_[0].socket, SOMAXCONN) != 0)
+            throw std::runtime_error("cannot listen");
+    }
+    void receive(const receiver& take) override {
+        std::vector<pollfd> ready(links_.size());
+        std::ranges::transform(links_, ready.begin(), [](const connection& link) { return pollfd{link.socket, POLLIN, 0}; });
+        ::poll(ready.data(), ready.size(), 100);
+        for (std::size_t at = 1; at < ready.size(); ++at) {
+            connection& link = links_[at];
+            if (ready[at].revents != 0 && !link.read_more()) ::close(std::exchange(link.socket, -1));
+            while (const auto body = link.body()) {
+                take(*body);
+                link.consume(*body);
+                link.write("HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
+            }
+        }
+        std::erase_if(links_, [](const connection& link) { return link.socket < 0; });
+        if (ready[0].revents != 0) links_.push_back({::accept(links_[0].socket, nullptr, nullptr)});
+    }
+
+private:
+    static int new_socket() {
+        const int made = ::socket(AF_INET, SOCK_STREAM, 0), on = 1;
+        ::setsockopt(made, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+        ::setsockopt(made, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+        return made;
+    }
+    static void await_response(connection& link) {
+        if (!std::exchange(link.awaits_response, false)) return;
+        std::optional<std::string_view> body;
+        while (!(body = link.body()))
+            if (!link.read_more()) throw std::runtime_error("the server has closed a connection");
+        if (!link.input.starts_with("HTTP/1.1 2")) throw std::runtime_error(link.input.substr(0, 300));
+        link.consume(*body);
+    }
+    // The server may still be starting.
+    connection connect() {
+        for (int attempt = 0; attempt < 500; ++attempt) {
+            const int made = new_socket();
+            if (::connect(made, address(), sizeof address_) == 0) return {made};
+            ::close(made);
+            std::this_thread::sleep_for(std::chrono::milliseconds(20));
+        }
+        throw std::runtime_error("cannot connect");
+    }
+    [[nodiscard]] const sockaddr* address() const { return reinterpret_cast<const sockaddr*>(&address_); }
+
+    sockaddr_in address_{};
+    std::vector<connection> links_;  // of a server, the first one listens
+    std::size_t sent_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<queue> http_port(int port) { return std::make_unique<http>(port); }
+
+}  // namespace mqb::bench
