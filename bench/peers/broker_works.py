@@ -19,7 +19,7 @@ from measuring import OURS, Config, Figures, Process, Setting, running
 
 SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"
 NAMES = (f"q{n}" for n in itertools.count())
-LOW_RATE, LATENCY_SECONDS, TIMEOUT = 100, 4, 90
+LOW_RATE, LATENCY_SECONDS, TIMEOUT = 100, 4, 40
 EXACTLY_ONCE = "mqbridge, exactly once"
 
 Command = Callable[[str, str], list[str]]  # from the names of the source and the target
@@ -164,9 +164,8 @@ class Bench:
             elif process.wait() != 0:
                 process.fail("the drain has failed")
             seconds = time.monotonic() - process.began
-        self.verified(
-            subprocess.run(self.probe(target, "receive", count, size), check=True, capture_output=True, text=True).stdout, process
-        )
+        report = subprocess.run(self.probe(target, "receive", count, size), check=True, capture_output=True, text=True).stdout
+        self.verified(report, process)
         return process.figures(count, seconds)
 
     def wait_for(self, name: str, count: int, process: Process) -> None:
@@ -204,7 +203,7 @@ class Bench:
         return {"p50_ms": figures["p50_ns"] / 1e6, "p99_ms": figures["p99_ns"] / 1e6} if rate else process.figures(count, seconds)
 
     def rates(self, size: int) -> dict[str, Figures]:
-        count = max(100, min(BROKERS[self.kind].messages * 1000 // (size + 800), 200_000_000 // size))
+        count = max(100, min(BROKERS[self.kind].messages * 1000 // (size + 800), 100_000_000 // size)) if size > 200 else BROKERS[self.kind].messages
         commands = self.commands(is_loaded=True) | ({EXACTLY_ONCE: self.exactly_once} if self.kind == "kafka" else {})
         if self.kind in ("mqtt", "http"):  # they have no backlog
             return self.setting.interleave({name: functools.partial(self.stream, one, count, size, 0) for name, one in commands.items()})
@@ -247,5 +246,5 @@ def results(setting: Setting, kind: str, payloads: dict[str, int]) -> Iterator[t
             rates = bench.rates(size)
             yield f"{title}, {label}", rates
             if size == 200:
-                for rate in (LOW_RATE, int(min(one["per_second"] for one in rates.values()) / 2)):
+                for rate in (LOW_RATE, int(min(one["per_second"] for one in rates.values() if one) / 2)):
                     yield f"{title}, {label} at {rate:,} per second", bench.latencies(rate)

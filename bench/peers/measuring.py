@@ -18,6 +18,10 @@ Config = dict[str, object]
 Figures = dict[str, float]
 
 
+class RunError(Exception):
+    """A program has not moved all messages intact."""
+
+
 @dataclasses.dataclass
 class Setting:
     programs: pathlib.Path  # the directory of mqbridge and bench_probe
@@ -36,12 +40,20 @@ class Setting:
         return [str(self.peers / "bento"), "-c", "bento.json"]
 
     def interleave(self, runs: dict[str, Callable[[], Figures]], rounds: int | None = None) -> dict[str, Figures]:
-        """The median of each figure of each program. Every second round runs in reverse order."""
+        """The median of each figure of each program. Every second round runs in reverse order. A peer that fails has no figures."""
         results: dict[str, list[Figures]] = {name: [] for name in runs if name not in self.skipped}
+        failed: dict[str, Figures] = {}
         for number in range(rounds or self.rounds):
             for name in list(results)[:: -1 if number % 2 else 1]:
-                results[name].append(runs[name]())
-        return {name: {key: statistics.median(one[key] for one in every) for key in every[0]} for name, every in results.items()}
+                try:
+                    results[name].append(runs[name]())
+                except RunError as error:
+                    if name.startswith(OURS):
+                        raise
+                    print(error, file=sys.stderr)
+                    failed[name] = {}
+                    del results[name]
+        return failed | {name: {key: statistics.median(one[key] for one in every) for key in every[0]} for name, every in results.items()}
 
 
 class Process:
@@ -69,7 +81,7 @@ class Process:
             self.wait()
 
     def fail(self, problem: str) -> None:
-        sys.exit(f"{' '.join(self.command)}: {problem}\n{pathlib.Path('log').read_text()[-1500:]}")
+        raise RunError(f"{' '.join(self.command)}: {problem}\n{pathlib.Path('log').read_text()[-1500:]}")
 
     def figures(self, messages: int, seconds: float) -> Figures:
         return {"per_second": messages / seconds, "per_cpu_second": messages / self.cpu_seconds, "peak_mib": self.peak_mib}

@@ -144,6 +144,11 @@ void connection::publish(const message& one) {
     require(status);
 }
 
+// The library writes its buffer after a millisecond, or with a PING. A PONG that comes after the timeout is ignored.
+void connection::write_now() {
+    if (const natsStatus status = natsConnection_FlushTimeout(get(), 1); status != NATS_TIMEOUT) require(status);
+}
+
 void connection::round_trip() {
     require(natsConnection_FlushTimeout(get(), config_.connect_timeout_ms));
     check();

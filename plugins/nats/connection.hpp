@@ -39,6 +39,7 @@ public:
     void publish(const message& one);
     // Waits until the server has seen everything.
     void round_trip();
+    void write_now();
 
     // Where it is set, a subject outside of JetStream that may not be published to is no error.
     std::function<void(const std::string&)> on_denied_reply;

@@ -7,6 +7,7 @@ namespace mqb::nats {
 namespace {
 
 constexpr std::chrono::nanoseconds pull_time = std::chrono::seconds(1);
+constexpr std::chrono::milliseconds status_delay{10};
 constexpr std::int64_t pull_bytes = 8 << 20;
 
 // A limit of the consumer, where 0 is none.
@@ -128,15 +129,15 @@ void consumer::serve() {
 void consumer::collect_pulled() {
     std::deque<message> came;
     connection_->collect(came);
-    if (!came.empty()) pulled_.restart();
     for (message& one : came) {
         if (natsMsg_GetReply(one.get())) {
             backlog_.push_back(std::move(one));
             awaited_ = std::max<std::int64_t>(awaited_ - 1, 0);
             continue;
         }
-        const bool was_in_vain = std::exchange(awaited_, 0) == asked_;
         const std::string_view status = header_of(one, "Status"), text = header_of(one, "Description");
+        if (text == "Request Timeout" && pull_expires_at_ - broker::clock::now() > pull_duration() / 2) continue;  // of the previous pull
+        const bool was_in_vain = std::exchange(awaited_, 0) == asked_;
         if (was_in_vain && text.ends_with("Exceeds MaxBytes"))
             throw sdk::disconnected("consumer \"", consumer_.name, "\": the next message is larger than its max_bytes: raise that limit");
         const bool is_end_of_pull = status == "408" || status == "404" || text.ends_with("Exceeds MaxBytes") || text == "Batch Completed";
@@ -144,15 +145,25 @@ void consumer::collect_pulled() {
     }
 }
 
+std::chrono::nanoseconds consumer::pull_duration() const {
+    return std::chrono::nanoseconds(within(pull_time.count(), consumer_.max_expires));
+}
+
+// A pull can end without a status: the consumer may be gone, and NATS before 2.9.16 sends none if a message arrives as the pull expires.
 void consumer::pull(std::uint32_t messages) {
-    if (awaited_ != 0 && !pulled_.is_due(3 * pull_time)) return;
-    if (awaited_ != 0) jetstream_->consumer(consumer_.name);  // silence may mean that it is gone
+    if (awaited_ != 0) {
+        const auto left = std::chrono::ceil<std::chrono::milliseconds>(pull_expires_at_ + status_delay - broker::clock::now());
+        if (left.count() > 0) return hurry(left);
+        jetstream_->consumer(consumer_.name);  // the answer follows everything that the pull has brought
+        collect_pulled();
+        if (!backlog_.empty()) return hurry();
+    }
     const std::int64_t bytes = std::max(pull_bytes, natsConnection_GetMaxPayload(connection_->get()) + 8192);
     awaited_ = asked_ = within(messages, consumer_.max_batch);
-    pulled_.restart();
+    pull_expires_at_ = broker::clock::now() + pull_duration();
     connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_.name).c_str(),
                          sdk::join(R"({"batch":)", awaited_, R"(,"max_bytes":)", within(bytes, consumer_.max_bytes), R"(,"expires":)",
-                                   within(pull_time.count(), consumer_.max_expires), '}'),
+                                   pull_duration().count(), '}'),
                          inbox_.c_str());
 }
 

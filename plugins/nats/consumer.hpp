@@ -40,6 +40,7 @@ private:
     void report_limits(const stream_info& stream);
     void finish_pull();
     void return_read_ahead();
+    std::chrono::nanoseconds pull_duration() const;
     void pull(std::uint32_t messages);
     void collect_pulled();
     void acknowledge(const receipt& of, std::string_view word);
@@ -62,7 +63,8 @@ private:
     std::list<std::string> held_;           // given and not settled
     std::vector<receipt> returned_;         // of those; they go back when messages are asked for again, or at the end
     std::int64_t asked_ = 0, awaited_ = 0;  // of the one pull that is open
-    broker::pace pulled_, extended_;
+    broker::clock::time_point pull_expires_at_;
+    broker::pace extended_;
     bool has_unconfirmed_replies_ = false;
     std::vector<std::pair<receipt, std::string>> deferred_;  // acknowledgements that wait for those replies
     std::int64_t gap_reported_to_ = 0;                       // a stream sequence

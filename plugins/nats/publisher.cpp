@@ -70,12 +70,15 @@ bool publisher::publish(broker::ticket number, sdk::message_view from) {
     if (!forwards_ttl_ && natsMsgHeader_Delete(made.get(), ttl_header) == NATS_OK)
         left_out_.add(ttl_header, "the stream does not allow message TTLs");
     connection_->publish(made);
+    has_published_ = true;
     if (unconfirmed_.empty()) progress_.restart();
     if (!config_.request_reply) unconfirmed_.push_back(number);
     return true;
 }
 
 void publisher::flush() {
+    constexpr std::size_t loaded = 256;
+    if (std::exchange(has_published_, false) && expects_replies() && unconfirmed_.size() <= loaded) connection_->write_now();
     if (expects_replies() || unconfirmed_.empty()) return;
     connection_->round_trip();
     for (const broker::ticket number : std::exchange(unconfirmed_, {})) confirmed(number);

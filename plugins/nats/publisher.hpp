@@ -35,7 +35,8 @@ private:
     broker::destination subjects_{host(), "subject", config_.subject};
     std::vector<std::string> stream_subjects_;  // empty: not known
     broker::pace stream_checked_;
-    bool forwards_ttl_ = true;  // until a stream refuses the header
+    bool has_published_ = false;  // in this turn
+    bool forwards_ttl_ = true;    // until a stream refuses the header
     std::optional<connection> connection_;
     broker::omissions left_out_{host()};
     std::deque<message> replies_;
