@@ -203,7 +203,11 @@ class Bench:
         return {"p50_ms": figures["p50_ns"] / 1e6, "p99_ms": figures["p99_ns"] / 1e6} if rate else process.figures(count, seconds)
 
     def rates(self, size: int) -> dict[str, Figures]:
-        count = max(100, min(BROKERS[self.kind].messages * 1000 // (size + 800), 100_000_000 // size)) if size > 200 else BROKERS[self.kind].messages
+        count = (
+            max(100, min(BROKERS[self.kind].messages * 1000 // (size + 800), 100_000_000 // size))
+            if size > 200
+            else BROKERS[self.kind].messages
+        )
         commands = self.commands(is_loaded=True) | ({EXACTLY_ONCE: self.exactly_once} if self.kind == "kafka" else {})
         if self.kind in ("mqtt", "http"):  # they have no backlog
             return self.setting.interleave({name: functools.partial(self.stream, one, count, size, 0) for name, one in commands.items()})

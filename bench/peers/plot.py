@@ -9,7 +9,7 @@ def bar_chart(ratios: dict[str, float]) -> str:
     """One bar for each work. The line marks the better peer."""
     bottom, width = TOP + ROW * len(ratios), LEFT + round(UNIT * max(4, *ratios.values())) + 50
     parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {bottom + 10}" width="{width}" font-family="sans-serif" font-size="12">',
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{bottom + 10}" font-family="sans-serif" font-size="12">',
         '<rect width="100%" height="100%" fill="white"/>',
         '<text x="10" y="20" font-weight="bold">Messages per second: mqbridge divided by the better of mq-bridge and Bento</text>',
         f'<text x="{LEFT + UNIT}" y="{TOP - 8}" text-anchor="middle">equal</text>',

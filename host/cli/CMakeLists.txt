@@ -56,6 +56,12 @@ add_library(mqb_host STATIC
     completion/man_page.cpp
     completion/markdown.cpp
     completion/zsh.cpp
+    isolation/child_main.cpp
+    isolation/child_process.cpp
+    isolation/crash_history.cpp
+    isolation/isolated_run.cpp
+    isolation/quarantine.cpp
+    isolation/wire.cpp
     logs/line_logger.cpp
     logs/patient_write.cpp
     outline/drawing.cpp

@@ -4,6 +4,7 @@
 #include "host/cli/command_words.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/mistyped.hpp"
+#include "host/cli/isolation/child_main.hpp"
 #include "host/loading/describe.hpp"
 #include "host/runtime/scrubber.hpp"
 
@@ -147,6 +148,7 @@ int run_command_line(int count, char** arguments) {
         if (count != 3) return exit_bad_input;
         loading::describe_main(arguments[2]);
     }
+    if (first == isolated_route_argument) return run_isolated_route();
     if (first == "conformance") return run_conformance(count - 2, arguments + 2);  // its options are its own
 
     CLI::App app{"Moves messages between messaging systems, databases, files and processes.", "mqbridge"};

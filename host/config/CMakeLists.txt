@@ -11,6 +11,7 @@ add_library(mqb_config STATIC
     exclusive.cpp
     finding.cpp
     guarantee.cpp
+    isolation.cpp
     json_reader.cpp
     json_schema.cpp
     near_match.cpp

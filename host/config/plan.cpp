@@ -21,6 +21,9 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     }
     route.has = guarantee_of(ends.input_chain, ends.output_chain, route.definition);
     route.is_drained_at_stop = ends.input_chain.front().has.has(core::promises::emptied_at_stop);
+    if (route.isolated)
+        route.isolated->input_resumes =
+            ends.input_chain.front().has.has(core::promises::keeps_position) || route.has->how == delivery::at_most_once;
     std::string obstacle;
     if (route.definition.requires_exactly_once) {
         obstacle = route.has->how == delivery::at_most_once ? route.has->weakness : exactly_once_obstacle(route.definition, types);
@@ -65,6 +68,11 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.definition.has_one_stack = ends.has_one_stack;
     if (!from.options.has_send_window) out.definition.send_window = std::max(out.definition.send_window, ends.send_window);
     out.broken = std::move(ends.broken);
+    if (const auto& isolate = from.options.isolate) {
+        out.isolated = from.options.limits;
+        if (const std::string obstacle = isolation_obstacle(out.definition); !obstacle.empty())
+            to.error(isolate->at, isolate->path, obstacle);
+    }
     if (!ends.input_chain.empty() && !ends.output_chain.empty()) {
         check_promises(from, ends, types, out, to);
         warn_of_responses(ends, to);

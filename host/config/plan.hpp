@@ -21,6 +21,7 @@ struct planned_route {
     bool is_exclusive = false;
     bool lacks_output = false;
     std::string options_json = {};  // as in route_options
+    std::optional<isolation> isolated = {};
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

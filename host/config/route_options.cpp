@@ -25,6 +25,12 @@ constexpr std::string_view schema_text = R"({
     "description": {"type": "string", "default": "", "description": "A free-form description of the route."},
     "enabled": {"type": "boolean", "default": true, "description": "Whether the route runs. A disabled route is still validated."},
     "exclusive": {"type": "boolean", "default": false, "description": "Whether the route runs on only one host at a time, under a lease from the `coordinator`. The other hosts stand by."},
+    "isolate": {"type": "boolean", "default": false, "description": "Whether the route runs in a child process, which is restarted if a plugin crashes or hangs."},
+    "isolation": {"type": "object", "additionalProperties": false, "default": {}, "description": "The limits of a route with `isolate: true`. A breach restarts it, and 0 means no limit.", "properties": {
+      "max_memory_bytes": {"type": "integer", "minimum": 0, "x-mqb-size": true, "default": 1073741824, "description": "The resident memory of the child process."},
+      "hang_timeout_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 60000, "description": "How long a call into a plugin may block, or the process may fail to respond."},
+      "stall_timeout_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 0, "description": "How long a connected route may have messages in flight without settling or retrying one."}
+    }},
     "concurrency": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1, "description": "The number of batches that are processed concurrently."},
     "batch_size": {"type": "integer", "minimum": 1, "maximum": 100000000, "default": 512, "description": "The maximum number of messages in a batch."},
     "batch_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 16777216, "description": "The maximum size of a batch. A larger message is sent in a batch of its own."},
@@ -125,6 +131,22 @@ void read_order(const node& value, const place& where, core::route_definition& d
     definition.order_by_is_lane = given->value->text == "${lane}";
 }
 
+void read_isolation(const node& value, const json::object& parsed, const place& where, route_options& out, findings& to) {
+    const reader route{parsed};
+    bool is_isolated = false;
+    route.into("isolate", is_isolated);
+    if (is_isolated) out.isolate = place{value.find("isolate")->at, joined(where.path, "isolate")};
+    if (const entry* given = value.find("isolation"); given && !is_isolated)
+        to.warning(given->at, joined(where.path, "isolation"), "has no effect without isolate: true");
+    route.into("order_by", out.limits.order_by);
+    const json::value* limits = parsed.if_contains("isolation");
+    if (!limits || !limits->is_object()) return;
+    const reader inside{limits->get_object()};
+    inside.into("max_memory_bytes", out.limits.max_memory_bytes);
+    inside.into("hang_timeout_ms", out.limits.hang_timeout);
+    inside.into("stall_timeout_ms", out.limits.stall_timeout);
+}
+
 // What is wrong with it was told by its schema.
 void read_handler(const entry& given, const std::string& path, route_options& out) {
     const entry* name = given.value->what == shape::map ? given.value->find("name") : nullptr;
@@ -183,6 +205,7 @@ route_options read_route_options(const node& value, const place& where, core::ro
         inside.into("max_bytes", definition.dead_letters.max_bytes);
         inside.into("stop_after", definition.dead_letters.stop_after);
     }
+    read_isolation(value, parsed.get_object(), where, out, to);
     read_order(value, where, definition, to);
     read_requirements(value, where, out, definition);
     return out;

@@ -3,6 +3,7 @@
 
 #include "core/route.hpp"
 #include "host/config/endpoint_shape.hpp"
+#include "host/config/isolation.hpp"
 #include "host/config/validation.hpp"
 
 #include <optional>
@@ -28,7 +29,9 @@ struct route_options {
     bool has_shutdown_timeout = false;
     bool has_send_window = false;
     std::optional<place> exclusive;  // of `exclusive: true`
-    std::string json;                // the options that have an effect, with their defaults and without the endpoints
+    std::optional<place> isolate;    // of `isolate: true`
+    isolation limits;
+    std::string json;  // the options that have an effect, with their defaults and without the endpoints
 };
 
 [[nodiscard]] const schema& route_schema();

@@ -47,7 +47,7 @@ public:
     line& operator<<(const std::string& text) noexcept { return add(text.data(), text.size()); }
     void write() noexcept {
         bytes_[size_++] = '\n';
-        [[maybe_unused]] const ssize_t n = ::write(STDERR_FILENO, bytes_.data(), size_);
+        [[maybe_unused]] const ssize_t n = ::write(crash_report_descriptor, bytes_.data(), size_);
     }
 
 private:

@@ -1,6 +1,7 @@
 // crash_naming: on a crash, one line on standard error that names the plugin and function which the thread had entered last.
 #pragma once
 
+#include <atomic>
 #include <functional>
 
 namespace mqb::loading {
@@ -12,6 +13,9 @@ void install_crash_naming();
 // Puts those handlers in front again where a plugin has replaced one, whose own runs after ours from then on and before what was there
 // first. `changed` is told each such signal. One thread at a time.
 void restore_crash_naming(const std::function<void(int signal)>& changed);
+
+// Where that line goes, and the one about a plugin that calls exit().
+inline constinit std::atomic<int> crash_report_descriptor{2};
 
 // Gives this thread a stack for signal handlers unless it has one. Every thread that enters a plugin gets one by itself.
 void ensure_signal_stack();

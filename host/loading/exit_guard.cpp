@@ -1,5 +1,6 @@
 #include "host/loading/exit_guard.hpp"
 
+#include "host/loading/crash_naming.hpp"
 #include "host/loading/thread_entry.hpp"
 
 #include <unistd.h>
@@ -21,7 +22,7 @@ void on_exit() {
         "mqbridge: " + (site ? site->text() + " called exit()" : std::string{"exit() was called outside of any plugin function"});
     if (site && !site->place->route.empty()) text += " (route " + site->place->route + ")";
     text += '\n';
-    [[maybe_unused]] const ssize_t n = ::write(STDERR_FILENO, text.data(), text.size());
+    [[maybe_unused]] const ssize_t n = ::write(crash_report_descriptor, text.data(), text.size());
     ::_exit(1);
 }
 

@@ -38,7 +38,8 @@ loading::plugin_catalogue open_catalogue(const plugin_options& options) {
     search.plugin_dirs.assign(options.dirs.begin(), options.dirs.end());
     search.plugin_files.assign(options.files.begin(), options.files.end());
     std::error_code failed;
-    const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", failed);
+    std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", failed);
+    if (self.string().ends_with(" (deleted)")) self = "/proc/self/exe";  // after an upgrade
     loading::describer children = failed ? loading::describer{} : loading::describer{{self.string(), loading::describe_argument}};
     return {std::move(search), std::make_shared<loading::plugin_services>(), std::move(children)};
 }

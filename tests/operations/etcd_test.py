@@ -36,6 +36,9 @@ class Etcd(failover.Case):
     def test_a_thawed_holder_starts_no_new_read(self):
         self.assert_thawed_holder_reads_nothing()
 
+    def test_the_child_of_a_frozen_holder_stops_by_itself(self):
+        self.assert_thawed_holder_reads_nothing(isolate=True)
+
     def test_a_reload_keeps_the_lease_and_a_stop_hands_it_back(self):
         first = self.add_host("a", IDLE)
         self.holder_among([first])

@@ -128,9 +128,11 @@ class Case(operations.Case):
         self.until(lambda: set(self.lines(*outputs)) == set(numbers(sent)))
         print(f"{sent} messages, 0 missing, {len(self.lines(*outputs)) - sent} repeated")
 
-    def assert_thawed_holder_reads_nothing(self):
+    def assert_thawed_holder_reads_nothing(self, **keys):
         """An endless source and batches of one show any read that follows the thaw."""
-        hosts = [self.add_host(name, route({"static": {"body": "x", "raw": True}}, file(f"{name}.out"), batch_size=1)) for name in "ab"]
+        hosts = [
+            self.add_host(name, route({"static": {"body": "x", "raw": True}}, file(f"{name}.out"), batch_size=1, **keys)) for name in "ab"
+        ]
         holder = self.holder_among(hosts)
         [other] = [host for host in hosts if host is not holder]
         self.bridge("pause", "r", "--state-dir", f"{other.name}.state")

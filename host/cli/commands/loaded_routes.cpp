@@ -62,6 +62,12 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
         if (std::ranges::count(peer_variables, name) != 0)
             out.warnings.push_back("the variable " + name + " is a setting of mq-bridge and has no effect here");
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
+    for (config::planned_route& route : out.routes) {
+        if (!route.isolated) continue;
+        route.isolated->plugin_dirs = plugins.dirs;
+        route.isolated->plugin_files = plugins.files;
+        route.isolated->secrets = out.secrets;
+    }
     return out;
 }
 

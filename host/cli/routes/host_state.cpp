@@ -4,8 +4,9 @@
 
 namespace mqb::host {
 
-core::result<host_state> open_host_state(const std::filesystem::path& path, const scrubber& clean) {
-    auto directory = state::state_directory::open(path);
+namespace {
+
+core::result<host_state> state_in(core::result<state::state_directory> directory, const scrubber& clean) {
     if (!directory) return directory.error();
     state::letter_limits limits;
     const state::text_filter filter = [clean](std::string_view text) { return clean.clean(text); };
@@ -13,6 +14,16 @@ core::result<host_state> open_host_state(const std::filesystem::path& path, cons
     auto letters = state::sqlite_dead_letters::open(directory->letters_file(), std::move(limits));
     if (!letters) return core::failure{letters.error().what, "dead letters: " + letters.error().text};
     return host_state{std::move(*directory), filter, std::move(*letters)};
+}
+
+}  // namespace
+
+core::result<host_state> open_host_state(const std::filesystem::path& path, const scrubber& clean) {
+    return state_in(state::state_directory::open(path), clean);
+}
+
+core::result<host_state> join_host_state(const std::filesystem::path& path, const scrubber& clean) {
+    return state_in(state::state_directory::visit(path), clean);
 }
 
 core::instance_directories host_state::instance_directories(core::logger& log) const {

@@ -24,5 +24,7 @@ struct host_state {
 
 // `clean` takes secrets out of the errors of dead letters. Fails with a text for people.
 [[nodiscard]] core::result<host_state> open_host_state(const std::filesystem::path& path, const scrubber& clean);
+// The same in a child of the host that has the lock.
+[[nodiscard]] core::result<host_state> join_host_state(const std::filesystem::path& path, const scrubber& clean);
 
 }  // namespace mqb::host

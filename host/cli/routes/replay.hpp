@@ -25,6 +25,12 @@ struct replay_options {
     replay_mode mode = replay_mode::checked;
 };
 
+// What another process needs to plan the same replay.
+struct replay_order {
+    replay_options options;
+    bool is_route_running = false, borrows_output = false;
+};
+
 class replay_screen;
 
 struct planned_replay {

@@ -1,8 +1,5 @@
 #include "host/cli/routes/route_changes.hpp"
 
-#include <boost/json/parse.hpp>
-#include <boost/json/value.hpp>
-
 #include <algorithm>
 #include <map>
 
@@ -34,29 +31,7 @@ bool is_same_route(const deployed_route& first, const deployed_route& second) {
            (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
 }
 
-struct channel_use {
-    std::set<std::string> all, broadcast;
-};
-
-// Adds the in-process channels of an endpoint and of those inside it.
-void add_channels(const core::endpoint_definition& endpoint, channel_use& to) {
-    for (const core::nested_definition& nested : endpoint.nested) add_channels(nested.endpoint, to);
-    for (const core::middleware_definition& middleware : endpoint.middlewares)
-        for (const core::nested_definition& nested : middleware.nested) add_channels(nested.endpoint, to);
-    if (endpoint.type != "memory" && endpoint.type != "stream_buffer") return;
-    boost::system::error_code ignored;
-    const boost::json::value options = boost::json::parse(endpoint.config, ignored);
-    const boost::json::value* const topic = options.find_pointer("/topic", ignored);
-    if (topic == nullptr || !topic->is_string()) return;
-    constexpr std::string_view scheme = "memory://";
-    std::string name{topic->get_string().c_str()};
-    if (name.starts_with(scheme)) name.erase(0, scheme.size());
-    if (name.find("://") != std::string::npos) return;
-    name = endpoint.type + " topic " + name;
-    to.all.insert(name);
-    if (const boost::json::value* const mode = options.find_pointer("/subscribe_mode", ignored); mode != nullptr && *mode == true)
-        to.broadcast.insert(name);
-}
+using config::channel_use;
 
 channel_use channels_read_by(const deployed_route& route) {
     channel_use out;

@@ -28,6 +28,9 @@ public:
     [[nodiscard]] bool is_losing_lease() noexcept { return is_fenced() || (term_ && term_->requires_stop()); }
     void skip_drain() noexcept { drains_ = false; }
 
+    [[nodiscard]] route_probes& probes() const noexcept { return *probes_; }
+    [[nodiscard]] const lease_term* term() const noexcept { return term_.get(); }
+
     [[nodiscard]] bool drains_at_stop() const noexcept override { return drains_; }
     void on_received(const core::message_list& messages) noexcept override { probes_->tap.offer(messages); }
     void on_sent(std::uint64_t duration_ns) noexcept override { probes_->metrics.send_duration.add(duration_ns, 1); }

@@ -1,5 +1,6 @@
 #include "host/cli/routes/supervisor.hpp"
 
+#include "host/cli/isolation/isolated_run.hpp"
 #include "host/cli/routes/replay.hpp"
 #include "host/loading/signal_guard.hpp"
 #include "host/loading/watchdog.hpp"
@@ -83,7 +84,11 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
         in.dead_letters = kept_->letters.get();
         in.directory_of = kept_->instance_directories(log_);
     }
-    w.route = std::make_unique<core::route>(w.plan.definition, in);
+    if (kept_ && (w.plan.isolated || w.order))
+        w.route =
+            std::make_unique<isolated_run>(control_, w.order ? w.replays->plan : w.plan, w.order, kept_->directory.path(), w.monitor, log_);
+    else
+        w.route = std::make_unique<local_run>(w.plan.definition, in);
     if (w.starts_paused) w.route->pause();
     w.route->start([this, &w] { boost::asio::post(control_, [this, &w] { on_ended(w); }); });
 }
@@ -347,6 +352,7 @@ route_report supervisor::report_of(const watched& w) {
     add_counters(w.earlier, out.snapshot);
     out.returned_earlier = w.earlier.totals.returned;
     add_skipped(w.screen.get(), out);
+    if (w.route) w.route->complete(out);
     // An abort returns messages as a matter of course, and they are neither lost nor duplicated.
     if (w.plan.definition.requires_exactly_once) out.returned_earlier = out.snapshot.totals.returned;
     return out;

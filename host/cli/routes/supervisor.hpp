@@ -7,6 +7,7 @@
 #include "host/cli/routes/report.hpp"
 #include "host/cli/routes/route_changes.hpp"
 #include "host/cli/routes/route_monitor.hpp"
+#include "host/cli/routes/route_run.hpp"
 #include "host/config/plan.hpp"
 #include "host/runtime/thread_pool.hpp"
 #include "host/state/letter.hpp"
@@ -79,7 +80,7 @@ private:
     using clock = std::chrono::steady_clock;
     struct watched : deployed_route {
         core::CustomEndpointFactory endpoints;  // of a replay: the host's, plus its source of dead letters
-        std::unique_ptr<core::route> route;     // null: never started
+        std::unique_ptr<route_run> route;       // null: never started
         bool has_ended = false;
         std::string blocked;                                 // "blocked in PLUGIN.FUNCTION"
         clock::time_point limit = clock::time_point::max();  // after which it is given up
@@ -100,6 +101,7 @@ private:
         bool resumes = false;        // and goes on afterwards
         clock::time_point asked;
         std::shared_ptr<replay_screen> screen;
+        std::optional<replay_order> order;  // if that route is isolated
         std::function<void(const route_report&)> on_ended;
     };
 

@@ -135,6 +135,7 @@ result<void> supervisor::replay(const std::string& route, replay_options options
     made.types = of.types;
     made.endpoints = of.types->endpoints;
     const bool is_running = of.route && !of.has_ended;
+    if (of.plan.isolated) made.order = replay_order{options, is_running || of.leases != nullptr};
     planned_replay planned =
         plan_replay(of.plan.definition, std::move(options), is_running || of.leases != nullptr, *kept_, made.endpoints);
     made.plan.definition = std::move(planned.definition);
@@ -145,6 +146,7 @@ result<void> supervisor::replay(const std::string& route, replay_options options
     made.is_alone =
         writes_alone(made.plan.definition.output, of.types->endpoints) || writes_alone(made.plan.definition.input, of.types->endpoints);
     made.plan.definition.borrows_output = made.is_alone && is_running;
+    if (made.order) made.order->borrows_output = made.plan.definition.borrows_output;
     if (made.is_alone && is_running && of.route->snapshot().state != core::route_state::paused) {
         made.resumes = true;
         of.route->pause();

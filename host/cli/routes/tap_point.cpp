@@ -1,5 +1,7 @@
 #include "host/cli/routes/tap_point.hpp"
 
+#include <algorithm>
+
 namespace mqb::host {
 
 namespace {
@@ -29,6 +31,23 @@ std::vector<sampled_message> tap_point::detach(handle which) {
     std::vector<sampled_message> messages = std::move(which->messages);
     samplers_.erase(which);
     return messages;
+}
+
+tap_point::sampler tap_point::demand() {
+    const std::lock_guard lock{mutex_};
+    sampler most;
+    for (const sampler& one : samplers_) {
+        most.max_messages = std::max(most.max_messages, one.max_messages - one.messages.size());
+        most.max_bytes = std::max(most.max_bytes, one.max_bytes);
+    }
+    return most;
+}
+
+void tap_point::relay(const std::vector<sampled_message>& messages) {
+    const std::lock_guard lock{mutex_};
+    for (sampler& one : samplers_)
+        for (const sampled_message& message : messages)
+            if (one.messages.size() < one.max_messages) one.messages.push_back(message);
 }
 
 void tap_point::offer(const core::message_list& messages) noexcept {

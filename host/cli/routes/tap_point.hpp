@@ -33,6 +33,10 @@ public:
     [[nodiscard]] bool has_messages(handle which);
     [[nodiscard]] std::vector<sampled_message> detach(handle which);
 
+    // For a route in another process: the most that any sampler still wants, and what that process has sampled.
+    [[nodiscard]] sampler demand();
+    void relay(const std::vector<sampled_message>& messages);
+
     // Never waits: the batch is skipped if another thread has the lock.
     void offer(const core::message_list& messages) noexcept;
 

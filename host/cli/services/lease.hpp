@@ -17,6 +17,8 @@ public:
     [[nodiscard]] static std::chrono::nanoseconds now() noexcept;
     void extend_from(std::chrono::nanoseconds request_began) noexcept { expires_ = request_began + duration_; }
     void revoke() noexcept { expires_ = std::chrono::nanoseconds::zero(); }
+    [[nodiscard]] std::chrono::nanoseconds duration() const noexcept { return duration_; }
+    [[nodiscard]] std::chrono::nanoseconds extended_from() const noexcept { return expires_.load() - duration_; }
 
     // The margins leave time for a graceful stop, and allow for clocks that run at different rates.
     [[nodiscard]] bool allows_start() const noexcept { return remaining() > duration_ / 2; }
