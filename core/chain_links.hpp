@@ -86,6 +86,10 @@ public:
     [[nodiscard]] bool would_lose() const { return std::ranges::any_of(holding_, &holding::would_lose); }
     // Whether the ledger has messages that it will present again, although its source may be at its end.
     std::function<bool()> more_will_come = [] { return false; };
+    // A route lets stages of its input read ahead while it runs. What they have read counts as in flight, so a paused route still takes it.
+    enum class reading { on_demand, ahead, paused };
+    reading reads = reading::on_demand;
+    std::size_t batches_read_ahead = 0;
     // Reports that a middleware is sending this many messages again.
     std::function<void(std::size_t)> on_retry = [](std::size_t) {};
     [[nodiscard]] std::size_t settling() const {

@@ -18,8 +18,11 @@ bool running_route::has_nothing_unsettled() const noexcept {
 }
 
 bool running_route::may_read() const noexcept {
-    if (stopping_) return !receive_.pending && !has_read_last_ && !failing_ && !is_late_ && !is_fenced_ && links_.would_lose();
-    if (receive_.pending || poll_.pending || paused_) return false;
+    if (stopping_) {
+        const bool makes_progress = !has_read_last_ || (receive_.batch && !is_in_trouble_);
+        return !receive_.pending && makes_progress && !failing_ && !is_late_ && !is_fenced_ && links_.would_lose();
+    }
+    if (receive_.pending || poll_.pending || (paused_ && links_.batches_read_ahead == 0)) return false;
     // One batch is read ahead of what can be sent at once.
     const std::size_t at_once = window_ * slots_.size();
     if (ready_.size() + queued_ + under_way_ > (definition_.order_by && !joins_ ? 2 * at_once : at_once)) return false;
@@ -34,6 +37,8 @@ bool running_route::may_read() const noexcept {
 bool running_route::read() {
     if (!may_read()) return false;
     has_read_last_ = stopping_;
+    links_.reads = paused_ ? chain_links::reading::paused : chain_links::reading::ahead;
+    receive_.batch = nullptr;
     receive_.max_messages = definition_.batch_size;
     receive_.max_bytes = input_->book->room_for(definition_.batch_bytes);
     if (!input_->middlewares.empty() && !input_->book->has_room_for_bytes())
@@ -53,7 +58,7 @@ bool running_route::read() {
 void running_route::received(status answer) {
     if (answer == status::ok && receive_.batch) {
         quiet_errors_ = 0;
-        waits_for_empty_ = has_read_last_ = false;
+        waits_for_empty_ = false;
         if (in_.observer) in_.observer->on_received(receive_.messages);
         take_off();
         update_bytes();
@@ -527,7 +532,7 @@ void running_route::set_up_flush(flushing& f, publisher& to, const char* path) {
 
 // Whoever holds messages back ends that now: nothing more comes for the time being.
 bool running_route::is_flushing() const noexcept {
-    return input_ended_ || waits_for_empty_ || stopping_ || paused_ || (input_->book->leaf_is_at_end() && !links_.hold_messages());
+    return input_ended_ || waits_for_empty_ || stopping_ || paused_ || (input_->book->leaf_is_at_end() && links_.batches_read_ahead == 0);
 }
 
 bool running_route::is_flush_pending() const noexcept {

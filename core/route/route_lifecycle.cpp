@@ -839,7 +839,7 @@ void running_route::pause_for(std::string cause) {
 }
 
 void running_route::look_if_quiet() {
-    const bool is_quiet = !receive_.pending && under_way_ == 0 && ready_.empty() && queued_ == 0;
+    const bool is_quiet = !receive_.pending && under_way_ == 0 && ready_.empty() && queued_ == 0 && links_.batches_read_ahead == 0;
     std::lock_guard lock{mutex_};
     is_quiet_ = is_quiet;
 }

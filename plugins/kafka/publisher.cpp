@@ -179,8 +179,10 @@ void publisher::serve() {
 // New records wait for linger.ms only under load, or if the user has set it. rd_kafka_flush ends the wait only while it blocks.
 void publisher::flush() {
     constexpr std::uint64_t loaded = 1024;
+    const auto now = broker::clock::now();
+    if (in_flight_ > loaded) loaded_until_ = now + std::chrono::milliseconds(20);
     const auto is_set = [this](const char* name) { return value_of(config_.producer_options, name).has_value(); };
-    if (in_flight_ > in_flight_before_turn_ && in_flight_ <= loaded && !is_set("linger.ms") && !is_set("queue.buffering.max.ms"))
+    if (in_flight_ > in_flight_before_turn_ && now >= loaded_until_ && !is_set("linger.ms") && !is_set("queue.buffering.max.ms"))
         rd_kafka_flush(producer_->get(), 1);
 }
 

@@ -58,6 +58,7 @@ private:
     int size_limit_ = 1'048'588;  // of a topic that says nothing else
     std::uint64_t in_flight_ = 0;
     std::uint64_t in_flight_before_turn_ = 0;
+    broker::clock::time_point loaded_until_;
     // The broker refuses a whole batch for one record. Those of it, by their ids, go alone when they come again (C010).
     std::multiset<std::string, std::less<>> suspects_;
     bool has_suspect_in_flight_ = false;

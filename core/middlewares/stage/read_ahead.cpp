@@ -80,6 +80,7 @@ read_ahead::read_ahead(consumer& inner, chain_links& links, std::vector<std::uni
 }
 
 read_ahead::~read_ahead() {
+    links_.batches_read_ahead -= queued_;
     for (; queued_ != 0; --queued_) queue_->pop(false);
     links_.remove(static_cast<holding&>(*this));
     links_.remove(static_cast<pausing&>(*this));
@@ -98,6 +99,7 @@ status read_ahead::answer(receive_call& c) {
     fill(c);
     if (queued_ != 0) {
         --queued_;
+        --links_.batches_read_ahead;
         last_ = queue_->pop(true);
         c.messages = last_->messages;
         c.batch = last_->batch;
@@ -105,8 +107,9 @@ status read_ahead::answer(receive_call& c) {
     }
     if (is_ahead_) return status::pending;
     if (failure_) return hand_over(*std::exchange(failure_, std::nullopt), c);
-    // A stopping route asks only for what would be lost, and does not cancel that receive.
-    if (is_cancelled_ || (is_stopping_ && !links_.would_lose())) return status::cancelled;
+    // A stopping or paused route asks only for what is held, and does not cancel that receive.
+    const bool is_paused = links_.reads == chain_links::reading::paused && links_.batches_read_ahead == 0;
+    if (is_cancelled_ || (is_stopping_ ? !links_.would_lose() : is_paused)) return status::cancelled;
     const status said = read_for(c);
     return said == status::pending ? said : hand_over(said, c);
 }
@@ -133,7 +136,7 @@ status read_ahead::hand_over(status answer, receive_call& c) {
 
 // A read that would wait is cancelled at once: only the route decides when to wait for its source.
 void read_ahead::fill(const receive_call& c) {
-    if (streak_ < limits_.warm_up || is_stopping_) return;
+    if (streak_ < limits_.warm_up || is_stopping_ || links_.reads != chain_links::reading::ahead) return;
     while (streak_ != 0 && queued_ < limits_.batches) {
         const status said = read_for(c);
         if (said != status::pending) {
@@ -160,6 +163,7 @@ void read_ahead::keep(status answer) {
     queue_->jobs.push_back(std::move(spare_.back()));
     spare_.pop_back();
     ++queued_;
+    ++links_.batches_read_ahead;
 }
 
 void read_ahead::completed(status said) {
@@ -205,6 +209,7 @@ bool read_ahead::take_result(staged_messages& into) {
 
 void read_ahead::give_back() {
     is_given_back_ = true;
+    links_.batches_read_ahead -= queued_;
     for (; queued_ != 0; --queued_) inner_.free_batch(queue_->pop(false)->batch);
 }
 

@@ -31,6 +31,7 @@ struct no_log final : logger {
 
 struct reading {
     explicit reading(const boost::asio::any_io_executor& pool) {
+        links.reads = chain_links::reading::ahead;
         std::vector<std::unique_ptr<message_stage>> instances;
         for (std::atomic<int>* calls : {&own, &helped, &helped}) instances.push_back(std::make_unique<drops_x>(*calls));
         const read_ahead::limits limits{.batches = 3, .least_messages = 2, .warm_up = 1, .longest_interval = std::chrono::hours(1)};
@@ -141,4 +142,23 @@ TEST_CASE_FIXTURE(without_helpers, "a failing route frees the batches unsettled,
     CHECK(links.settling() == 0);
     CHECK(source.freed == texts{"ab", "cd", "ex", "gx"});
     CHECK(source.settled.empty());
+}
+
+TEST_CASE_FIXTURE(without_helpers, "a paused route gets the batches that were read, and then nothing until it resumes") {
+    source.script = {"ab", "cd", "ef", "xx", "g"};
+    CHECK(texts{next(), next()} == texts{"ab", "cd"});
+    links.reads = chain_links::reading::paused;
+    CHECK(links.batches_read_ahead == 2);
+    CHECK(next() == "ef");
+    CHECK(stage->receive(call) == status::cancelled);
+    CHECK(source.receives == 4);
+    links.reads = chain_links::reading::ahead;
+    CHECK(next() == "g");
+}
+
+TEST_CASE_FIXTURE(without_helpers, "a caller that is not a route gets no more than it asks for") {
+    links.reads = chain_links::reading::on_demand;
+    source.script = {"ab", "cd", "ef", "gh"};
+    CHECK(texts{next(), next()} == texts{"ab", "cd"});
+    CHECK(source.receives == 2);
 }

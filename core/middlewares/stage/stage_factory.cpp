@@ -73,7 +73,9 @@ result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const ins
     if (!stage) return stage.error();
     stage_log log = log_of(recipes, context);
     std::unique_ptr<read_ahead> ahead;
-    if (helpers != 0 && context.links) {
+    // A nested input has no ledger, and batches that are given back must be redelivered.
+    const bool is_on_route_input = context.path.starts_with("input.middlewares[") && context.path.find(']') == context.path.size() - 1;
+    if (helpers != 0 && context.links && is_on_route_input && context.inner.has(promises::acknowledges)) {
         auto more = instances_of(recipes, helpers + 1);
         if (!more) return more.error();
         ahead = std::make_unique<read_ahead>(source, *context.links, std::move(*more), log.name(), pool, read_ahead::limits{});
