@@ -48,6 +48,7 @@ foreach(path IN ITEMS sdk/lib/codec sdk/lib/payload sdk/conformance core host/lo
 endforeach()
 include(plugins)
 mqb_add_room(embedding)
+mqb_add_room(bindings)
 if(MQB_BUILD_TESTS)
     mqb_add_room(tests)
 endif()

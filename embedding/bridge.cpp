@@ -104,6 +104,16 @@ core::result<std::vector<deployment>> bridge::deploy_text(const std::string& tex
     return start(engine_, std::move(*checked));
 }
 
+core::result<deployment> bridge::deploy_one(const std::string& text, const std::string& file_name, const std::string& name,
+                                            const std::shared_ptr<core::handler_factory>& handler) {
+    auto checked = engine_->check_one(file_name, text, name, handler);
+    if (!checked) return checked.error();
+    if (checked->routes.empty()) return core::failure{core::status::rejected, file_name + ": the route is not enabled"};
+    auto started = start(engine_, std::move(*checked));
+    if (!started) return started.error();
+    return std::move(started->front());
+}
+
 core::result<core::route_snapshot> bridge::run(const route& what) {
     auto deployed = deploy(what);
     if (!deployed) return deployed.error();

@@ -84,6 +84,10 @@ public:
     [[nodiscard]] core::result<deployment> deploy(const route& what);
     // The routes of a route file; all of them or none. JSON where the name ends in .json, else YAML.
     [[nodiscard]] core::result<std::vector<deployment>> deploy_text(const std::string& text, const std::string& file_name = "routes.yaml");
+    // One route of a route file, with this handler unless that is null. The name may be empty if the file has one route. A route that
+    // has no name in the file gets this one.
+    [[nodiscard]] core::result<deployment> deploy_one(const std::string& text, const std::string& file_name, const std::string& name,
+                                                      const std::shared_ptr<core::handler_factory>& handler = {});
     // Deploys and waits for the end.
     [[nodiscard]] core::result<core::route_snapshot> run(const route& what);
 

@@ -108,3 +108,14 @@ install_python_linters() {
   fi
   export MQB_LINTERS=$venv/bin
 }
+
+# TypeScript and ESLint, in the versions of the Node package's lock file.
+install_node_tools() {
+  local package=bindings/node
+  command -v npm >/dev/null || install_packages node
+  if ! cmp -s $package/package-lock.json $package/node_modules/installed.json; then
+    echo "dev: installing the Node tools into $package/node_modules" >&2
+    (cd $package && npm ci --silent --no-audit --no-fund) || die "npm could not install the tools of $package."
+    cp $package/package-lock.json $package/node_modules/installed.json
+  fi
+}

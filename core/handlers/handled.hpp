@@ -39,6 +39,8 @@ public:
     [[nodiscard]] static handled again(std::string why, std::chrono::nanoseconds pause = {}) {
         return {send_result::again, std::move(why), pause};
     }
+    // It was not looked at, so this is not a delivery attempt.
+    [[nodiscard]] static handled untried() { return {send_result::unsent, {}, {}}; }
     // The source is to deliver it again, to anybody; where it cannot, as above.
     [[nodiscard]] static handled give_back(std::string why, std::chrono::nanoseconds pause = {}) {
         return {send_result::give_back, std::move(why), pause};

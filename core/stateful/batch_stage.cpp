@@ -11,6 +11,8 @@ std::string identity_of(const message& m) {
     return std::string{m.id.begin(), m.id.end()} + std::to_string(std::hash<std::string_view>{}(m.payload.text()));
 }
 
+std::size_t metadata_hash(const message& m) { return std::hash<std::string_view>{}(m.metadata.text()); }
+
 }  // namespace
 
 bool stage_item::put(const payload_path& into, std::string_view json, expressions::json_document& reader) {
@@ -26,10 +28,11 @@ bool stage_item::put(const payload_path& into, std::string_view json, expression
 message stage_item::changed() {
     message out = given;
     if (change.payload) out.payload = buffer_of(*change.payload);
+    if (change.whole_metadata) out.metadata = change.whole_metadata->empty() ? buffer{} : buffer_of(*change.whole_metadata);
     if (change.metadata.empty()) return out;
     std::vector<text_edit> edits;
     for (const auto& [key, value] : change.metadata) edits.push_back({key, value});
-    metadata = edited(given.metadata, edits);
+    metadata = edited(out.metadata, edits);
     if (!metadata.get().is_null()) out.metadata = metadata.get();
     return out;
 }
@@ -50,7 +53,9 @@ errand batch_stage::apply(std::vector<stage_item>& all, const attachments& with,
     std::vector<stage_item*> open;
     for (stage_item& one : all) {
         if (one.what != verdict::untried && one.what != verdict::again) continue;
-        auto* const known = expected_.empty() ? nullptr : expected_.find(identity_of(one.given));
+        auto* known = expected_.empty() ? nullptr : expected_.find(identity_of(one.given));
+        // Copies of a message may differ in their metadata alone.
+        if (known && known->value.whole_metadata && known->value.replaced_metadata != metadata_hash(one.given)) known = nullptr;
         one.what = known ? verdict::goes_on : verdict::untried;
         one.why.clear();
         if (known)
@@ -70,7 +75,9 @@ errand batch_stage::apply(std::vector<stage_item>& all, const attachments& with,
 void batch_stage::expect_again(const stage_item& one) {
     auto& kept = expected_[identity_of(one.given)];
     kept.value = one.change;
-    expected_.weigh(kept, (one.change.payload ? one.change.payload->size() : 0) + one.change.metadata.size() * 96);
+    kept.value.replaced_metadata = metadata_hash(one.given);
+    expected_.weigh(kept, (one.change.payload ? one.change.payload->size() : 0) + one.change.metadata.size() * 96 +
+                              (one.change.whole_metadata ? one.change.whole_metadata->size() : 0));
     expected_.trim();
 }
 

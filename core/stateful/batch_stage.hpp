@@ -10,12 +10,14 @@
 namespace mqb::core {
 
 // untried: nothing is known of it. again: it has failed, and may work later.
-enum class verdict { untried, goes_on, again, refused, discarded };
+enum class verdict { untried, goes_on, again, refused, discarded, filtered };
 
 // What a stage makes of a message.
 struct stage_change {
     std::optional<std::string> payload;
     std::vector<std::pair<std::string, std::string>> metadata;  // set beside what it has
+    std::optional<std::string> whole_metadata = {};             // a block in place of its own
+    std::size_t replaced_metadata = 0;                          // the hash of that one, once the change is remembered
 };
 
 struct stage_item {

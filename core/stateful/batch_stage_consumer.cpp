@@ -78,6 +78,7 @@ private:
                 case verdict::again: below.add(batch.from, batch.first + i, disposition::nack, one.why); break;
                 case verdict::refused: below.add(batch.from, batch.first + i, disposition::reject, one.why); break;
                 case verdict::discarded: below.add(batch.from, batch.first + i, disposition::ack, "discarded"); break;
+                case verdict::filtered: below.add(batch.from, batch.first + i, disposition::ack, "filtered"); break;
             }
         }
         pass_on(std::move(below));

@@ -98,6 +98,7 @@ private:
                 case verdict::again: hold_back_from(s), told.set(send_result::again), s.upper.texts.set(i, one.why); break;
                 case verdict::refused: told.set(send_result::refused), s.upper.texts.set(i, one.why); break;
                 case verdict::discarded: told.set(send_result::done), told.number = static_cast<std::uint64_t>(became::discarded); break;
+                case verdict::filtered: told.set(send_result::done), told.number = static_cast<std::uint64_t>(became::filtered); break;
             }
         }
         s.came.resize(s.onward.size());

@@ -44,6 +44,8 @@ public:
 
     // Every check of a route file. `own`: for a route that has a handler of its own; may be null. The failure tells all findings, a line each.
     [[nodiscard]] core::result<checked_routes> check_text(const std::string& file_name, const std::string& text);
+    [[nodiscard]] core::result<checked_routes> check_one(const std::string& file_name, const std::string& text, const std::string& name,
+                                                         const std::shared_ptr<core::handler_factory>& own);
     [[nodiscard]] core::result<checked_routes> check(const route& what);
 
     // Takes all names or none.
@@ -65,7 +67,7 @@ private:
     explicit engine(bridge_options options);
     [[nodiscard]] core::result<void> open_state(const std::filesystem::path& path);
     [[nodiscard]] core::result<checked_routes> check(origin from, const std::string& file_name, const std::string& text,
-                                                     const std::shared_ptr<core::handler_factory>& own);
+                                                     const std::shared_ptr<core::handler_factory>& own, const std::string* only = nullptr);
     void keep_limits();
     void end_threads();
 

@@ -40,8 +40,28 @@ void refuse_services(const config::route_set& set, config::findings& to) {
         for (const config::service_setting* one : {&file.set.admin, &file.set.metrics_addr, &file.set.coordinator})
             if (one->value) to.error(one->where.at, one->where.path, text);
         for (const config::route_shape& route : file.routes)
-            if (const auto& exclusive = route.options.exclusive) to.error(exclusive->at, exclusive->path, text);
+            for (const auto& option : {route.options.exclusive, route.options.isolate})
+                if (option) to.error(option->at, option->path, text);
     }
+}
+
+void select_route(config::route_file& file, const std::string& name, bool has_own_handler, config::findings& to) {
+    std::string names;
+    for (config::route_shape& one : file.routes) {
+        if (one.path.empty() && !name.empty()) one.definition.name = name;
+        names += (names.empty() ? "" : ", ") + one.definition.name;
+    }
+    std::erase_if(file.routes, [&](const config::route_shape& one) { return !name.empty() && one.definition.name != name; });
+    to.in_file(file.name);
+    if (file.routes.size() != 1)
+        return to.error({}, "",
+                        names.empty() ? "no route is defined"
+                                      : (name.empty() ? "" : "no route is named \"" + name + "\"; ") + "name one of the routes: " + names);
+    config::route_shape& chosen = file.routes.front();
+    if (!has_own_handler) return;
+    if (const auto& other = chosen.options.handler)
+        to.error(other->at, other->path, "the application also sets a handler; remove one of them");
+    chosen.options.handler = config::typed_config{route::own_handler_name, chosen.at, nullptr, config::joined(chosen.path, "handler")};
 }
 
 std::string all_lines(const std::vector<std::string>& lines) {
@@ -56,6 +76,11 @@ result<checked_routes> engine::check_text(const std::string& file_name, const st
     return check(origin::text, file_name, text, nullptr);
 }
 
+result<checked_routes> engine::check_one(const std::string& file_name, const std::string& text, const std::string& name,
+                                         const std::shared_ptr<core::handler_factory>& own) {
+    return check(origin::text, file_name, text, own, &name);
+}
+
 result<checked_routes> engine::check(const route& what) {
     const std::vector<std::string> faults = what.faults();
     if (!faults.empty()) return failure{status::bad_config, all_lines(faults)};
@@ -63,10 +88,11 @@ result<checked_routes> engine::check(const route& what) {
 }
 
 result<checked_routes> engine::check(origin from, const std::string& file_name, const std::string& text,
-                                     const std::shared_ptr<core::handler_factory>& own) {
+                                     const std::shared_ptr<core::handler_factory>& own, const std::string* only) {
     config::findings found;
     std::vector<std::string> secrets;
-    const config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets);
+    config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets);
+    if (only && !found.has_errors() && !set.files.empty()) select_route(set.files.front(), *only, own != nullptr, found);
     if (from == origin::text) refuse_settings(set.all_settings(), file_name, found);
     refuse_services(set, found);
     auto types = std::make_shared<config::known_types>();

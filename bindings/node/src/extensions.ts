@@ -1,0 +1,182 @@
+// Endpoints and middlewares that are written in JavaScript.
+import { BridgeError, NonRetryableError, RetryableError, describe } from "./errors";
+import { Outcomes } from "./handling";
+import { Message, asMessage } from "./message";
+import { type Header, finish, log, receivers, send } from "./runtime";
+
+type Later<T> = T | Promise<T>;
+
+/** The methods of one object are called one at a time. */
+export interface CustomEndpoint {
+  /** Messages, bytes, strings or JSON values. `null` or `[]`: nothing now. `{done: true}`: the end of the stream. */
+  receiveBatch?(max: number): Later<unknown[] | { done: true } | null | undefined>;
+  /** Called for each batch, in the order of `receiveBatch`. */
+  commit?(dispositions: ("ack" | "nack")[]): unknown;
+  /** The messages count as delivered when it has finished. */
+  sendBatch?(messages: Message[]): unknown;
+  close?(): unknown;
+}
+
+/** Each hook returns an item for each message: a message, `null` to filter it out, or an Error. */
+export interface CustomMiddleware {
+  onReceive?(messages: Message[]): Later<unknown[]>;
+  onSend?(messages: Message[]): Later<unknown[]>;
+  close?(): unknown;
+}
+
+export type Factory<T> = (routeName: string, config: Record<string, unknown>) => Later<T>;
+type Target = CustomEndpoint & CustomMiddleware;
+
+const METHODS = { receive_batch: "receiveBatch", send_batch: "sendBatch", on_receive: "onReceive", on_send: "onSend" } as const;
+const CLOSE_MS = 5000;
+const MOST_UNCOMMITTED = 1024; // batches of an input, which wait behind one that is being retried
+
+const factories = new Map<string, Factory<Target> | null>(); // by kind and name; null once it is unregistered
+const instances = new Map<number, Instance>();
+const watchers = new Map<string, (cause: string) => void>(); // by the name of a route
+
+function register(kind: string, name: string, factory: Factory<Target>): void {
+  if (typeof factory !== "function") throw new TypeError("the factory must be a function of the route's name and the configuration");
+  if (factories.get(`${kind} ${name}`)) throw new BridgeError(`the ${kind} "${name}" is already registered: use another name`);
+  if (!factories.has(`${kind} ${name}`)) send({ op: `register_${kind}`, name });
+  factories.set(`${kind} ${name}`, factory);
+}
+
+function unregister(key: string): boolean {
+  if (!factories.get(key)) return false;
+  factories.set(key, null);
+  return true;
+}
+
+export const registerEndpoint = (name: string, factory: Factory<CustomEndpoint>): void => register("endpoint", name, factory);
+export const registerMiddleware = (name: string, factory: Factory<CustomMiddleware>): void => register("middleware", name, factory);
+export const unregisterEndpoint = (name: string): boolean => unregister(`endpoint ${name}`);
+export const unregisterMiddleware = (name: string): boolean => unregister(`middleware ${name}`);
+
+/** One object of the application, and the chain of its calls. */
+class Instance {
+  readonly route: string;
+  readonly #type: string;
+  #target: Target | undefined;
+  #last: Promise<void> = Promise.resolve();
+  #isClosing = false;
+  #broken: Error | undefined;
+  readonly #uncommitted = new Map<number, { size: number; disposition?: "ack" | "nack" }>(); // oldest first
+
+  constructor(first: Header) {
+    this.route = first.route;
+    this.#type = first.type;
+  }
+
+  take(job: Header, packed: Buffer): void {
+    this.#last = this.#last.then(async () => {
+      if (this.#isClosing && job.op !== "commit") return;
+      try {
+        finish(job, ...(await this.#perform(job, packed)));
+      } catch (error) {
+        // An endpoint's error is taken for an outage, and a middleware's for a fault of the messages.
+        const isPermanent = job.op.startsWith("on_") ? !(error instanceof RetryableError) : error instanceof NonRetryableError;
+        if (isPermanent && job.op === "receive_batch") this.#fail(error);
+        finish(job, { error: describe(error), permanent: isPermanent && this.#target !== undefined });
+      }
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    await this.#last;
+    const report = (error: unknown) => log({ level: "error", route: this.route, endpoint: this.#type, text: describe(error) });
+    for (const batch of this.#uncommitted.values()) batch.disposition ??= "nack";
+    await this.#commitInOrder().catch(report);
+    await (async () => this.#target?.close?.())().catch(report);
+  }
+
+  #fail(error: unknown): void {
+    watchers.get(this.route)?.(`${this.#type}: ${describe(error)}`);
+  }
+
+  async #create(job: Header): Promise<Target> {
+    const isMiddleware = job.op.startsWith("on_");
+    const needed = isMiddleware ? [METHODS.on_receive, METHODS.on_send] : [METHODS[job.op as keyof typeof METHODS]];
+    try {
+      const factory = factories.get(`${isMiddleware ? "middleware" : "endpoint"} ${this.#type}`);
+      if (!factory) throw new NonRetryableError("it has been unregistered");
+      const made: Target | undefined = await factory(this.route, (JSON.parse(job.options) ?? {}) as Record<string, unknown>);
+      if (needed.some((name) => typeof made?.[name] === "function")) return made;
+      throw new NonRetryableError(`what its factory has returned has no method ${needed.join(" or ")}`);
+    } catch (error) {
+      if ([NonRetryableError, TypeError, ReferenceError].some((type) => error instanceof type)) this.#fail(error);
+      throw error;
+    }
+  }
+
+  async #perform(job: Header, packed: Buffer): Promise<[object, Buffer[]?]> {
+    const target = (this.#target ??= await this.#create(job));
+    if (job.op === "receive_batch") return this.#receive(job, target);
+    if (job.op === "commit") {
+      const batch = this.#uncommitted.get(job.batch);
+      if (batch) batch.disposition = job.ack ? "ack" : "nack";
+      await this.#commitInOrder();
+      return [{}];
+    }
+    const messages = Message.unpack(packed);
+    if (job.op === "send_batch") {
+      const outcomes = messages.map(() => 0);
+      const result = await target.sendBatch?.(messages);
+      if (Object.prototype.toString.call(result).includes("Generator")) throw new TypeError("sendBatch must not be a generator");
+      return [{ outcomes }];
+    }
+    const name = job.op === "on_receive" ? METHODS.on_receive : METHODS.on_send;
+    const out = new Outcomes();
+    out.addAll(target[name] ? await target[name]([...messages]) : messages, messages, name, false);
+    return [{ outcomes: out.outcomes }, out.messages];
+  }
+
+  async #receive(job: Header, target: Target): Promise<[object, Buffer[]?]> {
+    if (this.#broken) throw this.#broken;
+    if (this.#uncommitted.size >= MOST_UNCOMMITTED) return [{}];
+    const values = (await target.receiveBatch?.(job.max)) ?? [];
+    if (!Array.isArray(values) && values.done) return [{ end: true }];
+    try {
+      if (!Array.isArray(values)) throw new TypeError(`found ${typeof values}`);
+      const messages = values.map((value) => asMessage(value).pack());
+      if (messages.length) this.#uncommitted.set(job.job, { size: messages.length });
+      return [{}, messages];
+    } catch (error) {
+      // A later commit would acknowledge these messages.
+      const text = `receiveBatch must return an array of messages, null or {done: true}: ${(error as Error).message}`;
+      throw (this.#broken = new NonRetryableError(text));
+    }
+  }
+
+  // `commit` is not told which batch it is for, so it gets them in the order of `receiveBatch`.
+  async #commitInOrder(): Promise<void> {
+    for (const [number, { size, disposition }] of this.#uncommitted) {
+      if (!disposition) return;
+      await this.#target?.commit?.(new Array<typeof disposition>(size).fill(disposition));
+      this.#uncommitted.delete(number);
+    }
+  }
+}
+
+/** @internal `onFailure` is called if an endpoint or a middleware of the route can never work. */
+export function watchRoute(route: string, onFailure: (cause: string) => void): void {
+  watchers.set(route, onFailure);
+}
+
+/** @internal Waits a few seconds at most. */
+export async function closeInstances(route: string): Promise<void> {
+  watchers.delete(route);
+  const closing = [...instances].filter(([number, one]) => one.route === route && instances.delete(number));
+  let timer: NodeJS.Timeout | undefined;
+  await Promise.race([Promise.all(closing.map(([, one]) => one.close())), new Promise((end) => (timer = setTimeout(end, CLOSE_MS)))]);
+  clearTimeout(timer);
+}
+
+for (const operation of [...Object.keys(METHODS), "commit"]) {
+  receivers.set(operation, (job, packed) => {
+    const instance = instances.get(job.instance) ?? new Instance(job);
+    instances.set(job.instance, instance);
+    instance.take(job, packed);
+  });
+}

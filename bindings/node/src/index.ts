@@ -1,0 +1,16 @@
+// Runs mqbridge routes, publishers and consumers inside a Node program.
+export { Consumer, Publisher, type EndpointOptions } from "./direct";
+export { BridgeError, ConfigError, NonRetryableError, RetryableError } from "./errors";
+export {
+  registerEndpoint,
+  registerMiddleware,
+  unregisterEndpoint,
+  unregisterMiddleware,
+  type CustomEndpoint,
+  type CustomMiddleware,
+  type Factory,
+} from "./extensions";
+export type { BatchHandler, Handler, HandlerResult } from "./handling";
+export { Message, type Metadata, type Payload } from "./message";
+export { Route, type RouteStatus } from "./route";
+export { configure, type LogEntry, type Options } from "./runtime";

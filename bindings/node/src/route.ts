@@ -1,0 +1,179 @@
+import { BridgeError, ConfigError, NonRetryableError } from "./errors";
+import { closeInstances, watchRoute } from "./extensions";
+import { type BatchHandler, type Handler, type HandlerResult, handleBatch, handleEach } from "./handling";
+import { Message } from "./message";
+import { type Header, type Source, configSource, fileSource, finish, hold, nextNumber, receivers, request, send } from "./runtime";
+
+type Counter =
+  | "received"
+  | "delivered"
+  | "replied"
+  | "filtered"
+  | "duplicate"
+  | "discarded"
+  | "dead_lettered"
+  | "rejected"
+  | "nacked"
+  | "returned"
+  | "in_flight";
+
+/** As `mqbridge status --json` names them. A route that has not started has no counters. */
+export type RouteStatus = { state: string; cause: string } & Partial<Record<Counter, number>>;
+
+const running = new Map<number, Route>(); // by handle
+
+/** One route. Its configuration is checked when it starts, and it can be started once. It keeps the process alive while it runs. */
+export class Route {
+  /** After so long, a handler's promise that has not settled fails its message permanently. */
+  handlerTimeoutMs = 60_000;
+
+  readonly #source: () => Source | Promise<Source>;
+  readonly #byKind = new Map<string, (data: never) => HandlerResult>();
+  #handler: Handler | undefined;
+  #batchHandler: BatchHandler | undefined;
+  #handle = 0;
+  #name = "";
+  #failure = "";
+  #wantsStop = false;
+  #final: RouteStatus | undefined;
+  #onClosed: () => void = () => undefined;
+  readonly #closed = new Promise<void>((resolve) => (this.#onClosed = resolve));
+
+  /** @internal */
+  constructor(source: () => Source | Promise<Source>) {
+    this.#source = source;
+  }
+
+  /** `name` selects a route, and may be left out if the file has only one. */
+  static fromFile(file: string, name?: string): Route {
+    return new Route(() => fileSource(file, name));
+  }
+
+  static fromStr(text: string, name?: string): Route {
+    return new Route(() => ({ text, file: "route.yaml", name }));
+  }
+
+  static fromConfig(config: object, name?: string): Route {
+    const source = configSource(config, name);
+    return new Route(() => source);
+  }
+
+  /** Calls it for each message that no handler of a kind takes, and publishes what it returns. */
+  withHandler(handler: Handler): this {
+    this.#checkHandler(handler, this.#batchHandler);
+    this.#handler = handler;
+    return this;
+  }
+
+  /** Calls it with the parsed JSON of each message whose metadata has this `kind`. */
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the type that JSON.parse returns
+  addHandler(kind: string, handler: (data: any) => HandlerResult): this {
+    this.#checkHandler(handler, this.#batchHandler);
+    this.#byKind.set(kind, handler);
+    return this;
+  }
+
+  withBatchHandler(handler: BatchHandler): this {
+    this.#checkHandler(handler, this.#handler ?? this.#byKind.size);
+    this.#batchHandler = handler;
+    return this;
+  }
+
+  /** Resolves once the route runs in the background. Rejects with a ConfigError. */
+  async start(): Promise<void> {
+    if (this.#handle) throw new BridgeError("the route has been started already");
+    const handle = (this.#handle = nextNumber());
+    const hasHandler = Boolean(this.#handler ?? this.#batchHandler ?? this.#byKind.size);
+    try {
+      const deploy = { op: "deploy", handle, has_handler: hasHandler, ...(await this.#source()) };
+      running.set(handle, this);
+      await new Promise<void>((resolve, reject) =>
+        request(deploy, (result) => (result.error ? reject(new ConfigError(result.error)) : resolve(this.#onDeployed(result.name)))),
+      );
+    } catch (error) {
+      if (running.delete(handle)) send({ op: "release", handle });
+      this.#final = { state: "failed", cause: (error as Error).message };
+      this.#onClosed();
+      throw error;
+    }
+  }
+
+  async run(): Promise<void> {
+    await this.start();
+    await this.join();
+  }
+
+  /** Resolves at the end, and rejects if the route has failed. */
+  async join(): Promise<void> {
+    if (!this.#handle) throw new BridgeError("the route has not been started");
+    await this.#closed;
+    if (this.#final?.state === "failed") throw new BridgeError(`${this.#name || "the route"} has failed: ${this.#final.cause}`);
+  }
+
+  /** Asks the route to finish what is in flight and end. `join` waits for that. */
+  stop(): void {
+    this.#wantsStop = true;
+    this.#control("stop");
+  }
+
+  pause(): void {
+    this.#control("pause");
+  }
+
+  resume(): void {
+    this.#control("resume");
+  }
+
+  status(): RouteStatus {
+    return this.#control("status");
+  }
+
+  /** @internal */
+  async onBatch(job: Header, packed: Buffer): Promise<void> {
+    const messages = Message.unpack(packed);
+    const out = await (this.#batchHandler
+      ? handleBatch(this.#batchHandler, messages, this.handlerTimeoutMs)
+      : handleEach((message) => this.#dispatch(message), messages, this.handlerTimeoutMs, () => this.#final !== undefined));
+    finish(job, { outcomes: out.outcomes }, out.messages);
+  }
+
+  /** @internal */
+  onEnded(status: RouteStatus): void {
+    this.#final = this.#failure ? { ...status, state: "failed", cause: this.#failure } : status;
+    running.delete(this.#handle);
+    send({ op: "release", handle: this.#handle });
+    hold(-1);
+    void closeInstances(this.#name).then(this.#onClosed);
+  }
+
+  #onDeployed(name: string): void {
+    this.#name = name;
+    hold(1);
+    watchRoute(name, (cause) => {
+      this.#failure ||= cause;
+      this.stop();
+    });
+    if (this.#wantsStop) this.stop();
+  }
+
+  #control(op: string): RouteStatus {
+    return this.#final ?? (this.#name ? (send({ op, handle: this.#handle }) as RouteStatus) : { state: "starting", cause: "" });
+  }
+
+  #checkHandler(handler: unknown, conflict: unknown): void {
+    if (typeof handler !== "function") throw new TypeError("a handler must be a function");
+    if (this.#handle) throw new BridgeError("add handlers before the route starts");
+    if (conflict) throw new BridgeError("a route has either a batch handler or handlers for single messages");
+  }
+
+  #dispatch(message: Message): HandlerResult {
+    const kind = this.#byKind.size ? message.metadata.kind : undefined;
+    const handler = kind === undefined ? undefined : this.#byKind.get(kind);
+    if (handler) return handler(message.json() as never);
+    if (this.#handler) return this.#handler(message);
+    throw new NonRetryableError(kind === undefined ? 'the message has no "kind" metadata' : `no handler for the kind "${kind}"`);
+  }
+}
+
+receivers.set("handle", (job, packed) => void running.get(job.handle)?.onBatch(job, packed));
+receivers.set("ended", (packet) => running.get(packet.handle)?.onEnded(packet.status as RouteStatus));

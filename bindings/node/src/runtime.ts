@@ -1,0 +1,156 @@
+// The one bridge of the process, and the dispatch of its packets.
+import fs from "node:fs";
+import path from "node:path";
+import { BridgeError, describe } from "./errors";
+import { native } from "./native";
+
+export interface LogEntry {
+  level: "debug" | "info" | "warning" | "error";
+  route: string;
+  endpoint: string;
+  text: string;
+}
+
+export interface Options {
+  /** Where dead letters are stored. The default is MQB_STATE_DIR. */
+  stateDir?: string;
+  /** Where plugins are searched first. */
+  pluginDirs?: string[];
+  /** The default is "warning". */
+  logLevel?: LogEntry["level"];
+  /** The default prints to standard error. */
+  log?: (entry: LogEntry) => void;
+}
+
+/** @internal The fields of a header; bindings/common/README.md says which ones each operation has. */
+export interface Header extends Omit<LogEntry, "level"> {
+  op: string;
+  level: number;
+  job: number;
+  handle: number;
+  request: number;
+  instance: number;
+  batch: number;
+  max: number;
+  type: string;
+  name: string;
+  options: string;
+  error?: string;
+  ack: boolean;
+  end: boolean;
+  healthy: boolean;
+  status: unknown;
+  failures: { index: number; permanent: boolean; text: string }[];
+}
+
+/** @internal */
+export type Receiver = (header: Header, messages: Buffer) => void;
+/** @internal */
+export interface Source {
+  text: string;
+  file: string;
+  name: string | undefined;
+}
+
+const LEVELS = ["debug", "info", "warning", "error"] as const;
+const NO_MESSAGES = Buffer.alloc(0);
+
+/** @internal By operation. Other modules add to it. */
+export const receivers = new Map<string, Receiver>();
+const requests = new Map<number, Receiver>();
+let options: Options = {};
+let isOpen = false;
+let lastNumber = 0;
+let holds = 0;
+
+/** Call it before anything else of the package. */
+export function configure(given: Options): void {
+  if (isOpen) throw new BridgeError("call configure before the first route, publisher, consumer or registration");
+  if (given.logLevel && !LEVELS.includes(given.logLevel)) throw new TypeError(`logLevel must be one of ${LEVELS.join(", ")}`);
+  options = given;
+}
+
+/** @internal */
+export function log(entry: LogEntry): void {
+  if (options.log) options.log(entry);
+  else console.error(["mqbridge", entry.level, entry.route, entry.endpoint, entry.text].filter(Boolean).join(": "));
+}
+
+function deliver(text: string, messages: Buffer): void {
+  const header = JSON.parse(text) as Header;
+  const receiver = header.op === "result" ? requests.get(header.request) : receivers.get(header.op);
+  try {
+    receiver?.(header, messages);
+  } catch (error) {
+    console.error(`mqbridge: cannot handle ${header.op}: ${describe(error)}`);
+  }
+}
+
+function open(): void {
+  const bundled = path.join(__dirname, "../native/plugins");
+  const program = (process.env.PATH ?? "").split(":").map((folder) => path.join(folder, "mqbridge")).find(isProgram);
+  const settings = {
+    log_level: LEVELS.indexOf(options.logLevel ?? "warning") + 1,
+    plugin_files: ["file", "memory"].map((name) => path.join(bundled, `libmqb_${name}.so`)),
+    plugin_dirs: options.pluginDirs ?? [],
+    program: program && fs.realpathSync(program),
+    state_dir: options.stateDir ?? process.env.MQB_STATE_DIR,
+  };
+  native.open(JSON.stringify(settings), deliver);
+  isOpen = true;
+  process.on("exit", () => native.close());
+}
+
+function isProgram(file: string): boolean {
+  return path.isAbsolute(file) && fs.existsSync(file) && fs.statSync(file).isFile();
+}
+
+/** @internal */
+export function nextNumber(): number {
+  return ++lastNumber;
+}
+
+/** @internal */
+export function send(header: object, messages: Buffer = NO_MESSAGES): unknown {
+  try {
+    if (!isOpen) open();
+    return JSON.parse(native.send(JSON.stringify(header), messages));
+  } catch (error) {
+    throw new BridgeError((error as Error).message);
+  }
+}
+
+/** @internal The process stays alive while there are holds. */
+export function hold(change: 1 | -1): void {
+  holds += change;
+  native.keepAlive(holds > 0);
+}
+
+/** @internal `onResult` runs before any later packet is delivered. */
+export function request(header: object, onResult: Receiver, messages?: Buffer): void {
+  const number = nextNumber();
+  send({ ...header, request: number }, messages);
+  hold(1);
+  requests.set(number, (...result) => {
+    requests.delete(number);
+    hold(-1);
+    onResult(...result);
+  });
+}
+
+/** @internal */
+export function finish(job: Header, result: object, messages: Buffer[] = []): void {
+  send({ op: "finish", job: job.job, ...result }, Buffer.concat(messages));
+}
+
+/** @internal */
+export async function fileSource(file: string, name?: string): Promise<Source> {
+  return { text: await fs.promises.readFile(file, "utf8"), file, name };
+}
+
+/** @internal */
+export function configSource(config: object, name?: string): Source {
+  return { text: JSON.stringify(config, null, 1), file: "config.json", name };
+}
+
+receivers.set("log", ({ level, route, endpoint, text }) => log({ level: LEVELS[level - 1] ?? "error", route, endpoint, text }));

@@ -1,0 +1,201 @@
+"""Routes."""
+
+import threading
+import time
+from collections.abc import Callable, Mapping
+from concurrent.futures import Future
+from typing import Any, Self
+
+from . import _extensions, _runtime
+from ._errors import BridgeError, ConfigError, NonRetryableError
+from ._handling import Batch, BatchHandler, Handler, abandon_batches, require_plain_function
+from ._message import Message, Parts
+from ._runtime import Header, StrPath, runtime
+
+CLOSE_SECONDS = 5  # for the `close` methods of a route's endpoints and middlewares
+
+_running: dict[int, "Route"] = {}  # by handle
+_shutdown = threading.Event()
+
+
+class Route:
+    """One route. Its configuration is checked when it starts, and it can be started once."""
+
+    def __init__(self, source: Header) -> None:
+        self._source = source
+        self._handler: Handler | None = None
+        self._batch_handler: BatchHandler | None = None
+        self._by_kind: dict[str, Callable[[Any], object]] = {}
+        self._handle, self._name, self._failure, self._wants_stop = 0, "", "", False
+        self._lock = threading.RLock()  # a signal handler may call `stop`
+        self._ended: Future[Header] = Future()
+        self._closing: list[threading.Thread] = []
+        self.handler_timeout: float | None = 60
+        """The seconds after which a handler that has not returned fails its message permanently."""
+
+    @classmethod
+    def from_file(cls, path: StrPath, name: str | None = None) -> Self:
+        """`name` selects a route, and may be left out if the file has only one."""
+        return cls(_runtime.file_source(path, name))
+
+    @classmethod
+    def from_str(cls, text: str, name: str | None = None) -> Self:
+        return cls(_runtime.source_of(text, "route.yaml", name))
+
+    @classmethod
+    def from_config(cls, config: Mapping[str, Any], name: str | None = None) -> Self:
+        return cls(_runtime.config_source(config, name))
+
+    def with_handler(self, handler: Handler) -> Self:
+        """Calls it for each message that no handler of a kind takes, and publishes what it returns."""
+        self._check_handler(handler, self._batch_handler)
+        self._handler = handler
+        return self
+
+    def add_handler(self, kind: str, handler: Callable[[Any], object]) -> Self:
+        """Calls it with the parsed JSON of each message whose metadata has this `kind`."""
+        self._check_handler(handler, self._batch_handler)
+        self._by_kind[kind] = handler
+        return self
+
+    def with_batch_handler(self, handler: BatchHandler) -> Self:
+        """Calls it with each batch. It returns a list with a result or an exception for each message."""
+        self._check_handler(handler, self._handler or self._by_kind)
+        self._batch_handler = handler
+        return self
+
+    def start(self) -> None:
+        """Returns once the route runs in the background. Raises ConfigError."""
+        if not isinstance(self.handler_timeout, int | float | None):
+            raise TypeError("handler_timeout must be a number of seconds, or None")
+        with self._lock:
+            if self._handle:
+                raise BridgeError("the route has been started already")
+            self._handle = next(runtime().numbers)
+        _running[self._handle] = self
+        has_handler = bool(self._handler or self._batch_handler or self._by_kind)
+        started: Future[Header] = Future()
+        request = {"op": "deploy", "handle": self._handle, "has_handler": has_handler} | self._source
+        try:
+            runtime().request(request, lambda result, _: self._on_deployed(result, started))
+        except Exception as error:
+            self._on_ended({"state": "failed", "cause": str(error)})
+            raise
+        if error := started.result().get("error"):
+            raise ConfigError(error)
+
+    def run(self) -> None:
+        self.start()
+        self.join()
+
+    def join(self) -> None:
+        """Waits for the end, and raises BridgeError if the route has failed. Ctrl-C stops it first."""
+        if not self._handle:
+            raise BridgeError("the route has not been started")
+        try:
+            status = self._wait()
+        except KeyboardInterrupt:
+            self.stop()
+            self._wait()
+            raise
+        if status["state"] == "failed":
+            raise BridgeError(f"{self._name or 'the route'} has failed: {status['cause']}")
+
+    def stop(self) -> None:
+        """Asks the route to finish what is in flight and end. It does not wait."""
+        self._wants_stop = True
+        self._control("stop")
+
+    def pause(self) -> None:
+        self._control("pause")
+
+    def resume(self) -> None:
+        self._control("resume")
+
+    def status(self) -> dict[str, Any]:
+        """The state, its cause and the counters, as `mqbridge status --json` names them."""
+        return self._control("status")
+
+    def __enter__(self) -> Self:
+        self.start()
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        self.stop()
+        self._wait() if kind else self.join()
+
+    def _check_handler(self, handler: object, conflict: object) -> None:
+        require_plain_function(handler)
+        if self._handle:
+            raise BridgeError("add handlers before the route starts")
+        if conflict:
+            raise BridgeError("a route has either a batch handler or handlers for single messages")
+
+    def _control(self, operation: str) -> Header:
+        with self._lock:
+            if self._ended.done():
+                return self._ended.result()
+            return runtime().send({"op": operation, "handle": self._handle}) if self._name else {"state": "starting", "cause": ""}
+
+    def _wait(self) -> Header:
+        status, deadline = self._ended.result(), time.monotonic() + CLOSE_SECONDS
+        for thread in self._closing:
+            thread.join(max(0.0, deadline - time.monotonic()))
+        return status
+
+    def _begin_closing(self) -> Callable[[], object]:
+        self.stop()
+        return self._wait
+
+    def _fail(self, cause: str) -> None:
+        self._failure = self._failure or cause
+        self.stop()
+
+    def _dispatch_by_kind(self, message: Message) -> object:
+        kind = message.metadata.get("kind")
+        if handler := self._by_kind.get(kind or ""):
+            return handler(message.json())
+        if self._handler:
+            return self._handler(message)
+        raise NonRetryableError(f"no handler for the kind {kind!r}" if kind else 'the message has no "kind" metadata')
+
+    def _on_deployed(self, result: Header, started: Future[Header]) -> None:
+        if "error" in result:
+            self._on_ended({"state": "failed", "cause": result["error"]})
+        else:
+            self._name = result["name"]
+            runtime().routes.add(self)
+            _extensions.watch_route(self._name, self._fail)
+            if self._wants_stop or _shutdown.is_set():
+                self.stop()
+        started.set_result(result)
+
+    def _on_ended(self, status: Header) -> None:
+        del _running[self._handle]
+        abandon_batches(self._handle)
+        runtime().routes.discard(self)
+        self._closing = _extensions.close_instances(self._name)
+        with self._lock:
+            runtime().send({"op": "release", "handle": self._handle})
+            self._ended.set_result(status | {"state": "failed", "cause": self._failure} if self._failure else status)
+
+
+def request_shutdown() -> bool:
+    """Stops every route, including those that start later. True only the first time. A signal handler may call it."""
+    is_first = not _shutdown.is_set()
+    _shutdown.set()
+    for route in list(_running.values()):
+        route.stop()
+    return is_first
+
+
+def is_shutdown_requested() -> bool:
+    return _shutdown.is_set()
+
+
+def _handle(job: Header, parts: Parts) -> None:
+    route = _running[job["handle"]]
+    Batch(job, parts, route._dispatch_by_kind if route._by_kind else route._handler, route._batch_handler, route.handler_timeout).start()
+
+
+_runtime.receivers.update(handle=_handle, ended=lambda packet, _: _running[packet["handle"]]._on_ended(packet["status"]))

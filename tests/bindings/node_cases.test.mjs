@@ -1,0 +1,125 @@
+// The Node package as its users see it. packages_test.py installs it and runs this file.
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import fs from "node:fs";
+import { test } from "node:test";
+import * as mqbridge from "mqbridge";
+
+const { Consumer, Message, Publisher, Route } = mqbridge;
+let source, sink;
+mqbridge.registerEndpoint("source", () => source);
+mqbridge.registerEndpoint("sink", async () => sink);
+
+function route(name, values, keys = {}) {
+  source = {
+    commits: [],
+    receiveBatch: async () => (values.length ? values.splice(0, 3) : { done: true }),
+    commit: async (dispositions) => source.commits.push(...dispositions),
+    close: () => (source.isClosed = true),
+  };
+  sink = { got: [], sendBatch: async (messages) => sink.got.push(...messages), texts: () => sink.got.map((one) => one.text()) };
+  return Route.fromConfig({ input: { source: {} }, output: { sink: {} }, ...keys }, name);
+}
+
+function deadLetters(name) {
+  return JSON.parse(execFileSync(process.env.MQB_BINARY, ["dlq", "list", "--json", "--route", name])).map((one) => one.error);
+}
+
+test("results are published in order, and messages outlive their batch", async () => {
+  const results = { a: Buffer.from("bytes"), b: "text", c: { n: [1] }, d: null, e: [new Message("x"), new Message("y")] };
+  const kept = [];
+  const inputs = Object.keys(results).map((key, n) => new Message(key, { trace: key, old: "1" }, `${n + 1}`));
+  await route("results", inputs)
+    .withHandler(async (message) => {
+      kept.push(message);
+      delete message.metadata.old;
+      return results[message.text()];
+    })
+    .run();
+  assert.deepEqual(sink.texts(), ["bytes", "text", '{"n":[1]}', "x", "y"]);
+  assert.deepEqual({ ...sink.got[0].metadata }, { trace: "a", correlation_id: "1".padStart(32, "0") });
+  assert.deepEqual([kept[0].text(), kept[0].id], ["a", "00000000-0000-0000-0000-000000000001"]);
+  assert.deepEqual([source.commits, source.isClosed], [Array(5).fill("ack"), true]);
+});
+
+test("failures are retried or dead-lettered with the stack", async () => {
+  let tries = 0;
+  const failing = route("failures", ["throw", "hang", "good", "type", "later"]).withHandler(function troubled(message) {
+    if (message.text() === "throw") throw new Error("boom");
+    if (message.text() === "later" && tries++ === 0) return Promise.reject(new mqbridge.RetryableError("not yet"));
+    return { hang: new Promise(() => undefined), type: new Map() }[message.text()] ?? message;
+  });
+  failing.handlerTimeoutMs = 1000;
+  await failing.run();
+  assert.deepEqual(sink.texts(), ["good", "later"]);
+  const [thrown, hung, wrongType] = deadLetters("failures");
+  assert.match(thrown, /Error: boom.*troubled/s);
+  assert.match(hung, /has not returned within 1000 ms/);
+  assert.match(wrongType, /expected a Message, bytes, a string or a JSON value/);
+});
+
+test("handlers by kind and by batch", async () => {
+  const kinds = ["add", "other"].map((kind) => Message.fromJson({ n: 1 }, { kind }));
+  await route("kinds", kinds).addHandler("add", (data) => data.n + 1).run();
+  assert.deepEqual(sink.texts(), ["2"]);
+  assert.match(deadLetters("kinds")[0], /no handler for the kind "other"/);
+  await route("batches", [..."abcd"]).withBatchHandler(async (batch) => (batch.length === 3 ? ["A", new Error("no b"), null] : [])).run();
+  assert.deepEqual(sink.texts(), ["A"]);
+  assert.match(deadLetters("batches").join(), /no b.*one item for each of the 1 messages, not 0/s);
+});
+
+test("a middleware on each side", async () => {
+  mqbridge.registerMiddleware("marker", (_, { mark }) => ({
+    onReceive: async (messages) => messages.map((one) => (one.text() === "drop" ? null : one.text() + mark)),
+    onSend: (messages) => messages.map((one) => new Message(one.payload, { mark })),
+  }));
+  const middlewares = [{ marker: { mark: "!" } }];
+  const marking = route("marks", ["a", "drop"], { input: { source: {}, middlewares }, output: { sink: {}, middlewares } });
+  await marking.run();
+  assert.deepEqual([sink.texts(), sink.got[0].metadata.mark, marking.status().filtered], [["a!"], "!", 1]);
+});
+
+test("nothing is acknowledged while the output fails", async () => {
+  const failing = route("outage", [..."abc"]);
+  sink.sendBatch = async () => {
+    failing.stop();
+    throw new Error("down");
+  };
+  await failing.run();
+  assert.deepEqual(source.commits, ["nack", "nack", "nack"]);
+});
+
+test("mistakes are clear errors", async () => {
+  fs.writeFileSync("routes.yaml", "one: {input: {static: x}}\ntwo: {input: {file: {pth: x}}}\n");
+  await assert.rejects(Route.fromFile("routes.yaml").start(), /name one of the routes: one, two/);
+  await assert.rejects(Route.fromFile("routes.yaml", "two").start(), { name: "ConfigError", message: /routes.yaml:2:\d+: .*pth/ });
+  await assert.rejects(Publisher.fromStr("fil: {}"), mqbridge.ConfigError);
+  await assert.rejects(route("backwards", [], { input: { sink: {} } }).run(), /has no method receiveBatch/);
+});
+
+test("through a real broker, while timers keep running", async () => {
+  const [input, output] = JSON.parse(process.env.MQB_TEST_ENDS);
+  const numbers = (count) => [...Array(count).keys()];
+  await route("broker", numbers(100), { output }).withHandler((message) => ({ n: message.json() })).run();
+  const [publisher, consumer] = [await Publisher.fromConfig(output), await Consumer.fromConfig(input)];
+  const received = [];
+  while (received.length < 100) received.push(...(await consumer.poll()));
+  setTimeout(() => publisher.sendJson({ n: 100 }), 10);
+  received.push(...(await consumer.poll()));
+  await consumer.commit();
+  await Promise.all([publisher.close(), consumer.close()]);
+  assert.deepEqual(received.map((one) => one.json().n), numbers(101));
+});
+
+test("an exit while a handler hangs neither acknowledges nor dead-letters its message", () => {
+  fs.writeFileSync("in", "x\n");
+  const program = `
+    const { Route } = require("mqbridge");
+    const input = { file: { path: "in", format: "raw", mode: "group_subscribe", group_id: "g" } };
+    const exit = (message) => new Promise(() => setImmediate(process.exit, message.payload.length + 6));
+    Route.fromConfig({ input, output: { null: {} }, max_deliveries: 1, exit_on_empty: true }).withHandler(exit).start();`;
+  for (const run of ["first", "redelivered"]) {
+    const done = spawnSync(process.execPath, ["-e", program], { env: { ...process.env, MQB_STATE_DIR: "exit" }, timeout: 60_000 });
+    assert.equal(done.status, 7, `${run}: ${done.stderr}`);
+  }
+});

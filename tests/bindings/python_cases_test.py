@@ -1,0 +1,261 @@
+"""The Python package as its users see it. packages_test.py installs it and runs this file."""
+
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import threading
+import unittest
+
+import mqbridge
+from mqbridge import Consumer, Message, Publisher, Route
+
+PATIENCE = 60
+
+
+class Source:
+    def __init__(self, values, size=3):
+        self.values, self.size, self.commits, self.is_closed = list(values), size, [], False
+
+    def receive_batch(self, most):
+        if not self.values:
+            raise StopIteration
+        batch, self.values = self.values[: min(most, self.size)], self.values[min(most, self.size) :]
+        return batch
+
+    def commit(self, dispositions):
+        self.commits += dispositions
+
+    def close(self):
+        self.is_closed = True
+
+
+class Sink(list):
+    def send_batch(self, messages):
+        self.extend(messages)
+
+    def texts(self):
+        return [message.text() for message in self]
+
+
+class Case(unittest.TestCase):
+    def register(self, name, target, register=mqbridge.register_endpoint, unregister=mqbridge.unregister_endpoint):
+        register(name, lambda *_: target)
+        self.addCleanup(unregister, name)
+        return {name: {}}
+
+    def route(self, values, on_input=(), on_output=(), **keys):
+        self.source, self.sink, self.name = Source(values), Sink(), self.id().rsplit(".", 1)[1]
+        ends = {
+            "input": self.register("source", self.source) | {"middlewares": list(on_input)},
+            "output": self.register("sink", self.sink) | {"middlewares": list(on_output)},
+        }
+        return Route.from_config(ends | keys, self.name)
+
+    def dead_letters(self):
+        listed = subprocess.run([os.environ["MQB_BINARY"], "dlq", "list", "--json", "--route", self.name], capture_output=True, check=True)
+        return [letter["error"] for letter in json.loads(listed.stdout)]
+
+
+class Handlers(Case):
+    def test_results_are_published_in_order(self):
+        results = {"a": b"bytes", "b": "text", "c": {"n": [1]}, "d": None, "e": [Message("x"), Message(b"y")], "f": 7}
+        route = self.route(Message(key, {"trace": key}) for key in results).with_handler(lambda message: results[message.text()])
+        route.run()
+        self.assertEqual(self.sink.texts(), ["bytes", "text", '{"n":[1]}', "x", "y", "7"])
+        self.assertEqual(self.sink[0].metadata["trace"], "a")
+        self.assertEqual((self.source.commits, self.source.is_closed, route.status()["state"]), (["ack"] * 6, True, "completed"))
+
+    def test_a_message_outlives_its_batch_and_its_metadata_can_change(self):
+        kept = []
+
+        def handle(message):
+            kept.append(message)
+            del message.metadata["old"]
+            message.metadata["new"] = "é"
+            return message
+
+        self.route(Message(str(n), {"old": "1", "same": "2"}, id=str(n + 1)) for n in range(50)).with_handler(handle).run()
+        self.assertEqual([message.text() for message in kept], [str(n) for n in range(50)])
+        self.assertEqual(self.sink[9].metadata, {"same": "2", "new": "é", "correlation_id": f"{10:032x}"})
+        self.assertEqual(kept[9].id, "00000000-0000-0000-0000-00000000000a")
+
+    def test_failures_are_retried_or_dead_lettered_with_the_traceback(self):
+        tries, release = [], threading.Event()
+        self.addCleanup(release.set)
+
+        def troubled(message):
+            tries.append(text := message.text())
+            if text == "later" and tries.count(text) == 1:
+                raise mqbridge.RetryableError("not yet")
+            if text == "hang":
+                release.wait()
+            if text == "exit":
+                sys.exit(3)
+            return {"raise": lambda: 1 / 0, "type": object}.get(text, lambda: text)()
+
+        route = self.route(["raise", "hang", "good", "type", "later", "exit"]).with_handler(troubled)
+        route.handler_timeout = 2
+        route.run()
+        self.assertEqual(self.sink.texts(), ["good", "later"])
+        raised, hung, wrong_type, exited = self.dead_letters()
+        self.assertRegex(raised, r"(?s)ZeroDivisionError.*Traceback.*in troubled")
+        self.assertRegex(hung, r"(?s)has not returned within 2 s.*release.wait\(\)")
+        self.assertIn("expected a Message, bytes, str or a JSON value", wrong_type)
+        self.assertIn("SystemExit", exited)
+
+    def test_by_kind(self):
+        messages = [Message.from_json({"n": 1}, {"kind": kind}) for kind in ("add", "other")]
+        self.route(messages).add_handler("add", lambda data: data["n"] + 1).run()
+        self.assertEqual(self.sink.texts(), ["2"])
+        self.assertIn("no handler for the kind 'other'", self.dead_letters()[0])
+
+    def test_by_batch(self):
+        def handle(batch):
+            return [] if batch[0].text() == "d" else [batch[0].text() * 2, ValueError("no b"), None]
+
+        self.route("abcde").with_batch_handler(handle).run()
+        self.assertEqual(self.sink.texts(), ["aa"])
+        first, *others = self.dead_letters()
+        self.assertEqual(("no b" in first, ["one item for each of the 2 messages, not 0" in one for one in others]), (True, [True, True]))
+
+
+class Extensions(Case):
+    def test_a_middleware_on_each_side(self):
+        class Marker:
+            def __init__(self, _, config):
+                self.mark = config["mark"]
+
+            def on_receive(self, messages):
+                return [None if one.text() == "drop" else one.with_payload(one.text() + self.mark) for one in messages]
+
+            def on_send(self, messages):
+                for one in messages:
+                    one.metadata["mark"] = str(self.mark)
+                return messages
+
+        mqbridge.register_middleware("marker", Marker)
+        route = self.route(["a", "drop", "b"], [{"marker": {"mark": "!"}}], [{"custom": {"name": "marker", "config": {"mark": 5}}}])
+        route.run()
+        self.assertEqual((self.sink.texts(), self.sink[0].metadata, route.status()["filtered"]), (["a!", "b!"], {"mark": "5"}, 1))
+
+    def test_a_retry_keeps_apart_copies_that_differ_in_metadata(self):
+        class Passing:
+            def on_send(self, messages):
+                return messages
+
+        def fail_once(_):
+            del self.sink.send_batch
+            raise OSError("down")
+
+        passing = self.register("passing", Passing(), mqbridge.register_middleware, mqbridge.unregister_middleware)
+        route = self.route(["x"], on_output=[passing]).with_handler(lambda one: [Message("x", {"to": to}, one.id) for to in "ab"])
+        self.sink.send_batch = fail_once
+        route.run()
+        self.assertEqual([one.metadata["to"] for one in self.sink], ["a", "b"])
+
+    def test_nothing_is_acknowledged_while_the_output_fails(self):
+        route, failed = self.route("abc"), threading.Event()
+
+        def send_batch(_):
+            failed.set()
+            raise OSError("down")
+
+        self.sink.send_batch = send_batch
+        with route:
+            self.assertTrue(failed.wait(PATIENCE))
+        self.assertEqual(self.source.commits, ["nack"] * 3)
+
+    def test_an_endpoint_that_cannot_work_fails_its_route(self):
+        with self.assertRaisesRegex(mqbridge.BridgeError, "has no method receive_batch"):
+            Route.from_config({"input": self.register("nothing", Sink()), "output": {"null": {}}}).run()
+        with self.assertRaisesRegex(mqbridge.BridgeError, "receive_batch must return a list of messages"):
+            self.route([object()]).run()
+        with self.assertRaisesRegex(mqbridge.BridgeError, "already provided by the plugin"):
+            mqbridge.register_endpoint("file", Sink)
+
+    def test_through_a_real_broker(self):
+        source, target = json.loads(os.environ["MQB_TEST_ENDS"])
+        self.route(map(str, range(100)), output=target).with_handler(lambda message: {"n": message.json()}).run()
+        with Publisher.from_config(target) as publisher:
+            publisher.send_json({"n": 100}, {"from": "python"})
+        received = []
+        with Consumer.from_config(source) as consumer:
+            messages, token = consumer.poll_batch(1, PATIENCE * 1000)
+            consumer.nack(token)
+            while len(received) < 101:
+                received += consumer.poll(timeout_ms=PATIENCE * 1000) or self.fail("no message")
+                consumer.commit()
+        self.assertEqual(sorted(one.json()["n"] for one in received), list(range(101)))
+        self.assertEqual(([one.metadata.get("from") for one in received].count("python"), messages[0].json()), (1, {"n": 0}))
+
+
+class Configuration(Case):
+    def test_a_file_with_several_routes_and_named_endpoints(self):
+        pathlib.Path("in.csv").write_text("id\n1\n")
+        pathlib.Path("routes.yaml").write_text(
+            "endpoints:\n  out: {file: {path: out.jsonl, format: raw}}\nroutes:\n"
+            "  one: {exit_on_empty: true, input: {file: {path: in.csv, format: csv}}, output: {ref: out}}\n"
+            "  two: {input: {file: {pth: x}}}\n"
+        )
+        Route.from_file("routes.yaml", "one").run()
+        with Publisher.from_file("routes.yaml", "out") as publisher:
+            publisher.send_batch(["2", b"3"])
+        with Consumer.from_str("file: {path: out.jsonl, format: raw}", until_empty=True) as consumer:
+            self.assertEqual([one.text() for one in consumer.poll()], ['{"id":"1"}', "2", "3"])
+            consumer.commit()
+            self.assertEqual((consumer.poll(), consumer.exhausted), ([], True))
+        for name, text in ((None, "name one of the routes: one, two"), ("two", r"routes.yaml:5:\d+: .*pth")):
+            with self.assertRaisesRegex(mqbridge.ConfigError, text):
+                Route.from_file("routes.yaml", name).start()
+
+    def test_a_request_is_answered_by_a_handler(self):
+        answering = Route.from_str("input: {memory: {topic: ask}}\noutput: {response: {}}").with_handler(lambda one: one.json() * 2)
+        with answering, Publisher.from_config({"memory": {"topic": "ask", "request_reply": True}}) as publisher:
+            self.assertEqual(publisher.request_json(21).json(), 42)
+        with self.assertRaisesRegex(mqbridge.BridgeError, "closed"):
+            publisher.send("late")
+
+
+class Exit(unittest.TestCase):
+    PROGRAM = """
+import mqbridge, threading, time
+class Source:
+    def receive_batch(self, most): return ["x"]
+    def commit(self, dispositions): print(dispositions[0], flush=True)
+    def close(self): print("closed", flush=True)
+mqbridge.register_endpoint("source", lambda *_: Source())
+route = mqbridge.Route.from_config({"input": {"source": {}}, "output": {"null": {}}, "shutdown_timeout_ms": %d})
+"""
+
+    def start(self, rest, timeout_ms=30_000):
+        environment = {key: value for key, value in os.environ.items() if key != "MQB_STATE_DIR"}
+        process = subprocess.Popen(
+            [sys.executable, "-c", self.PROGRAM % timeout_ms + rest],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            env=environment,
+        )
+        self.enterContext(process)
+        self.addCleanup(process.kill)
+        return process
+
+    def test_ctrl_c_stops_the_route_first(self):
+        process = self.start("import signal\nsignal.signal(signal.SIGINT, signal.default_int_handler)\nroute.run()")
+        self.assertEqual(process.stdout.readline(), "ack\n")
+        process.send_signal(signal.SIGINT)
+        self.assertRegex(process.stdout.read(), r"(?s)closed\n.*KeyboardInterrupt")
+        self.assertEqual(process.wait(PATIENCE), -signal.SIGINT)
+
+    def test_the_interpreter_exits_while_a_handler_hangs(self):
+        rest = "inside = threading.Event()\nroute.with_handler(lambda _: inside.set() or time.sleep(999)).start()\ninside.wait()"
+        process = self.start(rest, timeout_ms=200)
+        output = process.communicate(timeout=PATIENCE)[0]
+        self.assertEqual((process.returncode, "ack" in output.split(), "closed" in output.split()), (0, False, True), output)
+
+
+if __name__ == "__main__":
+    unittest.main()
