@@ -33,8 +33,9 @@ struct connection {
         const std::size_t head = input.find("\r\n\r\n");
         if (head == std::string::npos) return std::nullopt;
         constexpr std::string_view key = "content-length:";
-        const auto found = std::ranges::search(std::string_view(input).substr(0, head), key, {}, [](char c) { return std::tolower(c); });
-        const std::size_t size = found.empty() ? 0 : std::strtoull(found.end(), nullptr, 10);
+        std::string header = input.substr(0, head);
+        std::ranges::transform(header, header.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+        const std::size_t found = header.find(key), size = found == std::string::npos ? 0 : std::stoull(header.substr(found + key.size()));
         if (input.size() < head + 4 + size) return std::nullopt;
         return std::string_view(input).substr(head + 4, size);
     }

@@ -81,8 +81,8 @@ class Route:
         except Exception as error:
             self._on_ended({"state": "failed", "cause": str(error)})
             raise
-        if error := started.result().get("error"):
-            raise ConfigError(error)
+        if mistakes := started.result().get("error"):
+            raise ConfigError(mistakes)
 
     def run(self) -> None:
         self.start()

@@ -31,7 +31,7 @@ public:
     read_ahead(consumer& inner, chain_links& links, std::vector<std::unique_ptr<message_stage>> instances, std::string name,
                boost::asio::any_io_executor pool, limits within);
     read_ahead(const read_ahead&) = delete;
-    ~read_ahead();
+    virtual ~read_ahead();
 
     status receive(receive_call& c);
     void cancel();

@@ -62,7 +62,7 @@ void isolated_run::start(std::function<void()> on_ended) {
 }
 
 void isolated_run::spawn() {
-    attempt& next = current_.emplace();
+    child_attempt& next = current_.emplace();
     next.status.snapshot.since = std::chrono::system_clock::now();
     try {
         next.process = std::make_shared<child_process>(control_);
@@ -103,7 +103,7 @@ void isolated_run::send_command() {
 
 void isolated_run::on_line(std::string_view line) try {
     child_event event = decode<child_event>(line);
-    attempt& now = *current_;
+    child_attempt& now = *current_;
     if (const auto& entry = event.log)
         entry->is_collapsed ? log_.write(entry->level, name_, entry->endpoint, entry->text)
                             : log_.write_uncollapsed(entry->level, name_, entry->endpoint, entry->text);
@@ -143,7 +143,7 @@ void isolated_run::collect_metrics() {
 }
 
 void isolated_run::tick() {
-    attempt& now = *current_;
+    child_attempt& now = *current_;
     if (const auto how = now.process->reap()) return on_exit(*how);
     // Time in which the host itself was suspended does not count against the child.
     const clock::time_point at = clock::now();
@@ -156,7 +156,7 @@ void isolated_run::tick() {
 
 // Why the process must be killed, or an empty string.
 std::string isolated_run::breach(clock::duration elapsed) {
-    attempt& now = *current_;
+    child_attempt& now = *current_;
     const config::isolation& limits = order_.options;
     const core::route_snapshot& seen = now.status.snapshot;
     const std::uint64_t activity =
@@ -184,7 +184,7 @@ std::string isolated_run::breach(clock::duration elapsed) {
 }
 
 void isolated_run::on_exit(const std::string& how) {
-    attempt& last = *current_;
+    child_attempt& last = *current_;
     collect_metrics();
     const std::string cause = last.killed_for.empty() ? how : last.killed_for;
     const bool has_ended = last.status.has_ended;

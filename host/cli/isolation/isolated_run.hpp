@@ -12,6 +12,18 @@
 
 namespace mqb::host {
 
+// What is known about the current process of an isolated route.
+struct child_attempt {
+    std::shared_ptr<child_process> process;
+    child_status status;
+    std::optional<child_command> sent;
+    route_metrics counted;  // what has been added to the host's metrics
+    std::string killed_for;
+    std::chrono::steady_clock::duration silent{0}, blocked{0}, stalled{0}, stopping{0};
+    std::uint64_t activity = 0;
+    bool is_closed = false;
+};
+
 class isolated_run final : public route_run {
 public:
     // With `replay`, it replays the dead letters of the route instead, and fails at the first crash.
@@ -29,17 +41,6 @@ public:
 
 private:
     using clock = std::chrono::steady_clock;
-    // What is known about the current process.
-    struct attempt {
-        std::shared_ptr<child_process> process;
-        child_status status;
-        std::optional<child_command> sent;
-        route_metrics counted;  // what has been added to the host's metrics
-        std::string killed_for;
-        clock::duration silent{0}, blocked{0}, stalled{0}, stopping{0};
-        std::uint64_t activity = 0;
-        bool is_closed = false;
-    };
 
     void spawn();
     void schedule(clock::duration after);
@@ -66,7 +67,7 @@ private:
     const clock::time_point started_at_ = clock::now();
     clock::time_point ticked_, resumed_at_;
     bool has_connected_ = false;
-    std::optional<attempt> current_;
+    std::optional<child_attempt> current_;
     core::route_snapshot earlier_;  // the counters of processes that have ended, and the state while there is none
     std::uint64_t returned_by_crashes_ = 0, skipped_ = 0, most_settled_ = 0;
     unsigned crashes_in_a_row_ = 0;
