@@ -163,6 +163,36 @@ private:
     const std::string type_;
 };
 
+// Each worker of a route has two batches at the runtime, which handles them in order. It then never waits for the route.
+class handler_type final : public core::handler_factory {
+public:
+    handler_type(std::shared_ptr<exchange> with, std::uint64_t handle) : with_(std::move(with)), handle_(handle), checks_(for_worker(0)) {}
+
+    [[nodiscard]] std::string_view schema() const noexcept override { return checks_->schema(); }
+    [[nodiscard]] core::result<core::promises> promise(std::string_view config) const override { return checks_->promise(config); }
+    awaitable<core::result<std::unique_ptr<core::publisher>>> make(core::instance_context context, std::string config) override {
+        const auto factory = for_worker(++workers_);
+        auto making = factory->make(std::move(context), std::move(config));
+        co_return co_await std::move(making);
+    }
+
+private:
+    [[nodiscard]] std::shared_ptr<core::handler_factory> for_worker(std::uint64_t worker) const {
+        core::handler_function function;
+        function.takes_batches = true;
+        function.suspends = [with = with_, handle = handle_, worker](std::span<const core::message_view> batch) {
+            return run_batch(with, {{{"op", "handle"}, {"handle", handle}, {"worker", worker}},
+                                    std::vector<core::owned_message>(batch.begin(), batch.end())});
+        };
+        return core::make_handler(std::move(function), {.concurrent = true, .max_concurrent = 2});
+    }
+
+    const std::shared_ptr<exchange> with_;
+    const std::uint64_t handle_;
+    const std::shared_ptr<core::handler_factory> checks_;
+    std::atomic<std::uint64_t> workers_{0};
+};
+
 class foreign_stage final : public core::batch_stage {
 public:
     foreign_stage(const std::string& type, const core::instance_context& context, instance of, boost::asio::any_io_executor executor)
@@ -227,12 +257,7 @@ private:
 }  // namespace
 
 std::shared_ptr<core::handler_factory> foreign_handler(std::shared_ptr<exchange> with, std::uint64_t handle) {
-    core::handler_function function;
-    function.takes_batches = true;
-    function.suspends = [with = std::move(with), handle](std::span<const core::message_view> batch) {
-        return run_batch(with, {{{"op", "handle"}, {"handle", handle}}, std::vector<core::owned_message>(batch.begin(), batch.end())});
-    };
-    return core::make_handler(std::move(function), {.max_concurrent = 1});
+    return std::make_shared<handler_type>(std::move(with), handle);
 }
 
 std::shared_ptr<core::endpoint_factory> foreign_endpoint(std::shared_ptr<exchange> with, std::string type) {

@@ -19,7 +19,7 @@ std::vector<std::pair<std::string, std::string>> metadata_entries(std::string_vi
 }
 
 std::string edit_metadata(std::string_view block, const std::vector<std::pair<std::string, std::optional<std::string>>>& changes) try {
-    core::owned_message message = message_of({}, block, {});
+    core::owned_message message = message_copier{block.size()}.copy({}, block, {});
     for (const auto& [key, value] : changes) value ? message.set(key, *value) : message.remove(key);
     return std::string{message.get().metadata.text()};
 } catch (const std::length_error& error) { throw std::invalid_argument(error.what()); }

@@ -71,11 +71,12 @@ std::vector<core::owned_message> unpacked(std::string_view bytes) {
         for (const char byte : take(4)) size |= std::uint32_t{static_cast<unsigned char>(byte)} << std::exchange(shift, shift + 8);
         return size;
     };
+    bindings::message_copier copier{bytes.size()};
     std::vector<core::owned_message> out;
     while (bytes.size() >= head_size) {
         const std::uint32_t payload_size = take_size(), metadata_size = take_size();
         const std::string_view id = take(id_size), payload = payload_size == no_payload ? std::string_view{} : take(payload_size);
-        out.push_back(bindings::message_of(payload, take(metadata_size), id));
+        out.push_back(copier.copy(payload, take(metadata_size), id));
     }
     return out;
 }

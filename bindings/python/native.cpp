@@ -7,6 +7,7 @@
 
 #include <condition_variable>
 #include <deque>
+#include <span>
 
 namespace {
 
@@ -34,10 +35,14 @@ public:
 
     py::bytes send(std::string_view header, const py::list& parts) {
         if (!session_) throw std::runtime_error("the application is exiting");
+        const std::span<PyObject*> items{PySequence_Fast_ITEMS(parts.ptr()), parts.size()};
+        std::size_t bytes = 0;
+        for (PyObject* item : items) bytes += view_of(item).size();
+        bindings::message_copier copier{bytes};
         std::vector<core::owned_message> messages;
-        messages.reserve(parts.size() / 3);
-        for (std::size_t at = 0; at + 2 < parts.size(); at += 3)
-            messages.push_back(bindings::message_of(view_of(parts[at]), view_of(parts[at + 1]), view_of(parts[at + 2])));
+        messages.reserve(items.size() / 3);
+        for (std::size_t at = 0; at + 2 < items.size(); at += 3)
+            messages.push_back(copier.copy(view_of(items[at]), view_of(items[at + 1]), view_of(items[at + 2])));
         return bytes_of(session_->send(header, std::move(messages)));
     }
 

@@ -29,6 +29,7 @@ export class Route {
 
   readonly #source: () => Source | Promise<Source>;
   readonly #byKind = new Map<string, (data: never) => HandlerResult>();
+  readonly #lastBatches = new Map<number, Promise<void>>(); // by worker
   #handler: Handler | undefined;
   #batchHandler: BatchHandler | undefined;
   #handle = 0;
@@ -129,7 +130,13 @@ export class Route {
   }
 
   /** @internal */
-  async onBatch(job: Header, packed: Buffer): Promise<void> {
+  onBatch(job: Header, packed: Buffer): void {
+    const previous = this.#lastBatches.get(job.worker) ?? Promise.resolve();
+    this.#lastBatches.set(job.worker, previous.then(() => this.#runBatch(job, packed)));
+  }
+
+  async #runBatch(job: Header, packed: Buffer): Promise<void> {
+    if (this.#final) return;
     const messages = Message.unpack(packed);
     const out = await (this.#batchHandler
       ? handleBatch(this.#batchHandler, messages, this.handlerTimeoutMs)
@@ -175,5 +182,5 @@ export class Route {
   }
 }
 
-receivers.set("handle", (job, packed) => void running.get(job.handle)?.onBatch(job, packed));
+receivers.set("handle", (job, packed) => running.get(job.handle)?.onBatch(job, packed));
 receivers.set("ended", (packet) => running.get(packet.handle)?.onEnded(packet.status as RouteStatus));

@@ -30,6 +30,7 @@ export interface Header extends Omit<LogEntry, "level"> {
   handle: number;
   request: number;
   instance: number;
+  worker: number;
   batch: number;
   max: number;
   type: string;

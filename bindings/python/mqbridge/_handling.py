@@ -1,21 +1,21 @@
-"""Calls the handlers of a route for one batch."""
+"""Calls the handlers of a route."""
 
 import inspect
-import math
+import itertools
 import queue
 import sys
 import threading
-import time
 import traceback
 from collections.abc import Callable, Sequence
 from typing import Any
 
 from . import _runtime
 from ._errors import RetryableError, describe
-from ._message import Message, Parts, as_message, pack, parts_of, unpack
+from ._message import Message, Parts, as_message, encode_json, pack, parts_of, unpack
 from ._runtime import Header
 
 Outcome = int | dict[str, str]
+Result = Sequence[bytes | None] | dict[str, str]  # what is published for a message, or its failure
 Handler = Callable[[Message], object]
 BatchHandler = Callable[[list[Message]], Sequence[object]]
 
@@ -32,6 +32,8 @@ def require_plain_function(function: object) -> None:
 def published_by(result: object, message: Message) -> Sequence[bytes | None]:
     if result is None:
         return ()
+    if type(result) is dict and message._metadata is None:
+        return encode_json(result).encode(), message._block, message._id
     if isinstance(result, list | tuple) and (not result or isinstance(result[0], Message)):
         return pack(as_message(one) for one in result)
     return parts_of(as_message(result, message))
@@ -44,121 +46,86 @@ def one_for_each(results: Any, messages: list[Message], who: str) -> Sequence[ob
     return results
 
 
-class Workers:
-    """Daemon threads. One is added whenever all are busy."""
+class Worker:
+    """Handles the batches of one worker of a route in order, on a thread of its own.
 
-    def __init__(self) -> None:
-        self._tasks: queue.SimpleQueue[Callable[[], None]] = queue.SimpleQueue()
-        self._idle = threading.Semaphore(0)
+    If a call takes too long, that thread is left behind and another one continues with the next message.
+    """
 
-    def submit(self, task: Callable[[], None]) -> None:
-        if not self._idle.acquire(blocking=False):
-            threading.Thread(target=self._work, name="mqbridge handler", daemon=True).start()
-        self._tasks.put(task)
-
-    def _work(self) -> None:
-        while True:
-            self._tasks.get()()
-            self._idle.release()
-
-
-class Batch:
-    """If a call takes too long, its thread is left behind and another one continues with the next message."""
-
-    def __init__(
-        self, job: Header, parts: Parts, handler: Handler | None, batch_handler: BatchHandler | None, timeout: float | None
-    ) -> None:
-        self._job, self._parts, self._handler, self._batch_handler = job, parts, handler, batch_handler
-        self._timeout: float | None = math.inf if timeout is None else timeout  # None once it has ended
-        self._results: list[Sequence[bytes | None] | dict[str, str]] = []  # replaced when a thread is left behind
-        self._thread, self._seen, self._seen_at = 0, -1, 0.0
+    def __init__(self, handler: Handler | None, batch_handler: BatchHandler | None, timeout: float | None) -> None:
+        self._handler, self._batch_handler, self._timeout = handler, batch_handler, timeout
+        self.batches: queue.SimpleQueue[tuple[Header, Parts] | None] = queue.SimpleQueue()
         self._lock = threading.Lock()
+        self._current: tuple[Header, Parts] | None = None
+        self._results: list[Result] = []  # of the current batch; a thread ends when this is no longer its list
+        self._seen, self._seen_at = (0, 0), 0.0
+        self._thread = self._start_thread()
 
-    def start(self) -> None:
-        results = self._results
-        try:
-            _workers.submit(lambda: self._run(results))
-        except RuntimeError as error:
-            self._timeout = None
-            _runtime.runtime().finish(self._job, {"error": str(error)})
-        _running.add(self)
-
-    def abandon(self, handle: int) -> None:
-        """If its route has this handle, no further message is handled."""
+    def end(self) -> None:
+        """No further message is handled."""
         with self._lock:
-            if self._job["handle"] == handle:
-                self._results, self._timeout = [], None
+            self._results, self._current = [], None
+        self.batches.put(None)
 
-    def _run(self, results: list[Sequence[bytes | None] | dict[str, str]]) -> None:
-        self._thread = threading.get_ident()
-        messages = unpack(self._parts[3 * len(results) :])
-        handler = self._handler or self._call_batch_handler(messages)
+    def check_progress(self, now: float) -> None:
+        with self._lock:
+            if self._current is None or self._timeout is None:
+                return
+            job, parts = self._current
+            done, count = len(self._results), len(parts) // 3
+            if self._seen != (job["job"], done):
+                self._seen, self._seen_at = (job["job"], done), now
+            elif now - self._seen_at > self._timeout and done < count:
+                frame = sys._current_frames().get(self._thread.ident or 0)
+                stack = "".join(traceback.format_stack(frame)[-8:]) if frame else ""
+                failure = {"reject": f"has not returned within {self._timeout:g} s\n{stack}"}
+                self._results = self._results[:done] + [failure] * (1 if self._handler else count - done)
+                self._thread = self._start_thread()
+
+    def _start_thread(self) -> threading.Thread:
+        thread = threading.Thread(target=self._serve, args=(self._results, self._current), name="mqbridge handler", daemon=True)
+        thread.start()
+        return thread
+
+    def _serve(self, results: list[Result], unfinished: tuple[Header, Parts] | None) -> None:
+        for batch in itertools.chain([unfinished] if unfinished else [], iter(self.batches.get, None)):
+            with self._lock:
+                if results is not self._results:
+                    return
+                self._current = batch
+            self._handle(unpack(batch[1][3 * len(results) :]), results)
+            with self._lock:
+                if results is not self._results:
+                    return
+                self._current = None
+            outcomes = [one if isinstance(one, dict) else len(one) // 3 for one in results]
+            parts = list(itertools.chain.from_iterable([one for one in results if not isinstance(one, dict)]))
+            _runtime.runtime().finish(batch[0], {"outcomes": outcomes}, parts)
+            results.clear()
+
+    def _handle(self, messages: list[Message], results: list[Result]) -> None:
+        handler = self._handler or _one_by_one(self._batch_handler, messages)
         for message in messages:
             if results is not self._results:
                 return
             try:
                 result = handler(message)
-                results.append(parts_of(result) if type(result) is Message else published_by(result, message))
+                # The common results are handled without a call.
+                if type(result) is bytes and message._metadata is None:
+                    results.append((result, message._block, message._id))
+                elif type(result) is Message and result._metadata is None:
+                    results.append((result._payload, result._block, result._id))
+                else:
+                    results.append(failure_of(result) if isinstance(result, BaseException) else published_by(result, message))
             except BaseException as error:
                 results.append(failure_of(error))
-        with self._lock:
-            if results is self._results:
-                self._finish()
-
-    def _call_batch_handler(self, messages: list[Message]) -> Handler:
-        """Returns a handler that gives its results one by one."""
-        try:
-            assert self._batch_handler
-            values = iter(one_for_each(self._batch_handler(messages.copy()), messages, "a batch handler") if messages else ())
-        except BaseException as error:
-            values = iter([error] * len(messages))
-
-        def next_result(_: Message) -> object:
-            if isinstance(value := next(values), BaseException):
-                raise value.with_traceback(frames.setdefault(id(value), value.__traceback__))
-            return value
-
-        frames: dict[int, Any] = {}  # raising an exception again would extend its traceback
-        return next_result
-
-    def _finish(self) -> None:
-        outcomes: list[Outcome] = []
-        parts: Parts = []
-        for result in self._results:
-            if isinstance(result, dict):
-                outcomes.append(result)
-            else:
-                outcomes.append(len(result) // 3)
-                parts += result
-        self._timeout = None
-        _runtime.runtime().finish(self._job, {"outcomes": outcomes}, parts)
-
-    def check_progress(self, now: float) -> bool:
-        """False once there is nothing more to watch."""
-        with self._lock:
-            if self._timeout is None:
-                return False
-            if self._seen != len(self._results):
-                self._seen, self._seen_at = len(self._results), now
-            elif now - self._seen_at > self._timeout and self._seen < len(self._parts) // 3:
-                frame = sys._current_frames().get(self._thread)
-                stack = "".join(traceback.format_stack(frame)[-8:]) if frame else ""
-                failure = {"reject": f"has not returned within {self._timeout:g} s\n{stack}"}
-                self._results = self._results[: self._seen] + [failure] * (1 if self._handler else len(self._parts) // 3 - self._seen)
-                self.start()
-            return True
 
 
-def abandon_batches(handle: int) -> None:
-    for batch in list(_running):
-        batch.abandon(handle)
-
-
-def _watch() -> None:
-    now = time.monotonic()
-    _running.difference_update([batch for batch in list(_running) if not batch.check_progress(now)])
-
-
-_workers = Workers()
-_running: set[Batch] = set()  # only the dispatching thread uses it
-_runtime.on_tick.append(_watch)
+def _one_by_one(batch_handler: BatchHandler | None, messages: list[Message]) -> Handler:
+    """Calls the batch handler, and returns a handler that gives its results in turn."""
+    assert batch_handler
+    try:
+        values = iter(one_for_each(batch_handler(messages.copy()), messages, "a batch handler") if messages else ())
+    except BaseException as error:
+        values = iter([error] * len(messages))
+    return lambda _: next(values)

@@ -9,7 +9,8 @@ from . import _native
 
 Parts = list[bytes | None]  # the payload, the metadata block and the id of each message
 
-_encode_json = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False).encode
+encode_json = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False).encode
+_decode_json = json.JSONDecoder().decode
 
 
 class Message:
@@ -28,7 +29,7 @@ class Message:
 
     @classmethod
     def from_json(cls, data: Any, metadata: Mapping[str, str] | None = None, id: str | None = None) -> "Message":
-        return cls(_encode_json(data), metadata, id)
+        return cls(encode_json(data), metadata, id)
 
     @property
     def payload(self) -> bytes:
@@ -54,7 +55,7 @@ class Message:
         return self.payload.decode()
 
     def json(self) -> Any:
-        return json.loads(self.text())
+        return _decode_json((self._payload or b"").decode())
 
     def with_payload(self, payload: bytes | str) -> "Message":
         """A copy with the same metadata and id."""
@@ -64,7 +65,7 @@ class Message:
         return copy
 
     def with_json(self, data: Any) -> "Message":
-        return self.with_payload(_encode_json(data))
+        return self.with_payload(encode_json(data))
 
     def __repr__(self) -> str:
         return f"Message({self._payload!r}, {self.metadata!r}, id={self.id!r})"
@@ -122,7 +123,7 @@ def as_message(value: object, like: Message | None = None) -> Message:
     if isinstance(value, Message):
         return value
     try:
-        payload = _as_bytes(value if isinstance(value, bytes | str | bytearray | memoryview) else _encode_json(value))
+        payload = _as_bytes(value if isinstance(value, bytes | str | bytearray | memoryview) else encode_json(value))
     except TypeError as error:
         raise TypeError(f"expected a Message, bytes, str or a JSON value: {error}") from None
     return Message(payload) if like is None else like.with_payload(payload)

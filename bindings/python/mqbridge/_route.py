@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from . import _extensions, _runtime
 from ._errors import BridgeError, ConfigError, NonRetryableError
-from ._handling import Batch, BatchHandler, Handler, abandon_batches, require_plain_function
+from ._handling import BatchHandler, Handler, Worker, require_plain_function
 from ._message import Message, Parts
 from ._runtime import Header, StrPath, runtime
 
@@ -29,6 +29,7 @@ class Route:
         self._handle, self._name, self._failure, self._wants_stop = 0, "", "", False
         self._lock = threading.RLock()  # a signal handler may call `stop`
         self._ended: Future[Header] = Future()
+        self._workers: dict[int, Worker] = {}
         self._closing: list[threading.Thread] = []
         self.handler_timeout: float | None = 60
         """The seconds after which a handler that has not returned fails its message permanently."""
@@ -172,7 +173,8 @@ class Route:
 
     def _on_ended(self, status: Header) -> None:
         del _running[self._handle]
-        abandon_batches(self._handle)
+        for worker in self._workers.values():
+            worker.end()
         runtime().routes.discard(self)
         self._closing = _extensions.close_instances(self._name)
         with self._lock:
@@ -195,7 +197,21 @@ def is_shutdown_requested() -> bool:
 
 def _handle(job: Header, parts: Parts) -> None:
     route = _running[job["handle"]]
-    Batch(job, parts, route._dispatch_by_kind if route._by_kind else route._handler, route._batch_handler, route.handler_timeout).start()
+    if job["worker"] not in route._workers:
+        handler = route._dispatch_by_kind if route._by_kind else route._handler
+        route._workers[job["worker"]] = Worker(handler, route._batch_handler, route.handler_timeout)
+    route._workers[job["worker"]].batches.put((job, parts))
 
 
+def _watch_handlers() -> None:
+    now = time.monotonic()
+    for route in list(_running.values()):
+        try:
+            for worker in route._workers.values():
+                worker.check_progress(now)
+        except RuntimeError as error:
+            route._fail(f"a handler has not returned, and no thread can take its place: {error}")
+
+
+_runtime.on_tick.append(_watch_handlers)
 _runtime.receivers.update(handle=_handle, ended=lambda packet, _: _running[packet["handle"]]._on_ended(packet["status"]))
