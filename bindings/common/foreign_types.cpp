@@ -47,10 +47,13 @@ awaitable<packet> run(std::shared_ptr<exchange> with, packet request) {
     co_return std::move(*result);
 }
 
-// An outcome is the number of messages that it takes from the result, or {"retry": TEXT} or {"reject": TEXT}.
+// An outcome is the number of messages that it takes from the result, or {"retry": TEXT} or {"reject": TEXT}. The default is 1.
 core::handled_list outcomes_of(packet result, std::size_t count) {
     core::handled_list out;
+    out.reserve(count);
     const std::string error = result.text("error");
+    const boost::json::value* const outcomes = result.header.if_contains("outcomes");
+    const boost::json::value one_message = 1;
     for (std::size_t next = 0; out.size() < count;) {
         if (!error.empty()) {
             out.push_back(result.is_set("closed")      ? handled::untried()
@@ -58,7 +61,7 @@ core::handled_list outcomes_of(packet result, std::size_t count) {
                                                        : handled::again(error));
             continue;
         }
-        const boost::json::value& one = result.header.at("outcomes").at(out.size());
+        const boost::json::value& one = outcomes != nullptr ? outcomes->at(out.size()) : one_message;
         if (const boost::json::object* const failure = one.if_object()) {
             std::string why{std::string_view{failure->begin()->value().as_string()}};
             out.push_back(failure->contains("retry") ? handled::again(std::move(why)) : handled::rejected(std::move(why)));

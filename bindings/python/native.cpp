@@ -1,6 +1,7 @@
 // The module mqbridge._native. A list of messages is flat: the payload, the metadata block and the id of each.
 #include "bindings/common/metadata.hpp"
 #include "bindings/common/session.hpp"
+#include "bindings/python/json.hpp"
 
 #include <pybind11/pybind11.h>
 #include <pybind11/stl.h>
@@ -107,5 +108,7 @@ PYBIND11_MODULE(_native, module) {
     module.def("edit_metadata", [](std::string_view block, const std::vector<std::pair<std::string, std::optional<std::string>>>& changes) {
         return bytes_of(bindings::edit_metadata(block, changes));
     });
+    module.def("parse_json", [](py::handle bytes) { return bindings::parse_json(view_of(bytes)); });
+    module.def("format_json", bindings::format_json);
     module.def("id_bytes", [](std::string_view text) { return bytes_of(bindings::id_bytes(text)); });
 }

@@ -31,6 +31,7 @@ std::array<std::uint8_t, 16> id_of_answer(const std::array<std::uint8_t, 16>& of
 std::string hex_of(const std::array<std::uint8_t, 16>& id) {
     static constexpr char digits[] = "0123456789abcdef";
     std::string out;
+    out.reserve(2 * id.size());
     for (const std::uint8_t byte : id) {
         out += digits[byte >> 4];
         out += digits[byte & 15];
@@ -109,7 +110,7 @@ message handled_send::outgoing(const published& from, std::uint32_t which) {
 }
 
 void handled_send::publish(bool keeps_order, bool goes_on) {
-    std::ranges::stable_sort(answers_, {}, &published::index);
+    if (!std::ranges::is_sorted(answers_, {}, &published::index)) std::ranges::stable_sort(answers_, {}, &published::index);
     std::size_t next = 0;
     for (std::uint32_t i = 0; i < upper->messages.count; ++i) {
         const std::size_t first = next;

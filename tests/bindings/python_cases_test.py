@@ -1,8 +1,10 @@
 """The Python package as its users see it. packages_test.py installs it and runs this file."""
 
+import enum
 import json
 import os
 import pathlib
+import random
 import signal
 import subprocess
 import sys
@@ -68,6 +70,12 @@ class Handlers(Case):
         self.assertEqual(self.sink[0].metadata["trace"], "a")
         self.assertEqual((self.source.commits, self.source.is_closed, route.status()["state"]), (["ack"] * 6, True, "completed"))
 
+    def test_a_batch_of_new_payloads_keeps_the_metadata_of_each_message(self):
+        answers = {"a": lambda m: m, "b": lambda _: b"", "c": lambda m: m.with_payload("C"), "d": lambda _: {}, "e": lambda _: Message("E")}
+        self.route(Message(key, {"trace": key}) for key in answers).with_handler(lambda message: answers[message.text()](message)).run()
+        self.assertEqual(self.sink.texts(), ["a", "", "C", "{}", "E"])
+        self.assertEqual([message.metadata.get("trace") for message in self.sink], [*"abcd", None])
+
     def test_a_message_outlives_its_batch_and_its_metadata_can_change(self):
         kept = []
 
@@ -120,6 +128,34 @@ class Handlers(Case):
         self.assertEqual(self.sink.texts(), ["aa"])
         first, *others = self.dead_letters()
         self.assertEqual(("no b" in first, ["one item for each of the 2 messages, not 0" in one for one in others]), (True, [True, True]))
+
+
+class Json(unittest.TestCase):
+    def test_values_agree_with_the_standard_library(self):
+        dice = random.Random(1)
+        leaves = [None, True, False, 0, -1, 2**63 - 1, 2**63, 2**64, -(2**63) - 1, 10**40, 1.0, -0.0, 1e22, 5e-324, "", 'é"\\\n\0\x7f😀']
+
+        def value(depth):
+            kind, size = dice.randrange(4 if depth < 4 else 2), range(dice.randrange(4))
+            if kind < 2:
+                return dice.choice(leaves) if kind else dice.random() * 10 ** dice.randrange(-300, 300)
+            return [value(depth + 1) for _ in size] if kind == 2 else {str(dice.choice(leaves)): value(depth + 1) for _ in size}
+
+        others = [{1: (2,)}, enum.IntEnum("E", "a").a, json.loads("[" * 200 + "]" * 200)]
+        for one in [value(0) for _ in range(2000)] + others:
+            text = json.dumps(one, separators=(",", ":"), ensure_ascii=False)
+            self.assertEqual(Message.from_json(one).text(), text)
+            self.assertEqual(repr(Message(text).json()), repr(json.loads(text)))
+        for text in (' {"a": 1, "a": 2} ', '"\\ud800"', "1e400", "NaN", "-0"):
+            self.assertEqual(repr(Message(text).json()), repr(json.loads(text)))
+
+    def test_invalid_values_raise_value_error(self):
+        cycle = []
+        cycle.append(cycle)
+        for one in (float("nan"), "\ud800", cycle):
+            self.assertRaises(ValueError, Message.from_json, one)
+        for text in (b"", b"{", b"1 2", b'"\xff"'):
+            self.assertRaises(ValueError, Message(text).json)
 
 
 class Extensions(Case):

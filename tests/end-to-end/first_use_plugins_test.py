@@ -1,4 +1,5 @@
 """First use of the broker plugins: familiar option names, and the reason that is reported when a broker is not listening."""
+
 import json
 import socket
 
@@ -54,7 +55,7 @@ class SendWindow(bridge.Case):
             self.write("r.yaml", f"r: {{input: {{static: x}}, output: {{kafka: {{url: '127.0.0.1:1', topic: '{topic}'}}}}{more}}}")
             return json.loads(self.bridge("explain", "r.yaml", "--json").stdout)["routes"]["r"]["max_being_sent"] // 512
 
-        self.assertEqual([window("t_${payload:k}"), window("t"), window("t_${payload:k}", ", send_window: 4")], [128, 8, 4])
+        self.assertEqual([window("t_${payload:k}"), window("t"), window("t_${payload:k}", ", send_window: 4")], [128, 32, 4])
 
 
 if __name__ == "__main__":

@@ -134,7 +134,7 @@ class Instance:
                 return {"outcomes": [0] * (len(parts) // 3)}, []
         if hook := getattr(self._target, job["op"], None):
             return _apply_hook(hook, job["op"], unpack(parts))
-        return {"outcomes": [1] * (len(parts) // 3)}, parts
+        return {}, parts
 
     def _receive(self, job: Header) -> tuple[Header, Parts]:
         if self._broken:

@@ -15,7 +15,7 @@ from ._message import Message, Parts, as_message, encode_json, pack, parts_of, u
 from ._runtime import Header
 
 Outcome = int | dict[str, str]
-Result = Sequence[bytes | None] | dict[str, str]  # what is published for a message, or its failure
+Result = bytes | Sequence[bytes | None] | dict[str, str]  # a payload that keeps the metadata, the parts of messages, or a failure
 Handler = Callable[[Message], object]
 BatchHandler = Callable[[list[Message]], Sequence[object]]
 
@@ -29,14 +29,33 @@ def require_plain_function(function: object) -> None:
         raise TypeError("a handler must be a plain function; to await something, call asyncio.run in it")
 
 
-def published_by(result: object, message: Message) -> Sequence[bytes | None]:
+def published_by(result: object, message: Message) -> Result:
+    if type(result) is dict and message._metadata is None:
+        return encode_json(result)
     if result is None:
         return ()
-    if type(result) is dict and message._metadata is None:
-        return encode_json(result).encode(), message._block, message._id
+    if isinstance(result, BaseException):
+        return failure_of(result)
     if isinstance(result, list | tuple) and (not result or isinstance(result[0], Message)):
         return pack(as_message(one) for one in result)
     return parts_of(as_message(result, message))
+
+
+def answer_of(results: list[Any], given: Parts) -> tuple[Header, Parts]:
+    """The header and the messages that finish a batch. It may change `given`."""
+    if set(map(type, results)) == {bytes}:
+        given[::3] = results
+        return {}, given
+    outcomes: list[Outcome] = []
+    parts: Parts = []
+    for result, block in zip(results, given[1::3], strict=True):
+        published = (result, block, b"") if isinstance(result, bytes) else result
+        if isinstance(published, dict):
+            outcomes.append(published)
+        else:
+            outcomes.append(len(published) // 3)
+            parts += published
+    return {"outcomes": outcomes}, parts
 
 
 def one_for_each(results: Any, messages: list[Message], who: str) -> Sequence[object]:
@@ -93,14 +112,12 @@ class Worker:
                 if results is not self._results:
                     return
                 self._current = batch
-            self._handle(unpack(batch[1][3 * len(results) :]), results)
+            self._handle(unpack(batch[1])[len(results) :], results)
             with self._lock:
                 if results is not self._results:
                     return
                 self._current = None
-            outcomes = [one if isinstance(one, dict) else len(one) // 3 for one in results]
-            parts = list(itertools.chain.from_iterable([one for one in results if not isinstance(one, dict)]))
-            _runtime.runtime().finish(batch[0], {"outcomes": outcomes}, parts)
+            _runtime.runtime().finish(batch[0], *answer_of(results, batch[1]))
             results.clear()
 
     def _handle(self, messages: list[Message], results: list[Result]) -> None:
@@ -112,11 +129,11 @@ class Worker:
                 result = handler(message)
                 # The common results are handled without a call.
                 if type(result) is bytes and message._metadata is None:
-                    results.append((result, message._block, message._id))
-                elif type(result) is Message and result._metadata is None:
-                    results.append((result._payload, result._block, result._id))
+                    results.append(result)
+                elif type(result) is Message and result._block is message._block and result._metadata is None and result._payload:
+                    results.append(result._payload)
                 else:
-                    results.append(failure_of(result) if isinstance(result, BaseException) else published_by(result, message))
+                    results.append(published_by(result, message))
             except BaseException as error:
                 results.append(failure_of(error))
 

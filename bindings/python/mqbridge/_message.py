@@ -9,8 +9,11 @@ from . import _native
 
 Parts = list[bytes | None]  # the payload, the metadata block and the id of each message
 
-encode_json = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False).encode
-_decode_json = json.JSONDecoder().decode
+_encoder = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False)
+
+
+def encode_json(value: object) -> bytes:
+    return _native.format_json(value) or _encoder.encode(value).encode()
 
 
 class Message:
@@ -55,7 +58,8 @@ class Message:
         return self.payload.decode()
 
     def json(self) -> Any:
-        return _decode_json((self._payload or b"").decode())
+        value = _native.parse_json(self._payload or b"")
+        return json.loads(self.text()) if value is ... else value
 
     def with_payload(self, payload: bytes | str) -> "Message":
         """A copy with the same metadata and id."""

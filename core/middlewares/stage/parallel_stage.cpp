@@ -137,10 +137,9 @@ staged parallel_stage::apply(message& m, std::vector<counted_block>& made, std::
     return what;
 }
 
-// Every instance may find the same problem, and each would report it.
 std::string parallel_stage::take_warning() {
     for (const shared_work::participant& one : work_->participants)
-        if (std::string text = one.stage->take_warning(); !text.empty() && warnings_.insert(text).second) return text;
+        if (std::string text = one.stage->take_warning(); !text.empty()) return text;
     return {};
 }
 

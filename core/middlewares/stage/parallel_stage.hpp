@@ -7,7 +7,6 @@
 
 #include <chrono>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -40,7 +39,6 @@ private:
     std::chrono::nanoseconds cost_per_message_{0};
     std::chrono::steady_clock::time_point began_;
     std::uint32_t next_ = 0, count_ = 0;
-    std::set<std::string> warnings_;
     bool is_shared_ = false;
 };
 

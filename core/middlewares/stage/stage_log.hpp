@@ -5,6 +5,7 @@
 #include "core/middlewares/stage/message_stage.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -29,8 +30,10 @@ public:
     // Empty for a chain.
     [[nodiscard]] const std::string& name() const noexcept { return name_; }
     void warn(std::string_view text) { write(places_[0].name + ": " + std::string{text}); }
+    // Each text once: a stage has an instance for each thread, and all of them may find the same problem.
     void tell_warning(const staged_messages& messages) {
-        if (!messages.first_warning().empty()) write(messages.first_warning());
+        const std::string& text = messages.first_warning();
+        if (!text.empty() && warnings_.insert(text).second) write(text);
     }
     // The first time; from then on they are only counted.
     void tell_of_discarded(const staged_messages& messages) {
@@ -53,6 +56,7 @@ private:
     logger* log_;
     std::string name_, route_;
     std::vector<place> places_;
+    std::set<std::string> warnings_;
 };
 
 }  // namespace mqb::core

@@ -6,6 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include <stdexcept>
 #include <tuple>
 #include <type_traits>
 
@@ -111,6 +112,14 @@ json::value to_wire(const T& value) {
 }
 
 template <class T>
+void check_range(T value) {
+    bool is_valid = true;
+    if constexpr (std::is_same_v<T, core::route_state>) is_valid = value <= T::stopped;
+    if constexpr (std::is_same_v<T, core::log_level>) is_valid = value >= T::debug && value <= T::host_misbehaves;
+    if (!is_valid) throw std::out_of_range("unknown state or log level");
+}
+
+template <class T>
 T from_wire(const json::value& from) {
     T value{};
     if constexpr (std::is_same_v<T, bool>) {
@@ -120,7 +129,7 @@ T from_wire(const json::value& from) {
     } else if constexpr (std::is_same_v<T, std::string>) {
         value.assign(from.as_string().data(), from.as_string().size());
     } else if constexpr (std::is_enum_v<T>) {
-        value = static_cast<T>(from.to_number<int>());
+        check_range(value = static_cast<T>(from.to_number<int>()));
     } else if constexpr (std::is_same_v<T, state::letter_filter>) {
         value = state::filter_of(from_wire<std::string>(from)).value();
     } else if constexpr (is_duration<T>) {
