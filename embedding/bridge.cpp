@@ -32,6 +32,15 @@ core::result<std::vector<deployment>> start(const std::shared_ptr<engine>& in, c
     return out;
 }
 
+core::result<deployment> start_one(const std::shared_ptr<engine>& in, core::result<checked_routes> checked, bool is_replay) {
+    if (checked && checked->routes.empty()) return core::failure{core::status::rejected, "the route is not enabled"};
+    if (checked && is_replay) checked = in->replay_of(std::move(*checked));
+    if (!checked) return checked.error();
+    auto started = start(in, std::move(*checked));
+    if (!started) return started.error();
+    return std::move(started->front());
+}
+
 // The route that an endpoint stands in for its checks.
 route around(const endpoint& what, const open_options& options) {
     static std::atomic<std::uint64_t> opened{0};
@@ -106,12 +115,14 @@ core::result<std::vector<deployment>> bridge::deploy_text(const std::string& tex
 
 core::result<deployment> bridge::deploy_one(const std::string& text, const std::string& file_name, const std::string& name,
                                             const std::shared_ptr<core::handler_factory>& handler) {
-    auto checked = engine_->check_one(file_name, text, name, handler);
-    if (!checked) return checked.error();
-    if (checked->routes.empty()) return core::failure{core::status::rejected, file_name + ": the route is not enabled"};
-    auto started = start(engine_, std::move(*checked));
-    if (!started) return started.error();
-    return std::move(started->front());
+    return start_one(engine_, engine_->check_one(file_name, text, name, handler), false);
+}
+
+core::result<deployment> bridge::replay(const route& what) { return start_one(engine_, engine_->check(what), true); }
+
+core::result<deployment> bridge::replay_one(const std::string& text, const std::string& file_name, const std::string& name,
+                                            const std::shared_ptr<core::handler_factory>& handler) {
+    return start_one(engine_, engine_->check_one(file_name, text, name, handler), true);
 }
 
 core::result<core::route_snapshot> bridge::run(const route& what) {

@@ -88,6 +88,10 @@ public:
     // has no name in the file gets this one.
     [[nodiscard]] core::result<deployment> deploy_one(const std::string& text, const std::string& file_name, const std::string& name,
                                                       const std::shared_ptr<core::handler_factory>& handler = {});
+    // Starts the route "NAME (replay)", which sends all dead letters of that route through it once and then ends.
+    [[nodiscard]] core::result<deployment> replay(const route& what);
+    [[nodiscard]] core::result<deployment> replay_one(const std::string& text, const std::string& file_name, const std::string& name,
+                                                      const std::shared_ptr<core::handler_factory>& handler = {});
     // Deploys and waits for the end.
     [[nodiscard]] core::result<core::route_snapshot> run(const route& what);
 

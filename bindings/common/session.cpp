@@ -90,8 +90,8 @@ private:
         if (operation == "deploy") {
             const auto handler = request.is_set("has_handler") ? foreign_handler(exchange_, number_) : nullptr;
             const std::shared_lock lock{session_.opening_};
-            route_ =
-                checked(session_.bridge_.value().deploy_one(request.text("text"), request.text("file"), request.text("name"), handler));
+            const auto start = request.is_set("replay") ? &embedding::bridge::replay_one : &embedding::bridge::deploy_one;
+            route_ = checked((session_.bridge_.value().*start)(request.text("text"), request.text("file"), request.text("name"), handler));
             return {{{"name", route_->name()}}};
         }
         if (operation.starts_with("open_")) return open(request, operation == "open_publisher"), packet{};

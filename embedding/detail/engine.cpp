@@ -2,8 +2,10 @@
 
 #include "embedding/route.hpp"
 #include "host/runtime/type_lookup.hpp"
+#include "host/state/replay_plan.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace mqb::embedding {
@@ -60,10 +62,35 @@ result<void> engine::open_state(const std::filesystem::path& path) {
     directory_.emplace(std::move(*opened));
     state::letter_limits limits;
     limits.clean = [this](std::string_view text) { return log_.without_secrets(text); };
+    limits.needs_handler = [this](std::string_view route) {
+        const std::lock_guard lock{mutex_};
+        const auto at = all_.find(route);
+        return at != all_.end() && at->second->has_own_handler();
+    };
     auto letters = state::sqlite_dead_letters::open(directory_->letters_file(), std::move(limits));
     if (!letters) return failure{letters.error().what, "dead letters: " + letters.error().text};
     letters_ = std::move(*letters);
     return {};
+}
+
+result<checked_routes> engine::replay_of(checked_routes checked) {
+    if (!directory_) return failure{core::status::bad_config, "there are no dead letters without a state directory"};
+    config::planned_route& planned = checked.routes.front();
+    const std::string name = planned.definition.name;
+    const auto screen = std::make_shared<state::replay_screen>(planned.definition, find(name) != nullptr);
+    const auto admits = [this, screen, name](const state::letter& record) {
+        if (screen->admits(record)) return true;
+        if (const auto [skipped, reasons] = screen->summarize(); std::has_single_bit(skipped))  // so that the log stays short
+            log_.write(core::log_level::warning, name, "", reasons);
+        return false;
+    };
+    const auto clean = [this](std::string_view text) { return log_.without_secrets(text); };
+    auto source = std::make_shared<state::dead_letter_source_factory>(directory_->letters_file(), clean, admits);
+    const auto types = std::make_shared<config::known_types>(*checked.types);
+    planned.definition = state::replay_of(planned.definition, {}, std::move(source), types->endpoints);
+    planned.has.reset();
+    checked.types = types;
+    return checked;
 }
 
 std::string engine::instance_directory(std::string_view route, std::string_view path) {

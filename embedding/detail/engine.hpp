@@ -47,6 +47,8 @@ public:
     [[nodiscard]] core::result<checked_routes> check_one(const std::string& file_name, const std::string& text, const std::string& name,
                                                          const std::shared_ptr<core::handler_factory>& own);
     [[nodiscard]] core::result<checked_routes> check(const route& what);
+    // Replaces the one route with the replay of its dead letters.
+    [[nodiscard]] core::result<checked_routes> replay_of(checked_routes checked);
 
     // Takes all names or none.
     [[nodiscard]] core::result<void> admit(const std::vector<std::shared_ptr<occupant>>& all);

@@ -26,6 +26,7 @@ public:
     occupant& operator=(const occupant&) = delete;
 
     [[nodiscard]] const std::string& name() const noexcept { return name_; }
+    [[nodiscard]] virtual bool has_own_handler() const noexcept { return false; }
     // Asks for its end, once; from then on there is a limit.
     void stop();
     void join() const;

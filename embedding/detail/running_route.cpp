@@ -8,7 +8,8 @@ namespace mqb::embedding {
 
 running_route::running_route(core::route_definition definition, std::shared_ptr<const config::known_types> types,
                              const std::shared_ptr<engine>& in)
-    : occupant(definition.name, definition.shutdown_timeout, in) {
+    : occupant(definition.name, definition.shutdown_timeout, in),
+      has_own_handler_(types->handlers.find(route::own_handler_name) != nullptr) {
     core::route_environment around{types->endpoints, types->middlewares, in->log(), in->executor(), in->dead_letters()};
     // The route keeps this for as long as there is anything of it, and with it the types that it uses.
     around.directory_of = [types, weak = std::weak_ptr{in}](std::string_view route, std::string_view path) {

@@ -21,6 +21,7 @@ public:
     void pause();
     void resume();
     [[nodiscard]] core::route_snapshot snapshot() const;
+    [[nodiscard]] bool has_own_handler() const noexcept override { return has_own_handler_; }
 
 private:
     void begin_stop() override;
@@ -30,6 +31,7 @@ private:
     // Null when it has ended.
     [[nodiscard]] std::shared_ptr<core::route> living() const;
 
+    const bool has_own_handler_;
     std::shared_ptr<core::route> route_;
     core::route_snapshot last_;  // when it has ended
 };

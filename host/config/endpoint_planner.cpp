@@ -344,6 +344,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     }
     warn_of_content(what, out, to_);
     if (what.config) warn_of_options(*what.config, **schema, where, {accepts_loss_, is_exclusive_}, to_);
+    if (what.config && is_enabled_ && !route_.empty()) add_process_resources(*what.config, **schema, where, route_, resources_);
     if (what.config && where.side == core::publisher_side)
         for (const entry& one : what.config->entries)
             if (const property* option = (*schema)->find(one.key);

@@ -6,6 +6,7 @@
 #include "host/config/exclusive.hpp"
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
+#include "host/config/option_warnings.hpp"
 #include "host/config/route_file.hpp"
 
 #include <map>
@@ -54,6 +55,7 @@ public:
     // Of all routes so far.
     [[nodiscard]] const std::vector<exclusive_use>& exclusive_uses() const noexcept { return uses_; }
     [[nodiscard]] const std::vector<endpoint_address>& addresses() const noexcept { return addresses_; }
+    [[nodiscard]] const std::vector<process_resource>& process_resources() const noexcept { return resources_; }
 
 private:
     using reasons = std::map<std::string, std::string>;
@@ -116,6 +118,7 @@ private:
     std::map<std::string, core::result<std::shared_ptr<const schema>>, std::less<>> schemas_;
     std::vector<exclusive_use> uses_;
     std::vector<endpoint_address> addresses_;
+    std::vector<process_resource> resources_;
 
     // Of the route that is planned.
     std::string route_;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 
 namespace mqb::config {
 
@@ -46,12 +47,25 @@ void warn_of_options(const node& options, const schema& against, const place& wh
         const auto value = option && !option->what.warnings.empty() ? given_value(options, against, one.key) : std::nullopt;
         if (!value) continue;
         for (const warning_rule& rule : option->what.warnings) {
-            if (rule.is_unset || (rule.sides & where.side) == 0 || (rule.is_about_loss && route.accepts_loss) ||
+            if (rule.is_unset || rule.needs_one_process || (rule.sides & where.side) == 0 || (rule.is_about_loss && route.accepts_loss) ||
                 (rule.is_about_local_state && !route.is_exclusive) || !applies(rule, *value, options, against))
                 continue;
             to.warning(one.at, joined(where.path, one.key), warning_text(rule));
         }
     }
+}
+
+void add_process_resources(const node& options, const schema& against, const place& where, const std::string& route,
+                           std::vector<process_resource>& to) {
+    for (const property& option : against.properties)
+        for (const warning_rule& rule : option.what.warnings) {
+            auto value = rule.needs_one_process ? given_value(options, against, option.name) : std::nullopt;
+            if (!value || (rule.sides & where.side) == 0 || !applies(rule, *value, options, against)) continue;
+            std::error_code ignored;
+            if (option.what.address == "path")
+                value = std::filesystem::weakly_canonical(std::filesystem::absolute(*value, ignored), ignored);
+            to.push_back({&option, *value, rule.text, route, joined(where.path, option.name), where.at});
+        }
 }
 
 std::string loss_cause(const node& options, const schema& against, std::uint32_t side) {

@@ -16,4 +16,13 @@ void warn_of_options(const node& options, const schema& against, const place& wh
 // The option that makes an endpoint at most once, as a clause such as "qos is 0". Empty if the schema names none.
 [[nodiscard]] std::string loss_cause(const node& options, const schema& against, std::uint32_t side);
 
+// Something that routes can share only within one process, such as a listening port.
+struct process_resource {
+    const property* option = nullptr;
+    std::string value, why, route, path;
+    position at;
+};
+void add_process_resources(const node& options, const schema& against, const place& where, const std::string& route,
+                           std::vector<process_resource>& to);
+
 }  // namespace mqb::config

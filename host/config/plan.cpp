@@ -80,6 +80,18 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     return out;
 }
 
+void refuse_split_resources(const std::vector<process_resource>& resources, const std::vector<planned_route>& routes, findings& to) {
+    for (const planned_route& route : routes)
+        for (const process_resource& own : resources) {
+            if (!route.isolated || own.route != route.definition.name) continue;
+            const auto other = std::ranges::find_if(resources, [&](const process_resource& one) {
+                return one.option == own.option && one.value == own.value && one.route != own.route;
+            });
+            if (other != resources.end())
+                to.error(own.at, own.path, "is shared with the route " + other->route + ", so this route cannot be isolated: " + own.why);
+        }
+}
+
 bool has_loop_guard(const core::endpoint_definition& endpoint) {
     const auto is_guard = [](const core::middleware_definition& one) { return one.type == "echo_guard" || one.type == "hop_limit"; };
     return std::ranges::any_of(endpoint.middlewares, is_guard);
@@ -119,6 +131,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
         for (const route_shape& route : file.routes) out.push_back(plan(route, each, types, to, omitted_outputs));
     each.plan_unused();
     refuse_shared(each.exclusive_uses(), to);
+    refuse_split_resources(each.process_resources(), out, to);
     if (to.has_errors()) return out;
     for (const endpoint_shape* output : omitted_outputs)
         to.warning(output->what.at, output->path,

@@ -97,6 +97,7 @@ warning_rule read_warning(const json::object& from) {
         for (const auto& one : value->as_object()) rule.with.emplace_back(std::string{one.key()}, text_of(one.value()));
     rule.is_about_loss = is_set(from, "loss");
     rule.is_about_local_state = is_set(from, "local_state");
+    rule.needs_one_process = is_set(from, "one_process");
     if (const json::value* value = from.if_contains("prefix")) rule.prefix = text_of(*value);
     return rule;
 }

@@ -33,6 +33,7 @@ struct warning_rule {
     bool is_unset = false;                                  // applies if the option is not set; names a cause of loss and does not warn
     bool is_about_local_state = false;                      // applies only to an exclusive route
     std::string prefix = {};                                // of the value
+    bool needs_one_process = false;                         // applies only to routes that share the value, if one of them is isolated
 };
 
 struct schema {

@@ -10,6 +10,7 @@ add_library(mqb_state STATIC
     letter_writer.cpp
     metadata_entry.cpp
     phase_mark_files.cpp
+    replay_plan.cpp
     sqlite_dead_letters.cpp
     state_directory.cpp
     task_thread.cpp

@@ -29,16 +29,23 @@ std::optional<core::death> class_of(std::string_view name) noexcept {
     return std::nullopt;
 }
 
-std::optional<bool> is_unreadable(const letter& record) {
+namespace {
+
+std::optional<bool> source_flag(const letter& record, const char* key) {
     boost::system::error_code invalid;
     const boost::json::value source = boost::json::parse({record.source.data(), record.source.size()}, invalid);
-    const boost::json::value* flag = source.is_object() ? source.get_object().if_contains("unreadable") : nullptr;
+    const boost::json::value* flag = source.is_object() ? source.get_object().if_contains(key) : nullptr;
     return flag && flag->is_bool() ? std::optional{flag->get_bool()} : std::nullopt;
 }
 
+}  // namespace
+
+std::optional<bool> is_unreadable(const letter& record) { return source_flag(record, "unreadable"); }
+bool needs_handler(const letter& record) { return source_flag(record, "needs_handler").value_or(false); }
+
 std::string source_json(const core::message& m) { return source_json(m, {}); }
 
-std::string source_json(const core::message& m, const core::failure_note& note) {
+std::string source_json(const core::message& m, const core::failure_note& note, bool needs_handler) {
     constexpr std::string_view digits = "0123456789abcdef";
     constexpr std::string_view prefix = "mqb.src.";
     std::string id;
@@ -48,6 +55,7 @@ std::string source_json(const core::message& m, const core::failure_note& note) 
     out["lane"] = m.lane;
     out["delivery_count"] = m.delivery_count;
     if (note.endpoint == "input") out["unreadable"] = note.is_unreadable;
+    if (needs_handler) out["needs_handler"] = true;
     metadata_walk walk{m.metadata.text()};
     while (const auto entry = walk.next())
         if (entry->key.starts_with(prefix) && is_utf8(entry->key)) out[{entry->key.data(), entry->key.size()}] = value_text(*entry);

@@ -55,10 +55,12 @@ struct letter_filter {
 
 // The source position of a message, as in letter::source.
 [[nodiscard]] std::string source_json(const core::message& m);
-// The same, plus the key "unreadable" for a failure at the input.
-[[nodiscard]] std::string source_json(const core::message& m, const core::failure_note& note);
+// The same, plus the key "unreadable" for a failure at the input, and "needs_handler" if that is true.
+[[nodiscard]] std::string source_json(const core::message& m, const core::failure_note& note, bool needs_handler = false);
 // Whether the source could not parse the record. Empty if that was not recorded: the failure was at the output, or release 0.1.0
 // stored the record.
 [[nodiscard]] std::optional<bool> is_unreadable(const letter& record);
+// Whether its route had a handler that no route file names.
+[[nodiscard]] bool needs_handler(const letter& record);
 
 }  // namespace mqb::state

@@ -5,6 +5,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <string_view>
 
 namespace mqb::state {
 
@@ -14,6 +16,8 @@ struct letter_limits {
     std::chrono::milliseconds patience = std::chrono::seconds{10};  // with another process that writes
     // Takes secrets out of an error before it is stored: who lists it later may not know them. Any thread. None: nothing is taken out.
     text_filter clean;
+    // Whether a route has a handler that no route file names, so that a replay of the file would bypass it. Any thread. May be empty.
+    std::function<bool(std::string_view route)> needs_handler = {};
 };
 
 }  // namespace mqb::state

@@ -169,7 +169,7 @@ bool letter_writer::store(const core::dead_letter& one, const std::string& route
     const core::message& m = *one.what;
     const std::string endpoint = storable_text(note.endpoint, longest_name);
     const std::string error = storable_text(limits_.clean ? limits_.clean(note.error) : note.error, longest_error);
-    const std::string source = source_json(m, note);
+    const std::string source = source_json(m, note, limits_.needs_handler && limits_.needs_handler(route));
     insert.bind_text(1, route).bind_text(2, endpoint).bind_text(3, class_name(one.why)).bind_text(4, error);
     insert.bind(5, note.attempts).bind(6, as_signed(note.first_at)).bind(7, as_signed(note.last_at)).bind(8, note.may_have_arrived);
     insert.bind_text(9, source).bind(10, as_signed(m.payload.size)).bind(11, as_signed(taken_by(one)));

@@ -137,6 +137,8 @@ struct config {
                 .uri_path()
                 .exclusive_path()
                 .address("path")
+                .warns(R"([{"one_process":true,"sides":["consumer"],"with":{"delete":"true"},)"
+                       R"("text":"each process would delete records that the other has not read. Use group_subscribe without delete"}])")
                 .doc("The file. An input also accepts a pattern with `*`, `?` or `[…]`, or a directory that ends in `/`. An output also "
                      "accepts a template, such as `out/${metadata:country}.jsonl`. `-` is standard input or output."),
             sdk::option("format", &config::format)

@@ -92,6 +92,8 @@ struct config : net::settings {
                 .url()
                 .uri_driver()
                 .suggested("http://127.0.0.1:8080/")
+                .warns(R"([{"one_process":true,"sides":["consumer"],"without":["mode"],"text":"give it a port of its own"},)"
+                       R"({"one_process":true,"sides":["consumer"],"with":{"mode":"listen"},"text":"give it a port of its own"}])")
                 .doc("For a listener, its address, such as `0.0.0.0:8080`. Otherwise the URL to request, which on an output may be a "
                      "template."),
             option("path", &config::path).doc("The only path that a listener accepts, or the path to request if `url` has none."),

@@ -68,6 +68,29 @@ test("handlers by kind and by batch", async () => {
   assert.match(deadLetters("batches").join(), /no b.*one item for each of the 1 messages, not 0/s);
 });
 
+test("results that JSON would change are dead-lettered, and a replay calls the handler", async () => {
+  const results = { a: NaN, b: [Buffer.from("b")], c: [new Message("c"), null] };
+  await route("replayed", [..."abc"]).withHandler((message) => results[message.text()]).run();
+  assert.match(deadLetters("replayed").join(), /not NaN.*bytes inside JSON.*must not contain null/s);
+  const status = await route("replayed", []).withHandler((message) => message.text().toUpperCase()).replay();
+  assert.deepEqual([status.delivered, sink.texts(), deadLetters("replayed")], [3, [..."ABC"], []]);
+});
+
+test("an output's promises are awaited, and each can fail its message", async () => {
+  const sending = route("promises", [..."abc"]);
+  const failures = { a: [new mqbridge.NonRetryableError("no a")], c: [new Error("down")] };
+  const tries = [];
+  sink.sendBatch = (messages) =>
+    messages.map(async (one) => {
+      tries.push(one.text());
+      await new Promise(setImmediate);
+      if (failures[one.text()]?.length) throw failures[one.text()].pop();
+    });
+  await sending.run();
+  assert.deepEqual([tries, deadLetters("promises").length], [[..."abcc"], 1]);
+  await assert.rejects(Consumer.fromConfig({ memory: { topic: "t" } }, { until_empty: true }), /unknown option until_empty/);
+});
+
 test("a middleware on each side", async () => {
   mqbridge.registerMiddleware("marker", (_, { mark }) => ({
     onReceive: async (messages) => messages.map((one) => (one.text() === "drop" ? null : one.text() + mark)),

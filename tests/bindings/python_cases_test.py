@@ -9,6 +9,7 @@ import signal
 import subprocess
 import sys
 import threading
+import time
 import unittest
 
 import mqbridge
@@ -55,6 +56,12 @@ class Case(unittest.TestCase):
             "output": self.register("sink", self.sink) | {"middlewares": list(on_output)},
         }
         return Route.from_config(ends | keys, self.name)
+
+    def until(self, holds):
+        deadline = time.monotonic() + PATIENCE
+        while not holds():
+            self.assertLess(time.monotonic(), deadline)
+            time.sleep(0.01)
 
     def dead_letters(self):
         listed = subprocess.run([os.environ["MQB_BINARY"], "dlq", "list", "--json", "--route", self.name], capture_output=True, check=True)
@@ -113,6 +120,21 @@ class Handlers(Case):
         self.assertRegex(hung, r"(?s)has not returned within 2 s.*release.wait\(\)")
         self.assertIn("expected a Message, bytes, str or a JSON value", wrong_type)
         self.assertIn("SystemExit", exited)
+
+    def test_dead_letters_are_replayed_only_with_a_handler(self):
+        name, config = (
+            "masking",
+            {"input": {"file": {"path": "cards", "format": "raw"}}, "output": {"file": {"path": "masked", "format": "raw"}}},
+        )
+        pathlib.Path("cards").write_text("4111\nbad\n")
+        Route.from_config(config | {"exit_on_empty": True}, name).with_handler(lambda _: 1 / 0).run()
+        with self.assertLogs("mqbridge", "WARNING") as logged:
+            self.assertEqual(Route.from_config(config, name).replay()["received"], 0)
+            self.until(lambda: "which this replay would bypass" in "".join(logged.output))
+        status = Route.from_config(config, name).with_handler(lambda message: int(message.text()) % 100).replay()
+        self.name = name
+        self.assertEqual((status["delivered"], status["rejected"], pathlib.Path("masked").read_text()), (1, 1, "11\n"))
+        self.assertEqual(["invalid literal" in one for one in self.dead_letters()], [True])
 
     def test_by_kind(self):
         messages = [Message.from_json({"n": 1}, {"kind": kind}) for kind in ("add", "other")]
@@ -203,6 +225,30 @@ class Extensions(Case):
         with route:
             self.assertTrue(failed.wait(PATIENCE))
         self.assertEqual(self.source.commits, ["nack"] * 3)
+
+    def test_an_output_fails_the_messages_for_which_it_returns_an_exception(self):
+        route, tries = self.route("abc"), []
+        failures = {"a": [mqbridge.NonRetryableError("no a")], "c": [OSError("down")]}
+
+        def send_batch(messages):
+            tries.extend(one.text() for one in messages)
+            return [failures[one.text()].pop() if failures.get(one.text()) else None for one in messages]
+
+        self.sink.send_batch = send_batch
+        route.run()
+        self.assertEqual((tries, ["no a" in one for one in self.dead_letters()]), ([*"abcc"], [True]))
+
+    def test_an_async_output_fails_its_route(self):
+        route = self.route("a")
+        self.sink.send_batch = lambda messages: (one for one in messages)
+        self.assertRaisesRegex(mqbridge.BridgeError, "send_batch must be a plain function", route.run)
+        self.assertEqual(self.source.commits, ["nack"])
+
+    def test_a_middleware_on_the_wrong_side_is_reported(self):
+        sending = type("Sending", (), {"on_send": lambda _, messages: messages})()
+        with self.assertLogs("mqbridge", "WARNING") as logged:
+            self.route("a", [self.register("sending", sending, mqbridge.register_middleware, mqbridge.unregister_middleware)]).run()
+        self.assertIn("sending has no method on_receive, so it has no effect", "".join(logged.output))
 
     def test_an_endpoint_that_cannot_work_fails_its_route(self):
         with self.assertRaisesRegex(mqbridge.BridgeError, "has no method receive_batch"):

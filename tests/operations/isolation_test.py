@@ -100,14 +100,14 @@ class Isolation(operations.Case):
 
     def test_each_limit_ends_the_process_and_says_why(self):
         for word, limits, cause in (
-            ("leak", {"max_memory_bytes": "150 MiB"}, "exceeded max_memory_bytes; it runs file, unstable"),
+            ("leak", {"max_memory_bytes": "150 MiB"}, "exceeded max_memory_bytes (157286400 bytes); it runs file, unstable"),
             ("freeze", {"hang_timeout_ms": 100}, "has not responded within hang_timeout_ms"),
             ("stall", {"stall_timeout_ms": 200}, "no message has reached the output unstable within stall_timeout_ms"),
         ):
             with self.subTest(word):
                 self.write("in", word + "\n")
                 running = self.serve({"r": unstable(limits, {"shutdown_timeout_ms": 100})}, "--state-dir", word + ".state")
-                self.assertTrue(running.wait_for("crashed: .*" + cause))
+                self.assertTrue(running.wait_for("crashed: .*" + re.escape(cause)))
                 self.assertTrue(has_ended(self.child_of(running)))
                 self.child_of(running, 2)
                 running.process.terminate()
@@ -174,6 +174,28 @@ class Isolation(operations.Case):
             self.configure({"r": definition})
             done = self.bridge("check", "routes.json")
             self.assertEqual((done.returncode, text in done.stderr), (code, True), done.stderr)
+
+    def test_check_refuses_to_split_what_routes_share_within_a_process(self):
+        def listener(port, path, **more):
+            return {"http": {"url": f"127.0.0.1:{port}", "path": path} | more}
+
+        def deleting(path):
+            return file(path, mode="subscribe", delete=True)
+
+        for first, second, refused_at in (
+            (listener(1, "/a"), listener(1, "/b", mode="listen"), "a.input.http.url"),
+            (listener(1, "/a"), listener(2, "/b"), None),
+            ({"http": {"url": "http://127.0.0.1:1/", "mode": "poll"}},) * 2 + (None,),
+            (deleting("in"), deleting("./in"), "a.input.file.path"),
+            (deleting("in"), file("in", mode="subscribe"), None),
+        ):
+            for isolate in (True, False):
+                self.configure({"a": route(first, file("a"), isolate=isolate), "b": route(second, file("b"))})
+                done = self.bridge("check", "routes.json")
+                is_refused = isolate and refused_at is not None
+                self.assertEqual(done.returncode, 2 * is_refused, done.stderr)
+                self.assertEqual(f"{refused_at}: is shared with the route b" in done.stderr, is_refused, done.stderr)
+                self.assertNotIn("warning", "".join(line for line in done.stderr.splitlines() if "port of its own" in line))
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 import { BridgeError, ConfigError, NonRetryableError, RetryableError } from "./errors";
 import { closeInstances, watchRoute } from "./extensions";
 import { Message, type Metadata, type Payload } from "./message";
-import { type Header, type Source, configSource, fileSource, nextNumber, request, send } from "./runtime";
+import { type Header, type Source, configSource, fileSource, nextNumber, refuseUnknown, request, send } from "./runtime";
 
 export interface EndpointOptions {
   /** An entry of `endpoints`. Without it, the configuration is the endpoint. */
@@ -56,7 +56,9 @@ abstract class Endpoint {
     });
   }
 
-  async #open(source: Source, { timeoutMs = 30_000, untilEmpty }: EndpointOptions): Promise<this> {
+  async #open(source: Source, options: EndpointOptions): Promise<this> {
+    refuseUnknown(options, ["name", "timeoutMs", "untilEmpty"]);
+    const { timeoutMs = 30_000, untilEmpty } = options;
     const role = this instanceof Publisher ? "publisher" : "consumer";
     const label = (this.#label = `${role} ${this.#handle}`);
     watchRoute(label, (cause) => (this.#failure = cause));

@@ -12,7 +12,7 @@ export interface CustomEndpoint {
   receiveBatch?(max: number): Later<unknown[] | { done: true } | null | undefined>;
   /** Called for each batch, in the order of `receiveBatch`. */
   commit?(dispositions: ("ack" | "nack")[]): unknown;
-  /** The messages count as delivered when it has finished. */
+  /** The messages count as delivered when it has finished. An array with a promise, `null` or an Error for each can fail some. */
   sendBatch?(messages: Message[]): unknown;
   close?(): unknown;
 }
@@ -52,6 +52,19 @@ export const registerEndpoint = (name: string, factory: Factory<CustomEndpoint>)
 export const registerMiddleware = (name: string, factory: Factory<CustomMiddleware>): void => register("middleware", name, factory);
 export const unregisterEndpoint = (name: string): boolean => unregister(`endpoint ${name}`);
 export const unregisterMiddleware = (name: string): boolean => unregister(`middleware ${name}`);
+
+// An Error that `sendBatch` returns fails the batch. In an array with an item for each message, it fails that message.
+async function sendOutcomes(result: unknown, count: number): Promise<Outcomes["outcomes"]> {
+  const settled = await Promise.allSettled(Array.isArray(result) ? (result as unknown[]) : [result]);
+  const outcomes = new Array<Outcomes["outcomes"][number]>(count).fill(0);
+  settled.forEach((one, index) => {
+    const error: unknown = one.status === "rejected" ? one.reason : one.value;
+    if (one.status === "fulfilled" && !(error instanceof Error)) return;
+    if (settled.length !== count) throw error;
+    outcomes[index] = error instanceof NonRetryableError ? { reject: describe(error) } : { retry: describe(error) };
+  });
+  return outcomes;
+}
 
 /** One object of the application, and the chain of its calls. */
 class Instance {
@@ -97,13 +110,17 @@ class Instance {
 
   async #create(job: Header): Promise<Target> {
     const isMiddleware = job.op.startsWith("on_");
-    const needed = isMiddleware ? [METHODS.on_receive, METHODS.on_send] : [METHODS[job.op as keyof typeof METHODS]];
+    const method = METHODS[job.op as keyof typeof METHODS];
+    const needed = isMiddleware ? [METHODS.on_receive, METHODS.on_send] : [method];
     try {
       const factory = factories.get(`${isMiddleware ? "middleware" : "endpoint"} ${this.#type}`);
       if (!factory) throw new NonRetryableError("it has been unregistered");
       const made: Target | undefined = await factory(this.route, (JSON.parse(job.options) ?? {}) as Record<string, unknown>);
-      if (needed.some((name) => typeof made?.[name] === "function")) return made;
-      throw new NonRetryableError(`what its factory has returned has no method ${needed.join(" or ")}`);
+      if (!needed.some((name) => typeof made?.[name] === "function"))
+        throw new NonRetryableError(`what its factory has returned has no method ${needed.join(" or ")}`);
+      const text = `has no method ${method}, so it has no effect on this side of the route`;
+      if (!made[method]) log({ level: "warning", route: this.route, endpoint: this.#type, text });
+      return made;
     } catch (error) {
       if ([NonRetryableError, TypeError, ReferenceError].some((type) => error instanceof type)) this.#fail(error);
       throw error;
@@ -121,10 +138,11 @@ class Instance {
     }
     const messages = Message.unpack(packed);
     if (job.op === "send_batch") {
-      const outcomes = messages.map(() => 0);
-      const result = await target.sendBatch?.(messages);
-      if (Object.prototype.toString.call(result).includes("Generator")) throw new TypeError("sendBatch must not be a generator");
-      return [{ outcomes }];
+      const result = await target.sendBatch?.([...messages]);
+      if (!Object.prototype.toString.call(result).includes("Generator")) return [{ outcomes: await sendOutcomes(result, messages.length) }];
+      const mistake = new TypeError("sendBatch must not be a generator");
+      this.#fail(mistake);
+      throw mistake;
     }
     const name = job.op === "on_receive" ? METHODS.on_receive : METHODS.on_send;
     const out = new Outcomes();
@@ -136,7 +154,7 @@ class Instance {
     if (this.#broken) throw this.#broken;
     if (this.#uncommitted.size >= MOST_UNCOMMITTED) return [{}];
     const values = (await target.receiveBatch?.(job.max)) ?? [];
-    if (!Array.isArray(values) && values.done) return [{ end: true }];
+    if (!Array.isArray(values) && values.done && Object.entries(values).every(([key, one]) => key === "done" || !one)) return [{ end: true }];
     try {
       if (!Array.isArray(values)) throw new TypeError(`found ${typeof values}`);
       const messages = values.map((value) => asMessage(value).pack());
@@ -153,7 +171,7 @@ class Instance {
   async #commitInOrder(): Promise<void> {
     for (const [number, { size, disposition }] of this.#uncommitted) {
       if (!disposition) return;
-      await this.#target?.commit?.(new Array<typeof disposition>(size).fill(disposition));
+      await Promise.all([await this.#target?.commit?.(new Array<typeof disposition>(size).fill(disposition))].flat());
       this.#uncommitted.delete(number);
     }
   }

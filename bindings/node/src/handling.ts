@@ -18,6 +18,7 @@ export class Outcomes {
       if (result instanceof Error) return this.fail(result);
       if (result === undefined && !allowsSeveral) throw new TypeError("found undefined; return the message, or null to filter it out");
       const isList = allowsSeveral && Array.isArray(result) && (result.length === 0 || result[0] instanceof Message);
+      if (isList && result.some((one) => one === null || one === undefined)) throw new TypeError("a list of messages must not contain null");
       const packed = (isList ? (result as unknown[]) : result === undefined || result === null ? [] : [result]).map((one) =>
         asMessage(one, of).pack(),
       );
@@ -46,7 +47,7 @@ function isThenable(value: unknown): value is PromiseLike<unknown> {
 }
 
 async function within(timeoutMs: number, result: PromiseLike<unknown>): Promise<unknown> {
-  if (timeoutMs === Infinity) return result;
+  if (timeoutMs === 0 || timeoutMs === Infinity) return result;
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise((_, reject) => {
     const fail = () => reject(new NonRetryableError(`has not returned within ${timeoutMs} ms`));

@@ -65,6 +65,11 @@ export class Message {
     return this.withPayload(jsonOf(data));
   }
 
+  /** @internal For console.log. */
+  [Symbol.for("nodejs.util.inspect.custom")](): object {
+    return { payload: this.isTombstone ? null : this.text(), metadata: { ...this.metadata }, id: this.id };
+  }
+
   /** @internal Throws if the metadata is invalid. */
   pack(): Buffer {
     const block = this.#metadata ? encode(this.#block, this.#metadata) : this.#block;
@@ -107,8 +112,10 @@ function bufferOf(payload: unknown): Buffer {
   throw new TypeError(`a payload must be a string or bytes, not ${typeof payload}; for JSON use fromJson or withJson`);
 }
 
-// JSON.stringify would turn a promise, a Map, a generator or an Error into {}.
-function refuseLoss(_: string, value: unknown): unknown {
+// JSON.stringify would turn a promise, a Map, a generator or an Error into {}, NaN into null, and bytes into an object.
+function refuseLoss(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  if (typeof value === "number" && !Number.isFinite(value)) throw new TypeError(`${EXPECTED}, not ${value}`);
+  if (this[key] instanceof Uint8Array) throw new TypeError(`${EXPECTED}, not bytes inside JSON; for several messages, use new Message`);
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   const tag = value instanceof Message ? "a Message inside JSON" : Object.prototype.toString.call(value);
   if (tag !== "[object Object]") throw new TypeError(`${EXPECTED}, not ${tag}`);

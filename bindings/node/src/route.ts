@@ -24,7 +24,7 @@ const running = new Map<number, Route>(); // by handle
 
 /** One route. Its configuration is checked when it starts, and it can be started once. It keeps the process alive while it runs. */
 export class Route {
-  /** After so long, a handler's promise that has not settled fails its message permanently. */
+  /** After so long, a handler's promise that has not settled fails its message permanently. 0 means no limit. */
   handlerTimeoutMs = 60_000;
 
   readonly #source: () => Source | Promise<Source>;
@@ -36,6 +36,7 @@ export class Route {
   #name = "";
   #failure = "";
   #wantsStop = false;
+  #isReplay = false;
   #final: RouteStatus | undefined;
   #onClosed: () => void = () => undefined;
   readonly #closed = new Promise<void>((resolve) => (this.#onClosed = resolve));
@@ -86,7 +87,7 @@ export class Route {
     const handle = (this.#handle = nextNumber());
     const hasHandler = Boolean(this.#handler ?? this.#batchHandler ?? this.#byKind.size);
     try {
-      const deploy = { op: "deploy", handle, has_handler: hasHandler, ...(await this.#source()) };
+      const deploy = { op: "deploy", handle, has_handler: hasHandler, replay: this.#isReplay, ...(await this.#source()) };
       running.set(handle, this);
       await new Promise<void>((resolve, reject) =>
         request(deploy, (result) => (result.error ? reject(new ConfigError(result.error)) : resolve(this.#onDeployed(result.name)))),
@@ -102,6 +103,13 @@ export class Route {
   async run(): Promise<void> {
     await this.start();
     await this.join();
+  }
+
+  /** Instead of reading the input, sends the route's dead letters through it once. Resolves to the final status. */
+  async replay(): Promise<RouteStatus> {
+    this.#isReplay = true;
+    await this.run();
+    return this.status();
   }
 
   /** Resolves at the end, and rejects if the route has failed. */

@@ -64,9 +64,16 @@ let isOpen = false;
 let lastNumber = 0;
 let holds = 0;
 
+/** @internal */
+export function refuseUnknown(given: object, known: string[]): void {
+  const unknown = Object.keys(given).find((key) => !known.includes(key));
+  if (unknown !== undefined) throw new TypeError(`unknown option ${unknown}; the options are ${known.join(", ")}`);
+}
+
 /** Call it before anything else of the package. */
 export function configure(given: Options): void {
   if (isOpen) throw new BridgeError("call configure before the first route, publisher, consumer or registration");
+  refuseUnknown(given, ["stateDir", "pluginDirs", "log", "logLevel"]);
   if (given.logLevel && !LEVELS.includes(given.logLevel)) throw new TypeError(`logLevel must be one of ${LEVELS.join(", ")}`);
   options = given;
 }

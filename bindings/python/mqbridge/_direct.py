@@ -102,7 +102,7 @@ class Publisher(_Endpoint):
 
     def send_batch(self, messages: Iterable[Payload]) -> None:
         """After an error, the other messages may have been delivered."""
-        if isinstance(messages, str | bytes):
+        if isinstance(messages, str | bytes | Mapping):
             raise TypeError("send_batch takes a list of messages; use send for one")
         self._publish([_with_metadata(one, None) for one in messages])
 

@@ -116,6 +116,8 @@ class Instance:
         except (NonRetryableError, TypeError, LookupError, ValueError) as error:
             self._fail(describe(error))
             raise
+        if not hasattr(made, job["op"]):
+            logger.warning("%s: %s has no method %s, so it has no effect on this side of the route", self.route, self._type, job["op"])
         self._target = made
 
     def _perform(self, job: Header, parts: Parts) -> tuple[Header, Parts]:
@@ -130,11 +132,18 @@ class Instance:
                 self._commit_in_order()
                 return {}, []
             case "send_batch":
-                _require_result(self._target.send_batch(unpack(parts)))
-                return {"outcomes": [0] * (len(parts) // 3)}, []
+                return {"outcomes": _send_outcomes(self._call("send_batch", unpack(parts)), len(parts) // 3)}, []
         if hook := getattr(self._target, job["op"], None):
             return _apply_hook(hook, job["op"], unpack(parts))
         return {}, parts
+
+    def _call(self, method: str, argument: object) -> object:
+        result = getattr(self._target, method)(argument)
+        if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+            mistake = f"{method} must be a plain function, without async or yield; to await something, call asyncio.run in it"
+            self._fail(mistake)
+            raise TypeError(mistake)
+        return result
 
     def _receive(self, job: Header) -> tuple[Header, Parts]:
         if self._broken:
@@ -162,13 +171,20 @@ class Instance:
             if disposition is None:
                 return
             if hasattr(self._target, "commit"):
-                _require_result(self._target.commit([disposition] * size))
+                self._call("commit", [disposition] * size)
             del self._uncommitted[batch]
 
 
-def _require_result(value: object) -> None:
-    if inspect.isawaitable(value) or inspect.isgenerator(value) or inspect.isasyncgen(value):
-        raise TypeError("the method must be a plain function, without async or yield; to await something, call asyncio.run in it")
+def _send_outcomes(result: object, count: int) -> list[Outcome]:
+    """An exception that `send_batch` returns fails the batch. In a list with an item for each message, it fails that message."""
+    items = result if isinstance(result, list | tuple) else [result]
+    errors = {index: item for index, item in enumerate(items) if isinstance(item, BaseException)}
+    if errors and len(items) != count:
+        raise next(iter(errors.values()))
+    outcomes: list[Outcome] = [0] * count
+    for index, error in errors.items():
+        outcomes[index] = failure_of(error, is_transient=not isinstance(error, NonRetryableError))
+    return outcomes
 
 
 def _apply_hook(hook: Callable[[list[Message]], object], name: str, messages: list[Message]) -> tuple[Header, Parts]:

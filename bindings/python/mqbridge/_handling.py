@@ -20,12 +20,14 @@ Handler = Callable[[Message], object]
 BatchHandler = Callable[[list[Message]], Sequence[object]]
 
 
-def failure_of(error: BaseException) -> dict[str, str]:
-    return {"retry" if isinstance(error, RetryableError) else "reject": describe(error).encode(errors="replace").decode()}
+def failure_of(error: BaseException, is_transient: bool = False) -> dict[str, str]:
+    return {"retry" if is_transient or isinstance(error, RetryableError) else "reject": describe(error).encode(errors="replace").decode()}
 
 
 def require_plain_function(function: object) -> None:
-    if not callable(function) or inspect.iscoroutinefunction(function):
+    if not callable(function):
+        raise TypeError(f"a handler must be a function, not {type(function).__name__}")
+    if inspect.iscoroutinefunction(function):
         raise TypeError("a handler must be a plain function; to await something, call asyncio.run in it")
 
 

@@ -32,7 +32,7 @@ class Route:
         self._workers: dict[int, Worker] = {}
         self._closing: list[threading.Thread] = []
         self.handler_timeout: float | None = 60
-        """The seconds after which a handler that has not returned fails its message permanently."""
+        """The seconds after which a handler that has not returned fails its message permanently. None or 0 means no limit."""
 
     @classmethod
     def from_file(cls, path: StrPath, name: str | None = None) -> Self:
@@ -67,7 +67,7 @@ class Route:
 
     def start(self) -> None:
         """Returns once the route runs in the background. Raises ConfigError."""
-        if not isinstance(self.handler_timeout, int | float | None):
+        if not isinstance(self.handler_timeout, int | float | None) or (self.handler_timeout or 0) < 0:
             raise TypeError("handler_timeout must be a number of seconds, or None")
         with self._lock:
             if self._handle:
@@ -88,6 +88,12 @@ class Route:
     def run(self) -> None:
         self.start()
         self.join()
+
+    def replay(self) -> dict[str, Any]:
+        """Instead of reading the input, sends the route's dead letters through it once. Returns the final status."""
+        self._source = self._source | {"replay": True}
+        self.run()
+        return self.status()
 
     def join(self) -> None:
         """Waits for the end, and raises BridgeError if the route has failed. Ctrl-C stops it first."""
@@ -199,7 +205,7 @@ def _handle(job: Header, parts: Parts) -> None:
     route = _running[job["handle"]]
     if job["worker"] not in route._workers:
         handler = route._dispatch_by_kind if route._by_kind else route._handler
-        route._workers[job["worker"]] = Worker(handler, route._batch_handler, route.handler_timeout)
+        route._workers[job["worker"]] = Worker(handler, route._batch_handler, route.handler_timeout or None)
     route._workers[job["worker"]].batches.put((job, parts))
 
 

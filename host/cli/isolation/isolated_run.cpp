@@ -180,7 +180,7 @@ std::string isolated_run::breach(clock::duration elapsed) {
     const config::type_names names = type_names_of(order_.route);
     std::set<std::string> all = names.endpoints;
     for (const auto* more : {&names.middlewares, &names.handlers, &names.stores}) all.insert(more->begin(), more->end());
-    return fmt::format("its process has exceeded max_memory_bytes; it runs {}", fmt::join(all, ", "));
+    return fmt::format("its process has exceeded max_memory_bytes ({} bytes); it runs {}", limits.max_memory_bytes, fmt::join(all, ", "));
 }
 
 void isolated_run::on_exit(const std::string& how) {

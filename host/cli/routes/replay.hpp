@@ -5,7 +5,7 @@
 #include "core/route.hpp"
 #include "host/cli/routes/host_state.hpp"
 #include "host/cli/routes/report.hpp"
-#include "host/state/letter.hpp"
+#include "host/state/replay_plan.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -31,15 +31,13 @@ struct replay_order {
     bool is_route_running = false, borrows_output = false;
 };
 
-class replay_screen;
+using state::replay_name;
+using state::replay_screen;
 
 struct planned_replay {
-    // Ends by itself after each record has been read once. A record that fails again stays in the store with one more attempt.
     core::route_definition definition;
     std::shared_ptr<replay_screen> screen;  // null: nothing is skipped
 };
-
-[[nodiscard]] std::string replay_name(const std::string& route);  // "orders (replay)"
 
 // Adds the replay's input type to `endpoints`. `is_route_running`: the original route runs in this process.
 [[nodiscard]] planned_replay plan_replay(const core::route_definition& route, replay_options options, bool is_route_running,

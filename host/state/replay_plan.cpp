@@ -1,0 +1,103 @@
+#include "host/state/replay_plan.hpp"
+
+#include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace mqb::state {
+
+namespace {
+
+// Of one record, if the route sets no limit: a replay must end.
+constexpr std::uint32_t most_presentations = 5;
+
+boost::json::value option_of(const core::middleware_definition& middleware, const char* key) {
+    boost::system::error_code invalid;
+    const boost::json::value config = boost::json::parse(middleware.config, invalid);
+    const boost::json::value* found = config.is_object() ? config.get_object().if_contains(key) : nullptr;
+    return found ? *found : nullptr;
+}
+
+// Release 0.1.0 did not mark unreadable records. These are the errors that its file input stored with them.
+bool is_old_file_error(std::string_view error) { return error.starts_with("file source '") || error.starts_with("csv: file source '"); }
+
+}  // namespace
+
+replay_screen::replay_screen(const core::route_definition& route, bool is_route_running)
+    : has_handler_(std::ranges::any_of(route.output.middlewares, [](const auto& one) { return one.path == "handler"; })) {
+    for (const core::middleware_definition& middleware : route.input.middlewares) {
+        const bool counts = middleware.type == "aggregate" && option_of(middleware, "read_only") != true;
+        stages_.push_back({middleware.type + ": ", counts});
+        if (counts && is_route_running && option_of(middleware, "consistency") == "single_writer") has_other_writer_ = true;
+    }
+}
+
+bool replay_screen::admits(const letter& record) {
+    const std::string_view reason = why_skipped(record);
+    if (reason.empty()) return true;
+    const std::lock_guard lock{mutex_};
+    ++skipped_.try_emplace(reason, tally{record.id, 0}).first->second.count;
+    return false;
+}
+
+replay_screen::summary replay_screen::summarize() const {
+    const std::lock_guard lock{mutex_};
+    summary out;
+    for (const auto& [reason, records] : skipped_) {
+        out.reasons += (out.skipped == 0 ? "skipped dead letter " : "; skipped dead letter ") + std::to_string(records.first_id);
+        if (records.count > 1) out.reasons += " and " + std::to_string(records.count - 1) + " more";
+        out.reasons.append(": ").append(reason);
+        out.skipped += records.count;
+    }
+    return out;
+}
+
+std::string_view replay_screen::why_skipped(const letter& record) const {
+    const bool is_at_input = record.endpoint == "input";
+    // If two middlewares have the same name, the message may have reached the later one, which this finds.
+    const auto failed =
+        std::ranges::find_if(stages_, [&](const stage& s) { return is_at_input && record.error.starts_with(s.error_prefix); });
+    const bool names_stage = failed != stages_.end();
+    if (is_at_input) {
+        const std::optional<bool> unreadable = is_unreadable(record);
+        if (unreadable.value_or(is_old_file_error(record.error)))
+            return "the input could not parse the record, so it is not a complete message (correct it at the source and purge it, or "
+                   "send the stored bytes with --unchanged)";
+        if (!unreadable && !names_stage && !record.error.starts_with("one of the ") && record.why == core::death::refused)
+            return "it was stored by an earlier version and may be a record that the input could not parse (inspect it with `mqbridge "
+                   "dlq show`, then use --force or --unchanged)";
+    }
+    if (std::any_of(names_stage ? std::next(failed) : stages_.begin(), stages_.end(), [](const stage& s) { return s.counts; }))
+        return "the input's aggregate middleware may have counted it already (use --force to count it again, or --unchanged to bypass "
+               "the input middlewares)";
+    if (has_other_writer_)
+        return "the running route is the single_writer of its aggregate state (stop the host and replay with the route file)";
+    if (!has_handler_ && needs_handler(record))
+        return "its route had a handler of an application, which this replay would bypass (replay it from that application, or use "
+               "--force)";
+    return {};
+}
+
+std::string replay_name(const std::string& route) { return route + " (replay)"; }
+
+core::route_definition replay_of(const core::route_definition& route, letter_filter which,
+                                 std::shared_ptr<dead_letter_source_factory> source, core::CustomEndpointFactory& endpoints) {
+    const std::string type = "dead letters of " + route.name;  // cannot collide with a plugin's names, which have no spaces
+    endpoints.add(type, std::move(source));
+    which.route = route.name;
+    core::route_definition replay = route;
+    replay.name = replay_name(route.name);
+    replay.replayed_route = route.name;
+    replay.input = {type, to_config(which), "input", route.input.middlewares, {}};
+    replay.drain = true;
+    replay.requires_exactly_once = false;  // the store of dead letters takes no part in a transaction
+    replay.on_error = core::error_policy::reject;
+    replay.dead_letters = {};
+    replay.counts_source_deliveries = false;
+    if (replay.max_deliveries == 0) replay.max_deliveries = most_presentations;
+    return replay;
+}
+
+}  // namespace mqb::state

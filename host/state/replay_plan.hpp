@@ -1,0 +1,54 @@
+// Plans a replay: a route that sends the dead letters of another route through that route's middlewares, handler and output.
+#pragma once
+
+#include "core/route.hpp"
+#include "host/state/dead_letter_source.hpp"
+
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <string>
+#include <vector>
+
+namespace mqb::state {
+
+// Decides which records can be replayed safely, and remembers why the others were skipped. Thread-safe.
+class replay_screen {
+public:
+    replay_screen(const core::route_definition& route, bool is_route_running);
+
+    bool admits(const letter& record);
+
+    struct summary {
+        std::uint64_t skipped = 0;
+        std::string reasons;
+    };
+    [[nodiscard]] summary summarize() const;
+
+private:
+    struct stage {
+        std::string error_prefix;  // a middleware begins its errors with its name
+        bool counts = false;       // it changes stored state for each message, also for one that fails later
+    };
+    struct tally {
+        std::int64_t first_id = 0;
+        std::uint64_t count = 0;
+    };
+
+    [[nodiscard]] std::string_view why_skipped(const letter& record) const;
+
+    std::vector<stage> stages_;  // from the last that a message passes to the first
+    bool has_other_writer_ = false;
+    const bool has_handler_;
+    mutable std::mutex mutex_;
+    std::map<std::string_view, tally> skipped_;  // by reason
+};
+
+[[nodiscard]] std::string replay_name(const std::string& route);  // "orders (replay)"
+
+// Adds `source` to `endpoints` as the input type of the replay. That ends by itself after each record has been read once. A record
+// that fails again stays in the store with one more attempt.
+[[nodiscard]] core::route_definition replay_of(const core::route_definition& route, letter_filter which,
+                                               std::shared_ptr<dead_letter_source_factory> source, core::CustomEndpointFactory& endpoints);
+
+}  // namespace mqb::state
