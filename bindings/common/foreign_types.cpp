@@ -26,6 +26,7 @@ struct instance {
         : with(std::move(by)) {
         static std::atomic<std::uint64_t> count{0};
         header = {{"instance", ++count}, {"type", type}, {"route", context.route}, {"options", options}};
+        header["name"] = context.plugin_route.empty() ? context.route : context.plugin_route;  // in a replay, that of the original route
     }
     [[nodiscard]] packet request(const char* operation) const {
         packet out{header};
@@ -166,7 +167,7 @@ private:
     const std::string type_;
 };
 
-// Each worker of a route has two batches at the runtime, which handles them in order. It then never waits for the route.
+// Each worker of a route keeps up to two batches queued in the runtime, which handles them in order and so does not wait for the route.
 class handler_type final : public core::handler_factory {
 public:
     handler_type(std::shared_ptr<exchange> with, std::uint64_t handle) : with_(std::move(with)), handle_(handle), checks_(for_worker(0)) {}

@@ -48,6 +48,7 @@ bool append_string(std::string& to, PyObject* value) {
     const std::string_view text{data, static_cast<std::size_t>(size)};
     bool needs_escapes = false;
     for (const char c : text) needs_escapes |= static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\';
+    if (needs_escapes && text.find_first_of("\b\f") != std::string_view::npos) return false;  // Python has shorter escapes for these
     needs_escapes ? sdk::append_json_text(to, text) : void(to.append(1, '"').append(text).push_back('"'));
     return true;
 }

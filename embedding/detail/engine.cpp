@@ -5,7 +5,7 @@
 #include "host/state/replay_plan.hpp"
 
 #include <algorithm>
-#include <bit>
+#include <set>
 #include <utility>
 
 namespace mqb::embedding {
@@ -77,12 +77,15 @@ result<checked_routes> engine::replay_of(checked_routes checked) {
     if (!directory_) return failure{core::status::bad_config, "there are no dead letters without a state directory"};
     config::planned_route& planned = checked.routes.front();
     const std::string name = planned.definition.name;
-    const auto screen = std::make_shared<state::replay_screen>(planned.definition, find(name) != nullptr);
-    const auto admits = [this, screen, name](const state::letter& record) {
-        if (screen->admits(record)) return true;
-        if (const auto [skipped, reasons] = screen->summarize(); std::has_single_bit(skipped))  // so that the log stays short
-            log_.write(core::log_level::warning, name, "", reasons);
-        return false;
+    const std::shared_ptr<occupant> original = find(name);
+    const bool is_running = original && (!original->has_ended() || original->is_given_up());
+    const auto screen = std::make_shared<state::replay_screen>(planned.definition, is_running);
+    const auto admits = [this, screen, name, logged = std::set<std::string_view>{}](const state::letter& record) mutable {
+        const std::string_view reason = screen->why_skipped(record);
+        if (!reason.empty() && logged.insert(reason).second)
+            log_.write(core::log_level::warning, name, "",
+                       "skipped dead letter " + std::to_string(record.id) + " and any like it: " + std::string{reason});
+        return reason.empty();
     };
     const auto clean = [this](std::string_view text) { return log_.without_secrets(text); };
     auto source = std::make_shared<state::dead_letter_source_factory>(directory_->letters_file(), clean, admits);

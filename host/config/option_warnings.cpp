@@ -39,6 +39,15 @@ std::string warning_text(const warning_rule& rule) {
            ". Unless all hosts share that disk, a host that takes over continues from its own copy, and repeats or skips messages";
 }
 
+// A file by its canonical path, and a URL by its host and port.
+std::string resource_name(std::string value, const schema& of) {
+    std::error_code ignored;
+    if (of.address == "path") return std::filesystem::weakly_canonical(std::filesystem::absolute(value, ignored), ignored);
+    if (const std::size_t scheme = value.find("://"); scheme != std::string::npos) value.erase(0, scheme + 3);
+    const std::size_t slash = value.find('/');
+    return slash == 0 || slash == std::string::npos || value[slash - 1] == ':' ? value : value.substr(0, slash);
+}
+
 }  // namespace
 
 void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to) {
@@ -61,9 +70,8 @@ void add_process_resources(const node& options, const schema& against, const pla
         for (const warning_rule& rule : option.what.warnings) {
             auto value = rule.needs_one_process ? given_value(options, against, option.name) : std::nullopt;
             if (!value || (rule.sides & where.side) == 0 || !applies(rule, *value, options, against)) continue;
-            std::error_code ignored;
-            if (option.what.address == "path")
-                value = std::filesystem::weakly_canonical(std::filesystem::absolute(*value, ignored), ignored);
+            value = resource_name(*value, option.what);
+            if (value->ends_with(":0")) continue;  // the system chooses a free port
             to.push_back({&option, *value, rule.text, route, joined(where.path, option.name), where.at});
         }
 }

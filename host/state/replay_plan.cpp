@@ -10,7 +10,7 @@ namespace mqb::state {
 
 namespace {
 
-// Of one record, if the route sets no limit: a replay must end.
+// The maximum number of deliveries of a record if the route sets no limit, so that a replay ends.
 constexpr std::uint32_t most_presentations = 5;
 
 boost::json::value option_of(const core::middleware_definition& middleware, const char* key) {
@@ -55,6 +55,9 @@ replay_screen::summary replay_screen::summarize() const {
 }
 
 std::string_view replay_screen::why_skipped(const letter& record) const {
+    if (!has_handler_ && needs_handler(record))
+        return "its route had an application's handler, which this replay would bypass (replay it from that application; --force and "
+               "--unchanged send it without the handler)";
     const bool is_at_input = record.endpoint == "input";
     // If two middlewares have the same name, the message may have reached the later one, which this finds.
     const auto failed =
@@ -74,9 +77,6 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
                "the input middlewares)";
     if (has_other_writer_)
         return "the running route is the single_writer of its aggregate state (stop the host and replay with the route file)";
-    if (!has_handler_ && needs_handler(record))
-        return "its route had a handler of an application, which this replay would bypass (replay it from that application, or use "
-               "--force)";
     return {};
 }
 

@@ -18,6 +18,8 @@ public:
     replay_screen(const core::route_definition& route, bool is_route_running);
 
     bool admits(const letter& record);
+    // Empty if the record can be replayed. The text is a constant.
+    [[nodiscard]] std::string_view why_skipped(const letter& record) const;
 
     struct summary {
         std::uint64_t skipped = 0;
@@ -35,8 +37,6 @@ private:
         std::uint64_t count = 0;
     };
 
-    [[nodiscard]] std::string_view why_skipped(const letter& record) const;
-
     std::vector<stage> stages_;  // from the last that a message passes to the first
     bool has_other_writer_ = false;
     const bool has_handler_;
@@ -46,7 +46,7 @@ private:
 
 [[nodiscard]] std::string replay_name(const std::string& route);  // "orders (replay)"
 
-// Adds `source` to `endpoints` as the input type of the replay. That ends by itself after each record has been read once. A record
+// Adds `source` to `endpoints` as the input type of the replay. The replay ends after each record has been read once. A record
 // that fails again stays in the store with one more attempt.
 [[nodiscard]] core::route_definition replay_of(const core::route_definition& route, letter_filter which,
                                                std::shared_ptr<dead_letter_source_factory> source, core::CustomEndpointFactory& endpoints);

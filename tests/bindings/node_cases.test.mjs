@@ -6,9 +6,9 @@ import { test } from "node:test";
 import * as mqbridge from "mqbridge";
 
 const { Consumer, Message, Publisher, Route } = mqbridge;
-let source, sink;
+let source, sink, sinkRoute;
 mqbridge.registerEndpoint("source", () => source);
-mqbridge.registerEndpoint("sink", async () => sink);
+mqbridge.registerEndpoint("sink", async (name) => ((sinkRoute = name), sink));
 
 function route(name, values, keys = {}) {
   source = {
@@ -73,7 +73,7 @@ test("results that JSON would change are dead-lettered, and a replay calls the h
   await route("replayed", [..."abc"]).withHandler((message) => results[message.text()]).run();
   assert.match(deadLetters("replayed").join(), /not NaN.*bytes inside JSON.*must not contain null/s);
   const status = await route("replayed", []).withHandler((message) => message.text().toUpperCase()).replay();
-  assert.deepEqual([status.delivered, sink.texts(), deadLetters("replayed")], [3, [..."ABC"], []]);
+  assert.deepEqual([status.delivered, sink.texts(), deadLetters("replayed"), sinkRoute], [3, [..."ABC"], [], "replayed"]);
 });
 
 test("an output's promises are awaited, and each can fail its message", async () => {

@@ -11,6 +11,7 @@ import sys
 import threading
 import time
 import unittest
+from concurrent.futures import Future
 
 import mqbridge
 from mqbridge import Consumer, Message, Publisher, Route
@@ -155,7 +156,25 @@ class Handlers(Case):
 class Json(unittest.TestCase):
     def test_values_agree_with_the_standard_library(self):
         dice = random.Random(1)
-        leaves = [None, True, False, 0, -1, 2**63 - 1, 2**63, 2**64, -(2**63) - 1, 10**40, 1.0, -0.0, 1e22, 5e-324, "", 'é"\\\n\0\x7f😀']
+        leaves = [
+            None,
+            True,
+            False,
+            0,
+            -1,
+            2**63 - 1,
+            2**63,
+            2**64,
+            -(2**63) - 1,
+            10**40,
+            1.0,
+            -0.0,
+            1e22,
+            5e-324,
+            "",
+            'é"\\\n\0\x7f😀',
+            "\b",
+        ]
 
         def value(depth):
             kind, size = dice.randrange(4 if depth < 4 else 2), range(dice.randrange(4))
@@ -238,9 +257,9 @@ class Extensions(Case):
         route.run()
         self.assertEqual((tries, ["no a" in one for one in self.dead_letters()]), ([*"abcc"], [True]))
 
-    def test_an_async_output_fails_its_route(self):
+    def test_an_output_that_returns_unfinished_work_fails_its_route(self):
         route = self.route("a")
-        self.sink.send_batch = lambda messages: (one for one in messages)
+        self.sink.send_batch = lambda messages: [Future() for _ in messages]
         self.assertRaisesRegex(mqbridge.BridgeError, "send_batch must be a plain function", route.run)
         self.assertEqual(self.source.commits, ["nack"])
 

@@ -184,6 +184,7 @@ class Isolation(operations.Case):
 
         for first, second, refused_at in (
             (listener(1, "/a"), listener(1, "/b", mode="listen"), "a.input.http.url"),
+            (listener(1, "/a"), {"http": {"url": "http://127.0.0.1:1/b"}}, "a.input.http.url"),
             (listener(1, "/a"), listener(2, "/b"), None),
             ({"http": {"url": "http://127.0.0.1:1/", "mode": "poll"}},) * 2 + (None,),
             (deleting("in"), deleting("./in"), "a.input.file.path"),

@@ -115,7 +115,7 @@ class Instance {
     try {
       const factory = factories.get(`${isMiddleware ? "middleware" : "endpoint"} ${this.#type}`);
       if (!factory) throw new NonRetryableError("it has been unregistered");
-      const made: Target | undefined = await factory(this.route, (JSON.parse(job.options) ?? {}) as Record<string, unknown>);
+      const made: Target | undefined = await factory(job.name, (JSON.parse(job.options) ?? {}) as Record<string, unknown>);
       if (!needed.some((name) => typeof made?.[name] === "function"))
         throw new NonRetryableError(`what its factory has returned has no method ${needed.join(" or ")}`);
       const text = `has no method ${method}, so it has no effect on this side of the route`;

@@ -1,10 +1,10 @@
 """Endpoints and middlewares that are written in Python."""
 
-import inspect
 import json
 import queue
 import threading
-from collections.abc import Callable
+from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
+from concurrent.futures import Future
 from typing import Any
 
 from . import _runtime
@@ -16,6 +16,7 @@ from ._runtime import Header, logger, runtime
 Factory = Callable[[str, dict[str, Any]], object]
 
 MOST_UNCOMMITTED = 1024  # batches of an input, which wait behind one that is being retried
+UNFINISHED = (Awaitable, Generator, AsyncGenerator, Future)
 
 _factories: dict[tuple[str, str], Factory | None] = {}  # by kind and name; None once it is unregistered
 _instances: dict[int, "Instance"] = {}
@@ -110,7 +111,7 @@ class Instance:
             factory = _factories["middleware" if is_middleware else "endpoint", self._type]
             if not factory:
                 raise NonRetryableError("it has been unregistered")
-            made = factory(self.route, json.loads(job["options"]) or {})
+            made = factory(job["name"], json.loads(job["options"]) or {})
             if not any(callable(getattr(made, name, None)) for name in needed):
                 raise NonRetryableError(f"its factory has returned a {type(made).__name__}, which has no method {' or '.join(needed)}")
         except (NonRetryableError, TypeError, LookupError, ValueError) as error:
@@ -139,8 +140,8 @@ class Instance:
 
     def _call(self, method: str, argument: object) -> object:
         result = getattr(self._target, method)(argument)
-        if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
-            mistake = f"{method} must be a plain function, without async or yield; to await something, call asyncio.run in it"
+        if any(isinstance(one, UNFINISHED) for one in (result if isinstance(result, list | tuple) else [result])):
+            mistake = f"{method} must be a plain function that returns when its work is done; to await something, call asyncio.run in it"
             self._fail(mistake)
             raise TypeError(mistake)
         return result
