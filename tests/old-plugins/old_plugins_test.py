@@ -3,6 +3,8 @@
 import json
 import os
 import pathlib
+import shutil
+import subprocess
 
 import bridge
 
@@ -42,7 +44,10 @@ class OldPlugins(bridge.Case):
         self.assert_copies(file("in") | {"middlewares": [once]}, file("out"), duplicates=300)
 
     def test_the_table_of_needs_is_read(self):
-        listed = self.bridge("plugins", "--plugin", OLD / "libmqb_old.so")
+        # A copy of the program finds no other plugins. Hashing them all takes minutes under a sanitizer.
+        command = [shutil.copy(bridge.BINARY, self.folder), "plugins", "--plugin", OLD / "libmqb_old.so"]
+        environment = bridge.environment() | {"MQB_PLUGIN_PATH": ""}
+        listed = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=bridge.PATIENCE, check=True)
         self.assertIn("the library of an old vendor", listed.stdout)
 
 
