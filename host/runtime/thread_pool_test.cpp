@@ -10,8 +10,8 @@
 using mqb::host::thread_pool;
 
 TEST_CASE("a pool with one thread that is kept works on with another one") {
-    thread_pool pool{1};
     std::promise<void> let_go, kept, done;
+    thread_pool pool{1};  // joins its threads before the promises are destroyed
     boost::asio::post(pool.executor(), [&] {
         kept.set_value();
         let_go.get_future().wait();

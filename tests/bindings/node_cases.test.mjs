@@ -71,7 +71,7 @@ test("handlers by kind and by batch", async () => {
 test("results that JSON would change are dead-lettered, and a replay calls the handler", async () => {
   const results = { a: NaN, b: [Buffer.from("b")], c: [new Message("c"), null] };
   await route("replayed", [..."abc"]).withHandler((message) => results[message.text()]).run();
-  assert.match(deadLetters("replayed").join(), /not NaN.*bytes inside JSON.*must not contain null/s);
+  assert.match(deadLetters("replayed").join(), /not NaN.*bytes inside JSON.*cannot hold null/s);
   const status = await route("replayed", []).withHandler((message) => message.text().toUpperCase()).replay();
   assert.deepEqual([status.delivered, sink.texts(), deadLetters("replayed"), sinkRoute], [3, [..."ABC"], [], "replayed"]);
 });

@@ -139,7 +139,8 @@ class Instance {
     const messages = Message.unpack(packed);
     if (job.op === "send_batch") {
       const result = await target.sendBatch?.([...messages]);
-      if (!Object.prototype.toString.call(result).includes("Generator")) return [{ outcomes: await sendOutcomes(result, messages.length) }];
+      const isGenerator = Object.prototype.toString.call(result).includes("Generator");
+      if (!isGenerator) return [{ outcomes: await sendOutcomes(result, messages.length) }];
       const mistake = new TypeError("sendBatch must not be a generator");
       this.#fail(mistake);
       throw mistake;
@@ -154,7 +155,8 @@ class Instance {
     if (this.#broken) throw this.#broken;
     if (this.#uncommitted.size >= MOST_UNCOMMITTED) return [{}];
     const values = (await target.receiveBatch?.(job.max)) ?? [];
-    if (!Array.isArray(values) && values.done && Object.entries(values).every(([key, one]) => key === "done" || !one)) return [{ end: true }];
+    const hasMore = () => Object.entries(values).some(([key, one]) => key !== "done" && one);
+    if (!Array.isArray(values) && values.done && !hasMore()) return [{ end: true }];
     try {
       if (!Array.isArray(values)) throw new TypeError(`found ${typeof values}`);
       const messages = values.map((value) => asMessage(value).pack());

@@ -18,7 +18,7 @@ export class Outcomes {
       if (result instanceof Error) return this.fail(result);
       if (result === undefined && !allowsSeveral) throw new TypeError("found undefined; return the message, or null to filter it out");
       const isList = allowsSeveral && Array.isArray(result) && (result.length === 0 || result[0] instanceof Message);
-      if (isList && result.some((one) => one === null || one === undefined)) throw new TypeError("a list of messages must not contain null");
+      if (isList && result.some((one) => one === null || one === undefined)) throw new TypeError("an array of messages cannot hold null");
       const packed = (isList ? (result as unknown[]) : result === undefined || result === null ? [] : [result]).map((one) =>
         asMessage(one, of).pack(),
       );
