@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "file_look.hpp"
 #include "matched_test.hpp"
 
 using namespace mqb::file::testing;
@@ -63,14 +64,19 @@ TEST_CASE("a file that has the number of one that is gone is read from its begin
                 struct stat before {
                 }, now{};
                 for (const std::string text : {"go\n", "go\n", "go\ngo\n"}) {
-                    if (fs::exists(path)) {
+                    const auto previous = mqb::file::look_at_path(path);
+                    if (previous) {
                         write_file(dir / "z.log", "z\n", true);  // so that the reader leaves the other one
                         CHECK(c->next() == texts{"z"});
                         if (!is_same_run) c.reset();
                         fs::remove(path);
                         path = dir / next.c_str();
                     }
-                    write_file(path, text);
+                    // Birth times advance with the kernel's timer tick, and a fast machine creates both files within one.
+                    do {
+                        fs::remove(path);
+                        write_file(path, text);
+                    } while (previous && previous->born != 0 && mqb::file::look_at_path(path).value().born == previous->born);
                     REQUIRE(::stat(path.c_str(), &now) == 0);
                     if (before.st_ino != 0 && now.st_ino != before.st_ino) break;  // numbers are not given again here
                     before = now;
