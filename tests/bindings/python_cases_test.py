@@ -351,6 +351,21 @@ route = mqbridge.Route.from_config({"input": {"source": {}}, "output": {"null": 
         self.assertRegex(process.stdout.read(), r"(?s)closed\n.*KeyboardInterrupt")
         self.assertEqual(process.wait(PATIENCE), -signal.SIGINT)
 
+    def test_ctrl_c_while_the_route_is_starting_stops_it_first(self):
+        rest = """
+connected, request = threading.Event(), mqbridge._runtime.Runtime.request
+Source.receive_batch = lambda *_: connected.set() or ["x"]
+def interrupted(self, header, *more):
+    request(self, header, *more)
+    if header["op"] == "deploy":
+        connected.wait()
+        raise KeyboardInterrupt
+mqbridge._runtime.Runtime.request = interrupted
+"""
+        for call in ("route.run()", "route.start()", "with route: pass"):
+            with self.subTest(call):
+                self.assertRegex(self.start(rest + call).communicate(timeout=PATIENCE)[0], r"(?s)closed\n.*KeyboardInterrupt")
+
     def test_the_interpreter_exits_while_a_handler_hangs(self):
         rest = "inside = threading.Event()\nroute.with_handler(lambda _: inside.set() or time.sleep(999)).start()\ninside.wait()"
         process = self.start(rest, timeout_ms=200)

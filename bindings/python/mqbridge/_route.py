@@ -1,9 +1,10 @@
 """Routes."""
 
+import contextlib
 import threading
 import time
-from collections.abc import Callable, Mapping
-from concurrent.futures import Future
+from collections.abc import Callable, Iterator, Mapping
+from concurrent.futures import Future, wait
 from typing import Any, Self
 
 from . import _extensions, _runtime
@@ -13,6 +14,7 @@ from ._message import Message, Parts
 from ._runtime import Header, StrPath, runtime
 
 CLOSE_SECONDS = 5  # for the `close` methods of a route's endpoints and middlewares
+DEPLOY_SECONDS = 5  # how long Ctrl-C waits for a route that is still starting
 
 _running: dict[int, "Route"] = {}  # by handle
 _shutdown = threading.Event()
@@ -28,6 +30,7 @@ class Route:
         self._by_kind: dict[str, Callable[[Any], object]] = {}
         self._handle, self._name, self._failure, self._wants_stop = 0, "", "", False
         self._lock = threading.RLock()  # a signal handler may call `stop`
+        self._deployed: Future[Header] = Future()
         self._ended: Future[Header] = Future()
         self._workers: dict[int, Worker] = {}
         self._closing: list[threading.Thread] = []
@@ -67,27 +70,13 @@ class Route:
 
     def start(self) -> None:
         """Returns once the route runs in the background. Raises ConfigError."""
-        if not isinstance(self.handler_timeout, int | float | None) or (self.handler_timeout or 0) < 0:
-            raise TypeError("handler_timeout must be a number of seconds, or None")
-        with self._lock:
-            if self._handle:
-                raise BridgeError("the route has been started already")
-            self._handle = next(runtime().numbers)
-        _running[self._handle] = self
-        has_handler = bool(self._handler or self._batch_handler or self._by_kind)
-        started: Future[Header] = Future()
-        request = {"op": "deploy", "handle": self._handle, "has_handler": has_handler} | self._source
-        try:
-            runtime().request(request, lambda result, _: self._on_deployed(result, started))
-        except Exception as error:
-            self._on_ended({"state": "failed", "cause": str(error)})
-            raise
-        if mistakes := started.result().get("error"):
-            raise ConfigError(mistakes)
+        with self._stopping_on_interrupt():
+            self._deploy()
 
     def run(self) -> None:
-        self.start()
-        self.join()
+        with self._stopping_on_interrupt():
+            self._deploy()
+            self._join()
 
     def replay(self) -> dict[str, Any]:
         """Instead of reading the input, sends the route's dead letters through it once. Returns the final status."""
@@ -97,16 +86,8 @@ class Route:
 
     def join(self) -> None:
         """Waits for the end, and raises BridgeError if the route has failed. Ctrl-C stops it first."""
-        if not self._handle:
-            raise BridgeError("the route has not been started")
-        try:
-            status = self._wait()
-        except KeyboardInterrupt:
-            self.stop()
-            self._wait()
-            raise
-        if status["state"] == "failed":
-            raise BridgeError(f"{self._name or 'the route'} has failed: {status['cause']}")
+        with self._stopping_on_interrupt():
+            self._join()
 
     def stop(self) -> None:
         """Asks the route to finish what is in flight and end. It does not wait."""
@@ -130,6 +111,41 @@ class Route:
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
         self.stop()
         self._wait() if kind else self.join()
+
+    @contextlib.contextmanager
+    def _stopping_on_interrupt(self) -> Iterator[None]:
+        try:
+            yield
+        except KeyboardInterrupt:
+            self.stop()
+            if wait([self._deployed], DEPLOY_SECONDS).done:  # never, if the interrupt preceded the request
+                self._wait()
+            raise
+
+    def _deploy(self) -> None:
+        if not isinstance(self.handler_timeout, int | float | None) or (self.handler_timeout or 0) < 0:
+            raise TypeError("handler_timeout must be a number of seconds, or None")
+        with self._lock:
+            if self._handle:
+                raise BridgeError("the route has been started already")
+            self._handle = next(runtime().numbers)
+        _running[self._handle] = self
+        has_handler = bool(self._handler or self._batch_handler or self._by_kind)
+        request = {"op": "deploy", "handle": self._handle, "has_handler": has_handler} | self._source
+        try:
+            runtime().request(request, self._on_deployed)
+        except Exception as error:
+            self._on_ended({"state": "failed", "cause": str(error)})
+            raise
+        if mistakes := self._deployed.result().get("error"):
+            raise ConfigError(mistakes)
+
+    def _join(self) -> None:
+        if not self._handle:
+            raise BridgeError("the route has not been started")
+        status = self._wait()
+        if status["state"] == "failed":
+            raise BridgeError(f"{self._name or 'the route'} has failed: {status['cause']}")
 
     def _check_handler(self, handler: object, conflict: object) -> None:
         require_plain_function(handler)
@@ -166,7 +182,7 @@ class Route:
             return self._handler(message)
         raise NonRetryableError(f"no handler for the kind {kind!r}" if kind else 'the message has no "kind" metadata')
 
-    def _on_deployed(self, result: Header, started: Future[Header]) -> None:
+    def _on_deployed(self, result: Header, _: Parts) -> None:
         if "error" in result:
             self._on_ended({"state": "failed", "cause": result["error"]})
         else:
@@ -175,7 +191,7 @@ class Route:
             _extensions.watch_route(self._name, self._fail)
             if self._wants_stop or _shutdown.is_set():
                 self.stop()
-        started.set_result(result)
+        self._deployed.set_result(result)
 
     def _on_ended(self, status: Header) -> None:
         del _running[self._handle]
