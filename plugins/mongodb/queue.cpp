@@ -6,10 +6,26 @@ namespace {
 
 constexpr std::size_t most_id_bytes = 4 << 20;  // in one command
 
+template <class Documents, class Command>
+void in_commands(const Documents& all, Command run) {
+    for (auto at = all.begin(); at != all.end();) {
+        document ids = document::array();
+        for (; at != all.end() && ids.get()->len < most_id_bytes; ++at) ids.push(at->second["_id"]);
+        run(ids);
+    }
+}
+
 }  // namespace
 
+// Earlier claims are released by id: no index holds the token, and a scan of a long queue would exceed the socket timeout.
+// A claim that the server applies after this has the old token, and so expires like a competitor's.
 void queue::open(const client& with) {
-    if (std::exchange(client_, &with)) release({{"claim_token", token_}});
+    client_ = &with;
+    in_commands(unflushed_, [&](const document& ids) { release(ids); });
+    if (!claimed_.is_empty()) release(claimed_);
+    unflushed_.clear();
+    claimed_.clear();
+    token_ = broker::unique_name();
     try {
         with.create_index(config_.collection, order_);
     } catch (const server_error& failed) {
@@ -22,44 +38,38 @@ document queue::not_ours() const { return {{"$and", document::array({filter_})},
 
 document queue::free_ones() const { return std::move(not_ours().add("locked_until", document{{"$not", document{{"$gte", now()}}}})); }
 
-void queue::release(const document& filter) {
-    client_->update_all(config_.collection, filter, {{"$unset", document{{"locked_until", 1}, {"claim_token", 1}}}});
+void queue::release(const document& ids) {
+    client_->update_all(config_.collection, ours_among(ids), {{"$unset", document{{"locked_until", 1}, {"claim_token", 1}}}});
 }
 
 void queue::serve() {
     if (!renewed_.is_due(std::chrono::milliseconds(std::chrono::seconds(config_.lease_seconds)) / 3)) return;
-    for (auto at = held_.begin(); at != held_.end();) {
-        document ids = document::array();
-        for (; at != held_.end() && ids.get()->len < most_id_bytes; ++at) ids.push(at->second["_id"]);
-        client_->update_all(config_.collection, ours_among(ids), lease());
-    }
+    in_commands(held_, [&](const document& ids) { client_->update_all(config_.collection, ours_among(ids), lease()); });
 }
 
-// The ids that were tried; competitors may have been faster with some.
-document queue::claim(std::uint32_t count) {
-    document ids = document::array();
+void queue::claim(std::uint32_t count) {
+    claimed_.clear();
     cursor found = client_->find(
         config_.collection, free_ones(),
         {{"sort", order_}, {"projection", document{{"_id", 1}}}, {"limit", std::int64_t{count}}, {"batchSize", std::int64_t{count} + 1}});
-    for (value one; ids.get()->len < most_id_bytes && (one = found.next()).exists();) ids.push(one["_id"]);
+    for (value one; claimed_.get()->len < most_id_bytes && (one = found.next()).exists();) claimed_.push(one["_id"]);
     try {
-        if (!ids.is_empty()) client_->update_all(config_.collection, free_ones().add("_id", document{{"$in", ids}}), lease());
+        if (!claimed_.is_empty()) client_->update_all(config_.collection, free_ones().add("_id", document{{"$in", claimed_}}), lease());
     } catch (const server_error& failed) {
         if (failed.answer != sdk::status::rejected) throw;
         host_.warning("a batch is read without a claim, so a competing input may repeat it: ", failed.what());
         has_unclaimed_ = true;
     }
-    return ids;
 }
 
 std::chrono::milliseconds queue::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     const std::chrono::milliseconds interval(config_.polling_interval_ms);
     if ((has_unclaimed_ = has_unclaimed_ && !held_.empty())) return interval;  // they would be found again
     if (was_empty_ && !polled_.is_due(interval)) return interval;
-    const document ids = claim(std::min(call.max_messages(), 2 * fitting_));
-    if ((was_empty_ = ids.is_empty())) return polled_.restart(), interval;
+    claim(std::min(call.max_messages(), 2 * fitting_));
+    if ((was_empty_ = claimed_.is_empty())) return polled_.restart(), interval;
     cursor claimed =
-        client_->find(config_.collection, taken_among(ids),
+        client_->find(config_.collection, taken_among(claimed_),
                       {{"sort", order_}, {"hint", document{{"_id", 1}}}, {"batchSize", std::int64_t{call.max_messages()} + 1}});
     for (value one; (one = claimed.next()).exists();) {
         if (returned_.is_empty()) reader_.read(one);
@@ -84,9 +94,10 @@ bool queue::is_drained() {
 
 void queue::flush() {
     if (!settled_.is_empty()) client_->delete_all(config_.collection, taken_among(settled_));
-    if (!returned_.is_empty()) release(ours_among(returned_)), was_empty_ = false;
+    if (!returned_.is_empty()) release(returned_), was_empty_ = false;
     settled_.clear();
     returned_.clear();
+    unflushed_.clear();
 }
 
 // From the statistics of the collection: counting by a filter would read all of it.

@@ -10,13 +10,13 @@ public:
     queue(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
 
     void open(const client& with) override;
-    void close() noexcept override { held_.clear(), settled_.clear(), returned_.clear(); }
+    void close() noexcept override { unflushed_.merge(held_), settled_.clear(), returned_.clear(); }
     void serve() override;
     std::chrono::milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
     bool has(receipt of) const override { return held_.contains(of); }
-    void record(receipt of) override { settled_.push(held_.extract(of).mapped()["_id"]); }
-    void give_back(receipt of) override { returned_.push(held_.extract(of).mapped()["_id"]); }
+    void record(receipt of) override { settled_.push(let_go(of)); }
+    void give_back(receipt of) override { returned_.push(let_go(of)); }
     void flush() override;
     std::optional<std::uint64_t> lag() override;
 
@@ -27,16 +27,19 @@ private:
     document ours_among(const document& ids) const { return {{"_id", document{{"$in", ids}}}, {"claim_token", token_}}; }
     document taken_among(const document& ids) const { return has_unclaimed_ ? document{{"_id", document{{"$in", ids}}}} : ours_among(ids); }
     document lease() const { return {{"$set", document{{"locked_until", now() + config_.lease_seconds}, {"claim_token", token_}}}}; }
-    void release(const document& filter);
-    document claim(std::uint32_t count);
+    value let_go(receipt of) { return unflushed_.insert(held_.extract(of)).position->second["_id"]; }
+    void release(const document& ids);
+    void claim(std::uint32_t count);
 
     const sdk::host_ref host_;
     const config& config_;
     const document filter_ = filter_of(config_), order_{{"insert_order", 1}, {"_id", 1}};
-    const std::string token_ = broker::unique_name();
+    std::string token_;  // of this connection
     const client* client_ = nullptr;
     document_reader reader_{host_, config_};
-    std::map<receipt, document> held_;                                     // {_id}
+    std::map<receipt, document> held_;       // {_id}
+    std::map<receipt, document> unflushed_;  // no longer held, but still claimed on the server
+    document claimed_ = document::array();   // the ids that the last claim tried; competitors may have been faster with some
     document settled_ = document::array(), returned_ = document::array();  // ids, until the next flush
     receipt next_ = 0;
     std::uint32_t fitting_ = UINT32_MAX / 2;  // how many the last batch had room for

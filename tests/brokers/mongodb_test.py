@@ -61,6 +61,23 @@ class MongoDb(contract.Contract, routes.Case):
         self.assertEqual((self.lines(), running.text.count("there is a gap")), (['{"_id":3}'], 1))
         self.assertEqual(running.ledgers()["r"]["counts"], {"source_gaps": 1})
 
+    def test_a_reconnect_releases_its_claims_without_scanning_the_queue(self):
+        source = self.server.input(self.name, lease_seconds=3600)
+        self.db.command("profile", 2)
+        self.addCleanup(self.db.command, "profile", 0)
+        applied_but_failed = {"writeConcernError": {"code": 91, "errmsg": "shutting down"}}
+        for command, how in (("delete", {"closeConnection": True}), ("update", applied_but_failed)):
+            with self.subTest(command):
+                self.own.insert_many({"_id": n} for n in range(300))
+                self.fail_command(command, **how)
+                running = self.host("--drain", r=route(source, file(command), batch_size=10))
+                running.end()  # 1 if messages were returned to the source
+                self.assertEqual(running.ledgers()["r"]["state"], "completed")
+                self.assertEqual({json.loads(line)["_id"] for line in self.lines(command)}, set(range(300)))
+                self.assertEqual(self.own.count_documents({}), 0)
+        releases = list(self.db.system.profile.find({"ns": self.own.full_name, "command.u.$unset": {"$exists": True}}))
+        self.assertEqual({one["planSummary"] for one in releases}, {"IXSCAN { _id: 1 }"})
+
     def test_C045_a_change_that_holds_sixteen_megabytes_twice_arrives_whole(self):
         source, large = self.capture("capture_new"), "x" * ((16 << 20) - 200)
         self.received(source)
@@ -111,6 +128,8 @@ class MongoDb(contract.Contract, routes.Case):
             time.sleep(18 if LONG else 0)
         self.until(lambda: self.own.count_documents({}) == 16)
         self.assertEqual(len(self.own.distinct("payload")), 16)
+        for name in "abcdefgh":  # a write that timed out may be stored before it is retried
+            self.until(lambda: (now := self.status(running, name))["delivered"] + now["duplicate"] == 2)
         with self.server.frozen():
             write(2)
             self.until(lambda: self.status(running, "h")["in_flight"] == 1)
