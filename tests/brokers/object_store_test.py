@@ -86,6 +86,16 @@ class S3(durable.Served, Case):
         running = self.send(["x"], self.server.output(self.name, endpoint_url=stub.url))
         self.assertEqual((running.ledgers()["r"]["delivered"], "SlowDown" in running.text), (1, True))
 
+    def test_an_upload_that_the_server_cut_short_is_retried(self):
+        errors = [("ClientDisconnected", 499), ("IncompleteBody", 400)]
+
+        def script(call):
+            code, status = errors.pop() if errors and call.command == "PUT" else (None, None)
+            call.reply(f"<Error><Code>{code}</Code></Error>", status) if code else call.reply("<ListBucketResult/>")
+
+        running = self.send(["x"], self.server.output(self.name, endpoint_url=self.enterContext(Stub(script)).url))
+        self.assertEqual((running.ledgers()["r"]["delivered"], errors), (1, []))
+
     def test_a_checksum_is_sent_once_the_bucket_demands_it(self):
         def script(call):
             is_valid = call.command != "PUT" or call.headers["content-md5"] == base64.b64encode(hashlib.md5(call.body).digest()).decode()

@@ -51,9 +51,10 @@ bool means_expired(std::string_view code) { return contains_any(code, {"ExpiredT
 // An error without a code comes from something else than the service, so it is not blamed on the request.
 sdk::status class_of_error(int http_status, std::string_view code) {
     if (contains_any(code, {"Throttl", "SlowDown", "TooManyRequests", "LimitExceeded", "OverLimit", "RequestTimeout", "OperationAborted",
-                            "InternalError"}))
+                            "InternalError", "IncompleteBody"}))
         return sdk::status::retry;
-    if ((http_status >= 500 && http_status != 501) || http_status == 429 || http_status == 408) return sdk::status::retry;
+    // MinIO responds with 499 to the requests that it cancels when it shuts down.
+    if ((http_status >= 499 && http_status != 501) || http_status == 429 || http_status == 408) return sdk::status::retry;
     if (http_status == 413) return sdk::status::rejected;
     const bool needs_operator =
         contains_any(code, {"Access", "Auth", "Signature", "Token", "Security", "Credential", "NonExistent", "DoesNotExist", "NotFound",
