@@ -145,4 +145,5 @@ class ShapeFaults(shape_broker.Case):
 
 
 if __name__ == "__main__":
+    bridge.PATIENCE *= 10 if LONG else 1
     bridge.main()

@@ -19,7 +19,7 @@ function(mqb_add_fuzz name)
         set(program ${name}_mutations)
         add_executable(${program} ${arg_SOURCES} $<TARGET_OBJECTS:fuzz_mutations>)
         add_test(NAME fuzz.${name} COMMAND ${program} ${folders})
-        set_tests_properties(fuzz.${name} PROPERTIES LABELS fuzz TIMEOUT 300)
+        set_tests_properties(fuzz.${name} PROPERTIES LABELS fuzz TIMEOUT 1800) # for the long form
         if(arg_RUNS)
             set_tests_properties(fuzz.${name} PROPERTIES ENVIRONMENT MQB_FUZZ_RUNS=${arg_RUNS})
         endif()

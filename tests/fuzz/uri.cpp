@@ -29,7 +29,8 @@ void put_parameters(std::string& to, const uri_parameters& from) {
 std::string whole(const uri_text& from) {
     std::string to = from.endpoint.scheme;
     if (to != "-") to += ':';
-    if (!from.endpoint.authority.empty() || from.endpoint.path.starts_with("//")) to += "//" + from.endpoint.authority;
+    const bool would_be_dash = to == "stdio:" && from.endpoint.path.empty();
+    if (!from.endpoint.authority.empty() || from.endpoint.path.starts_with("//") || would_be_dash) to += "//" + from.endpoint.authority;
     to += from.endpoint.path;
     put_parameters(to, from.endpoint.parameters);
     for (const uri_middleware& one : from.middlewares) put_parameters(to.append("|").append(one.name), one.parameters);
