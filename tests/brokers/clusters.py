@@ -1,4 +1,5 @@
 """Three-node clusters of real servers. Each says how a route names a replicated queue on it, and which node leads that queue."""
+
 import concurrent.futures
 import contextlib
 import json
@@ -14,6 +15,7 @@ import servers
 
 class Cluster:
     """A context manager."""
+
     kind = None
 
     def __init__(self):
@@ -52,6 +54,13 @@ class Cluster:
     def leader(self, name):
         """The node that leads the queue; None until all three replicas are in sync."""
         raise NotImplementedError
+
+    def report(self):
+        """Shows whether a stall was the cluster's."""
+        return "".join(f"\n== the node on port {node.port}\n" + "\n".join(self.events(node)[-12:]) for node in self.nodes)
+
+    def events(self, node):
+        return node.log().splitlines()
 
 
 class Kafka(Cluster):
@@ -143,6 +152,10 @@ class MongoDb(Cluster):
 
     def url(self):
         return "mongodb://" + ",".join(f"127.0.0.1:{node.port}" for node in self.nodes) + "/?replicaSet=tests"
+
+    def events(self, node):
+        wanted = ('"c":"ELECTION"', '"c":"ROLLBACK"', '"s":"F"', '"s":"E"', "Replica set state transition", "Transition to primary")
+        return [line[:400] for line in super().events(node) if any(one in line for one in wanted)]
 
     def leader(self, name):
         with pymongo.MongoClient(self.nodes[0].url()) as client:

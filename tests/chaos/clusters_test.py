@@ -1,4 +1,5 @@
 """Three-node clusters as source and as sink: the leader is killed five times, nothing is missing, and messages flow again within 30 s."""
+
 import time
 
 import pymongo
@@ -34,7 +35,8 @@ class Failover(Case):
             if (now := progress()) > last:
                 last, since = now, time.monotonic()
             longest = max(longest, time.monotonic() - since)
-            self.assertLess(longest, RECOVERY, running.text)
+            if longest >= RECOVERY:
+                self.fail(f"no progress for {RECOVERY} s\n{running.text}{self.server.report()}")
         return longest
 
     def survive(self, what, source, target, progress):
@@ -71,8 +73,12 @@ class Failover(Case):
         self.cluster(kind)
         source, target = self.prepare()
         lines = [f"{n:099}" for n in range(MESSAGES)]
-        self.survive(f"file -> {self.server.type}", self.append(lines), target,
-                     lambda: sum(int(one.read_text() or 0) for one in self.folder.glob("in*.offset")) // 100)
+        self.survive(
+            f"file -> {self.server.type}",
+            self.append(lines),
+            target,
+            lambda: sum(int(one.read_text() or 0) for one in self.folder.glob("in*.offset")) // 100,
+        )
         self.survive(f"{self.server.type} -> file", source, file("out"), self.distinct_lines())
         got = self.lines()
         print(f"{len(set(lines) - set(got))} of {MESSAGES} missing, {len(got) - MESSAGES} repeated", flush=True)
