@@ -159,5 +159,9 @@ class MongoDb(Cluster):
 
     def leader(self, name):
         with pymongo.MongoClient(self.nodes[0].url()) as client:
-            states = [member["stateStr"] for member in client.admin.command("replSetGetStatus")["members"]]
-        return self.nodes[states.index("PRIMARY")] if sorted(states) == ["PRIMARY", "SECONDARY", "SECONDARY"] else None
+            members = client.admin.command("replSetGetStatus")["members"]
+        states = [member["stateStr"] for member in members]
+        if sorted(states) != ["PRIMARY", "SECONDARY", "SECONDARY"]:
+            return None
+        # A restarted primary reports SECONDARY before it finds that it has to roll back. It then still has its old term.
+        return self.nodes[states.index("PRIMARY")] if len({member["optime"]["t"] for member in members}) == 1 else None
