@@ -15,6 +15,8 @@ namespace {
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 constexpr std::size_t small_stack = 2u << 20;  // its frames are many times as large
+#elif !defined(__OPTIMIZE__)
+constexpr std::size_t small_stack = 512u << 10;  // without optimisation, each temporary has its own stack slot
 #else
 constexpr std::size_t small_stack = 256u << 10;
 #endif
