@@ -8,7 +8,7 @@ find_program(MQB_BROKER_PYTHON python3 HINTS /usr/bin REQUIRED)
 function(mqb_add_broker_test name label script)
     add_test(NAME ${label}.${name} COMMAND "${MQB_BROKER_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/${script}" ${ARGN})
     set_tests_properties(${label}.${name} PROPERTIES LABELS ${label} TIMEOUT 3600 SKIP_REGULAR_EXPRESSION "needs (mongod|minio)" ENVIRONMENT
-        "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_BUILD=${PROJECT_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/end-to-end:${PROJECT_SOURCE_DIR}/tests/brokers:${PROJECT_SOURCE_DIR}/tests/web;PYTHONDONTWRITEBYTECODE=1")
+        "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_BUILD=${PROJECT_BINARY_DIR};MQB_TEST_BUILD_TYPE=$<CONFIG>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/end-to-end:${PROJECT_SOURCE_DIR}/tests/brokers:${PROJECT_SOURCE_DIR}/tests/web;PYTHONDONTWRITEBYTECODE=1")
 endfunction()
 
 # The plugin's README has the table of these options.
