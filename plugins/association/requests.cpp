@@ -127,7 +127,7 @@ task requests::return_to_senders(sdk::send_call call, const std::vector<item>& i
         reasons.emplace_back(one.return_reason);
         tracer_.note(call[one.position], role::returned, "", one.entry.requester.view());
     }
-    if (returned.empty()) co_return;
+    if (return_to_ == nullptr || returned.empty()) co_return;
     co_await operations_.send(return_to_, returned);
     for (std::size_t i = 0; i < returned.size(); ++i) {
         mqb_outcome& outcome = call.outcome(returned[i].index);
