@@ -26,7 +26,10 @@ fake_host& fake_host::make(std::recursive_mutex* serial) {
 }
 fake_host& fake_host::of(mqb_host* h) { return *reinterpret_cast<face*>(h)->self; }
 
-void fake_host::enter_state(state s) { state_ = s; }
+void fake_host::enter_state(state s) {
+    caller_ = std::this_thread::get_id();
+    state_ = s;
+}
 
 void fake_host::called(const char* slot, bool in_create, bool in_free) {
     ++calls_;
@@ -34,7 +37,10 @@ void fake_host::called(const char* slot, bool in_create, bool in_free) {
     const std::string what = std::string("host.") + slot + " was called ";
     if (s == state::freed) note(rules::free_quiet, what + "after free had returned");
     if (s == state::creating && !in_create) note(rules::create_calls, what + "inside create");
-    if (s == state::freeing && !in_free) note(rules::free_calls, what + "inside free");
+    if (s != state::freeing || in_free) return;
+    if (caller_ == std::this_thread::get_id()) return note(rules::free_calls, what + "inside free");
+    // A plugin's own thread cannot know that free has been called until free tells it, so no plugin can prevent this race.
+    warn(what + "by another thread during free; a host ignores such a call");
 }
 
 std::int32_t fake_host::on_log_level(mqb_host* h) {

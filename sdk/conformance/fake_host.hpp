@@ -70,6 +70,7 @@ private:
     face face_;
     std::recursive_mutex* serial_;
     std::atomic<state> state_{state::creating};
+    std::atomic<std::thread::id> caller_;  // the thread that set the state
     std::atomic<int> calls_{0};
     std::mutex guard_;
     std::condition_variable changed_;

@@ -91,8 +91,19 @@ mqb_status zoo_sink_control(mqb_publisher *self, mqb_control *c) {
 #endif
 }
 static void zoo_cancel(mqb_publisher *self, uint64_t operation) { (void)self, (void)operation; zoo_hook(AT_CANCEL); }
+#ifdef FAULT_THREAD_EVENT_DURING_FREE
+static void *raise_event(void *self) {
+    mqb_event e = { .struct_size = sizeof e, .kind = MQB_COUNT, .text = TEXT("peers_gone"), .number = 1 };
+    ((sink *)self)->host->table->event(((sink *)self)->host, &e);
+    return NULL;
+}
+#endif
 static void zoo_free(mqb_publisher *self) {
     zoo_hook(AT_FREE);
+#ifdef FAULT_THREAD_EVENT_DURING_FREE
+    pthread_t thread;
+    if (pthread_create(&thread, NULL, raise_event, self) == 0) pthread_join(thread, NULL);
+#endif
 #ifdef FAULT_EVENT_IN_FREE
     mqb_event e = { .struct_size = sizeof e, .kind = MQB_COUNT, .text = TEXT("freed"), .number = 1 };
     ((sink *)self)->host->table->event(((sink *)self)->host, &e);
