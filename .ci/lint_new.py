@@ -75,7 +75,7 @@ def tidy_commands(files: list[str], build: Path) -> list[Command]:
     sources = {ROOT / name for name in files if name.endswith((".c", ".cpp"))}
     headers = [ROOT / name for name in files if name.endswith((".h", ".hpp"))]
     own = "|".join(re.escape(name) for name in files if name.endswith((".c", ".cpp", ".h", ".hpp")))
-    tidy = ["clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}", f"--header-filter=({own})$", "--extra-arg=-w"]
+    tidy = ["clang-tidy-22", "--quiet", f"--config-file={ROOT / '.clang-tidy'}", f"--header-filter=({own})$", "--extra-arg=-w"]
     tidy.append("--extra-arg=-fconstexpr-steps=50000000")
     budget = f"max-nodes={os.environ.get('MQB_ANALYZER_NODES', '10000')}"
     tidy += [f"--extra-arg={word}" for word in ("-Xclang", "-analyzer-config", "-Xclang", budget)]

@@ -77,7 +77,7 @@ std::string_view metadata_factory::schema() const noexcept {
 result<std::unique_ptr<message_stage>> metadata_factory::make(std::string_view config, side) const {
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
-    const failure bad_key{status::bad_config, "a metadata key must be 1 to 65535 bytes long and must not contain U+0000"};
+    failure bad_key{status::bad_config, "a metadata key must be 1 to 65535 bytes long and must not contain U+0000"};
     metadata_rules rules{fields->texts("remove"), {}, {}};
     for (const auto& [from, to] : fields->text_map("rename")) {
         if (!is_metadata_key(to)) return bad_key;

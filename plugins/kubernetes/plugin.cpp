@@ -86,7 +86,7 @@ public:
     std::optional<std::string> hold(const mqb_claim& claim, lease& state) {
         const std::string name = name_of(claim), self(sdk::view(claim.holder));
         const std::optional<json::value> found = call(claim, "GET", '/' + name, {}, 404);
-        const std::string holder = found ? string_at(*found, "/spec/holderIdentity") : state.seen_holder;
+        std::string holder = found ? string_at(*found, "/spec/holderIdentity") : state.seen_holder;
         const std::string version = found ? string_at(*found, "/metadata/resourceVersion") : state.seen_version;
         if (version != state.seen_version)
             state = {version, holder,

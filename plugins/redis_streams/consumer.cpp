@@ -100,6 +100,7 @@ void consumer::serve() {
         config_.redelivery_timeout_ms > 0 ? std::min(config_.redelivery_timeout_ms / 3, longest_period_ms) : longest_period_ms;
     if (!renewed_.is_due(milliseconds(period))) return;
     std::vector<std::string> ids;
+    ids.reserve(held_.size());
     for (const entry_id& id : held_) ids.push_back(id.text());
     set_idle_time("0", ids);
 }

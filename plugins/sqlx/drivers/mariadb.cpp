@@ -161,6 +161,7 @@ public:
                             sdk::join("the query has ", mysql_stmt_param_count(handle), " parameters instead of ", what.parameters.size()));
         std::vector<std::uint64_t> integers(what.parameters.size());
         std::vector<MYSQL_BIND> bound;
+        bound.reserve(integers.size());
         for (std::size_t i = 0; i < integers.size(); ++i) bound.push_back(bind_parameter(what.parameters[i], integers[i]));
         if ((!bound.empty() && mysql_stmt_bind_param(handle, bound.data()) != 0) || mysql_stmt_execute(handle) != 0) throw error_of(handle);
         do {  // CALL returns several results

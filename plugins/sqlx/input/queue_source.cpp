@@ -146,6 +146,7 @@ void queue_source::set_lease(std::string_view until, const std::vector<owned_val
 void queue_source::serve() {
     if (!renewed_.is_due(milliseconds(config_.lease_seconds * std::int64_t{1000} / 3))) return;
     std::vector<owned_value> ids;
+    ids.reserve(held_.size());
     for (const auto& [number, id] : held_) ids.push_back(id);
     set_lease(time_from_now(config_.lease_seconds), ids);
 }
