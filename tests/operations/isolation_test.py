@@ -89,8 +89,9 @@ class Isolation(operations.Case):
 
     def test_a_common_payload_is_not_blamed_for_unrelated_crashes(self):
         self.put(["ON"] * 500)
-        running = self.drain(unstable({"hang_timeout_ms": 300}, {"batch_size": 1}, fail_after=20, failures=8))
-        self.assertEqual((running.ledgers()["r"]["counts"]["restarts"], self.letters()), (8, []))
+        # On a busy disk, saving the file position can exceed a short timeout and cause another restart.
+        running = self.drain(unstable({"hang_timeout_ms": 5000}, {"batch_size": 1}, fail_after=20, failures=8))
+        self.assertEqual((running.ledgers()["r"]["counts"]["restarts"], self.letters()), (8, []), running.text)
         self.assertGreaterEqual(len(self.written()), 500)
 
     def test_adjacent_crashing_messages_do_not_fail_a_drain(self):
