@@ -4,8 +4,8 @@ set -euo pipefail
 # shellcheck source=common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
-PATH=$PATH:$MQB_BROKER_CACHE/moto/bin
-need moto_server
+python=$MQB_BROKER_CACHE/moto/bin/python
+need "$python"
 export INITIAL_NO_AUTH_ACTION_COUNT=3 AWS_EC2_METADATA_DISABLED=true
-launch moto_server -H 127.0.0.1 -p "$PORT"
+launch "$python" -I "$(dirname "$0")/locked_moto.py" -H 127.0.0.1 -p "$PORT"
 wait_ready 120 port_open "$PORT"

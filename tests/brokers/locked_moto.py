@@ -1,0 +1,38 @@
+"""Runs moto's server with one lock around its SQS operations.
+
+moto serves each request on its own thread and does not lock its queues. Concurrent receives can then return the same message, and a
+deletion can undo a concurrent deletion or send."""
+
+import threading
+import time
+
+from moto import server
+from moto.sqs.models import SQSBackend
+
+changed = threading.Condition()
+receive_once = SQSBackend.receive_message
+
+
+def locked(operation):
+    def call(*arguments, **options):
+        with changed:
+            changed.notify_all()
+            return operation(*arguments, **options)
+
+    return call
+
+
+def receive(backend, queue, count, wait_seconds, *more):
+    """A long poll that releases the lock while it waits. It wakes periodically, because visibility timeouts expire without an event."""
+    deadline = time.monotonic() + wait_seconds
+    with changed:
+        while not (messages := receive_once(backend, queue, count, 0, *more)) and time.monotonic() < deadline:
+            changed.wait(0.25)
+        return messages
+
+
+if __name__ == "__main__":
+    for name in ("send_message", "send_message_batch", "delete_message", "change_message_visibility", "get_queue_attributes"):
+        setattr(SQSBackend, name, locked(getattr(SQSBackend, name)))
+    SQSBackend.receive_message = receive
+    server.main()
