@@ -190,7 +190,7 @@ class Dying(ipc.Case):
         reader = self.reader(ack=True, more="  batch_size: 10\n  shutdown_timeout_ms: 500\n").replace("{file: {path: out.txt, format: raw}}", output)
         first = self.run_routes("r.yaml", reader, "state2")
         writer = self.run_routes("w.yaml", self.writer(lines, ack=True), "state")
-        self.until(lambda: (self.folder / "log.txt").exists() and b" send 30" in (self.folder / "log.txt").read_bytes())
+        self.until(lambda: (self.folder / "log.txt").exists() and b" send 99" in (self.folder / "log.txt").read_bytes())
         first.process.terminate()
         first.end()
         self.assertEqual(first.ledgers()["reader"]["delivered"], 90)  # the send that was cancelled has the rest
