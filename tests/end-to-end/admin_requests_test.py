@@ -41,6 +41,12 @@ class Admin(bridge.Case):
     def route(self, name):
         return self.status()["routes"][name]
 
+    def lag_of(self, name):
+        """Waits for the route's answer: a status has no lag for a route that takes more than 200 ms."""
+        route = {}
+        self.until(lambda: route.update(self.route(name)) or route["lag"] is not None)
+        return route["lag"]
+
     def stop(self, running=None):
         running = running or self.running
         running.process.send_signal(signal.SIGTERM)
@@ -89,7 +95,7 @@ class Requests(Admin):
         done = self.bridge("pause", "first")
         self.assertEqual((done.returncode, done.stdout), (0, "first: pausing\n"), done.stderr)
         self.until(lambda: self.route("first")["state"] == "paused")
-        self.assertEqual(self.route("first")["lag"], {"bytes": 0})
+        self.assertEqual(self.lag_of("first"), {"bytes": 0})
         with open(self.folder / "in.txt", "a") as more:
             more.write("4\n5\n")
         self.until(lambda: self.lines_of("second") == 5)  # by now the first would have them, too
@@ -98,9 +104,8 @@ class Requests(Admin):
         self.until(lambda: self.lines_of("second") == 6)
         paused = self.route("first")
         self.assertEqual((paused["state"], paused["cause"], paused["received"]), ("paused", "paused", 3))
-        self.assertEqual(paused["lag"], {"bytes": 6})
-        status = self.status()["routes"]
-        self.assertEqual((status["second"]["lag"], status["missing"]["lag"]), ({"bytes": 0}, None))
+        self.assertEqual(self.lag_of("first"), {"bytes": 6})
+        self.assertEqual((self.lag_of("second"), self.route("missing")["lag"]), ({"bytes": 0}, None))
         self.assertEqual(self.lines_of("first"), 3)
         self.assertEqual(self.bridge("resume", "first").stdout, "first: resuming\n")
         self.until(lambda: self.lines_of("first") == 6)
@@ -150,7 +155,7 @@ class Socket(Admin):
         self.running.end()
         self.assertTrue((self.folder / "state/admin.sock").exists())
         self.assertRegex(self.bridge("status").stderr, "no mqbridge is running with")
-        again = self.begin()
+        again = self.start("run", "routes.yaml")
         self.until(lambda: self.bridge("status").returncode == 0)
         self.assertEqual(self.status()["host"]["pid"], again.process.pid)
         self.stop(again)

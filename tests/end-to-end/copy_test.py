@@ -99,6 +99,8 @@ class Copy(bridge.Case):
             with self.subTest(size):
                 self.write("many.txt", "".join(f"{i:09}\n" for i in range(size)))
                 reading, writing = os.pipe()
+                if not wanted:
+                    os.close(reading)
                 process = subprocess.Popen([bridge.BINARY, "copy", "file:many.txt?format=raw", "-?format=raw", "--summary", "s.json"],
                                            cwd=self.folder, env=bridge.environment(), stdin=subprocess.DEVNULL, stdout=writing,
                                            stderr=subprocess.PIPE, text=True)
@@ -106,7 +108,7 @@ class Copy(bridge.Case):
                 os.close(writing)
                 if wanted:
                     os.read(reading, wanted)
-                os.close(reading)
+                    os.close(reading)
                 errors = process.communicate(timeout=bridge.PATIENCE)[1]
                 self.assertEqual(process.returncode, 1, errors)
                 self.assertIn("cannot write to file target '/dev/stdout': standard output was closed by its reader", errors)

@@ -137,7 +137,8 @@ class Secrets(Letters):
                    + self.route("passed", output=passed)
                    + self.route("kept", more="  dead_letters: {endpoint: {file: {path: kept.dead}}}\n"))
         running = self.start("run", "routes.yaml", "--log-level", "debug")
-        self.assertTrue(running.wait_for("is wrong"))
+        for line in ("is wrong", "lost: failed", "passed: completed", "kept: completed"):
+            self.assertTrue(running.wait_for(line), running.text)
         self.until(lambda: self.count() == 1)
         said = []
         for words in (["status"], ["status", "--json"], ["dlq", "list"], ["dlq", "list", "--json"], ["dlq", "show", "1"],

@@ -57,12 +57,15 @@ class Parts(bridge.Case):
         seed = int(os.environ.get("MQB_SEED", 0)) or random.SystemRandom().randrange(1, 1 << 32)
         print(f"MQB_SEED={seed}")
         choose = random.Random(seed)
-        self.write("in.jsonl", "".join(f"{i:07} {'x' * (i * 7 % 61)} {i:07}\n" for i in range(LINES)))
+        lines = [f"{i:07} {'x' * (i * 7 % 61)} {i:07}\n" for i in range(LINES)]
+        # The first run follows a part of the input, so it cannot finish before its kill.
+        self.write("in.jsonl", "".join(lines[:LINES // 2]))
+        self.write("follow.yaml", ROUTE.replace("exit_on_empty: true", "exit_on_empty: false") % "parts")
         folder, kills = self.folder / "parts", 0
         count = lambda: len(list(folder.iterdir())) if folder.exists() else 0
         for _ in range(KILLS):
             wanted = count() + choose.randrange(2 * LINES // 97 // KILLS)
-            running = self.start("run", "routes.yaml")
+            running = self.start("run", "routes.yaml" if kills else "follow.yaml")
             until = time.monotonic() + bridge.PATIENCE
             while count() < wanted and running.process.poll() is None:
                 self.assertLess(time.monotonic(), until, running.text)
@@ -71,6 +74,8 @@ class Parts(bridge.Case):
                 running.process.send_signal(signal.SIGKILL)
             if running.end() == 0:
                 break
+            if not kills:
+                self.write("in.jsonl", "".join(lines))
             kills += 1
         self.run_to_end(LINES)
         self.assertGreater(kills, 0)

@@ -43,6 +43,12 @@ class Rolling(bridge.Case):
         with open(self.folder / "in.txt", "w") as file:
             file.writelines(json.dumps(record(i)) + "\n" for i in range(lines))
         self.write("routes.yaml", ROUTE % (BATCH, WINDOW, form, form, more))
+        self.write("follow.yaml", (self.folder / "routes.yaml").read_text().replace("exit_on_empty: true", "exit_on_empty: false"))
+
+    def append(self, begin, end):
+        text = "".join(json.dumps(record(i)) + "\n" for i in range(begin, end))
+        with open(self.folder / "in.txt", "a") as file:
+            file.write(text)
 
     def files(self, form):
         """Those that were rolled in the order of their names, and the one that is written last."""
@@ -90,11 +96,12 @@ class Rolling(bridge.Case):
         return sum(repeats)
 
     def kill(self, form, more):
-        self.prepare(LINES, form, more)
-        size = os.path.getsize(self.folder / "in.txt")
+        # The first run follows a part of the input, so it cannot finish before its kill.
+        self.prepare(LINES * 3 // 4, form, more)
+        size = os.path.getsize(self.folder / "in.txt") * 4 // 3
         kills, wanted = 0, 0
         while kills < KILLS:
-            running = self.start("run", "routes.yaml")
+            running = self.start("run", "routes.yaml" if kills else "follow.yaml")
             wanted += self.random.randrange(2 * size // KILLS)
             until = time.monotonic() + bridge.PATIENCE
             while self.written() < wanted and running.process.poll() is None:
@@ -104,6 +111,8 @@ class Rolling(bridge.Case):
                 running.process.send_signal(signal.SIGKILL)
             if running.end() == 0:
                 break
+            if not kills:
+                self.append(LINES * 3 // 4, LINES)
             kills += 1
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
@@ -146,7 +155,7 @@ class Rolling(bridge.Case):
 
     def test_another_program_moves_the_file_away(self):
         """As logrotate does without copytruncate, with `create` and without."""
-        self.prepare(LINES, "csv", "fsync: off")
+        self.prepare(0, "csv", "fsync: off")
         moved, stop = [], threading.Event()
 
         def rotate():
@@ -164,12 +173,18 @@ class Rolling(bridge.Case):
         thread = threading.Thread(target=rotate)
         thread.start()
         try:
-            running = self.start("run", "routes.yaml")
+            running = self.start("run", "follow.yaml")
+            for part in range(5):  # the host cannot finish before the thread has had its turns
+                before = len(moved)
+                self.append(LINES * part // 5, LINES * (part + 1) // 5)
+                self.until(lambda: len(moved) > before)
+            self.until(lambda: json.loads(self.bridge("status", "--json").stdout)["routes"]["flow"]["received"] >= LINES)
+            running.process.terminate()
             self.assertEqual(running.end(), 0, running.text)
         finally:
             stop.set()
             thread.join()
-        self.assert_delivered(running.ledgers()["flow"], LINES)
+        self.assert_delivered(running.ledgers()["flow"], LINES, "stopped")
         self.assertGreater(len(moved), 3)
         expected = 0
         for path in moved + [self.out / "log.csv"]:

@@ -117,11 +117,15 @@ class ShapeFaults(shape_broker.Case):
         for number in range(len(pairs)):
             self.broker.tell(f"fill in-{number} {count} {shape_broker.LANES}")
             self.broker.tell(f"delay out-{number} 2")
+        self.broker.tell("refuse out-0 send 60 mute")  # the first route cannot finish, however late the kill is
         self.write("routes.yaml", "".join(self.route(*pair, number, 20) for number, pair in enumerate(pairs)))
         running = self.start("run", "routes.yaml")
-        self.wait_for_acknowledged([f"in-{number}" for number in range(len(pairs))], count // 4)
+        self.wait_for_acknowledged([f"in-{number}" for number in range(1, len(pairs))], count // 4)
+        self.until(lambda: self.broker.summary("out-0")["faults"] == 1)
         running.process.send_signal(signal.SIGKILL)
         self.assertEqual(running.end(), -signal.SIGKILL)
+        # The broker may not have read the host's last acknowledgements yet.
+        self.until(lambda: all(self.broker.summary(f"in-{number}")["out"] == 0 for number in range(len(pairs))))
         before = [self.broker.summary(f"in-{number}")["acknowledged"] for number in range(len(pairs))]
         self.assertTrue(any(n < count for n in before), "the host had finished before it was killed")
         for number in range(len(pairs)):

@@ -122,8 +122,8 @@ class ShapeRoutes(shape_broker.Case):
 
     def test_a_lease_that_is_extended_lasts(self):
         self.start_broker()
-        self.broker.tell("delay out-0 600")
-        running = self.run_one("lease", "plain", 20, more=", lease_ms: 400")
+        self.broker.tell("delay out-0 1600")
+        running = self.run_one("lease", "plain", 20, more=", lease_ms: 1400")
         self.assertEqual(running.end(), 0, running.text)
         ledger, = running.ledgers().values()
         self.assert_delivered(ledger, 20)

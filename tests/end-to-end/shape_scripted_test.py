@@ -14,10 +14,10 @@ asking:
 
 
 class Scripted(bridge.Case):
-    def run_script(self, requests, answers, code=0):
+    def run_script(self, requests, answers, code=0, more=""):
         self.write("requests.json", json.dumps(requests))
         self.write("answers.json", json.dumps(answers))
-        self.write("routes.yaml", ROUTE)
+        self.write("routes.yaml", ROUTE + more)
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         return running, running.ledgers()["asking"]
@@ -51,7 +51,7 @@ class Scripted(bridge.Case):
 
     def test_a_delay_and_a_lost_connection(self):
         answers = [{"delay_ms": 60}, {"status": "disconnected", "answer": "unsent"}]
-        _, ledger = self.run_script([{"payload": "slow"}, {"payload": "lost", "delay_ms": 80}], answers)
+        _, ledger = self.run_script([{"payload": "slow"}, {"payload": "lost", "delay_ms": 80}], answers, more="  send_window: 1\n")
         self.assert_delivered(ledger, 2)
         log = self.log("publisher.log")
         self.assertEqual([what for _, what in log if what != "answered 0"],

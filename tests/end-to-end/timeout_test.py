@@ -49,7 +49,8 @@ class Timeout(bridge.Case):
         self.assertEqual(self.sent(), ["m0", "m0"])
 
     def test_a_late_answer_is_told_and_changes_nothing(self):
-        running, ledger = self.run_script([{"delay_ms": 400}], "{timeout: {timeout_ms: 50}}, {retry: {initial_interval_ms: 1}}", requests=1)
+        running, ledger = self.run_script([{"delay_ms": 30_000}], "{timeout: {timeout_ms: 50}}, {retry: {initial_interval_ms: 1}}",
+                                          requests=1)
         self.assertEqual((ledger["received"], ledger["delivered"]), (1, 1))
         self.assertIn("timeout: a send completed after its timeout", running.text)
 

@@ -1,5 +1,6 @@
 """A plugin that throws, blocks or completes twice takes down its own route only: the ledger of the other one is exact."""
 import csv
+import json
 import pathlib
 import re
 import signal
@@ -50,6 +51,14 @@ class Zoo(bridge.Case):
         self.assertTrue(running.wait_for(r" good: completed"), running.text)
         return running
 
+    def has_waited_in_receive(self, running, says):
+        """The fault has shown itself, or the route `bad` has nothing left to read."""
+        done = self.bridge("status", "--json")
+        if done.returncode != 0:
+            return running.process.poll() is not None
+        running.wait_a_moment()
+        return re.search(f"(?i){says}", running.text) or json.loads(done.stdout)["routes"]["bad"]["delivered"] >= ROWS
+
     def assert_good(self, running, code, codes):
         self.assertIn(code, codes, running.text)
         ledgers = running.ledgers()
@@ -67,6 +76,8 @@ class Zoo(bridge.Case):
                 says = expected[fault]
                 if says != "-" and not fault.endswith("_in_free") and fault not in AFTER_THE_SIGNAL:
                     running.wait_for(f"(?i){says}")
+                if fault in AFTER_THE_SIGNAL:
+                    self.until(lambda: self.has_waited_in_receive(running, says))
                 if running.process.poll() is None:
                     running.process.send_signal(signal.SIGTERM)
                 code = running.end()
