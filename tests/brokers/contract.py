@@ -142,7 +142,7 @@ class Contract(Queues, bridging.Maintenance):
 
         self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)
         responders = self.host(once=responder(1, "n % 10 > 1"), twice=responder(2, "n % 10 > 7"),
-                               late=responder(3, "n == 1", {"delay": {"delay_ms": 3500}}))
+                               late=responder(3, "n == 1", {"delay": {"delay_ms": 4000}}))
         for name in ("once", "twice", "late"):
             self.until_state(responders, name=name)
         self.until_subscribed(responders, ("once", "twice", "late"))

@@ -18,9 +18,10 @@ class Queue:
         """The lag of a route that holds one message, which its output never accepts."""
         stalled = self.scripted(*[{"answer": "again"}] * 1000)
         running = self.host(r=route(source, stalled, batch_size=1, send_window=1, max_in_flight_bytes=1))
-        self.until(lambda: self.sends() and self.status(running).get("lag"))
+        lags = []  # any status may lack the lag, because the host waits only 200 ms for the source
+        self.until(lambda: self.sends() and (lags.append(self.status(running).get("lag")) or lags[-1]))
         with contextlib.closing(running):
-            return self.status(running)["lag"]
+            return lags[-1]
 
     def copy(self, source, target):
         done = self.bridge("copy", source, target, "--drain")

@@ -228,6 +228,7 @@ class Transactions(Case):
         self.until(is_aborted)
         self.until(lambda: self.committed() == len(sent) + 1 and self.written(out) > 0)
         running.close()
+        self.until(lambda: sent[-1] in self.values(out))  # the last transaction's marker may follow its offsets
         got = self.stable_values(out, 1)
         self.assertEqual(got, sent[-len(got) :])
 

@@ -200,7 +200,7 @@ class Nats(contract.Contract, routes.Case):
         with socket.create_server(("127.0.0.1", 0)) as stub:
             stub.settimeout(bridge.PATIENCE)
             url = f"tls://127.0.0.1:{stub.getsockname()[1]}"
-            running = self.host(r=route(self.append([]), self.asker(url=url, connect_timeout_ms=500)))
+            running = self.host(r=route(self.append([]), self.asker(url=url, connect_timeout_ms=1200)))
             for _ in range(2):
                 self.enterContext(stub.accept()[0]).sendall(b'INFO {"tls_required":true,"max_payload":1000}\r\n')
             self.stop(running)

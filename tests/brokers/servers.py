@@ -11,6 +11,7 @@ import sqlite3
 import struct
 import subprocess
 import tempfile
+import time
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -26,6 +27,19 @@ def free_port():
         with socket.socket() as probe, contextlib.suppress(OSError):
             probe.bind(("127.0.0.1", port))
             return port
+
+
+def wait_until_stopped(pid):
+    """After SIGSTOP, all threads keep running until the one that receives the signal is scheduled."""
+    def is_running(thread):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            return pathlib.Path(f"/proc/{pid}/task/{thread}/stat").read_text().rpartition(") ")[2][:1] in ("R", "S", "D")
+        return False
+
+    deadline = time.monotonic() + 60
+    while any(map(is_running, os.listdir(f"/proc/{pid}/task"))):
+        assert time.monotonic() < deadline, f"process {pid} has not stopped"
+        time.sleep(0.005)
 
 
 def make_certificates(folder):
@@ -86,6 +100,7 @@ class Server:
         pid = int((self.folder / "pid").read_text().split()[0])
         os.kill(pid, signal.SIGSTOP)
         try:
+            wait_until_stopped(pid)
             yield
         finally:
             os.kill(pid, signal.SIGCONT)

@@ -153,6 +153,7 @@ class Tables:
                     output = self.scripted(*[{"answer": "done"}] * accepted, *[{"answer": "again"}] * 1000)
                     running = self.host(r=route(self.cursor("at"), output, batch_size=1))
                     self.until(lambda count=accepted, host=running: host.wait_a_moment() and len(self.sends()) > count + 1)
+                    self.until(lambda count=accepted, host=running: self.status(host).get("delivered") == count)  # the cursor is saved
                     running.close()
                     got += [json.loads(payload)["id"] for _, payload in self.sends()[:accepted]]
                 running = self.drain(self.cursor("at"), file(self.name))
@@ -264,6 +265,12 @@ class PostgreSql(Servers, Case):
 
     def ways_to_insert(self):
         return [*super().ways_to_insert(), {"columns": "auto", "bulk_copy": True}]
+
+    def test_a_deadlock_is_retried(self):
+        """PostgreSQL looks for a deadlock only once, so the test has to complete it within the bridge's deadlock_timeout."""
+        self.server.sql("ALTER ROLE mqb SET deadlock_timeout = '2s'")
+        self.addCleanup(self.server.sql, "ALTER ROLE mqb RESET deadlock_timeout")
+        super().test_a_deadlock_is_retried()
 
     def test_a_failed_batch_leaves_no_open_transaction(self):
         self.create("id INTEGER PRIMARY KEY, t TEXT, tags TEXT[], words TSVECTOR, twice INTEGER GENERATED ALWAYS AS (2 * id) STORED")

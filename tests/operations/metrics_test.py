@@ -55,8 +55,8 @@ class Metrics(operations.Case):
         self.spawn("prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data", f"--web.listen-address=127.0.0.1:{port}")
         self.until(lambda: operations.responds(port, "/-/ready"))
 
-        def query(expression):
-            response = operations.fetch(port, "/api/v1/query?" + urllib.parse.urlencode({"query": expression}))
+        def query(expression, **more):
+            response = operations.fetch(port, "/api/v1/query?" + urllib.parse.urlencode({"query": expression} | more))
             self.assertEqual(response.status, 200, response.text)
             return json.loads(response.text)["data"]["result"]
 
@@ -65,9 +65,12 @@ class Metrics(operations.Case):
         for name, key in (("messages_received_total", "received"), ("messages_settled_total", None), ("in_flight_messages", "in_flight")):
             for series in query("mqbridge_" + name):
                 scraped[series["metric"]["route"]][key or series["metric"]["outcome"]] = int(series["value"][1])
+        # A scrape lacks the lag if the source is slow to respond, so the panels are evaluated at the time of one that has it.
+        lag_times, ready_at = [], query("time()")[0]
+        self.until(lambda: lag_times.extend(query(f"timestamp(mqbridge_lag_bytes) > {ready_at}")) or lag_times)
         for panel in json.loads((MONITORING / "dashboard.json").read_text())["panels"]:
             for target in panel["targets"]:
-                found = query(re.sub(r"\$\w+", ".*", target["expr"].replace("$__rate_interval", "1m")))
+                found = query(re.sub(r"\$\w+", ".*", target["expr"].replace("$__rate_interval", "1m")), time=lag_times[0]["value"][1])
                 self.assertEqual(bool(found), "lag_messages" not in target["expr"], target["expr"])
         self.stop(running)
         self.assertEqual(

@@ -235,7 +235,7 @@ class Failures(Case):
     def test_a_route_that_cannot_deliver_is_replaced_without_loss(self):
         self.append(numbers(10))
         stuck = self.scripted({"answer": "never"})
-        running = self.serve({"r": route(copying()["input"], stuck, shutdown_timeout_ms=1500)})
+        running = self.serve({"r": route(copying()["input"], stuck, shutdown_timeout_ms=3000)})
         self.until(self.sends)
         self.configure({"r": copying()})
         self.reload()

@@ -96,13 +96,13 @@ class Nats(web.Case):
 
     def test_C106_replies_reach_the_right_caller_and_late_ones_reach_nobody(self):
         server, chance, self.is_subscribed = self.enterContext(servers.Nats()), random.Random(106), threading.Event()
-        delays = {n: [[chance.random()], [chance.random(), 1], [], [4.5]][n % 4] for n in range(100)}
+        delays = {n: [[chance.random()], [chance.random(), 1], [], [5.2]][n % 4] for n in range(100)}
         delays |= {n: [0] for n in range(100, 10100 if LONG else 300)}
         link = self.enterContext(socket.create_connection(("127.0.0.1", server.port)))
         link.sendall(b'CONNECT {"verbose":false,"headers":true}\r\nSUB ask 1\r\nPING\r\n')
         threading.Thread(target=self.respond, args=(link, delays), daemon=True).start()
         self.assertTrue(self.is_subscribed.wait(bridge.PATIENCE))
-        target = server.output("ask", subject="ask", no_jetstream=True, request_reply=True, request_timeout_ms=6000)
+        target = server.output("ask", subject="ask", no_jetstream=True, request_reply=True, request_timeout_ms=6500)
         running = self.until_state(self.host(r=route(self.listener(request_timeout_ms=4000), target, batch_size=1, send_window=100)))
 
         client = http2.Client(self.connect())

@@ -172,6 +172,7 @@ class Requests(web.Case):
         stub = self.stub(web.Handler.hang)
         running = self.until_state(self.host(r=route(self.listener(), {"http": {"url": stub.url}}, shutdown_timeout_ms=3000)))
         idle, waiting, client = self.connect(), self.connect(), http2.Client(self.connect())
+        client.receive()  # the listener sends GOAWAY only if it has read the HTTP/2 preface
         waiting.sendall(b"POST / HTTP/1.1\r\ncontent-length: 1\r\n\r\nx")
         self.until(lambda: stub.requests)
         running.process.terminate()
@@ -218,6 +219,7 @@ class SharedPort(web.Case):
         )
         for name in ("get", "any", "put", "rest"):
             self.until_state(running, name=name)
+        self.until(lambda: self.status(running, "down").get("cause"))  # it registers its path before its output fails to connect
         seen = [
             self.post(None, {}, path, method)
             for method, path in (("GET", "/a?x"), ("POST", "/a"), ("PUT", "/b"), ("PUT", "/c"), ("GET", "/b"), ("POST", "/down"))

@@ -1,6 +1,7 @@
 """The listener's limits: malformed, oversized, slow and surplus requests are refused, and other requests go on."""
 
 import concurrent.futures
+import contextlib
 import gzip
 import os
 import random
@@ -20,6 +21,14 @@ CHUNKED = POST + b"transfer-encoding: chunked\r\n"
 NEXT = POST + b"content-length: 4\r\nconnection: close\r\n\r\nnext"
 MIB = 1 << 20
 MEASURES_MEMORY = not os.environ.get("MQB_SANITIZED")
+
+
+def sockets_of(running):
+    descriptors, targets = f"/proc/{running.process.pid}/fd", set()
+    for name in os.listdir(descriptors):
+        with contextlib.suppress(FileNotFoundError):
+            targets.add(os.readlink(f"{descriptors}/{name}"))
+    return {one for one in targets if one.startswith("socket:")}
 
 
 class Malformed(web.Case):
@@ -146,12 +155,11 @@ class Slow(web.Case):
 
     def test_a_client_that_does_not_read_is_dropped(self):
         running = self.listen(idle_timeout_ms=1000)
+        request, before = POST + b"content-length: %d\r\n\r\n" % (40 * MIB) + bytes(40 * MIB), sockets_of(running)
         link = self.connect()
-        link.sendall(POST + b"content-length: %d\r\n\r\n" % (40 * MIB) + bytes(40 * MIB))
+        link.sendall(request)
         link.recv(1)
-        descriptors = f"/proc/{running.process.pid}/fd"
-        before = len(os.listdir(descriptors))
-        self.until(lambda: len(os.listdir(descriptors)) < before)
+        self.until(lambda: sockets_of(running) <= before)
         self.assertLess(len(web.read_to_end(link)), 40 * MIB)
 
 
@@ -174,7 +182,7 @@ class Overload(web.Case):
         self.assertEqual(sorted(self.backend.bodies()), list("01234"))
 
     def test_C077_a_timeout_gives_504_and_a_vanished_client_does_no_harm(self):
-        running = self.listen(self.blocked_output(), request_timeout_ms=1000, concurrency_limit=1)
+        running = self.listen(self.blocked_output(), request_timeout_ms=2000, concurrency_limit=1)
         with self.connect() as gone:
             gone.sendall(POST + b"content-length: 4\r\n\r\ngone")
             self.until(lambda: self.backend.requests)

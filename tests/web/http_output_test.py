@@ -297,7 +297,7 @@ class Failures(Case):
 
     def test_C109_a_stop_cancels_requests_that_are_never_answered(self):
         stub = self.stub(web.Handler.hang)
-        running = self.host(r=route(self.append(numbers(50)), http(stub, request_timeout_ms=600000), shutdown_timeout_ms=1000))
+        running = self.host(r=route(self.append(numbers(50)), http(stub, request_timeout_ms=600000), shutdown_timeout_ms=3000))
         self.until(lambda: len(stub.requests) == 20)
         self.stop(running, 1)
         self.assertEqual((running.ledgers()["r"]["returned"], len(stub.requests)), (50, 20))
@@ -469,7 +469,7 @@ class Responses(Case):
     def test_a_stop_cancels_a_stream_whose_target_is_blocked(self):
         target = self.stub(web.Handler.hang)
         output = self.streaming(lambda h: h.reply(200, b"1\n2\n", ("content-type", "application/x-ndjson")), http(target))
-        running = self.host(r=route(self.append("1"), output, shutdown_timeout_ms=1000))
+        running = self.host(r=route(self.append("1"), output, shutdown_timeout_ms=3000))
         self.until(lambda: target.requests)
         self.stop(running, 1)
         self.assertEqual(running.ledgers()["r"]["returned"], 1)

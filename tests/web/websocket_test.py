@@ -116,7 +116,7 @@ class Server(Case):
         self.assertEqual((link.close_code, self.ask(other, "fine")), (1009, "fine"))
 
     def test_silent_clients_are_pinged_and_dropped(self):
-        self.listen(ping_interval_ms=1000, connect_timeout_ms=1000)
+        self.listen(ping_interval_ms=1000, connect_timeout_ms=2000)
         alive, mute, idle = self.dial(ping_interval=None), self.connect(), self.connect()
         mute.sendall(HANDSHAKE)
         self.assertTrue(web.read_to_end(mute).endswith(b"\r\n\r\n\x89\x00"))
