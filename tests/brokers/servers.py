@@ -21,11 +21,13 @@ PASSWORD = "S3cr3t%21+x"
 
 
 def free_port():
-    """Below those of the start scripts and of the kernel."""
+    """Below those of the start scripts and of the kernel. An abstract socket reserves it against other tests until this process ends."""
     while True:
         port = random.SystemRandom().randrange(10000, 20000)
-        with socket.socket() as probe, contextlib.suppress(OSError):
+        with socket.socket() as probe, socket.socket(socket.AF_UNIX) as reservation, contextlib.suppress(OSError):
+            reservation.bind(f"\0mqbridge-test-port-{port}")
             probe.bind(("127.0.0.1", port))
+            reservation.detach()
             return port
 
 

@@ -174,6 +174,7 @@ class Dying(ipc.Case):
             reader.process.kill()
             reader.end()
         reader = self.run_routes("r.yaml", self.reader(more=slow, ack=True), "state2")
+        self.until_listening()
         self.until(lambda: set(lines) <= set(self.lines()))
         self.assertIsNone(writer.process.poll())
         writer.process.terminate()
