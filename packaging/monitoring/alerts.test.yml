@@ -103,7 +103,7 @@ tests:
   - name: MqbridgeLagGrowing
     interval: 1m
     input_series:
-      - {series: 'mqbridge_lag_messages{route="r"}', values: 2000+100x30}
+      - {series: 'mqbridge_lag_messages{route="r"}', values: 2000+100x11 stale 3300+100x17} # one scrape lacks the lag
       - {series: 'mqbridge_lag_bytes{route="shrinking"}', values: 9000000-1000x30}
     alert_rule_test:
       - {alertname: MqbridgeLagGrowing, eval_time: 10m, exp_alerts: []}

@@ -49,7 +49,10 @@ groups:
           summary: "The dead-letter store of {{ $labels.route }} is over 80 % full"
           description: "The route pauses when it is full. Replay or purge its dead letters."
       - alert: MqbridgeLagGrowing
-        expr: (mqbridge_lag_messages > 1000 and deriv(mqbridge_lag_messages[10m]) > 0) or (mqbridge_lag_bytes > 1e6 and deriv(mqbridge_lag_bytes[10m]) > 0)
+        # A scrape lacks the lag if the source is slow to report it, which must not restart the 15 minutes.
+        expr: >-
+          (last_over_time(mqbridge_lag_messages[5m]) > 1000 and deriv(mqbridge_lag_messages[10m]) > 0)
+          or (last_over_time(mqbridge_lag_bytes[5m]) > 1e6 and deriv(mqbridge_lag_bytes[10m]) > 0)
         for: 15m
         labels: {severity: warning}
         annotations:
