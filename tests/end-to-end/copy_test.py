@@ -148,6 +148,17 @@ class Copy(bridge.Case):
         self.assertGreaterEqual(time.monotonic() - began, 0.5)
         self.assert_delivered(self.ledger(), 3, "stopped")
 
+    def test_time_in_which_the_copy_is_suspended_is_not_idle_time(self):
+        began = time.monotonic()
+        running = self.start("copy", "file:in.txt?format=raw", "-?format=raw", "--wait", "1")
+        self.assertTrue(running.wait_until(lambda: running.output_size > 0), running.text)
+        time.sleep(0.3)  # into the idle period; a longer delay cannot fail the test
+        running.process.send_signal(signal.SIGSTOP)
+        time.sleep(1)
+        running.process.send_signal(signal.SIGCONT)
+        self.assertEqual(running.end(), 0, running.text)
+        self.assertGreaterEqual(time.monotonic() - began, 1.8)
+
     def test_without_drain_it_goes_on_until_a_signal(self):
         running = self.start("copy", "file:in.txt?format=raw", "-?format=raw")
         self.assertTrue(running.wait_until(lambda: running.output_size == 6))

@@ -47,9 +47,9 @@ private:
         if (line_.is_shown() && looks_++ % looks_between_questions == 0) all_.ask_lags([] {});
         const bool is_idle = !routes.empty() && routes.front().snapshot.state == core::route_state::running &&
                              routes.front().snapshot.totals.in_flight == 0 && messages == messages_;
-        if (!is_idle) last_ = now;
+        idle_looks_ = is_idle ? idle_looks_ + 1 : 0;
         messages_ = messages;
-        if (wait_ && std::chrono::duration<double>{now - last_}.count() >= *wait_) return all_.stop_all();
+        if (wait_ && std::chrono::duration<double>{idle_looks_ * pace}.count() >= *wait_) return all_.stop_all();
         look_again();
     }
 
@@ -61,7 +61,7 @@ private:
     std::uint64_t messages_ = 0;
     unsigned looks_ = 0;
     clock::time_point began_ = clock::now();
-    clock::time_point last_ = began_;
+    std::int64_t idle_looks_ = 0;  // counted, because time in which the process is suspended is not idle time of the source
     boost::asio::steady_timer timer_;
 };
 
