@@ -4,6 +4,7 @@ import os
 import resource
 import signal
 import subprocess
+import time
 
 import bridge
 
@@ -69,6 +70,15 @@ class Signals(bridge.Case):
                 signal.signal(number, handler)
         self.assertTrue(running.wait_until(lambda: running.output_size >= 4), running.text)
         return running
+
+    def test_hangups_during_the_exit_do_not_change_the_exit_code(self):
+        for _ in range(20):
+            running = self.waiting()
+            deadline = time.monotonic() + bridge.PATIENCE
+            while running.process.poll() is None and time.monotonic() < deadline:
+                running.process.send_signal(signal.SIGHUP)
+                time.sleep(0.00001)
+            self.assertEqual(running.end(), 0, running.text)
 
     def test_user_signals_and_a_hangup_under_nohup_change_nothing(self):
         running = self.waiting(ignored=[signal.SIGHUP])

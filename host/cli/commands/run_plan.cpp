@@ -29,9 +29,11 @@ bool write_summary(const std::string& file, const std::string& text) {
     return static_cast<bool>(out);
 }
 
-// The end is near: a signal must not cut the report off, nor kill the process when the supervisor takes its handlers away. Threads
-// of the pool may still take one; they are gone before the handlers are.
+// A signal must not interrupt the final report or change the exit code. Other threads can still receive one, and Asio restores the default
+// action when the last signal_set is destroyed, so one set lives until the process exits.
 void ignore_late_signals() {
+    static auto& never_run = *new boost::asio::io_context;
+    [[maybe_unused]] static auto& registered = *new boost::asio::signal_set{never_run, SIGTERM, SIGINT, SIGHUP};
     sigset_t late;
     sigemptyset(&late);
     sigaddset(&late, SIGTERM);
