@@ -3,6 +3,7 @@
 #include "bucket.hpp"
 
 #include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/broker/values.hpp>
 
 #include <openssl/evp.h>
 #include <deque>
