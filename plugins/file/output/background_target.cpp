@@ -2,6 +2,8 @@
 
 #include <mqb/sdk/thread.hpp>
 
+#include <sched.h>
+
 #include <utility>
 
 namespace mqb::file {
@@ -15,10 +17,15 @@ bool is_large(const sdk::send_call& call) noexcept {
     return false;
 }
 
+bool has_several_cpus() noexcept {
+    cpu_set_t allowed;
+    return ::sched_getaffinity(0, sizeof allowed, &allowed) != 0 || CPU_COUNT(&allowed) > 1;  // it fails with more CPUs than the set holds
+}
+
 }  // namespace
 
 background_target::background_target(const sdk::context& made, config chosen)
-    : target(made, chosen), takes_several_(promise(chosen).has(MQB_ORDERED_RETRY)) {}
+    : target(made, chosen), can_overlap_(promise(chosen).has(MQB_ORDERED_RETRY) && has_several_cpus()) {}
 
 background_target::~background_target() {
     if (!writer_.joinable()) return;
@@ -32,7 +39,7 @@ background_target::~background_target() {
 
 sdk::status background_target::send(sdk::send_call& call) {
     std::unique_lock lock(mutex_);
-    if (!is_writing_ && queue_.empty() && !(takes_several_ && is_large(call))) {
+    if (!is_writing_ && queue_.empty() && !(can_overlap_ && is_large(call))) {
         lock.unlock();
         return target::send(call);
     }

@@ -11,6 +11,7 @@
 namespace mqb::file {
 
 // A small batch is written at once, unless others are waiting: handing it over would cost more than writing it.
+// The same holds for every batch if the process is limited to one CPU.
 class background_target : public target {
 public:
     background_target(const sdk::context& made, config chosen);
@@ -32,7 +33,7 @@ private:
     // False: a message has to be sent again.
     bool write(queued_send& one) noexcept;
 
-    const bool takes_several_;
+    const bool can_overlap_;
     std::mutex mutex_;
     std::condition_variable changed_;
     std::deque<queued_send> queue_;

@@ -1,6 +1,8 @@
 // Sends that wait for the writer thread.
 #include "testing/test_host.hpp"
 
+#include <sched.h>
+
 #include <latch>
 
 namespace {
@@ -33,9 +35,14 @@ struct held_send : testing::call<mqb_send> {
     std::latch is_done{1}, may_return{1};
 };
 
+bool is_limited_to_one_cpu() noexcept {
+    cpu_set_t allowed;
+    return ::sched_getaffinity(0, sizeof allowed, &allowed) == 0 && CPU_COUNT(&allowed) == 1;
+}
+
 }  // namespace
 
-TEST_CASE("a small send behind a large one keeps its place, and does not overtake a failure") {
+TEST_CASE("a small send behind a large one keeps its place, and does not overtake a failure" * doctest::skip(is_limited_to_one_cpu())) {
     const testing::scratch dir;
     const std::string large(100'000, 'x');
     std::optional<held_send> first, second, third;  // they outlive the writer thread
@@ -55,4 +62,20 @@ TEST_CASE("a small send behind a large one keeps its place, and does not overtak
     limit.reset();
     CHECK(results == std::vector<std::int32_t>{is_full ? MQB_AGAIN : MQB_DONE, is_full ? MQB_UNSENT : MQB_DONE, MQB_UNSENT});
     CHECK(testing::content_of(dir / "out") == (is_full ? "" : large + "\nsmall\n"));
+}
+
+TEST_CASE("with one CPU, a large send is written on the caller's thread") {
+    // The affinity ends with this thread.
+    std::async(std::launch::async, [] {
+        cpu_set_t one{};
+        CPU_SET(static_cast<std::size_t>(::sched_getcpu()), &one);
+        REQUIRE(::sched_setaffinity(0, sizeof one, &one) == 0);
+        const testing::scratch dir;
+        const std::string large(100'000, 'x');
+        testing::publisher_under_test file(R"({"format":"raw","path":")" + dir / "out" + R"("})");
+        REQUIRE(file.connect().empty());
+        CHECK(file.send({large}) == MQB_OK);
+        CHECK_FALSE(file.was_pending);
+        CHECK(testing::content_of(dir / "out") == large + "\n");
+    }).get();
 }

@@ -250,7 +250,8 @@ struct publisher_under_test : made<mqb_publisher> {
             c.texts.clear();
             c.later = std::make_shared<std::promise<mqb_status>>();
             answer = handle->table->send(handle, &c);
-            if (answer == MQB_PENDING) answer = c.later->get_future().get();
+            was_pending = answer == MQB_PENDING;
+            if (was_pending) answer = c.later->get_future().get();
         } while (c.why().starts_with("not sent because an earlier message"));
         why = c.why();
         texts = c.texts;
@@ -259,6 +260,7 @@ struct publisher_under_test : made<mqb_publisher> {
         for (const mqb_outcome& one : results) outcomes.push_back(one.result);
         return answer;
     }
+    bool was_pending = false;
     std::vector<std::int32_t> outcomes;
     std::map<std::uint32_t, std::string> texts;  // of the entries
     std::string why;
