@@ -91,7 +91,8 @@ bool has_key(const buffer& block, std::string_view key) noexcept {
     return false;
 }
 
-metadata_entry last_entry(const buffer& block, std::string_view key) noexcept {
+// Runs for every metadata token of a template. In a unity unit, GCC otherwise calls next and substr for each entry.
+[[gnu::flatten]] metadata_entry last_entry(const buffer& block, std::string_view key) noexcept {
     std::string_view rest = block.text();
     metadata_entry found;
     entry e;
