@@ -34,6 +34,7 @@ add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-mismatched-new-delete>
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 include(ccache)
+include(compiler_heap)
 include(dependencies)
 include(mqb_add_room)
 include(mqb_add_test)
