@@ -22,6 +22,10 @@ else
   KAFKA_VERSION=3.9.2 KAFKA_JARS=$MQB_BROKER_CACHE/kafka RABBITMQ_BIN=/usr/lib/rabbitmq/bin
 fi
 
+# The start-up limit for a server that recovers its data after a kill. On a busy machine, RabbitMQ needs over a minute for a million messages.
+# shellcheck disable=SC2034 # used by the scripts that source this file
+RECOVERY_SECONDS=300
+
 die() { echo "${0##*/}: $*" >&2; exit 1; }
 
 need() { command -v "$1" >/dev/null || die "$1 is missing: run ./dev setup"; }

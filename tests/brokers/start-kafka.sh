@@ -59,5 +59,5 @@ serves() {
     kcat -L -m 5 -b "127.0.0.1:$PORT" | grep -q 'broker 1 at'
   fi
 }
-wait_ready 60 serves
+wait_ready "$RECOVERY_SECONDS" serves
 echo "MQB_TEST_KAFKA=127.0.0.1:$PORT" >"$DIR/env"

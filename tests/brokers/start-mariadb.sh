@@ -16,4 +16,4 @@ fi
 read -ra extra <<<"$(sed "s|HOME|$home|g" "$DIR/extra.conf" 2>/dev/null)"
 launch "${AS_USER[@]}" mariadbd --no-defaults "${small[@]}" --port="$PORT" --bind-address=127.0.0.1 --socket="$home/socket" \
   --tmpdir="$home" --skip-name-resolve --character-set-server=utf8mb4 "${extra[@]}"
-wait_ready 120 mariadb --no-defaults -u root -S "$home/socket" -e 'CREATE DATABASE IF NOT EXISTS mqb'
+wait_ready "$RECOVERY_SECONDS" mariadb --no-defaults -u root -S "$home/socket" -e 'CREATE DATABASE IF NOT EXISTS mqb'

@@ -11,4 +11,4 @@ scheme=http
 [ ! -e "$DIR/certs/public.crt" ] || scheme=https
 export MINIO_ROOT_USER=testkey MINIO_ROOT_PASSWORD=testsecret MINIO_UPDATE=off MINIO_BROWSER=off MINIO_CALLHOME_ENABLE=off
 launch minio server "$DIR/data" --address "127.0.0.1:$PORT" --certs-dir "$DIR/certs" --quiet
-wait_ready 120 curl -fsSk --noproxy '*' "$scheme://127.0.0.1:$PORT/minio/health/cluster"
+wait_ready "$RECOVERY_SECONDS" curl -fsSk --noproxy '*' "$scheme://127.0.0.1:$PORT/minio/health/cluster"

@@ -13,8 +13,8 @@ mkdir -p "$DIR/data"
 launch mongod --bind_ip 127.0.0.1 --port "$PORT" --nounixsocket --dbpath "$DIR/data" --wiredTigerCacheSizeGB 0.5 --quiet "${replication[@]}" \
   --setParameter enableTestCommands=1 --setParameter diagnosticDataCollectionEnabled=false \
   --setParameter shutdownTimeoutMillisForSignaledShutdown=100 $(cat "$DIR/extra.conf" 2>/dev/null)
-wait_ready 300 port_open "$PORT"
-[ -n "${MQB_MONGODB_ALONE-}" ] || wait_ready 60 /usr/bin/python3 -c "
+wait_ready "$RECOVERY_SECONDS" port_open "$PORT"
+[ -n "${MQB_MONGODB_ALONE-}" ] || wait_ready "$RECOVERY_SECONDS" /usr/bin/python3 -c "
 import pymongo
 admin = pymongo.MongoClient('127.0.0.1', $PORT, directConnection=True).admin
 if 'setName' not in admin.command('isMaster'):

@@ -19,5 +19,5 @@ log_dest stdout
 EOF
 add_extra "$DIR/mosquitto.conf"
 launch mosquitto -c "$DIR/mosquitto.conf"
-wait_ready 20 port_open "$PORT"
+wait_ready "$RECOVERY_SECONDS" port_open "$PORT"
 echo "MQB_TEST_MQTT=127.0.0.1:$PORT" >"$DIR/env"

@@ -19,7 +19,7 @@ jetstream {
 EOF
 add_extra "$DIR/nats.conf"
 launch nats-server -c "$DIR/nats.conf"
-wait_ready 20 curl -fsS "http://127.0.0.1:$monitor_port/healthz"
+wait_ready "$RECOVERY_SECONDS" curl -fsS "http://127.0.0.1:$monitor_port/healthz"
 {
   echo "MQB_TEST_NATS=nats://127.0.0.1:$PORT"
   echo "MQB_TEST_NATS_MONITOR=http://127.0.0.1:$monitor_port"

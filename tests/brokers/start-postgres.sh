@@ -19,4 +19,4 @@ fi
 rm -f "$data/postmaster.pid" # the last server may still be a zombie
 launch "${AS_USER[@]}" "$bin/postgres" -D "$data" -p "$PORT" -c listen_addresses=127.0.0.1 -c unix_socket_directories= \
   -c wal_level=logical -c max_replication_slots=40 -c max_prepared_transactions=2
-wait_ready 120 "$bin/pg_isready" -q -h 127.0.0.1 -p "$PORT" -U mqb -d postgres
+wait_ready "$RECOVERY_SECONDS" "$bin/pg_isready" -q -h 127.0.0.1 -p "$PORT" -U mqb -d postgres

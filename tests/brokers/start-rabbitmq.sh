@@ -41,8 +41,8 @@ if [ -z "${MQB_RABBITMQ_EPMD:-}" ]; then
 fi
 launch "$bin/rabbitmq-server"
 [ -z "$epmd_pid" ] || save_pid "$epmd_pid"
-wait_ready 60 port_open "$PORT" # each rabbitmqctl starts a machine of its own
-wait_ready 60 "$bin/rabbitmqctl" --silent await_startup --timeout 5
+wait_ready "$RECOVERY_SECONDS" port_open "$PORT" # each rabbitmqctl starts a machine of its own
+wait_ready "$RECOVERY_SECONDS" "$bin/rabbitmqctl" --silent await_startup --timeout 5
 # What was launched is the shell around the Erlang machine; name the latter.
 : >"$DIR/pid"
 : >"$DIR/pid.ticks"

@@ -10,4 +10,4 @@ printf '%s\n' "port $PORT" 'bind 127.0.0.1' "dir $DIR/data" 'appendonly yes' 'ap
 add_extra "$DIR/redis.conf"
 has_loaded() { redis-cli -p "$PORT" ping | grep -Eq 'PONG|NOAUTH'; }
 launch redis-server "$DIR/redis.conf"
-wait_ready 60 has_loaded
+wait_ready "$RECOVERY_SECONDS" has_loaded
