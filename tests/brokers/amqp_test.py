@@ -60,6 +60,20 @@ class Amqp(contract.Contract, routes.Case):
         self.assert_all([payload for _, payload in self.sends()], numbers(30), most_repeats=10)
         self.assertNotIn("unknown delivery tag", self.server.log())
 
+    def test_a_single_active_consumer_preserves_order_while_an_old_connection_holds_messages(self):
+        queue = self.server.input(self.name, queue_arguments={"x-single-active-consumer": True})
+        self.send(numbers(30), queue)
+        old = self.channel()
+        old.basic_qos(prefetch_count=10)
+        old.basic_consume(self.name, lambda *_: None)
+        self.until(lambda: old.queue_declare(self.name, passive=True).method.message_count == 20)
+        self.host(r=route(queue, file("out")))
+        self.until(lambda: old.queue_declare(self.name, passive=True).method.consumer_count == 2)
+        with self.assertRaises(pika.exceptions.ChannelClosedByBroker):  # close() would cancel the consumer before its messages are requeued
+            old.queue_declare(self.name + "-absent", passive=True)
+        self.until(lambda: len(self.lines()) >= 30)
+        self.assertEqual(self.lines(), numbers(30))
+
     def test_C028_a_queue_of_other_arguments_is_named_and_can_be_taken_as_it_is(self):
         self.channel().queue_declare(self.name, durable=True, arguments={"x-message-ttl": 600000})
         running = self.host("--drain", r=route(self.server.input(self.name), None),
