@@ -70,8 +70,16 @@ class Admin(bridge.Case):
 
 class Requests(Admin):
     def test_status(self):
-        self.until(lambda: self.route("first")["delivered"] == 3 and self.route("missing")["next_try"])
-        status = self.status()
+        status = table = None
+
+        def between_attempts():
+            """No next attempt is scheduled during an attempt, so the assertions need these same snapshots."""
+            nonlocal status, table
+            status, table = self.status(), self.bridge("status", "routes.yaml").stdout
+            return status["routes"]["missing"]["next_try"] and "next connection attempt" in table
+
+        self.until(lambda: self.route("first")["delivered"] == 3)
+        self.until(between_attempts)
         self.assertEqual(list(status), ["host", "routes"])
         self.assertEqual(status["host"]["pid"], self.running.process.pid)
         self.assertEqual(list(status["host"]), ["pid", "version", "since"])
@@ -84,7 +92,6 @@ class Requests(Admin):
         self.assertIn("none.txt", missing["cause"])
         self.assertRegex(missing["next_try"], r"^20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$")
         self.assertGreater(missing["next_try"], missing["since"])
-        table = self.bridge("status", "routes.yaml").stdout
         self.assertRegex(table, rf"^mqbridge \S+, process {self.running.process.pid}, for \d+s\nroute +state +for +received +delivered +in_flight +held\n")
         self.assertRegex(table, r"\nfirst +running +\d+s +3 +3 +0 +0 B\n")
         self.assertRegex(table, r"\nmissing: .*none\.txt")
