@@ -187,7 +187,10 @@ bool place_table::take_over(const input_file& file, std::uint64_t place) {
     if (!save(file, place)) return false;
     const auto copy = copies_.find(file.path());
     if (copy == copies_.end()) return true;
-    forget(copy->second.first);
+    // This file or another one may have reused the original's inode, and then owns that entry.
+    const auto& [identity, original] = copy->second;
+    const auto entry = places_.find(identity);
+    if (entry != places_.end() && entry->second.born == original.born && entry->second.path == original.path) forget(identity);
     copies_.erase(copy);
     return true;
 }

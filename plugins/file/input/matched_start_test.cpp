@@ -1,12 +1,15 @@
 // Where reading of one of several files begins, and that it stays there.
 #include <algorithm>
+#include <iterator>
 #include <optional>
+#include <sstream>
 
 #include <fcntl.h>
 #include <sys/stat.h>
 
 #include "file_look.hpp"
 #include "matched_test.hpp"
+#include "small_file.hpp"
 
 using namespace mqb::file::testing;
 using texts = std::vector<std::string>;
@@ -61,8 +64,6 @@ TEST_CASE("a file that has the number of one that is gone is read from its begin
                 scratch dir;
                 std::string path = dir / "a.log";
                 std::optional<reader> c(std::in_place, dir, mode);
-                struct stat before {
-                }, now{};
                 for (const std::string text : {"go\n", "go\n", "go\ngo\n"}) {
                     const auto previous = mqb::file::look_at_path(path);
                     if (previous) {
@@ -70,16 +71,14 @@ TEST_CASE("a file that has the number of one that is gone is read from its begin
                         CHECK(c->next() == texts{"z"});
                         if (!is_same_run) c.reset();
                         fs::remove(path);
-                        path = dir / next.c_str();
+                        // After a restart, the same name and leading bytes identify a restored copy, so each file needs a new name.
+                        path = is_same_run ? dir / next.c_str() : path + "." + next;
                     }
                     // Birth times advance with the kernel's timer tick, and a fast machine creates both files within one.
                     do {
                         fs::remove(path);
                         write_file(path, text);
                     } while (previous && previous->born != 0 && mqb::file::look_at_path(path).value().born == previous->born);
-                    REQUIRE(::stat(path.c_str(), &now) == 0);
-                    if (before.st_ino != 0 && now.st_ino != before.st_ino) break;  // numbers are not given again here
-                    before = now;
                     const timespec times[]{{0, UTIME_OMIT}, {1'700'000'000, 0}};
                     REQUIRE(::utimensat(AT_FDCWD, path.c_str(), times, 0) == 0);
                     if (!c) c.emplace(dir, mode);
@@ -87,6 +86,41 @@ TEST_CASE("a file that has the number of one that is gone is read from its begin
                 }
                 if (c) CHECK(c->host.warnings.empty());
             }
+}
+
+TEST_CASE("files that reuse the inodes of checkpointed files are delivered once across restarts") {
+    scratch dir;
+    write_file(dir / "a.log", "go\n");
+    write_file(dir / "b.log", "go\n");
+    REQUIRE(reader(dir, group).next() == texts{"go", "go"});
+
+    // Inode reuse cannot be requested. An earlier creation time in the journal describes the same state.
+    std::istringstream journal(content_of(dir / ".g.offsets"));
+    std::string backdated;
+    for (std::string line; std::getline(journal, line);) {
+        std::istringstream words(line);
+        texts fields(std::istream_iterator<std::string>{words}, {});
+        fields.at(4) = "1";
+        fields.pop_back();
+        line.clear();
+        for (const std::string& field : fields) line += field + " ";
+        backdated += line + std::to_string(mqb::file::checksum(line)) + "\n";
+    }
+    write_file(dir / ".g.offsets", backdated);
+
+    texts expected;
+    SUBCASE("restored with their own inodes") {}
+    SUBCASE("restored with each other's inodes") {
+        fs::rename(dir / "a.log", dir / "swap");
+        fs::rename(dir / "b.log", dir / "a.log");
+        fs::rename(dir / "swap", dir / "b.log");
+    }
+    SUBCASE("a new file with another name") {
+        fs::rename(dir / "b.log", dir / "c.log");
+        if (mqb::file::look_at_path(dir / "c.log").value().born != 0) expected = {"go"};
+    }
+    CHECK(reader(dir, group).next() == expected);
+    CHECK(reader(dir, group).next().empty());
 }
 
 TEST_CASE("a tail whose places are damaged passes over nothing") {
