@@ -117,8 +117,11 @@ class Chaos(routes.Case):
             if LONG:  # a short run has too few messages to guarantee it on a busy machine
                 self.assertLess(self.progress(), MESSAGES, f"{fault} would hit an idle bridge")
             repeats = self.counted // 100 - len(self.written)
+            connections = self.proxy.accepted
             getattr(self, fault)()
             began = time.monotonic()
+            if fault == "half_open":  # buffered messages still arrive, so progress alone does not show a recovery
+                self.until(lambda: self.running.wait_a_moment() and self.proxy.accepted > connections)
             self.until_moved(MESSAGES // 400)
             if fault in ("kill_broker", "fill_disk"):  # a broker may lose the acknowledgements that it has not written yet
                 self.forgotten += self.counted // 100 - len(self.written) - repeats
