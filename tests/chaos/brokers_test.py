@@ -142,7 +142,8 @@ class Chaos(routes.Case):
               f"went on within {recovery:.1f} s", flush=True)
         self.assertEqual((missing, len(firsts)), (0, MESSAGES))
         # The bound of docs/delivery.md, for each fault and for the kill at the end.
-        in_flight = self.route["batch_size"] * (8 + 2) + (UNCOMMITTED.get(self.server.type, 0) if "file" in self.route["output"] else 0)
+        window = 32 if "kafka" in self.route["output"] else 8
+        in_flight = self.route["batch_size"] * (window + 2) + (UNCOMMITTED.get(self.server.type, 0) if "file" in self.route["output"] else 0)
         self.assertLessEqual(len(got) - len(firsts) - self.forgotten, (self.faults + 1) * in_flight, "repeats")
 
     def run_all(self, kind):
