@@ -7,7 +7,6 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <mutex>
 #include <stdexcept>
 
@@ -64,7 +63,8 @@ std::vector<std::string> exported_symbols(const std::string& path) {
     require_regular(path);
     std::ifstream in(path, std::ios::binary);
     if (!in) throw std::runtime_error("cannot be read");
-    const std::string file((std::istreambuf_iterator<char>(in)), {});
+    std::string file(std::filesystem::file_size(path), '\0');
+    if (!in.read(file.data(), std::ssize(file))) throw std::runtime_error("cannot be read");
     const auto head = at<Elf64_Ehdr>(file, 0);
     if (std::memcmp(head.e_ident, ELFMAG, SELFMAG) != 0 || head.e_ident[EI_CLASS] != ELFCLASS64)
         throw std::runtime_error("not a 64-bit ELF file");
