@@ -21,6 +21,14 @@ static item **ready(source *s, item **at) {
 }
 static int has_ready(source *s) { return *ready(s, &s->topic->first) != NULL; }
 
+/* Removes the pending receive from the consumer and from the topic, which outlives the consumer. Lock held. */
+static mqb_receive *take_pending(source *s) {
+    mqb_receive *r = s->asked;
+    s->asked = NULL;
+    s->topic->waiting = NULL;
+    return r;
+}
+
 /* Takes what is there into the call. Lock held, something is ready. */
 static void give(source *s, mqb_receive *r) {
     uint32_t n = 0;
@@ -91,9 +99,7 @@ static void *work(void *p) {
         zoo_end_lanes(s);
 #ifdef FAULT_LANES_ENDING_BESIDE_RECEIVE
         if (s->revoke && !s->token && s->asked && has_ready(s)) {
-            mqb_receive *r = s->asked;
-            s->asked = NULL;
-            s->topic->waiting = NULL;
+            mqb_receive *r = take_pending(s);
             give(s, r);
             zoo_begin_ending(s); /* before the completion of what was given */
             pthread_mutex_unlock(&zoo_lock);
@@ -108,10 +114,8 @@ static void *work(void *p) {
             wait_for_change(s);
             continue;
         }
-        mqb_receive *r = s->asked;
+        mqb_receive *r = take_pending(s);
         mqb_status status = MQB_OK;
-        s->asked = NULL;
-        s->topic->waiting = NULL;
 #ifdef FAULT_LOSES_ON_CANCEL
         if (s->cancelled) { /* what arrives on the way to the broker and back is taken and not given */
             pthread_mutex_unlock(&zoo_lock);
@@ -195,7 +199,7 @@ static mqb_status zoo_receive(mqb_consumer *self, mqb_receive *r) {
     }
 #ifdef FAULT_COMPLETES_INSIDE_START
     if (status == MQB_PENDING) {
-        s->asked = NULL;
+        take_pending(s);
         r->call.done(&r->call, MQB_CANCELLED);
     }
 #endif
@@ -215,8 +219,7 @@ static void zoo_cancel(mqb_consumer *self, uint64_t operation) {
     pthread_mutex_lock(&zoo_lock);
     if (s->asked && s->asked->call.operation == operation) {
 #ifdef FAULT_COMPLETES_INSIDE_CANCEL
-        mqb_receive *r = s->asked;
-        s->asked = NULL;
+        mqb_receive *r = take_pending(s);
         r->call.done(&r->call, MQB_CANCELLED);
 #elif defined FAULT_COMPLETES_LATE
         pthread_t t;
@@ -245,6 +248,7 @@ static void zoo_free(mqb_consumer *self) {
     if (s->running) return; /* and leaves the instance, since the thread looks at it */
 #endif
     pthread_mutex_lock(&zoo_lock);
+    if (s->topic->waiting == s) abort(); /* the next send would signal freed memory inside libc, where ASan does not check */
     s->stopped = 1;
     pthread_cond_signal(&s->changed);
     pthread_mutex_unlock(&zoo_lock);
