@@ -248,7 +248,8 @@ static void zoo_free(mqb_consumer *self) {
     if (s->running) return; /* and leaves the instance, since the thread looks at it */
 #endif
     pthread_mutex_lock(&zoo_lock);
-    if (s->topic->waiting == s) abort(); /* the next send would signal freed memory inside libc, where ASan does not check */
+    /* With a stale registration the next send would signal freed memory inside libc, where ASan does not check. */
+    if (s->topic->waiting == s && !s->asked) abort();
     s->stopped = 1;
     pthread_cond_signal(&s->changed);
     pthread_mutex_unlock(&zoo_lock);
