@@ -35,7 +35,7 @@ if(COMMAND mqb_add_test)
         input/source_numbers_test.cpp output/output_claim_test.cpp output/part_directory_test.cpp output/periodic_sync_test.cpp
         output/publisher_csv_test.cpp output/publisher_parts_test.cpp output/publisher_rolling_test.cpp output/publisher_sync_test.cpp
         output/publisher_test.cpp output/rolled_files_test.cpp output/target_test.cpp output/background_target_test.cpp
-        random_test.cpp testing/pread_under_test.cpp
+        input/time_slice_test.cpp random_test.cpp testing/pread_under_test.cpp
         testing/sync_under_test.cpp utf8_test.cpp)
 endif()
 # By themselves: a case that one subject of a file skips is skipped for all of its endpoint.

@@ -1,6 +1,7 @@
 #include "object_reader.hpp"
 
 #include "../file/input/file_start.hpp"
+#include "../file/input/time_slice.hpp"
 #include "codec/broken.hpp"
 
 namespace mqb::object_store {
@@ -26,8 +27,8 @@ bool object_reader::next_stored_bytes() {
     return true;
 }
 
-// 0 at the end of the object.
-std::size_t object_reader::decompress(std::span<char> to) {
+// 0 at the end of the object. No value if stored bytes were consumed without producing text, as padding is.
+std::optional<std::size_t> object_reader::decompress(std::span<char> to) {
     for (;;) {
         const std::string_view rest = std::string_view(stored_).substr(consumed_);
         codec::member_reader::progress made;
@@ -38,7 +39,8 @@ std::size_t object_reader::decompress(std::span<char> to) {
         consumed_ += made.taken;
         if (made.given > 0) return made.given;
         if (members_ && members_->has_garbage()) throw undecodable("it has data after its last compressed member");
-        if (made.taken > 0 || next_stored_bytes()) continue;
+        if (made.taken > 0) return std::nullopt;
+        if (next_stored_bytes()) continue;
         if (members_ && (!members_->is_between_members() || !rest.empty()))
             throw undecodable("it ends inside a compressed member, so it looks truncated");
         return 0;
@@ -48,14 +50,15 @@ std::size_t object_reader::decompress(std::span<char> to) {
 void object_reader::read_text() {
     constexpr std::size_t max_piece = 1 << 20;
     const std::span<char> room = text_.room();
-    std::size_t size = 0;
+    std::optional<std::size_t> size;
     try {
         size = decompress(room.first(std::min(room.size(), max_piece)));
     } catch (const codec::broken& error) { throw undecodable(error.what()); }
-    is_at_end_ = size == 0;
-    if (!decoder_.converts()) return text_.filled(size);
+    if (!size) return;
+    is_at_end_ = *size == 0;
+    if (!decoder_.converts()) return text_.filled(*size);
     std::string decoded;
-    decoder_.append({room.data(), size}, decoded);
+    decoder_.append({room.data(), *size}, decoded);
     text_.append(decoded);
 }
 
@@ -97,7 +100,7 @@ void object_reader::report_notices() {
 
 bool object_reader::read(sdk::batch& to, const sdk::receive_call& call) {
     intake_->begin(to, 0, nullptr);
-    for (;;) {
+    for (file::time_slice slice(host_);;) {
         if (!broken_reason_.empty()) {
             if (!to.takes(call, broken_.size())) return false;
             to.add_broken(std::exchange(broken_, {}), std::exchange(broken_reason_, {}));
@@ -110,6 +113,7 @@ bool object_reader::read(sdk::batch& to, const sdk::receive_call& call) {
         text_.drop(seen.taken);
         if (!broken_reason_.empty()) continue;
         if (seen.what == file::found::record || is_at_end_) return seen.what != file::found::record;
+        if (!slice.allows_read()) return false;
         read_text();
     }
 }

@@ -21,12 +21,13 @@ public:
     // `next_chunk` returns the bytes of the object in pieces, and then an empty string. `formats` must outlive the reader.
     object_reader(sdk::host_ref host, const file::config& formats, std::string url, std::function<std::string()> next_chunk);
 
-    // Adds messages until the batch is full, or returns true at the end of the object. Throws undecodable, and what `next_chunk` throws.
+    // Adds messages until the batch is full or a time slice has expired. Returns true at the end of the object.
+    // Throws undecodable, and what `next_chunk` throws.
     bool read(sdk::batch& to, const sdk::receive_call& call);
 
 private:
     bool next_stored_bytes();
-    std::size_t decompress(std::span<char> to);
+    std::optional<std::size_t> decompress(std::span<char> to);
     void read_text();
     bool knows_start();
     void keep_broken(const file::look& record);

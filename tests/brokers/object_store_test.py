@@ -183,6 +183,19 @@ class Directory(Case):
         self.assertEqual(self.lines(), ['{"a":1}', '{"a":2}'])
         self.assertRegex("\n".join(self.errors(running)), "record 2.*\n.*max_record_bytes.*\n.*max_object_bytes")
 
+    def test_the_route_stops_while_it_skips_an_enormous_record(self):
+        zeros = gzip.compress(bytes(16 << 20))
+        (self.store / "1").write_bytes(gzip.compress(b"first\n") + zeros * 4096)  # 64 GiB
+        running = self.host(r=route(self.source(compression="gzip", max_record_bytes=100), file("out"), batch_size=1))
+        self.until(lambda: self.status(running).get("delivered"))
+        self.stop(running)
+        self.assertEqual(self.lines(), ["first"])
+
+    def test_reading_continues_after_a_long_skip(self):
+        empty_lines = gzip.compress(b"\n" * (1 << 20)) * 64
+        (self.store / "1").write_bytes(gzip.compress(b"first") + empty_lines + gzip.compress(b"last") + bytes(20 << 20))
+        self.assertEqual(self.received(self.source(compression="gzip")), ["first", "last"])
+
     def test_an_encrypted_object_needs_its_key(self):
         options = {"compression": "zstd", "encryption": {"key": KEY}}
         self.send(numbers(100), local(self.store, **options))

@@ -34,10 +34,11 @@ void packed_input::begin() {
 }
 
 std::size_t packed_input::read(std::span<char> to) {
-    for (;;) {
+    for (bool has_read = false;; has_read = true) {
         const std::size_t given = unpack(to);
         position_ += given;
-        if (given > 0) return given;
+        is_skipping_ = given == 0 && has_read;
+        if (given > 0 || is_skipping_) return given;
         if (!pieces_->read_on()) {
             passed_garbage_ = members_ && members_->has_garbage();
             if (members_ && !opener_ && !members_->is_between_members()) pieces_->wait_inside(members_->begin());

@@ -23,8 +23,10 @@ public:
     packed_input(input_file& from, const config& chosen, std::uint64_t longest_record);
 
     void begin();
-    // More of the text; 0: nothing now.
+    // More of the text; 0: nothing now, unless is_skipping().
     std::size_t read(std::span<char> to);
+    // The last read advanced in the file without producing text, for example over padding. Read again.
+    bool is_skipping() const noexcept { return is_skipping_; }
     // How much of the text was read.
     std::uint64_t position() const noexcept { return position_; }
     // Nothing will follow: throws where a member or block is cut.
@@ -43,6 +45,7 @@ private:
     std::unique_ptr<byte_pieces> pieces_;
     std::optional<codec::member_reader> members_;
     std::uint64_t position_ = 0;
+    bool is_skipping_ = false;
     bool told_garbage_ = false;
     bool passed_garbage_ = false;  // all of it that was there
     std::string warning_;

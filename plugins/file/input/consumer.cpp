@@ -124,8 +124,9 @@ sdk::status consumer::receive(sdk::receive_call& call) {
         note.settled = 0;
         note.ends.clear();
         intake_->begin(*batch, lane_, files_->keeps_place() ? &note.ends : nullptr);
+        time_slice slice(host());
         try {
-            fill(*batch, note.ends, call);
+            fill(*batch, note.ends, call, slice);
         } catch (const sdk::failure& failed) { postponed_ = failed; }
         pass_on_warnings();
         if (batch->size() > 0) {
@@ -133,6 +134,7 @@ sdk::status consumer::receive(sdk::receive_call& call) {
             files_->gave(batch->size());
             return batch.give(call);
         }
+        if (slice.has_expired()) return call.nothing_now();
     }
     if (postponed_) throw *std::exchange(postponed_, {});
     told_end_ = ended_;
@@ -180,7 +182,7 @@ std::string consumer::line_name(std::uint64_t line) const {
 }
 
 // Fills the batch with what is there of one file. Throws what is wrong with it.
-void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call) {
+void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call, time_slice& slice) {
     for (bool at_end = file_ended_;;) {
         if (asks_for_earlier_ && input().position() > 0) {
             if (files_->has_earlier()) {
@@ -210,8 +212,9 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
             at_end = false;
             go_on(to, ends);
         }
+        if (!slice.allows_read()) return;
         const std::size_t size = read_into_block();
-        if (size > 0 || (asks_for_earlier_ && input().position() > 0)) continue;
+        if (size > 0 || (packed_ && packed_->is_skipping()) || (asks_for_earlier_ && input().position() > 0)) continue;
         const file_order::sight further = files_->look(packed_ ? 0 : unfinished());
         if (further == file_order::sight::again) continue;
         if (further == file_order::sight::moved) {

@@ -18,6 +18,7 @@
 #include "formats/packed_input.hpp"
 #include "formats/text_decoder.hpp"
 #include "intake.hpp"
+#include "time_slice.hpp"
 
 namespace mqb::file {
 
@@ -62,7 +63,7 @@ private:
     void resume(std::uint64_t position);
     void go_on(sdk::batch& to, std::vector<std::uint64_t>& ends);
     void end_packed();
-    void fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);
+    void fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call, time_slice& slice);
     look take(bool at_end, sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);
     input_file& input() noexcept { return files_->current().bytes; }
     std::uint64_t reached() noexcept { return files_->current().removed + position() - unread_in_file(); }

@@ -197,7 +197,7 @@ std::optional<std::string> publisher::start_of_text() {
         packed_input unpacked(file, config_, longest_first_record);
         while (size < text.size()) {
             const std::size_t more = unpacked.read({text.data() + size, text.size() - size});
-            if (more == 0) break;
+            if (more == 0 && !unpacked.is_skipping()) break;
             size += more;
         }
     } catch (const sdk::failure& failed) {

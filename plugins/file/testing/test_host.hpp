@@ -72,6 +72,7 @@ struct test_host : mqb_host {
     std::vector<std::string> warnings;
     std::map<std::string, std::int64_t> counts;
     std::uint64_t time = 0, wall = 0;  // ns
+    std::uint64_t tick = 0;            // added to `time` whenever it is read
     // What the one template says of a message with this payload; nothing: the message has not what it asks for.
     std::function<std::optional<std::string>(std::string_view payload)> rendered;
 
@@ -88,7 +89,10 @@ inline const mqb_host_table test_host::slots = {
         if (event->kind == MQB_WARN) of(self).warnings.emplace_back(sdk::view(event->text));
         if (event->kind == MQB_COUNT) of(self).counts[std::string(sdk::view(event->text))] += event->number;
     },
-    [](mqb_host* self, std::int32_t clock) -> std::uint64_t { return clock == MQB_CLOCK_WALL ? of(self).wall : of(self).time; },
+    [](mqb_host* self, std::int32_t clock) -> std::uint64_t {
+        if (clock == MQB_CLOCK_WALL) return of(self).wall;
+        return of(self).tick == 0 ? of(self).time : of(self).time += of(self).tick;
+    },
     [](mqb_host*, std::uint64_t, mqb_call*) -> mqb_status { return MQB_UNSUPPORTED; },
     [](mqb_host*, std::uint64_t) {},
     [](mqb_host* self, std::uint32_t number, const mqb_message* message, char* out, std::size_t* size) -> mqb_status {
