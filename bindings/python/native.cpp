@@ -25,6 +25,26 @@ std::string_view view_of(py::handle bytes) {
     return {data, static_cast<std::size_t>(size)};
 }
 
+// Creates an instance of `type` for each message without calling __init__. In Python, this loop takes a third of a handler thread's time.
+py::list make_messages(const py::type& type, const py::list& parts) {
+    const py::object payload = type.attr("_payload"), block = type.attr("_block"), id = type.attr("_id"), metadata = type.attr("_metadata");
+    const auto set = [](py::handle slot, py::handle message, PyObject* value) {
+        if (Py_TYPE(slot.ptr())->tp_descr_set(slot.ptr(), message.ptr(), value) != 0) throw py::error_already_set();
+    };
+    const std::span<PyObject*> items{PySequence_Fast_ITEMS(parts.ptr()), parts.size()};
+    py::list messages;
+    for (std::size_t at = 0; at + 2 < items.size(); at += 3) {
+        const auto message = py::reinterpret_steal<py::object>(PyType_GenericAlloc(reinterpret_cast<PyTypeObject*>(type.ptr()), 0));
+        if (!message) throw py::error_already_set();
+        set(payload, message, items[at]);
+        set(block, message, items[at + 1]);
+        set(id, message, items[at + 2]);
+        set(metadata, message, Py_None);
+        messages.append(message);
+    }
+    return messages;
+}
+
 class python_session {
 public:
     explicit python_session(std::string_view options)
@@ -100,6 +120,7 @@ PYBIND11_MODULE(_native, module) {
         .def("send", &python_session::send)
         .def("receive", &python_session::receive)
         .def("close", &python_session::close);
+    module.def("make_messages", make_messages);
     module.def("metadata_entries", [](std::string_view block) {
         py::list out;
         for (const auto& [key, value] : bindings::metadata_entries(block)) out.append(py::make_tuple(bytes_of(key), bytes_of(value)));

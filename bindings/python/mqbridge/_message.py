@@ -113,13 +113,8 @@ def pack(messages: Iterable[Message]) -> Parts:
     return [part for message in messages for part in parts_of(message)]
 
 
-def unpack(parts: list[Any]) -> list[Message]:
-    messages, rest, new = [], iter(parts), Message.__new__
-    for payload, block, id_bytes in zip(rest, rest, rest, strict=True):
-        message = new(Message)
-        message._payload, message._block, message._id, message._metadata = payload, block, id_bytes, None
-        messages.append(message)
-    return messages
+def unpack(parts: Parts) -> list[Message]:
+    return _native.make_messages(Message, parts)
 
 
 def as_message(value: object, like: Message | None = None) -> Message:
