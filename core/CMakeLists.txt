@@ -188,3 +188,8 @@ mqb_add_test(core_handlers LABEL unit SOURCES handlers/function_handlers_test.cp
                      handlers/json_binding_test.cpp handlers/typed_handlers_test.cpp owned_message_test.cpp
              LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_buffer SINGLE_THREADED LABEL unit SOURCES middlewares/buffer/buffer_consumer_test.cpp middlewares/buffer/buffer_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
+
+# `mqbridge plugins` hashes every plugin, which takes about 50 times as long without optimisation.
+if(CMAKE_BUILD_TYPE STREQUAL "Debug")
+    set_source_files_properties(sha256_sum.cpp PROPERTIES COMPILE_OPTIONS -O2 SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+endif()
