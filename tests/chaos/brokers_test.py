@@ -91,7 +91,7 @@ class Chaos(routes.Case):
     def progress(self):
         """Distinct messages that are acknowledged, or written. A repeat is no progress."""
         if "file" not in self.route["output"]:
-            return sum(int(one.read_text()) for one in self.folder.glob("in*.offset")) * MESSAGES // (self.folder / "in").stat().st_size
+            return sum(int(one.read_text()) for one in self.folder.glob("in*.offset")) * self.total // (self.folder / "in").stat().st_size
         with open(self.folder / "out", "rb") as out:
             out.seek(self.counted)
             more = out.read()
@@ -100,8 +100,25 @@ class Chaos(routes.Case):
         return len(self.written)
 
     def until_moved(self, count):
-        wanted = min(self.progress() + count, MESSAGES)
+        wanted = min(self.progress() + count, self.total)
         self.until(lambda: self.running.wait_a_moment() and self.progress() >= wanted)
+
+    def add_messages(self, count):
+        lines = [json.dumps({"message_id": n + 1, "payload": f"{n:099}", "metadata": {"key": str(n % KEYS)}}) for n in range(self.total, self.total + count)]
+        self.total += count
+        self.append(lines)
+        return lines
+
+    def refill(self):
+        """The route keeps running during a fault, so slow faults can use up the messages. Killing it to add more counts as a fault."""
+        self.running.close()
+        self.faults += 1
+        lines = self.add_messages(MESSAGES // 2)
+        if "file" in self.route["output"]:
+            self.write("more", "\n".join(lines))
+            self.drain(file("more", format="text"), self.broker_output)
+        self.running = self.host(r=self.route)
+        self.until_moved(MESSAGES // 400)
 
     def suffer(self, source, target):
         """Runs the route through all faults, at a pace that leaves work for each, then to its end. The longest wait for it to go on."""
@@ -115,7 +132,9 @@ class Chaos(routes.Case):
         for fault in faults:
             self.until_moved(self.random.randrange(1, MESSAGES // len(faults) // 2))
             if LONG:  # a short run has too few messages to guarantee it on a busy machine
-                self.assertLess(self.progress(), MESSAGES, f"{fault} would hit an idle bridge")
+                if self.total - self.progress() < MESSAGES // 100:
+                    self.refill()
+                self.assertLess(self.progress(), self.total, f"{fault} would hit an idle bridge")
             repeats = self.counted // 100 - len(self.written)
             connections = self.proxy.accepted
             getattr(self, fault)()
@@ -137,10 +156,10 @@ class Chaos(routes.Case):
         for n in firsts:
             disordered += n < last.get(n % KEYS, -1)
             last[n % KEYS] = max(n, last.get(n % KEYS, -1))
-        missing = len(set(range(MESSAGES)) - firsts.keys())
-        print(f"\n{what}, MQB_SEED={SEED}: {missing} of {MESSAGES} missing, {len(got) - len(firsts)} repeated, {disordered} out of order by key, "
+        missing = len(set(range(self.total)) - firsts.keys())
+        print(f"\n{what}, MQB_SEED={SEED}: {missing} of {self.total} missing, {len(got) - len(firsts)} repeated, {disordered} out of order by key, "
               f"went on within {recovery:.1f} s", flush=True)
-        self.assertEqual((missing, len(firsts)), (0, MESSAGES))
+        self.assertEqual((missing, len(firsts)), (0, self.total))
         # The bound of docs/delivery.md, for each fault and for the kill at the end.
         window = 32 if "kafka" in self.route["output"] else 8
         in_flight = self.route["batch_size"] * (window + 2) + (UNCOMMITTED.get(self.server.type, 0) if "file" in self.route["output"] else 0)
@@ -153,15 +172,16 @@ class Chaos(routes.Case):
         self.addCleanup(self.server.__exit__)
         self.disk = "fill_disk" in FAULTS and Disk.is_possible() and self.enterContext(Disk(self.server.folder / "data"))
         self.server.start()
-        self.append(json.dumps({"message_id": n + 1, "payload": f"{n:099}", "metadata": {"key": str(n % KEYS)}}) for n in range(MESSAGES))
+        self.total = 0
+        self.add_messages(MESSAGES)
         source, target = self.prepare()
         recovery = self.suffer(file("in", format="text", mode="group_subscribe", group_id="g"), target)
         self.drain(source, file("out"))
         self.count(f"file -> {kind.type}", recovery)
         self.write("out", "")
         self.name += "2"
-        _, target = self.prepare()
-        self.drain(file("in", format="text"), target)
+        _, self.broker_output = self.prepare()
+        self.drain(file("in", format="text"), self.broker_output)
         self.count(f"{kind.type} -> file", self.suffer(self.server.input(self.name, **INPUT_FIELDS.get(kind.type, {})), file("out")))
 
 
