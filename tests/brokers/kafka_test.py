@@ -71,7 +71,7 @@ class Kafka(contract.Contract, routes.Case):
         code, ledger = running.end(), running.ledgers()["r"]
         self.assertEqual((code, ledger["state"]), (int(ledger["returned"] > 0), "stopped"), running.text)
 
-    def test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(self):
+    def test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(self, attempts=3):
         window, sent = {"middlewares": [{"buffer": {"max_messages": 10000, "max_delay_ms": 5000 if LONG else 1000}}]}, []
 
         def grows(name):
@@ -87,6 +87,12 @@ class Kafka(contract.Contract, routes.Case):
         grows("a")
         self.until(lambda: len(set(self.lines("a", "b"))) == len(sent))
         self.stop_competitor(hosts[0])
+        if attempts > 1 and "generation id is not valid" in hosts[0].text and "partitions lost" in hosts[0].text:
+            # librdkafka issue 4059 prevented the orderly revocation that this test is about. Nothing may be missing even so.
+            self.assertEqual(set(self.lines("a", "b")), set(sent))
+            self.doCleanups()
+            self.setUp()
+            return self.test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(attempts - 1)
         self.assertIn("partitions revoked: 4", hosts[0].text)
         self.assert_all(self.lines("a", "b"), sent, most_repeats=len(sent) // 2)
 
