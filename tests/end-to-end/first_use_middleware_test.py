@@ -30,7 +30,8 @@ class Case(bridge.Case):
         """The delivered lines. Sets the log, the ledger and the errors of the dead letters."""
         self.setUp()
         self.write("r.in", "".join(line + "\n" for line in lines))
-        self.routes({"r": self.route(middleware, **how)})
+        # A drain abandons a call after this time, and an unoptimised build needs seconds to reach the validator's step limit.
+        self.routes({"r": self.route(middleware, **how) | {"shutdown_timeout_ms": bridge.PATIENCE * 1000}})
         running = self.start("run", "r.yaml", "--drain")
         self.assertEqual(running.end(), 0, running.text)
         self.log, self.ledger = running.text, running.ledgers()["r"]
