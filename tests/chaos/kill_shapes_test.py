@@ -25,6 +25,8 @@ class KillShapes(shape_broker.Case):
             self.assertIsNone(running.process.poll(), running.text)
         running.process.send_signal(signal.SIGKILL)
         self.assertEqual(running.end(), -signal.SIGKILL, running.text)
+        # The broker may not have read the host's last acknowledgements yet.
+        self.until(lambda: all(self.broker.summary(f"in-{number}")["out"] == 0 for number in numbers))
 
     def test_each_source_with_each_sink(self):
         seed = int(os.environ.get("MQB_SEED", 0)) or random.SystemRandom().randrange(1, 1 << 32)
