@@ -109,11 +109,14 @@ void middleware_cancel(stage& s) {
     std::size_t got = 0, cancelled = 0;
     put(s, inner);
     for (int i = 0; i < 400 && got < n; ++i) {
+        // In even rounds the lock delays the inner completion until after the cancel. In odd rounds the two race.
+        auto lock = i % 2 == 0 ? outer->its_turn() : std::unique_lock<std::recursive_mutex>();
         operation& op = outer->start_receive(1 + static_cast<std::uint32_t>(random() % 3));
         std::this_thread::sleep_for(std::chrono::microseconds(random() % 500));
         outer->cancel(unknown_operation);
         outer->cancel(op.id());
         outer->cancel(op.id());
+        if (lock) lock.unlock();
         op.answer(s.q().patience);
         cancelled += op.status() == MQB_CANCELLED;
         auto b = outer->take(op);
