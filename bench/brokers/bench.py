@@ -127,7 +127,8 @@ class Bench:
     def templated(self):
         """A template over 100 destinations against a fixed one. The destinations exist after the first round."""
         server, name = self.server, next(NAMES)
-        self.lines.write_text("".join(f'{{"to":{n % 100:2},"text":"{"x" * 180}"}}\n' for n in range(self.count)))
+        with self.lines.open("w") as lines:  # streamed, because a child inherits the peak memory of this process
+            lines.writelines(f'{{"to":{n % 100:2},"text":"{"x" * 180}"}}\n' for n in range(self.count))
         more = {"kafka": {"partitions": 1}, "nats": {"stream": name}}.get(server.type, {})
 
         def write(suffix):
