@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include "release_batch.hpp"
+
 #include <mqb/sdk/broker/secrets.hpp>
 
 namespace mqb::nats {
@@ -169,7 +171,7 @@ void consumer::pull(std::uint32_t messages) {
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     for (const receipt& one : std::exchange(returned_, {})) acknowledge(one, "-NAK");
-    for (; !backlog_.empty() && to.takes(call, payload_of(backlog_.front()).size()); backlog_.pop_front()) {
+    for (release_batch spent; !backlog_.empty() && to.takes(call, payload_of(backlog_.front()).size()); spent.take_front(backlog_)) {
         const message& one = backlog_.front();
         const char* const reply = natsMsg_GetReply(one.get());
         const delivery as = jetstream_ ? delivery_of(reply) : delivery{};

@@ -59,6 +59,7 @@ std::string publisher::subject_text(broker::ticket number) try {
 
 void publisher::close() noexcept {
     replies_.clear();
+    spent_.release();
     unconfirmed_.clear();
     connection_.reset();
 }
@@ -66,10 +67,11 @@ void publisher::close() noexcept {
 bool publisher::publish(broker::ticket number, sdk::message_view from) {
     if (unconfirmed_.size() >= most_unconfirmed) return false;
     const std::string reply = expects_replies() ? sdk::join(inbox_prefix, correlation_of(number)) : "";
-    const message made = write_message(from, subject_of(from), reply.empty() ? nullptr : reply.c_str(), config_, left_out_);
+    message made = write_message(from, subject_of(from), reply.empty() ? nullptr : reply.c_str(), config_, left_out_);
     if (!forwards_ttl_ && natsMsgHeader_Delete(made.get(), ttl_header) == NATS_OK)
         left_out_.add(ttl_header, "the stream does not allow message TTLs");
     connection_->publish(made);
+    spent_.add(std::move(made), from.payload().size() + from.metadata().raw().size);
     has_published_ = true;
     if (unconfirmed_.empty()) progress_.restart();
     if (!config_.request_reply) unconfirmed_.push_back(number);
@@ -79,6 +81,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view from) {
 void publisher::flush() {
     constexpr std::size_t loaded = 256;
     if (std::exchange(has_published_, false) && expects_replies() && unconfirmed_.size() <= loaded) connection_->write_now();
+    spent_.release();
     if (expects_replies() || unconfirmed_.empty()) return;
     connection_->round_trip();
     for (const broker::ticket number : std::exchange(unconfirmed_, {})) confirmed(number);
@@ -86,7 +89,7 @@ void publisher::flush() {
 }
 
 void publisher::serve() {
-    for (connection_->collect(replies_); !replies_.empty(); replies_.pop_front()) {
+    for (connection_->collect(replies_); !replies_.empty(); spent_.take_front(replies_)) {
         const message& reply = replies_.front();
         const auto number = ticket_of(natsMsg_GetSubject(reply.get()) + inbox_prefix.size());
         if (!number) continue;

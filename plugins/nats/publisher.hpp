@@ -2,6 +2,7 @@
 #pragma once
 
 #include "message.hpp"
+#include "release_batch.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
@@ -40,6 +41,7 @@ private:
     std::optional<connection> connection_;
     broker::omissions left_out_{host()};
     std::deque<message> replies_;
+    release_batch spent_;
     std::deque<broker::ticket> unconfirmed_;  // in their order, from the first that has no outcome
     broker::pace progress_;
 };
