@@ -1,4 +1,4 @@
-# MQB_PCH: precompiles the third-party headers that most sources parse, once for each set of compiler flags.
+# MQB_PCH: precompiles the third-party and SDK headers that most sources parse, once for each set of compiler flags.
 include_guard(GLOBAL)
 if(NOT MQB_PCH)
     return()
@@ -30,6 +30,38 @@ endfunction()
 
 mqb_share_pch(mqb_pch_host HEADERS ${mqb_standard_headers} ${mqb_boost_headers} LIBS mqb::asio Boost::json
     TARGETS mqb_core mqb_loading mqb_state mqb_config mqb_running mqb_host mqb_embedding)
+
+# The targets in and below a directory that compile C++ against the SDK for a plugin, which is why they hide their symbols.
+function(mqb_plugin_side_targets directory result)
+    set(found "")
+    get_property(targets DIRECTORY "${directory}" PROPERTY BUILDSYSTEM_TARGETS)
+    foreach(target IN LISTS targets)
+        get_target_property(is_hidden ${target} VISIBILITY_INLINES_HIDDEN)
+        get_target_property(sources ${target} SOURCES)
+        if(is_hidden AND sources MATCHES "\\.cpp(;|$)" AND NOT sources MATCHES "\\.c(;|$)")
+            list(APPEND found ${target})
+        endif()
+    endforeach()
+    get_property(children DIRECTORY "${directory}" PROPERTY SUBDIRECTORIES)
+    foreach(child IN LISTS children)
+        file(RELATIVE_PATH path "${PROJECT_SOURCE_DIR}" "${child}")
+        if(path MATCHES "^(plugins|sdk/lib)/" AND NOT path STREQUAL "sdk/lib/codec")
+            mqb_plugin_side_targets("${child}" below)
+            list(APPEND found ${below})
+        endif()
+    endforeach()
+    set(${result} ${found} PARENT_SCOPE)
+endfunction()
+
+mqb_plugin_side_targets("${PROJECT_SOURCE_DIR}" mqb_plugin_targets)
+mqb_share_pch(mqb_pch_plugins HEADERS ${mqb_standard_headers} <mqb/sdk.hpp> LIBS mqb::sdk OPTIONS -pthread
+    TARGETS ${mqb_plugin_targets})
+set_target_properties(mqb_pch_plugins PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
+foreach(target IN LISTS mqb_plugin_targets)
+    # Some client libraries add -pthread, which defines a macro that must match.
+    target_compile_options(${target} PRIVATE -pthread)
+    target_include_directories(${target} PRIVATE $<TARGET_PROPERTY:mqb_pch_plugins,INCLUDE_DIRECTORIES>)
+endforeach()
 
 if(MQB_BUILD_TESTS)
     get_property(programs GLOBAL PROPERTY MQB_DOCTEST_PROGRAMS)
