@@ -25,7 +25,9 @@ struct promises {
         unconfirmed = 4096,
         returns_failures = 8192,
         exactly_once = 16384,
-        all_flags = 32767,
+        redelivers_late = 32768,
+        orders_on_request = 65536,
+        all_flags = 131071,
     };
     std::uint32_t struct_size = sizeof(promises);
     std::uint32_t flags = 0;

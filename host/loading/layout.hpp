@@ -90,6 +90,8 @@ static_assert(std::uint32_t{core::promises::transactional} == std::uint32_t{MQB_
 static_assert(std::uint32_t{core::promises::emptied_at_stop} == std::uint32_t{MQB_EMPTIED_AT_STOP});
 static_assert(std::uint32_t{core::promises::keeps_position} == std::uint32_t{MQB_KEEPS_POSITION});
 static_assert(std::uint32_t{core::promises::exactly_once} == std::uint32_t{MQB_EXACTLY_ONCE});
+static_assert(std::uint32_t{core::promises::redelivers_late} == std::uint32_t{MQB_REDELIVERS_LATE});
+static_assert(std::uint32_t{core::promises::orders_on_request} == std::uint32_t{MQB_ORDERS_ON_REQUEST});
 static_assert(std::uint32_t{core::promises::returns_failures} == std::uint32_t{MQB_RETURNS_FAILURES});
 static_assert(std::uint32_t{core::promises::unconfirmed} == std::uint32_t{MQB_UNCONFIRMED});
 static_assert(std::uint32_t{core::promises::acknowledges} == std::uint32_t{MQB_ACKNOWLEDGES});

@@ -18,6 +18,11 @@ enum {
     MQB_COUNT = 4,        /* text: a name of the plugin's; number: what to add */
     MQB_WARN = 5          /* text: something that an operator should see once */
 };
+enum {
+    /* Of a consumer: the sender of a received, unsettled message no longer waits for its reply. text: the id of the message, as a UUID
+       with hyphens. The host may cancel the send of that message. */
+    MQB_SENDER_GONE = 6
+};
 
 typedef struct mqb_event {
     uint32_t struct_size;

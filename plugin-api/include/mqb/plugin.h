@@ -31,6 +31,7 @@ enum {
                                    the end of its shutdown time */
     MQB_KEEPS_POSITION = 2048, /* what is acknowledged does not come again in a later process */
     MQB_RETURNS_FAILURES = 8192, /* the sender retries: after a failed attempt the host settles with NACK instead of retrying. Needs NACK */
+    MQB_REDELIVERS_LATE = 32768, /* after a crash, the source may redeliver unsettled messages behind later ones of their lane */
     /* publisher */
     MQB_RESPONDS = 16,         /* uses `answer` */
     MQB_ORDERED = 32,          /* messages arrive in the order in which their sends were started */
@@ -40,6 +41,7 @@ enum {
     MQB_IDEMPOTENT = 256,      /* the same message sent again has no further effect */
     MQB_TRANSACTIONAL = 512,   /* a send is done whole or not at all */
     MQB_UNCONFIRMED = 4096,    /* DONE says only that a message has left: nobody confirms it, and it may be lost on its way */
+    MQB_ORDERS_ON_REQUEST = 65536, /* behaves as ORDERED_RETRY if mqb_create.required_flags has that flag */
     /* both */
     MQB_EXACTLY_ONCE = 16384   /* can take part in a transaction with the other endpoints of its type: see mqb_create.transaction */
 };
@@ -95,6 +97,7 @@ typedef struct mqb_create {
     void *made;              /* answer, with OK: mqb_consumer *, mqb_publisher * (also for a handler) or mqb_store * */
     uint32_t input_flags;    /* the flags that the input of the route promises; 0: none, or there is no route */
     uint32_t reserved;
+    /* MQB_ORDERED in required_flags: the route asks for order, on both sides. MQB_ORDERED_RETRY: see MQB_ORDERS_ON_REQUEST. */
     uint32_t required_flags;      /* MQB_ACKNOWLEDGES: the route requires at-least-once delivery, on both sides */
     uint32_t shutdown_timeout_ms; /* of the route; free has to return within it */
     /* Not 0: the route requires exactly-once delivery. All endpoints of one running route get the same value, and no other running

@@ -27,6 +27,14 @@ public:
     bool requires_at_least_once() const noexcept {
         return MQB_HAS(mqb_create, &raw_->call, required_flags) && (raw_->required_flags & MQB_ACKNOWLEDGES) != 0;
     }
+    // The route asks for order, of lanes or of keys.
+    bool requires_order() const noexcept {
+        return MQB_HAS(mqb_create, &raw_->call, required_flags) && (raw_->required_flags & MQB_ORDERED) != 0;
+    }
+    // The route relies on this publisher, which promises orders_on_request(), to keep each lane in order across retries.
+    bool requires_ordered_retry() const noexcept {
+        return MQB_HAS(mqb_create, &raw_->call, required_flags) && (raw_->required_flags & MQB_ORDERED_RETRY) != 0;
+    }
     // Not 0: the route requires exactly-once delivery, and its endpoints find each other by this value.
     std::uint64_t transaction() const noexcept { return MQB_HAS(mqb_create, &raw_->call, transaction) ? raw_->transaction : 0; }
     std::chrono::milliseconds shutdown_timeout() const noexcept {

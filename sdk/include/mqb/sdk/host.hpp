@@ -76,6 +76,7 @@ public:
     void reconnecting(std::string_view cause) const { raise(MQB_STATE, cause, 0); }
     void count(std::string_view name, std::int64_t add) const { raise(MQB_COUNT, name, add); }
     void warn(std::string_view text) const { raise(MQB_WARN, text, 0); }  // something that an operator should see once
+    void sender_gone(std::string_view message_uuid) const { raise(MQB_SENDER_GONE, message_uuid, 0); }
     void lanes_ending(std::int64_t token, std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns) const {
         raise(MQB_LANES_ENDING, {}, token, lanes, deadline_ns);
     }

@@ -28,6 +28,7 @@ struct promises : mqb_promises {
     constexpr promises& emptied_at_stop() noexcept { return set(MQB_EMPTIED_AT_STOP); }
     constexpr promises& keeps_position() noexcept { return set(MQB_KEEPS_POSITION); }
     constexpr promises& returns_failures() noexcept { return takes(MQB_NACK).set(MQB_RETURNS_FAILURES); }
+    constexpr promises& redelivers_late() noexcept { return set(MQB_REDELIVERS_LATE); }
     constexpr promises& unsettled(std::uint32_t messages, std::uint32_t batches) noexcept {
         max_unsettled_messages = messages, max_unsettled_batches = batches;
         return *this;
@@ -35,6 +36,7 @@ struct promises : mqb_promises {
     constexpr promises& responds() noexcept { return set(MQB_RESPONDS); }
     constexpr promises& ordered() noexcept { return set(MQB_ORDERED); }
     constexpr promises& ordered_retry() noexcept { return set(MQB_ORDERED_RETRY); }
+    constexpr promises& orders_on_request() noexcept { return set(MQB_ORDERS_ON_REQUEST); }
     constexpr promises& concurrent() noexcept { return set(MQB_CONCURRENT); }
     constexpr promises& idempotent() noexcept { return set(MQB_IDEMPOTENT); }
     constexpr promises& transactional() noexcept { return set(MQB_TRANSACTIONAL); }
