@@ -9,9 +9,17 @@ import signal
 import sqlite3
 import subprocess
 import tempfile
+import unittest
 import warnings
 
-from servers import PASSWORD, Server
+from servers import CACHE, CURRENT, PASSWORD, Server
+
+
+def current_programs(name):
+    """The directory of programs of a server that only `./dev ci current` installs. Other runs skip the test."""
+    if not CURRENT:
+        raise unittest.SkipTest("runs in ./dev ci current")
+    return os.path.realpath(f"{CACHE}/databases/{name}/bin")
 
 
 class Sql(Server):
@@ -46,6 +54,7 @@ class Sql(Server):
 
 class Postgres(Sql):
     script, program = "postgres", "psql"
+    programs = ""  # their directory, if they are not on the PATH
 
     def url(self, host="127.0.0.1", port=None, user="mqb"):
         return f"postgres://{user}@{host}:{port or self.front}/postgres"
@@ -71,6 +80,13 @@ class Postgres(Sql):
         self.sql(f"CREATE USER ada SUPERUSER PASSWORD '{PASSWORD}'")
 
 
+class Postgres18(Postgres):
+    def __init__(self, *arguments, **options):
+        self.programs = current_programs("postgres")
+        super().__init__(*arguments, **options)
+        self.environ["MQB_POSTGRES_BIN"] = self.programs
+
+
 class MariaDb(Sql):
     script, program = "mariadb", "mariadbd"
 
@@ -88,6 +104,17 @@ class MariaDb(Sql):
 
     def add_user(self):
         self.sql(f"GRANT ALL ON mqb.* TO ada IDENTIFIED BY '{PASSWORD}' REQUIRE X509")
+
+
+class MySql(MariaDb):
+    script = "mysql"
+
+    def __init__(self, *arguments, **options):
+        current_programs("mysql")
+        super().__init__(*arguments, **options)
+
+    def add_user(self):
+        self.sql(f"CREATE USER ada IDENTIFIED BY '{PASSWORD}' REQUIRE X509", "GRANT ALL ON mqb.* TO ada")
 
 
 class Local(Server):
@@ -145,6 +172,13 @@ user ada on >{PASSWORD} ~* +@all
 
     def add_user(self):
         pass
+
+
+class Valkey(Redis):
+    def __init__(self, *arguments, **options):
+        programs = current_programs("valkey")
+        super().__init__(*arguments, **options)
+        self.environ["MQB_REDIS_SERVER"] = f"{programs}/valkey-server"
 
 
 class Aws(Server):
@@ -228,10 +262,11 @@ class Moto(Aws):
 
 def standby_of(primary):
     """A PostgreSQL server that is not started yet and will follow `primary`."""
-    standby = Postgres()
+    standby = type(primary)()
     private = tempfile.mkdtemp(dir="/tmp")
     (standby.folder / "private").symlink_to(private)
-    subprocess.run(["pg_basebackup", "-d", primary.url(), "-D", f"{private}/data", "-R", "-N", "-c", "fast"], check=True)
+    backup = os.path.join(primary.programs, "pg_basebackup")
+    subprocess.run([backup, "-d", primary.url(), "-D", f"{private}/data", "-R", "-N", "-c", "fast"], check=True)
     if os.geteuid() == 0:
         subprocess.run(["chown", "-R", "postgres", private], check=True)
     return standby

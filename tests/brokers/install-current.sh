@@ -18,3 +18,4 @@ if [ "$(cat "$prefix.done" 2>/dev/null)" != "${packages[*]} $nats" ]; then
   echo "${packages[*]} $nats" >"$prefix.done"
 fi
 MQB_SERVERS=current "$here/install-kafka.sh"
+"$here/install-current-databases.sh"

@@ -1,12 +1,13 @@
 #!/bin/bash
 # start-postgres.sh DIR PORT: PostgreSQL with logical decoding, the superuser mqb without a password, and the database postgres.
+# MQB_POSTGRES_BIN  the directory of another PostgreSQL than Debian's
 set -euo pipefail
 # shellcheck source=common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 bin=$(find /usr/lib/postgresql -path '*/bin/postgres' 2>/dev/null | sort -V | tail -n1)
 [ -n "$bin" ] || die "PostgreSQL is missing: run ./dev setup"
-bin=${bin%/*}
+bin=${MQB_POSTGRES_BIN:-${bin%/*}}
 data=$(server_dir postgres)/data
 become postgres
 if [ ! -e "$data/PG_VERSION" ]; then
