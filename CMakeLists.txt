@@ -38,6 +38,7 @@ include(compiler_heap)
 include(dependencies)
 include(mqb_add_room)
 include(mqb_add_test)
+include(mqb_add_python_test)
 enable_testing()
 add_custom_target(headers)
 

@@ -11,12 +11,18 @@ all_plugins() {
   for manifest in plugins/*/manifest; do basename "${manifest%/manifest}"; done
 }
 
-# wanted_packages NAME…: prints one requirement a line. A NAME is a list in packages/ or a plugin.
+# wanted_packages NAME…: prints one requirement a line. A NAME is a list in packages/ or a plugin. With the list `test`, plugins add
+# the packages of their tests.
 wanted_packages() {
   local name
   for name in "$@"; do
-    if [[ -f packages/$name.txt ]]; then sed 's/#.*//' "packages/$name.txt"; else manifest_field "$name" Build-Depends | tr , '\n'; fi
-  done | tr -d ' ' | awk 'NF && !seen[$0]++'
+    if [[ -f packages/$name.txt ]]; then
+      sed 's/#.*//' "packages/$name.txt"
+    else
+      manifest_field "$name" Build-Depends
+      if [[ " $* " == *" test "* ]]; then manifest_field "$name" Test-Depends; fi
+    fi
+  done | tr , '\n' | tr -d ' ' | awk 'NF && !seen[$0]++'
 }
 
 # Debian 12's msgpack headers depend on Boost 1.74, which conflicts with Boost 1.81. They do not use Boost here, so they are unpacked.

@@ -6,6 +6,14 @@ set(MQB_TEST_ENVIRONMENT "MQB_BINARY=$<TARGET_FILE:mqbridge>" "MQB_TEST_PLUGINS=
     "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/end-to-end" PYTHONDONTWRITEBYTECODE=1)
 
 foreach(name IN ITEMS sdk c-plugin boundary shapes scripted handlers bad-plugins old-plugins end-to-end compatibility chaos fuzz mqi pams
-        brokers web operations bindings stateful old-data tooling)
+        brokers operations bindings stateful old-data tooling)
     mqb_add_room(tests/${name})
+endforeach()
+
+# What the tests of plugins use besides the product.
+foreach(target IN ITEMS mqb_shape_broker plugin_errand plugin_mortal plugin_scripted plugin_shapes plugin_tiny plugin_unstable surroundings
+        test_mqi test_pams)
+    if(TARGET ${target})
+        add_dependencies(test_helpers ${target})
+    endif()
 endforeach()

@@ -1,11 +1,11 @@
 # bindings: the Python and Node packages, assembled from this build. `./dev ci pip` also builds the Python one as a user would.
-if(NOT COMMAND mqb_add_broker_test)
+if(NOT TARGET mqbridge OR NOT TARGET plugin_sqlite)
     return()
 endif()
 foreach(language IN ITEMS python node)
     if(TARGET mqbridge_${language})
-        mqb_add_broker_test(${language} bindings packages_test.py -k test_${language})
-        set_property(TEST bindings.${language} APPEND PROPERTY ENVIRONMENT "MQB_TEST_PYTHON=${MQB_BINDING_PYTHON}")
+        mqb_add_python_test(bindings.${language} bindings/packages_test.py -k test_${language}
+            ENVIRONMENT "MQB_TEST_PYTHON=${MQB_BINDING_PYTHON}")
     elseif(TARGET mqb_bindings)
         add_test(NAME bindings.${language} COMMAND bash -c "echo 'needs the headers of ${language}' && test -z \"$CI\"")
     endif()

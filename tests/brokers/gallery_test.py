@@ -19,7 +19,7 @@ class Gallery(web.Case):
     @classmethod
     @functools.cache
     def up(cls, kind):
-        server = cls.enterClassContext(kind())
+        server = cls.enterClassContext(kind.shared())
         os.environ[f"{(kind.script if kind.__module__ == 'databases' else kind.type).upper()}_URL"] = server.url()
         return server
 

@@ -7,7 +7,7 @@ import servers
 
 class Kit(bridge.Case):
     def run_kit(self, kind):
-        server = self.enterContext(kind())
+        server = self.enterContext(kind.shared())
         text = (servers.HERE / "../../plugins" / kind.type / "conformance.json").read_text()
         text = text.replace("${CLEAR_QUEUE}", f"{servers.HERE}/start-mqi.sh {server.folder} {server.port}")
         text = text.replace("${STORE}", server.url().replace("/?", "/kit?"))

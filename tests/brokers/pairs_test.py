@@ -31,7 +31,7 @@ def uri(endpoint):
 class Pairs(routes.Case):
     @classmethod
     def setUpClass(cls):
-        cls.all = {kind.type: cls.enterClassContext(kind()) for kind in (servers.Rabbit, servers.Kafka, servers.Mosquitto, servers.Nats)}
+        cls.all = {kind.type: cls.enterClassContext(kind.shared()) for kind in (servers.Rabbit, servers.Kafka, servers.Mosquitto, servers.Nats)}
 
     def headers_in_kafka(self, source):
         kafka = self.all["kafka"]

@@ -1,6 +1,7 @@
 """servers: real brokers on free ports, in scratch folders, and how a route file names a queue on each."""
 import contextlib
 import fcntl
+import json
 import os
 import pathlib
 import random
@@ -71,6 +72,20 @@ class Server:
         if is_secure:
             make_certificates(self.folder)
         (self.folder / "extra.conf").write_text((self.secured() if is_secure else self.fronted()) + extra + "\n")
+
+    @classmethod
+    def shared(cls):
+        """A context manager: the server of the CTest fixture if the test is registered with SHARED, and otherwise a new one.
+        Other tests use it at the same time, so choose unique names, and do not stop, freeze or reconfigure it."""
+        path = os.environ.get(f"MQB_SHARED_{cls.type}")
+        if not path:
+            return cls()
+        record = json.loads(pathlib.Path(path).read_text())
+        server = cls.__new__(cls)
+        server.folder = pathlib.Path(record["folder"])
+        server.port = server.front = record["port"]
+        server.start = server.stop = server.frozen = None
+        return contextlib.nullcontext(server)
 
     def fronted(self):
         return ""

@@ -4,64 +4,65 @@ if(NOT TARGET mqbridge OR NOT TARGET plugin_file)
 endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 string(FIND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${CMAKE_BUILD_TYPE}} ${CMAKE_CXX_FLAGS_DEBUG}" "-fsanitize" sanitized)
-foreach(name IN ITEMS
+# NAME, or NAME:PLUGIN,… for a test of these plugins.
+foreach(entry IN ITEMS
         admin_requests
         bridge
         broken_plugins
         buffer
         command_line
         command_line_check
-        command_line_manual
-        compression
+        command_line_manual:all
+        compression:compression,dir_spool
         cookie_jar
-        config_docs
+        config_docs:all
         config_files
-        config_golden
+        config_golden:all
         copy
-        csv_to_json
+        csv_to_json:file
         dead_letters_broken
         dead_letters_replay
         dead_letters_store
-        dir_spool
-        encryption
+        dir_spool:dir_spool
+        encryption:encryption,dir_spool
         eval
         fanout
-        file_cases
-        file_compression
-        file_csv_output
-        file_disk_full
-        file_input
-        file_parts
-        file_places
-        file_rolling
-        file_templates
+        file_cases:file
+        file_compression:file
+        file_csv_output:file
+        file_disk_full:file
+        file_input:file
+        file_parts:file
+        file_places:file
+        file_rolling:file
+        file_templates:file
         filter_transform
         first_use_abi
-        first_use_cli
-        first_use_config
+        first_use_cli:all
+        first_use_config:all
         first_use_dlq
-        first_use_files
+        first_use_files:file
         first_use_manual
-        first_use_middleware
+        first_use_middleware:json_schema
         first_use_sdk
-        first_use_plugins
+        first_use_plugins:all
         handler
-        ipc
-        ipc_flow
-        ipc_peer
+        ipc:memory
+        ipc_flow:memory
+        ipc_peer:memory
         nested_endpoint
         new_plugin
         order_by
-        otel
+        otel:otel
         pace
-        pack
+        pack:pack,compression,dir_spool
         random_panic
         reader
         request
-        reshaping
-        route_tools
-        route_warnings
-        schema
+        reshaping:split
+        route_tools:all
+        route_warnings:all
+        schema:all
         sequence
         shape_faults
         shape_routes
@@ -70,16 +71,26 @@ foreach(name IN ITEMS
         signals
         stage_backlog
         state_directory
-        state_docs
-        stream_buffer
+        state_docs:all
+        stream_buffer:memory
         switch
         templates
         timeout
         zoo
     )
+    string(REGEX REPLACE "[:,]" ";" plugins ${entry})
+    list(POP_FRONT plugins name)
+    if(plugins STREQUAL "all")
+        set(plugins ${MQB_EVERY_PLUGIN})
+    endif()
+    mqb_has_plugins(is_possible ${plugins})
+    if(NOT is_possible)
+        continue()
+    endif()
     add_test(NAME e2e.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py")
     set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT 600 ENVIRONMENT
         "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_ZOO=${PROJECT_BINARY_DIR}/tests/zoo;MQB_TEST_BUILD=${PROJECT_BINARY_DIR};MQB_SHAPE_BROKER=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/mqb_shape_broker;MQB_TEST_GOLDEN=${PROJECT_SOURCE_DIR}/tests/golden;MQB_TEST_DOCS=${PROJECT_SOURCE_DIR}/docs;PYTHONDONTWRITEBYTECODE=1")
+    mqb_label_with_plugins(e2e.${name} ${plugins})
     if(NOT sanitized EQUAL -1)
         set_property(TEST e2e.${name} APPEND PROPERTY ENVIRONMENT MQB_SANITIZED=1)
     endif()

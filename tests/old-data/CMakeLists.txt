@@ -1,10 +1,2 @@
 # old-data: data that a release stored must open with today's program. write_fixtures.py made the archives; never rewrite one.
-foreach(name IN ITEMS compression dir_spool encryption file pack sqlite)
-    if(NOT TARGET plugin_${name} OR NOT COMMAND mqb_add_broker_test)
-        return()
-    endif()
-endforeach()
-mqb_add_broker_test(old_data e2e old_data_test.py Files)
-if(TARGET plugin_mongodb)
-    mqb_add_broker_test(old_data_mongodb e2e old_data_test.py MongoDb)
-endif()
+mqb_add_python_test(e2e.old_data old-data/old_data_test.py Files PLUGINS compression dir_spool encryption file pack sqlite)

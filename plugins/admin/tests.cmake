@@ -1,0 +1,5 @@
+mqb_add_python_test(e2e.metrics operations/metrics_test.py PLUGINS admin http)
+mqb_add_python_test(e2e.admin_access operations/admin_access_test.py PLUGINS admin http)
+mqb_add_python_test(e2e.live_commands operations/live_commands_test.py PLUGINS admin http)
+mqb_add_python_test(e2e.live_page operations/live_page_test.py PLUGINS admin http)
+mqb_add_python_test(e2e.reload operations/reload_test.py PLUGINS admin dir_spool http)

@@ -1,0 +1,6 @@
+mqb_add_shared_server(amqp)
+mqb_add_broker_example(amqp)
+mqb_add_python_test(conformance.amqp brokers/kit_test.py -k amqp PLUGINS amqp SHARED amqp COST 50)
+mqb_add_python_test(e2e.amqp brokers/amqp_test.py PLUGINS amqp COST 150)
+mqb_add_python_test(chaos.amqp chaos/brokers_test.py -k amqp PLUGINS amqp COST 50)
+mqb_add_python_test(clusters.amqp chaos/clusters_test.py -k test_amqp PLUGINS amqp CONFIGURATIONS clusters)

@@ -1,0 +1,7 @@
+mqb_add_python_test(e2e.http_input web/http_input_test.py PLUGINS http COST 50)
+mqb_add_python_test(e2e.http_limits web/http_limits_test.py PLUGINS http COST 50)
+mqb_add_python_test(e2e.http_output web/http_output_test.py PLUGINS http COST 50)
+mqb_add_python_test(e2e.http_poll web/http_poll_test.py PLUGINS http COST 50)
+mqb_add_python_test(conformance.http web/conformance_test.py -k test_http PLUGINS http)
+mqb_add_python_test(e2e.http_brokers web/http_brokers_test.py PLUGINS http kafka nats COST 50)
+mqb_add_python_test(protocols.suites web/suites_test.py PLUGINS http websocket CONFIGURATIONS protocols)

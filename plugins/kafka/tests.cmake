@@ -1,0 +1,7 @@
+mqb_add_shared_server(kafka)
+mqb_add_broker_example(kafka)
+mqb_add_python_test(conformance.kafka brokers/kit_test.py -k kafka PLUGINS kafka SHARED kafka COST 50)
+mqb_add_python_test(e2e.kafka brokers/kafka_test.py PLUGINS kafka COST 150)
+mqb_add_python_test(chaos.kafka chaos/brokers_test.py -k kafka PLUGINS kafka COST 50)
+mqb_add_python_test(clusters.kafka chaos/clusters_test.py -k test_kafka PLUGINS kafka CONFIGURATIONS clusters)
+mqb_add_python_test(chaos.kafka_exactly_once brokers/kafka_exactly_once_test.py PLUGINS kafka compression pack split COST 100)

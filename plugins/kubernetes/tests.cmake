@@ -1,0 +1,1 @@
+mqb_add_python_test(kubernetes.leases operations/kubernetes_test.py PLUGINS kubernetes admin CONFIGURATIONS kubernetes)

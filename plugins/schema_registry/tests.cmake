@@ -1,0 +1,1 @@
+mqb_add_python_test(e2e.schema_registry brokers/schema_registry_test.py PLUGINS schema_registry)
