@@ -26,6 +26,7 @@ python3 bench/stores/bench.py build/bench/bin/mqbridge build/bench/plugins build
 python3 bench/metrics/bench.py build/bench/bin/mqbridge
 python3 bench/isolation/bench.py build/bench/bin/mqbridge
 python3 bench/brokers/bench.py build/bench/bin
+python3 bench/ordered/bench.py build/bench/bin/mqbridge
 python3 bench/http/bench.py build/bench/bin/mqbridge # MQB_BENCH_PEERS: a directory with mq-bridge-app and bento
 python3 bench/databases/bench.py build/bench/bin/mqbridge
 python3 bench/associations/bench.py build/bench/bin/mqbridge
