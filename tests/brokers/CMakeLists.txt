@@ -16,6 +16,11 @@ function(mqb_add_broker_example plugin)
 endfunction()
 
 foreach(plugin IN LISTS mqb_all_plugins)
+    file(STRINGS "${PROJECT_SOURCE_DIR}/plugins/${plugin}/README.md" option_tables REGEX "^<!-- options: ")
+    if(option_tables)
+        mqb_add_python_test(docs.${plugin}_options ../docs/option_tables.py check $<TARGET_FILE:mqbridge> "${PROJECT_SOURCE_DIR}/plugins/${plugin}"
+            PLUGINS ${plugin})
+    endif()
     file(GLOB registration CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/plugins/${plugin}/tests.cmake")
     if(registration)
         include("${registration}")

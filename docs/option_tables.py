@@ -1,0 +1,115 @@
+"""Generates the option tables of the plugins' pages from `mqbridge describe --json`.
+
+usage: option_tables.py check|write MQBRIDGE DIRECTORY…
+
+A table stands between the lines `<!-- options: TYPE -->` and `<!-- end -->`. TYPE.OPTION selects the options inside an option.
+"""
+
+import difflib
+import json
+import pathlib
+import re
+import subprocess
+import sys
+from typing import Any
+
+Schema = dict[str, Any]
+
+BLOCK = re.compile(r"^<!-- options: (\S+) -->\n.*?^<!-- end -->$", re.M | re.S)
+SIDES = {"consumer": "input", "publisher": "output"}
+TYPES = {"array": "list", "object": "map"}
+
+
+def type_text(option: Schema) -> str:
+    for keyword in ("size", "store", "endpoint"):
+        if option.get(f"x-mqb-{keyword}"):
+            return keyword
+    if option.get("x-mqb-template") is True:
+        return "template"
+    declared = option.get("type", "anything")
+    names: list[str] = [declared] if isinstance(declared, str) else declared
+    return " or ".join(TYPES.get(name, name) for name in names if name != "null")
+
+
+def default_text(option: Schema) -> str:
+    if "default" not in option:
+        return "–"
+    value = option["default"]
+    if option.get("x-mqb-size") and value:
+        for unit, size in (("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)):
+            if value % size == 0:
+                return f"`{value // size} {unit}`"
+    return f"`{json.dumps(value, ensure_ascii=False)}`"
+
+
+def code_list(names: list[str]) -> str:
+    return ", ".join(f"`{name}`" for name in names)
+
+
+def meaning(option: Schema) -> str:
+    text: str = option.get("description", "")
+    if option.get("deprecated") and not text.startswith("Deprecated"):
+        text = f"Deprecated. {text}"
+    if option.get("x-mqb-secret"):
+        text = f"Secret. {text}"
+    if values := option.get("enum") or option.get("items", {}).get("enum"):
+        text += f" One of {code_list(values)}."
+    return re.sub(r"(?<!\\)\|", r"\\|", text)
+
+
+def has_no_effect(option: Schema) -> bool:
+    rules = option.get("x-mqb-warnings", [])
+    return any(list(rule) == ["text"] and rule["text"].startswith("has no effect; it is accepted") for rule in rules)
+
+
+def table(schema: Schema) -> str:
+    options: dict[str, Schema] = schema["properties"]
+    ignored = [name for name, option in options.items() if has_no_effect(option)]
+    rows = [["Option", "Type", "Default", "Side", "Meaning"]]
+    for name, option in options.items():
+        if name in ignored:
+            continue
+        aliases = option.get("x-mqb-aliases")
+        title = f"`{name}` (also {code_list(aliases)})" if aliases else f"`{name}`"
+        default = "required" if name in schema.get("required", []) else default_text(option)
+        side = SIDES[option["x-mqb-sides"][0]] if "x-mqb-sides" in option else "both"
+        rows.append([title, type_text(option), default, side, meaning(option)])
+    if len({row[3] for row in rows[1:]}) == 1:
+        for row in rows:
+            del row[3]
+    lines = [f"| {' | '.join(row)} |" for row in rows]
+    lines.insert(1, "|---" * len(rows[0]) + "|")
+    if ignored:
+        lines += ["", f"Accepted for compatibility with mq-bridge, with no effect: {code_list(ignored)}."]
+    return "\n".join(lines)
+
+
+def block(program: str, selector: str) -> str:
+    name, *path = selector.split(".")
+    description = subprocess.run([program, "describe", name, "--json"], stdout=subprocess.PIPE, check=True)
+    schema = json.loads(description.stdout)["schema"]
+    for option in path:
+        schema = schema["properties"][option]
+    return f"<!-- options: {selector} -->\n{table(schema)}\n\n<!-- end -->"
+
+
+def main(action: str, program: str, directories: list[str]) -> None:
+    tables = 0
+    for page in (page for directory in directories for page in pathlib.Path(directory).rglob("*.md")):
+        text = page.read_text()
+        generated, count = BLOCK.subn(lambda match: block(program, match[1]), text)
+        tables += count
+        if generated == text:
+            continue
+        if action == "check":
+            print("\n".join(difflib.unified_diff(text.splitlines(), generated.splitlines(), n=0, lineterm="")))
+            sys.exit(f"{page}: an option table is out of date; run ./dev docs")
+        page.write_text(generated)
+    if tables == 0:
+        sys.exit(f"there is no option table in {' '.join(directories)}")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 4 or sys.argv[1] not in ("check", "write"):
+        sys.exit(__doc__)
+    main(sys.argv[1], sys.argv[2], sys.argv[3:])
