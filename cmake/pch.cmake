@@ -54,6 +54,8 @@ function(mqb_plugin_side_targets directory result)
 endfunction()
 
 mqb_plugin_side_targets("${PROJECT_SOURCE_DIR}" mqb_plugin_targets)
+# hiredis defines _FILE_OFFSET_BITS, so the header does not fit. In kubernetes, it makes GCC 12 report a false -Warray-bounds.
+list(REMOVE_ITEM mqb_plugin_targets plugin_redis_streams plugin_kubernetes)
 mqb_share_pch(mqb_pch_plugins HEADERS ${mqb_standard_headers} <mqb/sdk.hpp> LIBS mqb::sdk OPTIONS -pthread
     TARGETS ${mqb_plugin_targets})
 set_target_properties(mqb_pch_plugins PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
