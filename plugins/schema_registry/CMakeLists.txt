@@ -14,10 +14,15 @@ find_package(simdjson REQUIRED)
 mqb_add_room(sdk/lib/http_client)
 mqb_add_room(sdk/lib/json_schema)
 
-add_library(avro_parts STATIC avro/decoder.cpp avro/encoder.cpp avro/logical_types.cpp avro/schema.cpp json_tree.cpp)
+add_library(avro_parts STATIC avro/decoder.cpp avro/encoder.cpp avro/logical_types.cpp avro/schema.cpp json_tree.cpp type_hints.cpp)
 target_include_directories(avro_parts PUBLIC .)
 target_link_libraries(avro_parts PUBLIC mqb::sdk PRIVATE simdjson::simdjson)
-set_target_properties(avro_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
+add_library(schema_codecs STATIC json_codec.cpp protobuf_codec.cpp protobuf_restore.cpp record_metadata.cpp)
+target_link_libraries(schema_codecs PUBLIC avro_parts PRIVATE json_schema_parts PkgConfig::protobuf_library)
+set_target_properties(avro_parts schema_codecs PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(schema_registry LIBS avro_parts json_schema_parts mqb::http_client mqb::payload PkgConfig::protobuf_library
-    SOURCES config.cpp json_codec.cpp middleware.cpp plugin.cpp protobuf_codec.cpp registry_client.cpp schema_cache.cpp)
+mqb_add_plugin(schema_registry LIBS schema_codecs mqb::http_client mqb::payload
+    SOURCES config.cpp middleware.cpp plugin.cpp registry_client.cpp schema_cache.cpp)
+if(COMMAND mqb_add_test)
+    mqb_add_test(schema_registry_unit LABEL unit LIBS schema_codecs SOURCES codec_test.cpp)
+endif()

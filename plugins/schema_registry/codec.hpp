@@ -24,19 +24,32 @@ struct schema_text {
 // Each schema follows those that it refers to, so the main one is last.
 using schema_set = std::vector<schema_text>;
 
+// What the JSON form of a record does not express. Each part may be empty.
+struct record_details {
+    std::string_view name;  // of the record's type; the codec owns it
+    std::string types;      // see type_hints.hpp
+    std::string original;   // Protobuf: the record, in a form that only this process reads
+};
+
+// They may come from another schema or format, or from a payload that has been edited since.
+struct encoding_hints {
+    std::string_view types, original;
+    bool takes_first_record = false;  // of several branches of a union that fit
+};
+
 // The functions append to `to`, and throw invalid. Threads: one at a time.
 class codec {
 public:
     virtual ~codec() = default;
-    virtual void decode(std::string_view body, std::string& to) = 0;
+    virtual record_details decode(std::string_view body, std::string& to) = 0;
     // Once, before the first encode.
     virtual void prepare_encoding() {}
-    virtual void encode(std::string_view json, std::string& to) = 0;
+    virtual void encode(std::string_view json, std::string& to, const encoding_hints& hints) = 0;
 };
 
 // These throw invalid.
 std::unique_ptr<codec> make_json_codec(const schema_set& schemas);
-// `message`: the full name of the type that encode writes; empty: the first in the file.
+// `message`: the full name of the type that encode writes; empty: that of the hints, or the first in the file.
 std::unique_ptr<codec> make_protobuf_codec(const schema_set& schemas, const std::string& message);
 
 }  // namespace mqb::schema_registry

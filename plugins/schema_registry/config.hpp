@@ -22,7 +22,7 @@ struct reference {
 };
 
 struct config {
-    std::string url, schema_type;
+    std::string url, schema_type, ambiguous_union;
     std::optional<std::string> username, password, bearer_token, subject, record_name, schema_file;
     sdk::broker::tls_settings tls;
     sdk::name_field topic;
@@ -33,6 +33,7 @@ struct config {
     int request_timeout_ms, refresh_seconds;
     std::uint32_t cache_size;
     payload::on_error policy;
+    sdk::json_value secret_files = {};  // for reread_secrets
 
     static constexpr auto options() {
         using sdk::option;
@@ -75,6 +76,13 @@ struct config {
                 .by_default(false)
                 .publisher_only()
                 .doc("Registers `schema_file` if the subject does not have it."),
+            option("ambiguous_union", &config::ambiguous_union)
+                .by_default("fail")
+                .value("fail")
+                .value("first")
+                .publisher_only()
+                .doc("What happens to an object that fits several records of an Avro union, if no metadata names its type. `fail` "
+                     "rejects the message. `first` writes the first record that fits."),
             option("username", &config::username).doc("The user name or API key for basic authentication."),
             option("password", &config::password).secret().doc("The password or API secret."),
             option("bearer_token", &config::bearer_token).not_empty().secret().doc("A token for bearer authentication."),

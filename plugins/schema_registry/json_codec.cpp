@@ -1,5 +1,6 @@
 // JSON Schema: the body is the JSON itself.
 #include "codec.hpp"
+#include "json_tree.hpp"
 
 #include "json_schema/document.hpp"
 #include "json_schema/validator.hpp"
@@ -43,13 +44,18 @@ json bundled(const schema_set& schemas) {
     return main;
 }
 
+std::string title_of(std::string_view schema) try { return text_at(read_json_tree(schema), "title"); } catch (const invalid&) {
+    return {};
+}
+
 class json_codec final : public codec {
 public:
-    explicit json_codec(schema_set schemas) : schemas_(std::move(schemas)) {}
+    explicit json_codec(schema_set schemas) : schemas_(std::move(schemas)), title_(title_of(schemas_.back().text)) {}
 
-    void decode(std::string_view body, std::string& to) override try {
+    record_details decode(std::string_view body, std::string& to) override try {
         (void)json_schema::read_document(body);
         to += body;
+        return {title_, {}, {}};
     } catch (const std::runtime_error& error) { throw invalid(std::string("the record ") + error.what()); }
 
     // Not in the constructor: an input must read records whose schema uses a keyword that the validator does not support.
@@ -57,7 +63,7 @@ public:
         validator_ = std::make_unique<json_schema::validator>(bundled(schemas_), false);
     } catch (const std::exception& error) { throw invalid(error.what()); }
 
-    void encode(std::string_view text, std::string& to) override {
+    void encode(std::string_view text, std::string& to, const encoding_hints&) override {
         try {
             (void)json_schema::read_document(text);  // an empty schema accepts any bytes
         } catch (const std::runtime_error& error) { throw invalid(std::string("the payload ") + error.what()); }
@@ -67,6 +73,7 @@ public:
 
 private:
     const schema_set schemas_;
+    const std::string title_;
     std::unique_ptr<json_schema::validator> validator_;
 };
 

@@ -17,6 +17,7 @@ consumer::consumer(const sdk::context& made, const config& with)
 std::optional<payload::byte_block> consumer::rewrite(const mqb_message& of, std::string& why) try {
     const std::string_view record = sdk::view(of.payload);
     payload::byte_block block;
+    metadata_.clear();
     if (sdk::broker::is_tombstone(sdk::message_view(&of))) return block;
     if (record.size() < header_size || record[0] != 0) throw invalid("the payload does not begin with a zero byte and a schema id");
     std::uint32_t id = 0;
@@ -25,7 +26,8 @@ std::optional<payload::byte_block> consumer::rewrite(const mqb_message& of, std:
     std::string json;
     json.reserve(2 * record.size());
     try {
-        converter.decode(record.substr(header_size), json);
+        const record_details details = converter.decode(record.substr(header_size), json);
+        write_details(sdk::metadata_view(of.metadata), id, details, metadata_);
     } catch (const invalid& error) { throw invalid(sdk::join("schema id ", id, ": ", std::string_view(error.what()))); }
     block.append(json);
     return block;
@@ -56,7 +58,14 @@ std::optional<std::string> publisher::examine(mqb_message& message, std::vector<
     std::string record(1, '\0');
     record.reserve(header_size + message.payload.size);
     for (int shift = 24; shift >= 0; shift -= 8) record += static_cast<char>(schema.id >> shift);
-    schema.converter->encode(sdk::view(message.payload), record);
+    const sdk::metadata_view metadata(message.metadata);
+    encoding_hints hints = read_hints(metadata);
+    hints.takes_first_record = config_.ambiguous_union == "first";
+    schema.converter->encode(sdk::view(message.payload), record, hints);
+    if (const auto remaining = without_hints(metadata)) {
+        made.emplace_back().append(sdk::view(remaining->buffer()));
+        message.metadata = sdk::borrowed(made.back().text());
+    }
     made.emplace_back().append(record);
     message.payload = sdk::borrowed(made.back().text());
     return {};

@@ -1,6 +1,7 @@
 // An input decodes records to JSON, and an output encodes JSON as records. A null payload, which is a tombstone, passes unchanged.
 #pragma once
 
+#include "record_metadata.hpp"
 #include "schema_cache.hpp"
 
 #include "payload/consumer.hpp"
@@ -16,8 +17,10 @@ public:
 
 private:
     std::optional<payload::byte_block> rewrite(const mqb_message& of, std::string& why) override;
+    [[nodiscard]] std::string_view rewritten_metadata() const override { return sdk::view(metadata_.buffer()); }
 
     schema_cache schemas_;
+    sdk::metadata_block metadata_;
 };
 
 class publisher final : public payload::selective_publisher {

@@ -1,4 +1,6 @@
 // Protobuf: the body is the path of the message type in its file, followed by the message.
+#include "protobuf_restore.hpp"
+#include "type_hints.hpp"
 #include "wire.hpp"
 
 #include <google/protobuf/compiler/parser.h>
@@ -12,6 +14,7 @@
 #include <google/protobuf/util/type_resolver_util.h>
 
 #include <algorithm>
+#include <cstring>
 #include <set>
 
 namespace mqb::schema_registry {
@@ -40,10 +43,22 @@ void collect_added_types(const pb::DescriptorProto& message, const std::string& 
     for (const pb::DescriptorProto& nested : message.nested_type()) collect_added_types(nested, prefix + message.name() + '.', to);
 }
 
+// Precedes the message in record_details::original.
+struct original_header {
+    std::size_t type_hash = 0;  // of the schemas and the name of the type
+    std::size_t json_hash = 0;
+    std::size_t hidden_parts = 0;  // messages in it whose JSON form may drop or add something
+};
+
+std::size_t hash_of(std::string_view text) noexcept { return std::hash<std::string_view>()(text); }
+
 class protobuf_codec final : public codec {
 public:
-    protobuf_codec(const schema_set& schemas, const std::string& message) {
-        for (const schema_text& one : schemas) file_ = &build(one);
+    protobuf_codec(const schema_set& schemas, const std::string& message) : is_type_fixed_(!message.empty()) {
+        for (const schema_text& schema : schemas) {
+            file_ = &build(schema);
+            schema_hash_ = schema_hash_ * 31 + hash_of(schema.text);
+        }
         if (file_->message_type_count() == 0) throw invalid("it declares no message");
         written_ = message.empty() ? file_->message_type(0) : pool_.FindMessageTypeByName(message);
         if (!written_ || written_->file() != file_)
@@ -51,37 +66,88 @@ public:
         written_indexes_ = indexes_of(*written_);
     }
 
-    void decode(std::string_view body, std::string& to) override {
+    record_details decode(std::string_view body, std::string& to) override {
         wire_reader in(body);
         const pb::Descriptor& type = read_type(in);
         const pb::LogSilencer quiet;
-        const std::unique_ptr<pb::Message> message = parse(type, in.rest());
+        hidden_parts_ = 0;
+        const std::string json = json_of(*parse(type, in.rest()));
+        to += json;
+        hint_writer hints;
+        if (&type != file_->message_type(0)) hints.add_type(json_path(), type.full_name());
+        record_details details{type.full_name(), hints.text(), {}};
+        if (in.rest().size() <= max_hint_bytes) {
+            const original_header header{type_hash(type), hash_of(json), hidden_parts_};
+            details.original.assign(reinterpret_cast<const char*>(&header), sizeof header).append(in.rest());
+        } else if (hidden_parts_ != 0) {
+            details.types = hints_overflow;
+        }
+        return details;
+    }
+
+    void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
+        const pb::LogSilencer quiet;
+        if (const pb::Descriptor* const hinted = hinted_type(hints); hinted && hinted != written_) {
+            try {
+                to += indexes_of(*hinted) + message_of(*hinted, json, hints.original);
+                return;
+            } catch (const invalid&) {
+                // The route may have converted the payload to the default type.
+            }
+        }
+        to += written_indexes_ + message_of(*written_, json, hints.original);
+    }
+
+private:
+    [[nodiscard]] std::size_t type_hash(const pb::Descriptor& type) const noexcept { return schema_hash_ ^ hash_of(type.full_name()); }
+
+    [[nodiscard]] const pb::Descriptor* hinted_type(const encoding_hints& hints) const {
+        const std::string name(type_hints(hints.types).type_at(""));
+        if (is_type_fixed_ || name.empty() || added_types_.contains(name)) return nullptr;
+        const pb::Descriptor* const type = pool_.FindMessageTypeByName(name);
+        return type && type->file() == file_ ? type : nullptr;
+    }
+
+    std::string message_of(const pb::Descriptor& type, std::string_view json, std::string_view original) {
+        original_header header;
+        if (original.size() < sizeof header) return binary_of(type, json);
+        std::memcpy(&header, original.data(), sizeof header);
+        original.remove_prefix(sizeof header);
+        if (header.type_hash != type_hash(type)) return binary_of(type, json);
+        if (header.json_hash == hash_of(json)) return std::string(original);
+        if (header.hidden_parts == 0) return binary_of(type, json);
+        const auto edited = parse(type, binary_of(type, json));
+        const auto source = parse(type, original);
+        const auto unedited = parse(type, binary_of(type, json_of(*source)));
+        restore_unedited_parts(*source, *unedited, *edited);
+        return edited->SerializeAsString();
+    }
+
+    std::string json_of(const pb::Message& message) {
+        const pb::Descriptor& type = *message.GetDescriptor();
         std::int64_t fields_left = 1'000'000;
-        check_size(*message, 0, fields_left);
+        check_size(message, 0, fields_left);
         pb::util::JsonPrintOptions options;
         options.preserve_proto_field_names = true;
         options.always_print_primitive_fields = true;
         std::string json;
-        if (!pb::util::BinaryToJsonString(resolver_.get(), url_of(type), message->SerializeAsString(), &json, options).ok())
+        if (!pb::util::BinaryToJsonString(resolver_.get(), url_of(type), message.SerializeAsString(), &json, options).ok())
             throw invalid("the record has a value without a JSON form, such as a timestamp out of range or an Any of an unknown type");
         if (json.size() > max_json_bytes) throw invalid("the record is larger than 64 MiB as JSON");
-        to += json;
+        return json;
     }
 
-    void encode(std::string_view json, std::string& to) override {
+    std::string binary_of(const pb::Descriptor& type, std::string_view json) {
         constexpr std::size_t max_shown = 200;
-        const pb::LogSilencer quiet;
         std::string bytes;
-        const auto result = pb::util::JsonToBinaryString(resolver_.get(), url_of(*written_), {json.data(), json.size()}, &bytes);
+        const auto result = pb::util::JsonToBinaryString(resolver_.get(), url_of(type), {json.data(), json.size()}, &bytes);
         if (!result.ok()) {
             const std::string text = result.message().ToString();
-            throw invalid("the payload is not a valid " + written_->full_name() + ": " +
-                          text.substr(0, std::min(text.find('\n'), max_shown)));
+            throw invalid("the payload is not a valid " + type.full_name() + ": " + text.substr(0, std::min(text.find('\n'), max_shown)));
         }
-        to.append(written_indexes_).append(bytes);
+        return bytes;
     }
 
-private:
     static std::string url_of(const pb::Descriptor& type) { return url_prefix + ('/' + type.full_name()); }
 
     [[nodiscard]] std::vector<const pb::Descriptor*> declared_types(const pb::Descriptor* parent) const {
@@ -120,6 +186,7 @@ private:
         const pb::Reflection& reflection = *message.GetReflection();
         if (depth > 100) throw invalid("the record is nested deeper than 100 levels");
         if ((fields_left -= type.field_count() + 1) < 0) throw invalid("the record has more than 1000000 fields");
+        if (type.file()->syntax() != pb::FileDescriptor::SYNTAX_PROTO3 || !reflection.GetUnknownFields(message).empty()) ++hidden_parts_;
         if (type.full_name() == "google.protobuf.Any") {
             const std::string url = reflection.GetString(message, type.field(0)), bytes = reflection.GetString(message, type.field(1));
             if (const pb::Descriptor* const inner = pool_.FindMessageTypeByName(url.substr(url.rfind('/') + 1)))
@@ -128,6 +195,7 @@ private:
         for (int i = 0; i < type.field_count(); ++i) {
             const pb::FieldDescriptor* const field = type.field(i);
             if (!field->message_type()) continue;
+            if (field->message_type()->well_known_type() == pb::Descriptor::WELLKNOWNTYPE_VALUE) ++hidden_parts_;
             if (!field->is_repeated() && reflection.HasField(message, field))
                 check_size(reflection.GetMessage(message, field), depth + 1, fields_left);
             for (int k = 0; field->is_repeated() && k < reflection.FieldSize(message, field); ++k)
@@ -169,6 +237,9 @@ private:
     const std::unique_ptr<pb::util::TypeResolver> resolver_{pb::util::NewTypeResolverForDescriptorPool(url_prefix, &pool_)};
     const pb::FileDescriptor* file_ = nullptr;
     const pb::Descriptor* written_ = nullptr;
+    const bool is_type_fixed_;
+    std::size_t schema_hash_ = 0;
+    std::size_t hidden_parts_ = 0;  // counted by check_size
     std::string written_indexes_;
     std::set<std::string> added_types_;
 };

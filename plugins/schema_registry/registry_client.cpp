@@ -4,6 +4,7 @@
 #include "json_tree.hpp"
 
 #include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/broker/secrets.hpp>
 
 #include <algorithm>
 
@@ -14,8 +15,10 @@ namespace {
 class avro_codec final : public codec {
 public:
     explicit avro_codec(const schema_set& schemas) : schema_(schemas) {}
-    void decode(std::string_view body, std::string& to) override { avro::decode(schema_.root(), body, to); }
-    void encode(std::string_view json, std::string& to) override { avro::encode(schema_.root(), json, to); }
+    record_details decode(std::string_view body, std::string& to) override { return avro::decode(schema_.root(), body, to); }
+    void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
+        avro::encode(schema_.root(), json, to, hints);
+    }
 
 private:
     avro::schema schema_;
@@ -61,6 +64,13 @@ registry_client::registry_client(config with)
 
 sdk::json_value registry_client::call(const std::string& path, const std::string& body) {
     if (is_stopped_) throw sdk::retry_later("the route is stopping");
+    try {
+        sdk::broker::reread_secrets(config_);
+    } catch (const sdk::failure&) {
+        // The secret that was read last may still be valid.
+    }
+    if (config_.bearer_token && config_.bearer_token->find_first_of("\r\n") != std::string::npos)
+        throw sdk::retry_later("bearer_token: must not contain a line break");
     http_client::request request;
     request.url = config_.url.substr(0, config_.url.find_last_not_of('/') + 1) + path;
     request.timeout = std::chrono::milliseconds(config_.request_timeout_ms);

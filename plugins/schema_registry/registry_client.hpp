@@ -39,7 +39,7 @@ private:
     std::shared_ptr<codec> compile(const sdk::json_value& description);
     [[nodiscard]] std::string registration() const;
 
-    const config config_;
+    config config_;
     const std::string local_schema_;
     http_client::blocking_client http_;
     std::atomic<bool> is_stopped_{false};

@@ -133,13 +133,13 @@ class Gateway(http.server.ThreadingHTTPServer):
     """Stands in front of the registry, checks credentials, counts requests and can be down."""
 
     def __init__(self, registry, authorization=None):
-        self.paths, self.is_down = [], False
+        self.paths, self.is_down, self.authorization = [], False, authorization
         gateway = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 gateway.paths.append(self.path)
-                if gateway.is_down or self.headers["authorization"] != authorization:
+                if gateway.is_down or self.headers["authorization"] != gateway.authorization:
                     return self.send_error(503 if gateway.is_down else 401)
                 with DIRECT.open(registry.url() + self.path) as response:
                     self.send_response(200)
@@ -180,6 +180,9 @@ class SchemaRegistry(routes.Case):
         self.write("encoded", "")
         self.write("json", "".join(line + "\n" for line in lines))
         self.last = self.drain(file("json"), file("encoded", format="normal") | self.middleware(**options))
+        return self.encoded()
+
+    def encoded(self):
         envelopes = map(json.loads, self.lines("encoded"))
         return [base64.b64decode(one["payload_base64"]) if "payload_base64" in one else one["payload"].encode() for one in envelopes]
 
@@ -220,6 +223,51 @@ class SchemaRegistry(routes.Case):
         self.server.register(self.name, record("R", n=["float", "double", "long"]))
         lines = ['{"n":9223372036854775807}', '{"n":0.123456789012}', '{"n":"NaN"}']
         self.assertEqual(self.decode(self.encode(lines, subject=self.name)), lines)
+
+    def convert(self, records, *middlewares):
+        self.write("encoded", "")
+        source = self.records_file(records) | {"middlewares": [*middlewares, *self.middleware()["middlewares"]]}
+        self.drain(source, file("encoded", format="normal") | self.middleware(subject=self.name))
+        return self.encoded()
+
+    def test_W01_avro_unions_keep_their_branch(self):
+        events = [record("Created", id="string"), record("Cancelled", id="string")]
+        schema = record("Event", e=events, v=["string", "bytes", "long", "double"])
+        schema_id = self.server.register(self.name, schema)
+        values = [{"e": ("Created", {"id": "1"}), "v": b"\xff\0"}, {"e": ("Cancelled", {"id": "1"}), "v": 2.0}]
+        records = [framed(schema_id, avro(schema, value)) for value in values]
+        self.assertEqual(self.convert(records), records)
+        self.assertNotIn("schema_", (self.folder / "encoded").read_text())
+        self.assertEqual(self.convert(records, {"filter": 'contains(meta["schema_registry.types"], "Cancelled")'}), records[1:])
+        self.write("encoded", "")
+        self.drain(self.records_file(records) | self.middleware(), file("between", format="normal"))
+        self.drain(file("between", format="normal"), file("encoded", format="normal") | self.middleware(subject=self.name))
+        self.assertEqual(self.encoded(), records)
+        lines = self.decode(records)
+        self.assertEqual(lines, ['{"e":{"id":"1"},"v":"/wA="}', '{"e":{"id":"1"},"v":2}'])
+        self.assertEqual(self.encode(lines[:1], subject=self.name), [])
+        self.assert_errors('"/e" fits both Created and Cancelled')
+        self.assertEqual(len(self.encode(lines, subject=self.name, ambiguous_union="first")), 2)
+
+    def test_W01_protobuf_records_keep_their_type_and_absent_fields(self):
+        fields = "{ optional string id = 1; optional int32 n = 2; }"
+        text = f'syntax = "proto2"; package shop; message Created {fields} message Cancelled {fields}'
+        schema_id = self.server.register(self.name, text, "PROTOBUF")
+        body = wrappers_pb2.StringValue(value="1").SerializeToString()
+        records = [framed(schema_id, indexes + body) for indexes in (b"\0", b"\2\2")]
+        self.assertEqual(self.convert(records), records)
+        condition = f'meta["mqb.src.schema_name"] == "shop.Cancelled" and meta["mqb.src.schema_id"] == {schema_id}'
+        self.assertEqual(self.convert(records, {"filter": condition}), records[1:])
+
+    def test_G03_a_replaced_token_is_used_without_a_reload(self):
+        gateway = self.gateway("Bearer new-token")
+        token = f"${{file:{self.write('token', 'old-token')}}}"
+        source = self.records_file([framed(self.server.register(self.name, SIMPLE), b"\2\0")])
+        definition = route(source | self.middleware(url=gateway.url, bearer_token=token), file("out"))
+        running = self.start("run", self.write("routes.json", json.dumps({"r": definition})), "--drain")
+        self.assertTrue(running.wait_for("status 401"))
+        self.write("token", "new-token")
+        self.assertEqual((running.end(), self.lines()), (0, ['{"n":1,"text":""}']))
 
     def test_nested_any_values_are_bounded(self):
         text = 'syntax = "proto3"; import "google/protobuf/any.proto"; message Box { google.protobuf.Any any = 1; }'

@@ -1,5 +1,5 @@
 // The input is an Avro schema, a line break, and bytes that are tried as a record and as JSON. What decodes must be JSON, and what
-// encodes must decode.
+// encodes must decode. A record that is encoded with its hints must decode as before. The bytes are also tried as hints.
 #include "avro/schema.hpp"
 #include "json_tree.hpp"
 
@@ -18,6 +18,15 @@ bool succeeds(const Work& work) {
     } catch (const registry::invalid&) { return false; }
 }
 
+void check_round_trip(const registry::avro::type& root, std::string_view body) {
+    std::string json, record, again;
+    const registry::record_details details = decode(root, body, json);
+    if (json.size() > 100'000) return;
+    encode(root, json, record, {details.types, {}});
+    decode(root, record, again);
+    if (again != json) std::abort();
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -27,6 +36,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (end == std::string_view::npos || !succeeds([&] { schema.emplace(registry::schema_set{{"", std::string(whole.substr(0, end))}}); }))
         return 0;
     const std::string_view rest = whole.substr(end + 1);
+    succeeds([&] { check_round_trip(schema->root(), rest); });
+    std::string hinted;
+    succeeds([&] { encode(schema->root(), R"({"e":[{"id":"1"},2]})", hinted, {rest, {}}); });
     std::string json, record, again;
     if (succeeds([&] { decode(schema->root(), rest, json); }) && json.size() < 100'000 &&
         !succeeds([&] { registry::read_json_tree(json); }))

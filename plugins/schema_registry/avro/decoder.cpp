@@ -1,5 +1,6 @@
 // From Avro's binary encoding to JSON.
 #include "logical_types.hpp"
+#include "type_hints.hpp"
 #include "wire.hpp"
 
 #include <mqb/sdk/base64.hpp>
@@ -23,9 +24,11 @@ class decoder {
 public:
     decoder(std::string_view body, std::string& to) noexcept : in_(body), to_(to) {}
 
-    void read_all(const type& root) {
+    record_details read_all(const type& root) {
+        root_name_ = root.branch_name();
         read(root, 0);
         if (!in_.rest().empty()) throw invalid(std::to_string(in_.rest().size()) + " bytes follow the end of the record");
+        return {root_name_, hints_.text(), {}};
     }
 
 private:
@@ -41,13 +44,34 @@ private:
             case kind::float64: return read_float<double>();
             case kind::bytes: return put_bytes(what, in_.bytes(in_.varint()));
             case kind::fixed: return put_bytes(what, in_.bytes(what.size));
-            case kind::string: return read_string();
+            case kind::string: read_string(); return;
             case kind::enumeration: return sdk::append_json_text(to_, what.symbols[in_.index(what.symbols.size(), "enum symbol")]);
-            case kind::choice: return read(*what.inner[in_.index(what.inner.size(), "union branch")], depth);
+            case kind::choice: return read_choice(what, depth);
             case kind::record: return read_record(what, depth + 1);
-            case kind::array:
+            case kind::array: return read_array(what, depth + 1);
             case kind::map: return read_blocks(what, depth + 1);
         }
+    }
+
+    void read_choice(const type& choice, int depth) {
+        const std::size_t index = in_.index(choice.inner.size(), "union branch");
+        const type& branch = *choice.inner[index];
+        const std::size_t start = to_.size();
+        read(branch, depth);
+        if (depth == 0) root_name_ = branch.branch_name();
+        unsigned form = json_forms::number;
+        if (to_[start] == '"') form = json_forms::string;
+        if (to_[start] == '{') form = json_forms::object;
+        if ((choice.contested[index] & form) != 0) hints_.add_type(position_, branch.branch_name());
+    }
+
+    void read_array(const type& array, int depth) {
+        const std::size_t start = to_.size();
+        const std::size_t hints_before = hints_.size();
+        const bool is_nested = std::exchange(is_in_array_, true);
+        read_blocks(array, depth);
+        is_in_array_ = is_nested;
+        if (!is_nested && hints_.size() != hints_before) hints_.add_array(position_, std::string_view(to_).substr(start));
     }
 
     void read_boolean() {
@@ -85,10 +109,11 @@ private:
         to_ += '"';
     }
 
-    void read_string() {
+    std::string_view read_string() {
         const std::string_view text = in_.bytes(in_.varint());
         if (!sdk::is_utf8(text)) throw invalid("a string is not UTF-8");
         sdk::append_json_text(to_, text);
+        return text;
     }
 
     void read_record(const type& what, int depth) {
@@ -97,6 +122,7 @@ private:
             if (&one != what.fields.data()) to_ += ',';
             sdk::append_json_text(to_, one.name);
             to_ += ':';
+            const json_path::step step(position_, one.name);
             read(*one.what, depth);
         }
         to_ += '}';
@@ -106,13 +132,14 @@ private:
     void read_blocks(const type& what, int depth) {
         constexpr auto max_count = std::int64_t{max_json_bytes};
         to_ += what.kind == kind::map ? '{' : '[';
-        bool is_first = true;
+        std::size_t index = 0;
         for (std::int64_t count = 0; (count = in_.varint()) != 0;) {
             if (count > max_count || count < -max_count) throw invalid("an array or a map claims " + std::to_string(count) + " items");
             if (count < 0) in_.varint();  // the size of the block in bytes
-            for (count = std::abs(count); count > 0; --count) {
-                if (!std::exchange(is_first, false)) to_ += ',';
-                if (what.kind == kind::map) read_string(), to_ += ':';
+            for (count = std::abs(count); count > 0; --count, ++index) {
+                if (index != 0) to_ += ',';
+                const auto step = what.kind == kind::map ? json_path::step(position_, read_string()) : json_path::step(position_, index);
+                if (what.kind == kind::map) to_ += ':';
                 read(*what.inner[0], depth);
             }
         }
@@ -121,10 +148,14 @@ private:
 
     wire_reader in_;
     std::string& to_;
+    json_path position_;
+    hint_writer hints_;
+    std::string_view root_name_;
+    bool is_in_array_ = false;
 };
 
 }  // namespace
 
-void decode(const type& root, std::string_view body, std::string& to) { decoder(body, to).read_all(root); }
+record_details decode(const type& root, std::string_view body, std::string& to) { return decoder(body, to).read_all(root); }
 
 }  // namespace mqb::schema_registry::avro

@@ -1,6 +1,7 @@
 // From JSON to Avro's binary encoding.
 #include "json_tree.hpp"
 #include "logical_types.hpp"
+#include "type_hints.hpp"
 #include "wire.hpp"
 
 #include <mqb/sdk/base64.hpp>
@@ -42,14 +43,29 @@ std::optional<std::string> bytes_of_string(const type& what, const std::string& 
     return size ? std::optional(bytes.substr(0, *size)) : std::nullopt;
 }
 
+// Whether decoding could have given this value for the type. A hint must not round a number that the route has changed.
+template <class Float>
+bool is_kept_by(const json_value& value) {
+    if (!value.is(json_kind::number)) return true;
+    Float number = 0;
+    std::from_chars(value.text.data(), value.text.data() + value.text.size(), number);
+    std::array<char, 32> digits{};
+    json_value decoded = value;
+    decoded.text.assign(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr);
+    const auto given = value.as_integer<std::int64_t>(), kept = decoded.as_integer<std::int64_t>();
+    return given && kept ? given == kept : value.as_double() == decoded.as_double();
+}
+
 // A function that returns false has written something and has set the problem. A union then tries its next branch.
 class encoder {
 public:
-    encoder(std::string& to, std::size_t json_bytes) noexcept
-        : to_(to), steps_left_(1'000'000 + 16 * static_cast<std::int64_t>(json_bytes)) {}
+    encoder(std::string& to, std::size_t json_bytes, const encoding_hints& hints)
+        : to_(to), steps_left_(1'000'000 + 16 * static_cast<std::int64_t>(json_bytes + hints.types.size())), hints_(hints.types),
+          uses_hints_(!hints_.empty()), takes_first_record_(hints.takes_first_record) {}
 
     void write_all(const type& root, const json_value& value) {
         if (!write(root, value, 0)) throw invalid('$' + path_ + ": " + problem_);
+        if (!ambiguity_.empty()) throw invalid(ambiguity_);
     }
 
 private:
@@ -131,15 +147,58 @@ private:
         return true;
     }
 
+    std::string pointer() {
+        std::string text = position_.pointer();
+        steps_left_ -= std::ssize(text) / 16;
+        return text;
+    }
+
+    // Leaves nothing behind if the value does not fit, or if this is only a trial.
+    bool write_branch(const type& choice, std::size_t index, const json_value& value, int depth, bool is_trial = false) {
+        const std::size_t start = to_.size();
+        const bool was_ambiguous = !ambiguity_.empty();
+        append_varint(to_, static_cast<std::int64_t>(index));
+        const bool fits = write(*choice.inner[index], value, depth);
+        if (fits && !is_trial) return true;
+        to_.resize(start);
+        if (!was_ambiguous) ambiguity_.clear();
+        return fits;
+    }
+
+    bool write_hinted_branch(const type& choice, const json_value& value, int depth) {
+        if (!uses_hints_ || is_default_) return false;
+        const std::string_view name = hints_.type_at(pointer());
+        const auto branch = std::ranges::find_if(choice.inner, [&](const type* candidate) { return candidate->branch_name() == name; });
+        if (branch == choice.inner.end()) return false;
+        if ((*branch)->kind == kind::float32 && !is_kept_by<float>(value)) return false;
+        if ((*branch)->kind == kind::float64 && !is_kept_by<double>(value)) return false;
+        return write_branch(choice, static_cast<std::size_t>(branch - choice.inner.begin()), value, depth);
+    }
+
+    // An object that has exactly the fields of the chosen record is not contested by one that would need defaults.
+    void find_rival_record(const type& choice, std::size_t chosen, const json_value& value, int depth) {
+        const type& record = *choice.inner[chosen];
+        if (record.kind != kind::record || takes_first_record_ || is_default_) return;
+        const bool is_exact = record.fields.size() == value.members.size();
+        for (std::size_t i = chosen + 1; i < choice.inner.size() && ambiguity_.empty(); ++i) {
+            const type& rival = *choice.inner[i];
+            if (rival.kind != kind::record || (is_exact && rival.fields.size() != record.fields.size())) continue;
+            if (!write_branch(choice, i, value, depth, true)) continue;
+            ambiguity_ = "the value at \"" + pointer().substr(0, 200) + "\" fits both " + record.name + " and " + rival.name +
+                         "; name its type in the metadata schema_registry.types, or set ambiguous_union: first";
+        }
+    }
+
     // If no branch fits, the problem is that of the branch that came furthest.
     bool write_choice(const type& what, const json_value& value, int depth) {
-        const std::size_t start = to_.size();
+        if (write_hinted_branch(what, value, depth)) return true;
         std::string best_path, best_problem;
         for (const std::size_t i : what.preference) {
             if (what.inner[i]->kind == kind::null && !value.is(json_kind::null)) continue;
-            append_varint(to_, static_cast<std::int64_t>(i));
-            if (write(*what.inner[i], value, depth)) return true;
-            to_.resize(start);
+            if (write_branch(what, i, value, depth)) {
+                find_rival_record(what, i, value, depth);
+                return true;
+            }
             if (path_.size() > best_path.size()) best_path = path_, best_problem = problem_;
         }
         fail(best_path.empty() ? std::string(name_of(value.kind)) + " is not a valid " + what.name : best_problem);
@@ -163,16 +222,29 @@ private:
             if (next == what.fields.size()) return fail(what.name + " has no such field") || fail_inside('.' + member.name.substr(0, 100));
             given[next++] = &member.value;
         }
-        for (std::size_t i = 0; i < given.size(); ++i)
-            if (const field& one = what.fields[i]; !(given[i] ? write(*one.what, *given[i], depth) : write_missing(one, depth)))
-                return fail_inside('.' + one.name);
+        for (std::size_t i = 0; i < given.size(); ++i) {
+            const field& wanted = what.fields[i];
+            const json_path::step step(position_, wanted.name);
+            const bool is_written = given[i] ? write(*wanted.what, *given[i], depth) : write_missing(wanted, depth);
+            if (!is_written) return fail_inside('.' + wanted.name);
+        }
         return true;
     }
 
     bool write_array(const type& of, const json_value& value, int depth) {
+        const bool used_hints = uses_hints_;
+        if (uses_hints_ && hints_.has_changed(pointer(), value)) uses_hints_ = false;
+        const bool is_written = write_items(of, value, depth);
+        uses_hints_ = used_hints;
+        return is_written;
+    }
+
+    bool write_items(const type& of, const json_value& value, int depth) {
         if (!value.items.empty()) append_varint(to_, std::ssize(value.items));
-        for (std::size_t i = 0; i < value.items.size(); ++i)
+        for (std::size_t i = 0; i < value.items.size(); ++i) {
+            const json_path::step step(position_, i);
             if (!write(of, value.items[i], depth)) return fail_inside('[' + std::to_string(i) + ']');
+        }
         to_ += '\0';
         return true;
     }
@@ -180,6 +252,7 @@ private:
     bool write_map(const type& of, const json_value& value, int depth) {
         if (!value.members.empty()) append_varint(to_, std::ssize(value.members));
         for (const sdk::json_member& member : value.members) {
+            const json_path::step step(position_, member.name);
             put_counted(member.name);
             if (!write(of, member.value, depth)) return fail_inside('.' + member.name.substr(0, 100));
         }
@@ -189,12 +262,19 @@ private:
 
     std::string& to_;
     std::int64_t steps_left_;
+    type_hints hints_;
+    bool uses_hints_;
+    const bool takes_first_record_;
+    json_path position_;
+    std::string ambiguity_;  // the first one; it counts only if the branches around it are chosen
     bool is_default_ = false;
     std::string path_, problem_;
 };
 
 }  // namespace
 
-void encode(const type& root, std::string_view json, std::string& to) { encoder(to, json.size()).write_all(root, read_json_tree(json)); }
+void encode(const type& root, std::string_view json, std::string& to, const encoding_hints& hints) {
+    encoder(to, json.size(), hints).write_all(root, read_json_tree(json));
+}
 
 }  // namespace mqb::schema_registry::avro

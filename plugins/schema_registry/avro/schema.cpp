@@ -58,6 +58,34 @@ void read_logical_type(const sdk::json_value& from, type& to) {
     if (to.logical != meaning::none) to.name = name;
 }
 
+unsigned accepted_forms(const type& branch) noexcept {
+    constexpr unsigned scalar = json_forms::number | json_forms::string;
+    switch (branch.kind) {
+        case kind::int32:
+        case kind::int64: return branch.logical == meaning::none ? json_forms::number : scalar;
+        case kind::float32:
+        case kind::float64: return scalar;
+        case kind::bytes:
+        case kind::fixed: return branch.logical == meaning::decimal ? scalar : json_forms::string;
+        case kind::string:
+        case kind::enumeration: return json_forms::string;
+        case kind::record:
+        case kind::map: return json_forms::object;
+        default: return 0;
+    }
+}
+
+// Without a hint, the encoder takes the first branch that fits, but it refuses to choose among records.
+void find_contested_forms(type& choice) {
+    const bool has_several_records = std::ranges::count(choice.inner, kind::record, &type::kind) > 1;
+    unsigned forms = has_several_records ? json_forms::object : 0;
+    choice.contested.resize(choice.inner.size());
+    for (const std::size_t i : choice.preference) {
+        choice.contested[i] = forms & accepted_forms(*choice.inner[i]);
+        forms |= accepted_forms(*choice.inner[i]);
+    }
+}
+
 }  // namespace
 
 schema::schema(const schema_set& texts) {
@@ -84,6 +112,7 @@ const type* schema::read(const sdk::json_value& from, const std::string& space) 
             for (std::size_t i = 0; i < choice.inner.size(); ++i)
                 if (rank == (choice.inner[i]->kind == kind::float32 ? 2 : int{choice.inner[i]->kind == kind::float64}))
                     choice.preference.push_back(i);
+        find_contested_forms(choice);
         return &choice;
     }
     const sdk::json_value& declared = from.is(json_kind::text) ? from : required(from, "type");
@@ -114,6 +143,7 @@ const type* schema::read_named(const sdk::json_value& from, avro::kind what, std
     else if (!space.empty())
         made.name = space + '.' + made.name;
     named_[made.name] = &made;
+    made.declared_name = made.name;
     if (what == kind::fixed) {
         made.size = required(from, "size").as_integer<std::int32_t>().value_or(-1);
         if (made.size < 0 || made.size > std::int64_t{max_json_bytes}) throw invalid("the size of `" + made.name + "` is invalid");

@@ -13,6 +13,10 @@ namespace mqb::schema_registry::avro {
 enum class kind { null, boolean, int32, int64, float32, float64, bytes, string, record, enumeration, array, map, choice, fixed };
 enum class meaning { none, decimal, uuid, date, time, timestamp, local_timestamp };
 
+namespace json_forms {
+inline constexpr unsigned number = 1, string = 2, object = 4;
+}
+
 inline constexpr int max_depth = 100;
 
 struct type;
@@ -25,7 +29,8 @@ struct field {
 
 struct type {
     avro::kind kind = kind::null;
-    std::string name;  // for messages
+    std::string name;           // for messages
+    std::string declared_name;  // of a record, an enum or a fixed
     meaning logical = meaning::none;
     int precision = 0;      // of a decimal
     int scale = 0;          // digits after the point, of a decimal or of seconds
@@ -34,6 +39,9 @@ struct type {
     std::vector<std::string> symbols;
     std::vector<const type*> inner;       // the items, the values or the branches
     std::vector<std::size_t> preference;  // the branches in the order in which they are tried: those that may round come last
+    std::vector<unsigned> contested;      // of each branch: the json_forms in which a value of it could be taken for another branch
+
+    [[nodiscard]] const std::string& branch_name() const noexcept { return declared_name.empty() ? name : declared_name; }
 };
 
 class schema {
@@ -56,7 +64,7 @@ private:
 };
 
 // Both append to `to`, and throw invalid.
-void decode(const type& root, std::string_view body, std::string& to);
-void encode(const type& root, std::string_view json, std::string& to);
+record_details decode(const type& root, std::string_view body, std::string& to);
+void encode(const type& root, std::string_view json, std::string& to, const encoding_hints& hints = {});
 
 }  // namespace mqb::schema_registry::avro

@@ -22,6 +22,11 @@ void consumer::fill(const sdk::receive_call& call, source_batch& from, part& to,
             }
             made += payload->size();
             m.payload = sdk::borrowed(to.bytes.emplace_back(std::move(*payload)).text());
+            if (const std::string_view metadata = rewritten_metadata(); !metadata.empty()) {
+                made += metadata.size();
+                to.bytes.emplace_back().append(metadata);
+                m.metadata = sdk::borrowed(to.bytes.back().text());
+            }
         }
         to.messages.push_back(m);
         to.index.push_back(from.next);

@@ -23,6 +23,8 @@ public:
 private:
     // None: `why` says what is wrong, without a secret. May throw std::bad_alloc.
     [[nodiscard]] virtual std::optional<byte_block> rewrite(const mqb_message& of, std::string& why) = 0;
+    // The new metadata of the message that `rewrite` has just changed. Empty: it keeps its own.
+    [[nodiscard]] virtual std::string_view rewritten_metadata() const { return {}; }
     void fill(const sdk::receive_call& call, source_batch& from, part& to, std::vector<left_out>& out) override;
 
     const std::uint64_t most_bytes_;

@@ -1,0 +1,124 @@
+// Decoding a record and encoding it with the same schema keeps every value, in each format.
+#include "avro/schema.hpp"
+#include "record_metadata.hpp"
+#include "type_hints.hpp"
+#include "wire.hpp"
+
+#include <doctest/doctest.h>
+
+namespace mqb::schema_registry {
+namespace {
+
+using namespace std::string_literals;
+
+constexpr const char* events = R"([{"type":"record","name":"Created","fields":[{"name":"id","type":"string"}]},
+                                   {"type":"record","name":"Cancelled","fields":[{"name":"id","type":"string"}]}])";
+
+std::string avro_of(const std::string& schema, std::string_view json, const encoding_hints& hints = {}) try {
+    std::string record;
+    avro::encode(avro::schema(schema_set{{"", schema}}).root(), json, record, hints);
+    return record;
+} catch (const invalid& error) { return error.what(); }
+
+// `edited` replaces the decoded JSON.
+std::string avro_again(const std::string& schema, const std::string& record, const char* edited = nullptr) {
+    std::string json;
+    const std::string types = avro::decode(avro::schema(schema_set{{"", schema}}).root(), record, json).types;
+    return avro_of(schema, edited ? edited : json, {types, {}});
+}
+
+std::string protobuf_again(const std::string& schema, const std::string& record, const char* edited = nullptr, const char* name = "") {
+    std::string json, result;
+    const auto decoder = make_protobuf_codec({{"", schema}}, "");
+    const record_details details = decoder->decode(record, json);
+    make_protobuf_codec({{"", schema}}, name)->encode(edited ? edited : json, result, {details.types, details.original});
+    return result;
+}
+
+TEST_CASE("W01: each Avro branch survives, also inside maps and arrays") {
+    const std::string scalars = R"(["string","bytes","long","double","int","float",{"type":"enum","name":"E","symbols":["A"]},
+        {"type":"fixed","name":"F","size":1},{"type":"fixed","name":"D","size":1,"logicalType":"decimal","precision":2},
+        {"type":"map","values":"int"},{"type":"record","name":"Empty","fields":[]},"null"])";
+    for (const std::string& record :
+         {"\0\2A"s, "\2\4\xff\0"s, "\4\4"s, "\6\0\0\0\0\0\0\0\x40"s, "\6\0\0\0\0\0\0\0\x80"s, "\6\0\0\0\0\0\0\xf0\x7f"s,
+          "\6\1\0\0\0\0\0\0\0"s, "\x08\4"s, "\x0a\xcd\xcc\xcc\x3d"s, "\x0c\0"s, "\x0e\1"s, "\x10\1"s, "\x12\0"s, "\x14"s, "\x16"s}) {
+        CHECK(avro_again(scalars, record) == record);
+        const std::string nested = "\2\4/~\4\x16"s + record + "\0\0"s;
+        CHECK(avro_again(R"({"type":"map","values":{"type":"array","items":)" + scalars + "}}", nested) == nested);
+    }
+    CHECK(avro_again(events, "\0\2x"s) == "\0\2x"s);
+    CHECK(avro_again(events, "\2\2x", R"({"id":"y"})") == "\2\2y");
+}
+
+TEST_CASE("a nullable Avro value needs no hint") {
+    std::string json;
+    CHECK(avro::decode(avro::schema(schema_set{{"", R"(["null","string","long"])"}}).root(), "\4\2", json).types.empty());
+}
+
+TEST_CASE("W01: an object that fits several records is refused unless its type is named") {
+    CHECK(avro_of(events, R"({"id":"x"})").starts_with(R"(the value at "" fits both Created and Cancelled)"));
+    CHECK(avro_of(events, R"({"id":"x"})", {R"({"":"Cancelled"})", {}}) == "\2\2x");
+    CHECK(avro_of(events, R"({"id":"x"})", {{}, {}, true}) == "\0\2x"s);
+    CHECK(avro_of(events, R"({"id":"x"})", {"Cancelled", {}}).starts_with("the metadata schema_registry.types must be"));
+    const std::string wider =
+        R"([{"type":"record","name":"A","fields":[]},{"type":"record","name":"B","fields":[{"name":"n","type":"null"}]}])";
+    CHECK(avro_of(wider, "{}") == "\0"s);
+}
+
+TEST_CASE("a hint applies neither to a reordered array nor to a number that it would round") {
+    const std::string list = R"({"type":"array","items":)"s + events + '}';
+    const std::string record = "\4\0\2x\2\2y\0"s;
+    CHECK(avro_again(list, record, R"([ {"id": "x"}, {"id": "y"} ])") == record);
+    CHECK(avro_again(list, record, R"([{"id":"y"},{"id":"x"}])").starts_with(R"(the value at "/0" fits both)"));
+    CHECK(avro_again(R"(["float","long"])", "\0\0\0\0\0"s, "16777217") == "\2\x82\x80\x80\x10");
+}
+
+TEST_CASE("a record with too many hints decodes, and is not encoded") {
+    constexpr std::size_t count = 300'000;
+    std::string record;
+    append_varint(record, count);
+    record.append(2 * count, '\2').append(1, '\0');
+    CHECK(avro_again(R"({"type":"array","items":["int","long"]})", record).starts_with("the decoded record needed more than 4 MiB"));
+}
+
+TEST_CASE("W01: a Protobuf record keeps its message type") {
+    const std::string schema = R"(syntax = "proto3"; message Created { string id = 1; int32 n = 2; } message Cancelled { string id = 1; })";
+    CHECK(protobuf_again(schema, "\2\2\n\1x") == "\2\2\n\1x");
+    CHECK(protobuf_again(schema, "\2\2\n\1x", R"({"id":"y"})") == "\2\2\n\1y");
+    CHECK(protobuf_again(schema, "\2\2\n\1x", R"({"n":1})") == "\0\x10\1"s);
+    CHECK(protobuf_again(schema, "\2\2\n\1x", R"({"id":"x"})", "Created") == "\0\n\1x"s);
+}
+
+TEST_CASE("W01: Protobuf keeps absent and unknown fields, but not those of an edited message") {
+    const std::string schema = R"(syntax = "proto2";
+        message M { optional string id = 1; optional int32 n = 2 [default = 7]; repeated Part parts = 3; oneof o { int32 a = 4; int32 b = 5; } }
+        message Part { optional int32 p = 1; })";
+    const std::string record = "\0\n\1x\x1a\2\x78\1\x20\1\x78\2"s;
+    CHECK(protobuf_again(schema, record) == record);
+    CHECK(protobuf_again(schema, record, R"({"a": 1, "id": "x", "n": 7, "parts": [{"p": 0}]})") == record);
+    CHECK(protobuf_again(schema, record, R"({"id":"y","n":7,"parts":[{"p":0}],"b":2})") == "\0\n\1y\x1a\2\x78\1\x28\2"s);
+    CHECK(protobuf_again(schema, record, R"({"n":8,"parts":[{"p":1}]})") == "\0\x10\x08\x1a\2\x08\1"s);
+}
+
+TEST_CASE("W01: JSON Schema keeps the text, and its title names the type") {
+    const auto converter = make_json_codec({{"", R"({"title":"Order","type":"object"})"}});
+    converter->prepare_encoding();
+    const std::string record = R"({"n": 2.0, "big": 123456789012345678901234567890, "z": -0})";
+    std::string json, result;
+    CHECK(std::string(converter->decode(record, json).name) == "Order");
+    converter->encode(json, result, {});
+    CHECK(result == record);
+}
+
+TEST_CASE("details replace those that a message brings, and long hints are not published") {
+    sdk::metadata_block incoming, result;
+    incoming.text("schema_registry.types", "stale").text("trace", "1");
+    const std::string types(3000, 'x');
+    write_details(incoming.view(), 7, {"Order", types, {}}, result);
+    CHECK(result.view().get("trace").has_value());
+    CHECK(!result.view().get("schema_registry.types").has_value());
+    CHECK(std::string(read_hints(result.view()).types) == types);
+}
+
+}  // namespace
+}  // namespace mqb::schema_registry
