@@ -71,6 +71,7 @@ public:
         if (call.name() != "permissions") return status::unsupported;
         return hand_over(call, [this](operation<control_call>& taken) {
             if (!closed_) guarded([this] { try_permissions(); });
+            if (!closed_ && !created_json_.empty()) taken->answer(join(R"({"created":[)", created_json_, "]}"));
             closed_ ? taken.complete(status::rejected, closed_->what()) : taken.complete(status::done);
         });
     }
@@ -88,6 +89,12 @@ protected:
     virtual void interrupt() noexcept {}
     // For `check --connect`, behind open(): throws what the first message would be refused for. Moves none.
     virtual void try_permissions() {}
+    // Names something that open() has created on the server, such as "the queue 'orders'", for `check --connect` to print.
+    void report_created(std::string_view description) {
+        if (constexpr std::size_t max_size = 16 << 10; created_json_.size() > max_size) return;
+        if (!created_json_.empty()) created_json_ += ',';
+        append_json_text(created_json_, description);
+    }
 
     // The first thing in the destructor of the author's class: ends the thread, behind close().
     void stop() noexcept {
@@ -186,6 +193,7 @@ private:
     std::atomic<bool> is_stopping_{false};
     std::optional<failure> closed_ = disconnected("the endpoint is not connected");
     bool was_open_ = false;
+    std::string created_json_;  // the items of an array
     std::chrono::milliseconds wait_ = tick;
     timer alarm_;
     std::optional<doorbell> bell_;

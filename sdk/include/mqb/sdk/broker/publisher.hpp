@@ -4,6 +4,7 @@
 
 #include <mqb/sdk/broker/endpoint.hpp>
 #include <mqb/sdk/broker/headers.hpp>
+#include <mqb/sdk/broker/resend_queue.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/promises.hpp>
 #include <mqb/sdk/publisher.hpp>
@@ -13,7 +14,7 @@
 
 namespace mqb::sdk::broker {
 
-// One try of one message. Never used again by the same publisher; one whose send is over is ignored everywhere.
+// One message of one send. Never given to another by the same publisher; one whose send is over is ignored everywhere.
 using ticket = std::uint64_t;
 
 // Threads and errors: as of endpoint.
@@ -48,11 +49,33 @@ protected:
 
     // What the broker has said. A question that it has confirmed still waits for its answer.
     void confirmed(ticket number, std::uint64_t as = MQB_DELIVERED) {
+        if (!resends_.is_unlimited() && find(number)) resends_.note_confirmation();
         if (!asks_) decide(number, MQB_DONE, {}, as);
     }
     void refused(ticket number, std::string_view why) { decide(number, MQB_REFUSED, why); }
     void put_off(ticket number, std::string_view why) { decide(number, MQB_AGAIN, why); }
     void uncertain(ticket number, std::string_view why) { decide(number, MQB_UNCERTAIN, why); }
+    // The broker has not stored the message, through no fault of the message. Publishing stops until all messages in flight have a
+    // result. Then publish() gets this one again, with the same ticket and ahead of later ones. Not for requests.
+    void resend(ticket number) {
+        open_send* const owner = find(number);
+        if (!owner) return;
+        owner->is_decided[owner->index(number)] = true;
+        owner->call->unsent(owner->index(number));
+        resends_.add(number);
+    }
+    // The destination as a whole is full or throttles: resends the message after a backoff. The route counts no attempt.
+    void back_off(ticket number, std::string_view reason) {
+        if (asks_ || !find(number)) return put_off(number, reason);
+        resend(number);
+        resends_.back_off(reason);
+    }
+    // For the constructor of a publisher that may promise orders_on_request(). If is_order_required() afterwards, it must not call
+    // put_off or uncertain, and a cancelled send ends the connection, so that no later send overtakes it.
+    void order_on_request(const context& creation, const promises& promised) noexcept {
+        is_order_required_ = promised.has(MQB_ORDERS_ON_REQUEST) && creation.requires_ordered_retry();
+    }
+    bool is_order_required() const noexcept { return is_order_required_; }
     // Valid until the virtual function returns; none: it has its outcome.
     std::optional<message_view> message_of(ticket number) {
         open_send* const of = find(number);
@@ -102,7 +125,7 @@ private:
     struct open_send {
         operation<send_call> call;
         ticket first;
-        std::vector<bool> is_decided;
+        std::vector<bool> is_decided;  // also while the message waits in resends_, when it still counts in `undecided`
         std::uint32_t published, undecided;
         std::optional<clock::time_point> deadline;  // of the answers, since the last question has left
         std::uint32_t index(ticket number) const noexcept { return static_cast<std::uint32_t>(number - first); }
@@ -126,23 +149,51 @@ private:
     void turn() final {
         serve();
         complete_decided();
+        allowance_ = resends_.is_unlimited() ? SIZE_MAX : resends_.allowance(count_in_flight());
         for (open_send& one : sends_)
-            if (!publish_rest(one)) break;
+            if (!publish_resends(one) || !publish_rest(one)) break;
         flush();
         complete_decided();
+        if (allowance_ == 0 && !sends_.empty() && count_in_flight() == 0)
+            hurry(std::max(resends_.backoff_left(), std::chrono::milliseconds(0)));
+    }
+    std::size_t count_in_flight() const noexcept {
+        std::size_t count = 0;
+        for (const open_send& open : sends_) count += open.undecided - (open.is_decided.size() - open.published);
+        return count - resends_.size();
+    }
+    bool try_publishing(open_send& owner, std::uint32_t index) {
+        if (allowance_ == 0) return false;
+        owner.call->uncertain(index);
+        try {
+            if (!publish(owner.first + index, (*owner.call)[index])) {
+                owner.call->unsent(index);
+                return false;
+            }
+            --allowance_;
+        } catch (const failure& thrown) {
+            if (thrown.answer != status::rejected) throw;
+            refused(owner.first + index, thrown.what());
+        }
+        return true;
+    }
+    bool publish_resends(open_send& owner) {
+        while (resends_.size() != 0 && resends_.front() - owner.first < owner.published) {
+            const std::uint32_t index = owner.index(resends_.front());
+            owner.is_decided[index] = false;
+            if (!try_publishing(owner, index)) {
+                owner.is_decided[index] = true;
+                return false;
+            }
+            resends_.remove(owner.first + index, 1);
+        }
+        return true;
     }
     bool publish_rest(open_send& one) {
         while (one.published < one.call->size()) {
-            const std::uint32_t i = one.published++;
-            one.call->uncertain(i);
-            try {
-                if (publish(one.first + i, (*one.call)[i])) continue;
-                one.call->unsent(--one.published);
-                return false;
-            } catch (const failure& thrown) {
-                if (thrown.answer != status::rejected) throw;
-                refused(one.first + i, thrown.what());
-            }
+            if (try_publishing(one, one.published++)) continue;
+            --one.published;
+            return false;
         }
         if (asks_ && !one.deadline) one.deadline = clock::now() + timeout_;
         return true;
@@ -174,13 +225,16 @@ private:
         const auto found = std::ranges::find(sends_, id, [](const open_send& one) { return one.call.id(); });
         if (found == sends_.end()) return;
         give_up(*found, {});
+        resends_.remove(found->first, found->published);
         found->call.complete(status::cancelled);
         sends_.erase(found);
+        if (is_order_required_) throw disconnected("an earlier send was cancelled");
     }
     void fail_all(const failure& why) noexcept final {
         for (open_send& one : sends_)
             if (one.call) one.call.complete(why);
         sends_.clear();
+        resends_ = resend_queue(host());
     }
 
     const bool asks_;
@@ -188,6 +242,9 @@ private:
     const std::string name_;
     std::vector<open_send> sends_;  // as many as the window of the route
     ticket next_ = 1;
+    resend_queue resends_{host()};
+    std::size_t allowance_ = 0;  // how many more messages this turn may publish
+    bool is_order_required_ = false;
     std::set<ticket> given_up_;
     std::uint64_t late_ = 0, repeated_ = 0;
 };
