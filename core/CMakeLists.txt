@@ -1,6 +1,7 @@
 # core: the rules of delivery over two interfaces, consumer and publisher. Knows no plugin interface, no file, no protocol.
 add_library(mqb_core STATIC
     call.cpp
+    departed_senders.cpp
     mailbox.cpp
     message_view.cpp
     metadata_edit.cpp
@@ -55,6 +56,7 @@ add_library(mqb_core STATIC
     ledger/ledger_again.cpp
     ledger/ledger_batch.cpp
     ledger/ledger_dead.cpp
+    ledger/ledger_departures.cpp
     ledger/ledger_lanes.cpp
     ledger/ledger_settle.cpp
     middlewares/buffer/buffer.cpp
@@ -106,8 +108,10 @@ add_library(mqb_core STATIC
     reconnect/reconnecting_publisher.cpp
     reconnect/reconnecting_store.cpp
     route/crossing_publisher.cpp
+    route/keyed_queue.cpp
     route/leaf_gate.cpp
     route/nested_chain.cpp
+    route/outage_log.cpp
     route/route_chain.cpp
     route/route_flow.cpp
     route/route_lifecycle.cpp

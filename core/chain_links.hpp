@@ -1,6 +1,8 @@
 // chain_links: what the end of a route has to reach inside one chain: the connections of nested endpoints, and whoever pauses.
 #pragma once
 
+#include "core/departed_senders.hpp"
+
 #include <algorithm>
 #include <cstdint>
 #include <functional>
@@ -90,6 +92,7 @@ public:
     enum class reading { on_demand, ahead, paused };
     reading reads = reading::on_demand;
     std::size_t batches_read_ahead = 0;
+    departed_senders departed;
     // Reports that a middleware is sending this many messages again.
     std::function<void(std::size_t)> on_retry = [](std::size_t) {};
     [[nodiscard]] std::size_t settling() const {

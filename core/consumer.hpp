@@ -9,6 +9,9 @@
 
 namespace mqb::core {
 
+// `unproven`: connect has succeeded, but that says little, so the outage lasts until a call succeeds.
+enum class link_state : std::uint8_t { down, unproven, up };
+
 // What a leaf tells by itself. Delivered like completions: one at a time, in the order in which it was raised.
 class event_sink {
 public:
@@ -23,6 +26,10 @@ public:
     virtual void on_bad_config(std::string_view text) { (void)text; }
     // The plugin broke a rule of the interface: the route that uses it fails with this text.
     virtual void on_misbehaviour(std::string_view text) { (void)text; }
+    // Precedes on_state and names the endpoint by its path and type, as in "output.fanout[0].file".
+    virtual void on_link_state(std::string_view /*endpoint*/, link_state /*state*/, std::string_view /*cause*/) {}
+    // The sender of a received message no longer waits for its reply.
+    virtual void on_sender_gone(std::string_view /*message_uuid*/) {}
 
 protected:
     ~event_sink() = default;

@@ -28,6 +28,12 @@ public:
     void on_misbehaviour(std::string_view text) override {
         if (above_) above_->on_misbehaviour(text);
     }
+    void on_link_state(std::string_view endpoint, link_state state, std::string_view cause) override {
+        if (above_) above_->on_link_state(endpoint, state, cause);
+    }
+    void on_sender_gone(std::string_view message_uuid) override {
+        if (above_) above_->on_sender_gone(message_uuid);
+    }
 
 protected:
     ~event_relay() = default;

@@ -13,6 +13,9 @@ namespace mqb::core {
 // What a permanent failure does, and a message that was presented too often.
 enum class error_policy : std::uint8_t { dead_letter, reject, stop };
 
+// How on_dead_letters_stop begins its reason if the store is at fault.
+inline constexpr std::string_view unwritable_dead_letters = "the dead letters cannot be written";
+
 // Who hears what the policy leads to.
 class failure_listener {
 public:

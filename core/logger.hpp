@@ -20,6 +20,10 @@ public:
     }
     // What an endpoint wrote, fit for people and for other systems. Lines of the log are anyway.
     [[nodiscard]] virtual std::string without_secrets(std::string_view text) const { return std::string{text}; }
+    // Reports the end of an incident. A logger that counts repetitions writes the route's counts first.
+    virtual void write_recovery(std::string_view route, std::string_view text) noexcept {
+        write_uncollapsed(log_level::info, route, {}, text);
+    }
 };
 
 }  // namespace mqb::core

@@ -28,6 +28,10 @@ struct promises {
         redelivers_late = 32768,
         orders_on_request = 65536,
         all_flags = 131071,
+        // The host derives the next two for an output whose route asks for order. Plugins never see them.
+        order_granted = 1U << 29,       // ordered_retry holds because the route has asked for it
+        needs_serial_sends = 1U << 30,  // messages that are in flight together can overtake each other, even without a failure
+        endpoint_facts = redelivers_late | order_granted | needs_serial_sends,  // no middleware changes these
     };
     std::uint32_t struct_size = sizeof(promises);
     std::uint32_t flags = 0;

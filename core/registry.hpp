@@ -41,9 +41,10 @@ struct instance_context {
     std::uint32_t send_window = 1;                   // of the route
     // The route and path that a plugin sees. They differ from `route` and `path` in a replay: default topics and queues derive from
     // the name of the original route, while client ids, which also derive from the path, must not collide with that route's.
-    std::string plugin_route = {};  // empty: `route`
-    std::string plugin_path = {};   // empty: `path`
-    std::uint64_t transaction = 0;  // identifies a running route that requires exactly-once delivery; otherwise 0
+    std::string plugin_route = {};        // empty: `route`
+    std::string plugin_path = {};         // empty: `path`
+    std::uint64_t transaction = 0;        // identifies a running route that requires exactly-once delivery; otherwise 0
+    bool requires_ordered_retry = false;  // of an output that promises orders_on_request
 };
 
 // Makes the consumers and publishers of one endpoint name. Configurations are JSON texts that are valid against the schema.

@@ -6,10 +6,14 @@ namespace mqb::core {
 
 send_shape route_definition::sends_to(promises top) const noexcept {
     send_shape out;
-    if (has_workers() || divides_by_key(top)) out.slots = concurrency;
-    out.one_by_one = keep_order && !top.has(promises::ordered_retry) && !requires_exactly_once;
-    if (out.slots == 1 && !out.one_by_one && top.has(promises::concurrent | promises::ordered_retry))
-        out.window = concurrency > 1 && !keep_order ? concurrency : std::max(send_window, 1u);
+    const bool is_divided = divides_by_key(top);
+    const bool needs_order = keep_order || (order_by && top.has(promises::needs_serial_sends));
+    out.one_by_one = needs_order && !top.has(promises::ordered_retry) && !requires_exactly_once;
+    if (has_workers() || (is_divided && !out.one_by_one)) out.slots = concurrency;
+    if (out.slots == 1 && top.has(promises::concurrent | promises::ordered_retry)) {
+        const bool follows_concurrency = is_divided || (concurrency > 1 && !keep_order && !top.has(promises::order_granted));
+        out.window = follows_concurrency ? concurrency : std::max(send_window, 1u);
+    }
     // A key's share of a batch is small: on an output that takes long for each send, however large, the next ones go together. Not where
     // what comes behind a failure has to wait for it.
     out.joins = out.slots > 1 && !has_workers() && !out.one_by_one && !top.has(promises::ordered_retry);

@@ -57,7 +57,7 @@ struct dead_letters_definition {
 struct send_shape {
     std::uint32_t slots = 1;   // ways to it, side by side
     std::uint32_t window = 1;  // sends under way on each
-    bool one_by_one = false;   // a send has one message
+    bool one_by_one = false;   // one message of each lane, or of each key, is in flight
     bool joins = false;        // the sends of a slot go together
 };
 
@@ -74,7 +74,7 @@ struct route_definition {
     std::uint32_t concurrency = 1;  // batches in work at once, each by a worker with middlewares of its own
     bool has_one_stack = false;     // its output middlewares are one for all batches, such as write to what only one may: no workers
     std::uint32_t commit_concurrency_limit = 4096;
-    std::function<std::uint64_t(const message&)> order_by;  // with concurrency: messages of one value stay in order; none: no such order
+    std::function<std::uint64_t(const message&)> order_by;  // messages of one value stay in order; none: no such order
     bool order_by_is_lane = false;                          // which is the order of the source itself
     std::uint32_t max_deliveries = 0;                       // presentations of a message before it is dead; 0: no limit
     std::chrono::milliseconds first_again{100};             // pause before a message is presented again, doubled each time
@@ -93,15 +93,25 @@ struct route_definition {
     bool borrows_output = false;           // that route is paused and still has the output open
     bool requires_exactly_once = false;    // its endpoints share a transaction, and a failed message returns to the source
 
+    // Whether the endpoints of this side are asked to keep order. A transaction does that for an output in its own way.
+    [[nodiscard]] bool asks_for_order(side which) const noexcept {
+        return (keep_order || order_by) && (which == consumer_side || !requires_exactly_once);
+    }
     // Whether batches are sent by workers side by side, each through middlewares of its own.
     [[nodiscard]] bool has_workers() const noexcept {
         return concurrency > 1 && !has_one_stack && !output.middlewares.empty() && (!keep_order || order_by);
     }
     // Whether each key of order_by has its own way to an output with these promises.
     [[nodiscard]] bool divides_by_key(promises of_output) const noexcept {
+        const bool pipelines_in_order = of_output.has(promises::order_granted) && of_output.has(promises::ordered_retry);
+        if (pipelines_in_order && !has_workers()) return false;
         return order_by && concurrency > 1 && (has_workers() || of_output.has(promises::concurrent | promises::ordered_retry));
     }
     [[nodiscard]] send_shape sends_to(promises of_output) const noexcept;
+    // Whether order is kept only among the messages of one value of order_by, and not for whole lanes.
+    [[nodiscard]] bool orders_by_key(promises of_output) const noexcept {
+        return !order_by_is_lane && (divides_by_key(of_output) || (!keep_order && sends_to(of_output).one_by_one));
+    }
 };
 
 // What endpoints and middlewares count under names of their own.
@@ -120,6 +130,10 @@ struct route_snapshot {
     std::optional<std::chrono::system_clock::time_point> next_try;  // while it is reconnecting: of the next connect
     std::optional<source_lag> lag;                                  // as the source said when it was asked last
     named_counts counts = {};
+    bool has_connected = false;             // all endpoints were connected at some time in this run
+    bool needs_operator = false;            // it has failed in a way that a restart would repeat
+    bool awaits_dead_letters = false;       // it has paused itself, because its dead letters cannot be written
+    std::vector<std::string> created = {};  // with connect_only: what the endpoints have created on their servers
 };
 
 // What a route is promised by its two chains, once they are made.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/departed_senders.hpp"
 #include "core/event_relay.hpp"
 #include "core/failure_policy.hpp"
 #include "core/ledger/failure_notes.hpp"
@@ -43,6 +44,8 @@ public:
 
     // Before the first receive. Without one, REJECT goes to the leaf.
     void set_policy(failure_policy policy) { policy_ = std::move(policy); }
+    // Before the first receive. `departed` outlives the ledger. Without it, departures are ignored.
+    void report_departures_to(departed_senders& departed) noexcept { departed_ = &departed; }
     // Nothing more is read while one more message like the last would pass this. 0: no limit.
     void set_most_bytes(std::uint64_t bytes) noexcept { most_bytes_ = bytes; }
     [[nodiscard]] bool has_room_for_bytes() const noexcept;
@@ -162,6 +165,13 @@ private:
     void check_endings();
     [[nodiscard]] bool has_open(std::uint64_t lane_id) const noexcept;
 
+    // ledger_departures.cpp: messages whose senders have gone
+    void on_sender_gone(std::string_view message_uuid) override;
+    [[nodiscard]] bool has_departures() const noexcept { return departed_ != nullptr && !departed_->empty(); }
+    // Returns whether the reply of `entry` goes to the dead letters instead of the leaf.
+    bool dead_letter_reply(ledger_batch& batch, const settle_entry& entry);
+    void finish_departures(const ledger_batch& batch, std::uint32_t first, std::uint32_t count);
+
     void on_state(bool connected, std::string_view cause) override;
     void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t token) override;
     void on_lanes_ended(std::uint64_t token) override;
@@ -182,6 +192,7 @@ private:
     message_ids ids_;
     failure_notes notes_;
     failure_policy policy_;
+    departed_senders* departed_ = nullptr;
     std::unique_ptr<bury_op> dying_;  // what the settle that is being accepted has to bury
     std::vector<std::unique_ptr<bury_op>> burials_;
     std::uint64_t burying_ = 0;

@@ -117,6 +117,7 @@ settle_result ledger::accept(ledger_batch& b, const settle_entry& entry) {
         on_misbehaviour("a message was settled with a disposition that its source does not support");
         return settle_result::ok;
     }
+    if (has_departures() && dead_letter_reply(b, entry)) return settle_result::ok;
     if (entry.what == disposition::reply && by_prefix) {
         reply_at_once(b, entry, true);  // never held back by the messages before it
         return settle_result::ok;

@@ -10,6 +10,7 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -59,6 +60,7 @@ struct redelivery {
     std::uint32_t presentations = 1;
     std::uint64_t due = 0;  // on the steady clock
     failure_note note;
+    std::optional<owned_message> undeliverable_reply = {};  // is being dead-lettered in place of the message
 };
 
 // Why an entry became final; the order is that of the counters.

@@ -105,9 +105,10 @@ void ledger::add_letter(bury_op& op, const entry_place& place, death why) {
     ++burying_;
     op.places.push_back(place);
     const message* what = &b->messages[index];
+    if (const auto& reply = b->redelivery_of(index).undeliverable_reply) what = &reply->get();
     if (is_broken_record(*what)) {
         const text_edit reason{broken_key};
-        message& record = op.records.emplace_back(b->messages.copy(index));
+        message& record = op.records.emplace_back(*what);
         record.metadata = op.blocks.emplace_back(edited(record.metadata, {&reason, 1})).get();
         what = &record;
     }
@@ -121,6 +122,7 @@ void ledger::buried(bury_op& op, status answer) {
     burying_ -= count;
     for (const auto& [b, index] : op.places) {
         --b->calls;
+        b->redelivery_of(index).undeliverable_reply.reset();
         book_burial(*b, index, answer);
         to_advance_.push_back(b);
     }
@@ -137,7 +139,7 @@ void ledger::buried(bury_op& op, status answer) {
     if (!policy_.listener || answer == status::cancelled) return;
     if (answer == status::ok) policy_.listener->on_dead_lettered(count, last);
     if (answer != status::ok)
-        policy_.listener->on_dead_letters_stop("the dead letters cannot be written: " +
+        policy_.listener->on_dead_letters_stop(std::string{unwritable_dead_letters} + ": " +
                                                (text.empty() ? std::string{to_text(answer)} : text));
     else if (policy_.stop_after && longest_dead_row_ >= policy_.stop_after)
         policy_.listener->on_dead_letters_stop(std::to_string(longest_dead_row_) +
@@ -166,7 +168,7 @@ void ledger::book_burial(ledger_batch& b, std::uint32_t index, status answer) {
         b.states[index] = entry_state::open_again;  // undecided, and nobody has it
         return return_one(b, index);
     }
-    constexpr std::string_view reason = "the dead letters cannot be written";
+    constexpr std::string_view reason = unwritable_dead_letters;
     e.what = disposition::nack;
     e.delay_ns = pause;
     e.reason = {reason.data(), reason.size()};

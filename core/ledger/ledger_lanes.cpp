@@ -23,6 +23,7 @@ void ledger::make_final(ledger_batch& b, std::uint32_t index, fate why) {
     if (!b.groups.empty()) --b.group(index).not_final;
     counter_of(counters_, why).add(1);
     counters_.in_flight.subtract(1);
+    if (has_departures()) finish_departures(b, index, 1);
 }
 
 // Given entries that follow one another, each with the fate it was accepted with.
@@ -40,6 +41,7 @@ void ledger::make_range_final(ledger_batch& b, std::uint32_t from, std::uint32_t
     if (!b.groups.empty()) b.group(from).not_final -= count;
     unrecorded_ -= count;
     counters_.in_flight.subtract(count);
+    if (has_departures()) finish_departures(b, from, count);
 }
 
 // The lane is no longer ours: whatever is not in a call is returned.

@@ -3,11 +3,13 @@
 
 #include "core/event_relay.hpp"
 #include "core/mailbox.hpp"
+#include "core/publisher.hpp"
 #include "core/reconnect/connection.hpp"
 
 #include <memory>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -55,6 +57,8 @@ public:
     }
     status close(call& c) final { return leaf_->close(c); }
     void listen(event_sink* sink) final { above_ = sink; }
+    // The name under which on_link_state reports this link. A link without a name is not reported.
+    void set_name(std::string name) { name_ = std::move(name); }
     // No more tries to connect; what waits for a connection is answered with `cancelled`, by mail. Controls are cancelled.
     void stop() {
         stopped_ = true;
@@ -77,7 +81,11 @@ protected:
     [[nodiscard]] bool is_up() const noexcept { return link_.is_up(); }
     [[nodiscard]] bool is_stopped() const noexcept { return stopped_; }
     [[nodiscard]] bool is_idle() const noexcept { return link_.is_at_rest() && in_flight_ == 0 && !parked_.posted; }
-    void has_worked() noexcept { link_.has_worked(); }
+    void has_worked() noexcept {
+        link_.has_worked();
+        connect_ends_outage_ = !sends;
+        if (reported_ == link_state::unproven) report(link_state::up, {});
+    }
     void post_parked() {
         if (std::exchange(parked_.posted, true)) return;
         box_.put(parked_);
@@ -101,6 +109,8 @@ protected:
     }
 
 private:
+    static constexpr bool sends = std::is_same_v<Leaf, publisher>;
+
     struct control_op : control_call {
         reconnecting* self = nullptr;
         control_call* upper = nullptr;  // null: spare
@@ -179,14 +189,27 @@ private:
         answer_waiting();
     }
 
+    void report(link_state state, std::string_view cause) {
+        reported_ = state;
+        if (!name_.empty()) on_link_state(name_, state, cause);
+    }
+    void on_state(bool connected, std::string_view cause) override {
+        report(connected ? link_state::up : link_state::down, cause);
+        event_relay::on_state(connected, cause);
+    }
+
     status start_connect(call& c) override { return leaf_->connect(c); }
     void cancel_connect(call& c) override { leaf_->cancel(c); }
     void on_connected() override {
-        on_state(true, {});
+        const bool is_first = connecting_ != nullptr;
+        report(is_first || connect_ends_outage_ ? link_state::up : link_state::unproven, {});
+        connect_ends_outage_ = is_first && !sends;
+        event_relay::on_state(true, {});
         answer_connect(status::ok, {});
         start_waiting();
     }
     void on_not_connected(bool fatal, std::string_view cause) override {
+        connect_ends_outage_ = true;
         if (!fatal) return on_state(false, cause);
         if (connecting_)
             answer_connect(status::bad_config, cause);
@@ -199,6 +222,11 @@ private:
     std::unique_ptr<Leaf> leaf_;
     mailbox& box_;
     connection link_;
+    std::string name_;
+    link_state reported_ = link_state::up;
+    // Some leaves connect without contacting their server. A successful connect therefore ends an outage only after a failed one, or
+    // once after a successful call of a leaf that may then stay idle. A publisher does not stay idle: it repeats the failed send.
+    bool connect_ends_outage_ = false;
     call* connecting_ = nullptr;  // the first connect, while it is pending
     bool inside_connect_ = false;
     status connect_answer_ = status::pending;

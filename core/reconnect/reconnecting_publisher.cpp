@@ -21,6 +21,37 @@ reconnecting_publisher::reconnecting_publisher(std::unique_ptr<publisher> leaf, 
                                                bool leaf_keeps_retry_order)
     : reconnecting(std::move(leaf), box, clock, longest_pause_ns), keeps_retry_order_(leaf_keeps_retry_order) {}
 
+reconnecting_publisher::~reconnecting_publisher() {
+    if (departed_) departed_->unsubscribe(*this);
+}
+
+void reconnecting_publisher::forward_departures(departed_senders& departed) {
+    departed_ = &departed;
+    departed.subscribe(*this);
+}
+
+void reconnecting_publisher::on_departure(const departed_senders::message_id& id) {
+    const auto is_sending_it = [&id](const send_op& op) {
+        for (std::uint32_t i = 0; op.in_flight && i < op.messages.count; ++i)
+            if (op.messages[i].id == id) return true;
+        return false;
+    };
+    if (ops_.any(is_sending_it)) notify_leaf(id);
+}
+
+void reconnecting_publisher::notify_leaf(const departed_senders::message_id& id) {
+    departure_notice& notice = notices_.take([this](departure_notice& created) {
+        created.self = this;
+        created.id = sender_gone_control;
+        created.done = [](call& c, status) noexcept {
+            auto& completed = static_cast<departure_notice&>(c);
+            completed.self->notices_.give_back(completed);
+        };
+    });
+    notice.request = departed_senders::request_for(id);
+    if (control(notice) != status::pending) notices_.give_back(notice);
+}
+
 void reconnecting_publisher::start_waiting() {
     while (!waiting_.empty() && is_up()) {
         send_op& op = *waiting_.front();
@@ -73,6 +104,11 @@ status reconnecting_publisher::send(send_call& c) {
 
 status reconnecting_publisher::start(send_op& op) {
     begin_call();
+    if (departed_ && !departed_->empty()) {
+        for (std::uint32_t i = 0; i < op.messages.count; ++i)
+            if (departed_->contains(op.messages[i].id)) notify_leaf(op.messages[i].id);
+        if (!is_up()) return status::disconnected;
+    }
     const status answer = leaf().send(op);
     op.in_flight = answer == status::pending;
     return answer;

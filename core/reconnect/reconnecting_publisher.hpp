@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/departed_senders.hpp"
 #include "core/publisher.hpp"
 #include "core/reconnect/reconnecting.hpp"
 
@@ -15,11 +16,15 @@ namespace mqb::core {
 // Over a leaf that keeps its order also when something is sent again (ordered retry): once a send has come back to the caller with an
 // entry that is neither done nor refused, each send that was started after it and before it came back comes back too, with what is
 // left of it unsent; it is not sent again from here, where it would overtake what the caller has to repeat.
-class reconnecting_publisher final : public reconnecting<publisher> {
+class reconnecting_publisher final : public reconnecting<publisher>, private departed_senders::listener {
 public:
     reconnecting_publisher(std::unique_ptr<publisher> leaf, mailbox& box, timers& clock, std::uint64_t longest_pause_ns,
                            bool leaf_keeps_retry_order = false);
+    ~reconnecting_publisher() override;
 
+    // From now on the leaf gets the control sender.gone for each such message: during its send, or just before it. `departed` outlives
+    // the link.
+    void forward_departures(departed_senders& departed);
     status send(send_call& c) override;
     [[nodiscard]] bool is_at_rest() const noexcept { return is_idle() && waiting_.empty(); }
 
@@ -36,6 +41,12 @@ private:
         std::vector<outcome> answers;
         std::vector<std::uint32_t> index;
     };
+    struct departure_notice : control_call {
+        reconnecting_publisher* self = nullptr;
+    };
+    void on_departure(const departed_senders::message_id& id) override;
+    void notify_leaf(const departed_senders::message_id& id);
+
     status start(send_op& op);
     // True: the caller gets this answer; false: the send waits for the next connection.
     bool ended(send_op& op, status& answer);
@@ -56,6 +67,8 @@ private:
     const bool keeps_retry_order_;
     std::deque<send_op*> waiting_;  // in the order in which they were started
     call_pool<send_op> ops_;
+    departed_senders* departed_ = nullptr;
+    call_pool<departure_notice> notices_;
     std::uint64_t next_sequence_ = 0;
 };
 

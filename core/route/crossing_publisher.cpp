@@ -96,6 +96,9 @@ public:
     void on_state(bool connected, std::string_view cause) override {
         post([connected, text = std::string{cause}](event_sink& to) { to.on_state(connected, text); });
     }
+    void on_link_state(std::string_view endpoint, link_state state, std::string_view cause) override {
+        post([name = std::string{endpoint}, state, text = std::string{cause}](event_sink& to) { to.on_link_state(name, state, text); });
+    }
     void on_count(std::string_view name, std::int64_t delta) override {
         post([text = std::string{name}, delta](event_sink& to) { to.on_count(text, delta); });
     }

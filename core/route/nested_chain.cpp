@@ -112,7 +112,7 @@ public:
 
     std::vector<std::string> all() const override { return places_of_endpoints(all_); }
     result<promises> promise(std::string_view where, side which) const override {
-        return promise_of_nested(all_, path_, where, which, parts_.endpoints, parts_.middlewares);
+        return promise_of_nested(all_, path_, where, which, parts_.endpoints, parts_.middlewares, parts_.definition.asks_for_order(which));
     }
     std::string type(std::string_view where) const override {
         const nested_definition* n = find(where);
@@ -148,7 +148,8 @@ private:
         co_return why;
     }
     static boost::asio::awaitable<result<std::unique_ptr<publisher>>> make_output_of(chain_parts parts, const endpoint_definition& e) {
-        const auto promised = promise_of_chain(e, publisher_side, parts.endpoints, parts.middlewares);
+        const auto promised =
+            promise_of_chain(e, publisher_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(publisher_side));
         if (!promised) co_return promised.error();
         auto making = make_output_link(parts, e);
         auto link = co_await std::move(making);
@@ -162,7 +163,8 @@ private:
         co_return wrapped.error();
     }
     static boost::asio::awaitable<result<std::unique_ptr<consumer>>> make_input_of(chain_parts parts, const endpoint_definition& e) {
-        const auto promised = promise_of_chain(e, consumer_side, parts.endpoints, parts.middlewares);
+        const auto promised =
+            promise_of_chain(e, consumer_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(consumer_side));
         if (!promised) co_return promised.error();
         auto making = make_input_link(parts, e);
         auto link = co_await std::move(making);
@@ -211,6 +213,7 @@ std::shared_ptr<nested_endpoints> nested_of(const chain_parts& parts, const std:
 
 std::unique_ptr<publisher> keep_connected(const instance_context& context, std::unique_ptr<publisher> leaf) {
     auto link = std::make_unique<reconnecting_publisher>(std::move(leaf), context.box, context.clock, context.longest_pause_ns);
+    link->set_name(context.path);
     return std::make_unique<nested_output>(context.path, std::move(link), context.links);
 }
 

@@ -65,7 +65,9 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.send_window = d.send_window;
     out.plugin_route = d.replayed_route;
     if (!d.replayed_route.empty()) out.plugin_path = "replay." + path;
-    if (const auto input = promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares)) out.input_flags = input->top.flags;
+    if (const auto input =
+            promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(consumer_side)))
+        out.input_flags = input->top.flags;
     // The counters belong to one running route and outlive its instances, so their address identifies it.
     if (d.requires_exactly_once) out.transaction = reinterpret_cast<std::uintptr_t>(&parts.counters);
     return out;
@@ -82,11 +84,12 @@ promises promise_above_ledger(promises leaf) {
 // Worked out when somebody asks.
 class defined_promises final : public nested_promises {
 public:
-    defined_promises(const endpoint_definition& e, const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares)
-        : of_(e), endpoints_(endpoints), middlewares_(middlewares) {}
+    defined_promises(const endpoint_definition& e, const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares,
+                     bool asks_for_order)
+        : of_(e), endpoints_(endpoints), middlewares_(middlewares), asks_for_order_(asks_for_order) {}
     std::vector<std::string> all() const override { return places_of_endpoints(of_.nested); }
     result<promises> promise(std::string_view where, side which) const override {
-        return promise_of_nested(of_.nested, of_.path, where, which, endpoints_, middlewares_);
+        return promise_of_nested(of_.nested, of_.path, where, which, endpoints_, middlewares_, asks_for_order_);
     }
     std::string type(std::string_view where) const override {
         const auto found = std::ranges::find(of_.nested, where, &nested_definition::where);
@@ -97,12 +100,15 @@ private:
     const endpoint_definition& of_;
     const CustomEndpointFactory& endpoints_;
     const CustomMiddlewareFactory& middlewares_;
+    const bool asks_for_order_;
 };
 
 // Not of the middlewares over it.
 result<promises> promise_of_leaf(const endpoint_factory& factory, const endpoint_definition& e, side which,
-                                 const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares) {
-    return factory.promise_over(e.config, which, defined_promises{e, endpoints, middlewares});
+                                 const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares, bool asks_for_order) {
+    auto declared = factory.promise_over(e.config, which, defined_promises{e, endpoints, middlewares, asks_for_order});
+    if (!declared || !asks_for_order) return declared;
+    return with_order_requested(*declared, which);
 }
 
 // Over and over: the next middleware sees the one before.
@@ -132,6 +138,20 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
 
 }  // namespace
 
+promises with_order_requested(promises declared, side which) noexcept {
+    const bool is_offered = declared.has(promises::orders_on_request);
+    declared.flags &= ~std::uint32_t{promises::orders_on_request};
+    if (which == consumer_side) {
+        if (is_offered) declared.flags &= ~std::uint32_t{promises::redelivers_late};
+    } else if (declared.has(promises::ordered)) {
+        if (is_offered) declared.flags |= promises::ordered_retry | promises::order_granted;
+    } else {
+        declared.flags |= promises::needs_serial_sends;
+        if (is_offered) declared.flags |= promises::ordered;
+    }
+    return declared;
+}
+
 std::vector<std::string> places_of_endpoints(const std::vector<nested_definition>& all) {
     std::vector<std::string> out;
     for (const nested_definition& n : all)
@@ -140,10 +160,11 @@ std::vector<std::string> places_of_endpoints(const std::vector<nested_definition
 }
 
 result<promises> promise_of_nested(const std::vector<nested_definition>& all, const std::string& path, std::string_view where, side which,
-                                   const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares) {
+                                   const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares,
+                                   bool asks_for_order) {
     const auto found = std::ranges::find(all, where, &nested_definition::where);
     if (found == all.end()) return failure{status::bad_config, path + ": has no endpoint at " + std::string{where}};
-    const auto promised = promise_of_chain(found->endpoint, which, endpoints, middlewares);
+    const auto promised = promise_of_chain(found->endpoint, which, endpoints, middlewares, asks_for_order);
     if (!promised) return promised.error();
     promises out = promised->top;
     if (which == consumer_side) {  // there is no ledger over it
@@ -154,11 +175,11 @@ result<promises> promise_of_nested(const std::vector<nested_definition>& all, co
 }
 
 result<promised_chain> promise_of_chain(const endpoint_definition& e, side which, const CustomEndpointFactory& endpoints,
-                                        const CustomMiddlewareFactory& middlewares) {
+                                        const CustomMiddlewareFactory& middlewares, bool asks_for_order) {
     const auto factory = endpoints.find(e.type);
     if (!factory) return no_such("endpoint", e.type, e.path);
     if (!(factory->sides() & which)) return no_such_side(e.type, e.path, which);
-    const auto leaf = promise_of_leaf(*factory, e, which, endpoints, middlewares);
+    const auto leaf = promise_of_leaf(*factory, e, which, endpoints, middlewares, asks_for_order);
     if (!leaf) return at(e.path, leaf.error());
     promises now = which == consumer_side ? promise_above_ledger(*leaf) : *leaf;
     std::uint64_t holds_messages = 0;
@@ -185,9 +206,10 @@ result<promised_chain> promise_of_chain(const endpoint_definition& e, side which
 
 result<route_promises> promises_of(const route_definition& definition, const CustomEndpointFactory& endpoints,
                                    const CustomMiddlewareFactory& middlewares) {
-    const auto input = promise_of_chain(definition.input, consumer_side, endpoints, middlewares);
+    const auto input = promise_of_chain(definition.input, consumer_side, endpoints, middlewares, definition.asks_for_order(consumer_side));
     if (!input) return input.error();
-    const auto output = promise_of_chain(definition.output, publisher_side, endpoints, middlewares);
+    const auto output =
+        promise_of_chain(definition.output, publisher_side, endpoints, middlewares, definition.asks_for_order(publisher_side));
     if (!output) return output.error();
     return route_promises{input->top, output->top};
 }
@@ -198,20 +220,28 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_consumer>>> make_inpu
     auto making = factory->make_consumer(context_for(parts, e.path, e.type, e.nested), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
-    co_return std::make_unique<reconnecting_consumer>(std::move(*leaf), parts.box, parts.clock,
-                                                      nanoseconds(parts.definition.reconnect_interval));
+    auto link =
+        std::make_unique<reconnecting_consumer>(std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval));
+    link->set_name(e.path + '.' + e.type);
+    co_return link;
 }
 
 boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_output_link(chain_parts parts, const endpoint_definition& e) {
     const auto factory = parts.endpoints.find(e.type);
     if (!factory) co_return no_such("endpoint", e.type, e.path);
-    const auto promised = promise_of_leaf(*factory, e, publisher_side, parts.endpoints, parts.middlewares);
+    const auto promised =
+        promise_of_leaf(*factory, e, publisher_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(publisher_side));
     if (!promised) co_return at(e.path, promised.error());
-    auto making = factory->make_publisher(context_for(parts, e.path, e.type, e.nested), e.config);
+    instance_context context = context_for(parts, e.path, e.type, e.nested);
+    context.requires_ordered_retry = promised->has(promises::order_granted);
+    auto making = factory->make_publisher(std::move(context), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
-    co_return std::make_unique<reconnecting_publisher>(
+    auto link = std::make_unique<reconnecting_publisher>(
         std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval), promised->has(promises::ordered_retry));
+    link->set_name(e.path + '.' + e.type);
+    if (parts.links && promised->has(promises::responds)) link->forward_departures(parts.links->departed);
+    co_return link;
 }
 
 boost::asio::awaitable<result<std::unique_ptr<reconnecting_store>>> make_store_link(chain_parts parts, const nested_definition& n) {
@@ -219,8 +249,10 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_store>>> make_store_l
     auto making = n.store->make(context_for(parts, e.path, e.type, e.nested), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
-    co_return std::make_unique<reconnecting_store>(std::move(*leaf), parts.box, parts.clock,
-                                                   nanoseconds(parts.definition.reconnect_interval));
+    auto link =
+        std::make_unique<reconnecting_store>(std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval));
+    link->set_name(e.path + '.' + e.type);
+    co_return link;
 }
 
 boost::asio::awaitable<result<promises>> wrap_input(chain_parts parts, const endpoint_definition& e, promises inner, consumer& base,
@@ -236,7 +268,8 @@ boost::asio::awaitable<result<promises>> wrap_output(chain_parts parts, const en
 boost::asio::awaitable<made_input> make_input(chain_parts parts) {
     const endpoint_definition& e = parts.definition.input;
     made_input out;
-    const auto promised = promise_of_chain(e, consumer_side, parts.endpoints, parts.middlewares);
+    const auto promised =
+        promise_of_chain(e, consumer_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(consumer_side));
     if (!promised) {
         out.why = promised.error();
         co_return out;
@@ -252,6 +285,7 @@ boost::asio::awaitable<made_input> make_input(chain_parts parts) {
     chain.link = link->get();
     chain.book = std::make_unique<ledger>(std::move(*link), chain.leaf, parts.counters, parts.box, parts.clock,
                                           std::max(parts.definition.commit_concurrency_limit, 1u));
+    if (parts.links) chain.book->report_departures_to(parts.links->departed);
     if (parts.links) parts.links->more_will_come = [book = chain.book.get()] { return book->has_waiting(); };
     auto wrapping = wrap_input(parts, e, promise_above_ledger(chain.leaf), *chain.book, chain.middlewares);
     const auto top = co_await std::move(wrapping);
@@ -262,7 +296,8 @@ boost::asio::awaitable<made_input> make_input(chain_parts parts) {
 boost::asio::awaitable<made_output> make_output(chain_parts parts) {
     const endpoint_definition& e = parts.definition.output;
     made_output out;
-    const auto promised = promise_of_chain(e, publisher_side, parts.endpoints, parts.middlewares);
+    const auto promised =
+        promise_of_chain(e, publisher_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(publisher_side));
     if (!promised) {
         out.why = promised.error();
         co_return out;

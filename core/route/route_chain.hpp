@@ -88,16 +88,19 @@ struct promised_chain {
     promises top;
 };
 
+// What an endpoint that declares these promises keeps to in a route that asks for order.
+[[nodiscard]] promises with_order_requested(promises declared, side which) noexcept;
+
 // Where the endpoints among these stand.
 [[nodiscard]] std::vector<std::string> places_of_endpoints(const std::vector<nested_definition>& all);
 
 // What the endpoint at `where` among these promises, with its middlewares. `path`: of the configuration that they stand in.
 [[nodiscard]] result<promises> promise_of_nested(const std::vector<nested_definition>& all, const std::string& path, std::string_view where,
                                                  side which, const CustomEndpointFactory& endpoints,
-                                                 const CustomMiddlewareFactory& middlewares);
+                                                 const CustomMiddlewareFactory& middlewares, bool asks_for_order = false);
 
 // As promises_of, for one endpoint with its middlewares.
 [[nodiscard]] result<promised_chain> promise_of_chain(const endpoint_definition& e, side which, const CustomEndpointFactory& endpoints,
-                                                      const CustomMiddlewareFactory& middlewares);
+                                                      const CustomMiddlewareFactory& middlewares, bool asks_for_order = false);
 
 }  // namespace mqb::core

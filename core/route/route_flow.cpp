@@ -25,7 +25,10 @@ bool running_route::may_read() const noexcept {
     if (receive_.pending || poll_.pending || (paused_ && links_.batches_read_ahead == 0)) return false;
     // One batch is read ahead of what can be sent at once.
     const std::size_t at_once = window_ * slots_.size();
-    if (ready_.size() + queued_ + under_way_ > (definition_.order_by && !joins_ ? 2 * at_once : at_once)) return false;
+    const std::size_t max_flights = definition_.order_by && slots_.size() > 1 && !joins_ ? 2 * at_once : at_once;
+    const bool wants_more =
+        keyed_ ? keyed_->wants_more(definition_.batch_size, at_once) : ready_.size() + queued_ + under_way_ <= max_flights;
+    if (!wants_more) return false;
     const bool has_due = input_->book->has_due() || links_.hold_messages();
     if (input_ended_) return has_due;
     if (waits_for_empty_) return has_due || has_nothing_unsettled();
@@ -94,6 +97,12 @@ void running_route::received(status answer) {
 }
 
 void running_route::take_off() {
+    if (keyed_) {
+        if (receive_.messages.empty()) return input_->top().free_batch(receive_.batch);
+        keyed_->add({receive_.batch, receive_.messages, next_sequence_++, in_.observer ? clock_.now_steady() : 0});
+        queued_ += receive_.messages.count;
+        return;
+    }
     if (definition_.order_by && slots_.size() > 1) return divide();
     flight& f = take_flight();
     f.batch = receive_.batch;
@@ -185,7 +194,25 @@ text_view reason_of(std::uint64_t what) noexcept {
 }
 }  // namespace
 
+// A send completes as a whole, so the ready keys are spread over the free sends: a slow key then holds up fewer others.
+flight* running_route::next_by_key(const route_slot& slot) {
+    const std::size_t ready = keyed_->ready(slot.number);
+    if (ready == 0) return nullptr;
+    const std::size_t free_sends = window_ - slot.busy;
+    flight& part = take_flight();
+    const keyed_queue::batch& source = keyed_->take(slot.number, (ready + free_sends - 1) / free_sends, part.index);
+    part.batch = source.handle;
+    part.messages = source.messages;
+    part.sequence = source.sequence;
+    part.received_ns = source.received_ns;
+    for (const std::uint32_t index : part.index) part.again.push_back(part.messages.copy(index));
+    part.unsettled = static_cast<std::uint32_t>(part.index.size());
+    queued_ -= part.unsettled;
+    return &part;
+}
+
 flight* running_route::next_for(route_slot& s) {
+    if (keyed_) return next_by_key(s);
     flight* f = nullptr;
     if (!s.queue.empty()) {
         f = s.queue.front();
@@ -200,16 +227,8 @@ flight* running_route::next_for(route_slot& s) {
 
 bool running_route::send_next() {
     bool moved = false;
-    if (failing_ || is_late_ || is_fenced_)
-        let_go_of_all();
-    else if (hurries_)
-        let_go_of_again();
-    while (!go_on_.empty()) {
-        flight& f = *go_on_.front();
-        go_on_.pop_front();
-        moved = true;
-        start_send(f);
-    }
+    if (hurries_) let_go_of_again();
+    if (failing_ || is_late_ || is_fenced_ || gap_ == order_gap::open) let_go_of_all();
     while (may_send() && !again_.empty()) {
         flight& f = *again_.front();
         again_.pop_front();
@@ -218,7 +237,8 @@ bool running_route::send_next() {
     }
     const auto has_room = [this] { return under_way_ + links_.settling() < window_ * slots_.size(); };
     for (route_slot& s : slots_)
-        while (s.busy < (joins_ && s.failed ? 1 : window_) && has_room() && may_send()) {
+        for (std::uint32_t begun = 0; s.busy < (joins_ && s.failed ? 1 : window_) && has_room() && may_send(); ++begun) {
+            if (keyed_ && begun == window_) break;  // an output that completes at once must not keep the route from its mail
             flight* f = next_for(s);
             if (!f) break;
             moved = true;
@@ -234,7 +254,7 @@ bool running_route::send_next() {
 // as it is of the same lanes, and only then all of it is started again, in order.
 bool running_route::may_send() {
     if (gathers_) gathers_ = sending_ != 0 || std::ranges::any_of(again_, [](const flight* f) { return f->timer.pending; });
-    return !gathers_;
+    return !gathers_ && gap_ != order_gap::open && !failing_;
 }
 
 void running_route::let_go_of_again() {
@@ -251,7 +271,10 @@ void running_route::let_go_of_again() {
 
 void running_route::let_go_of_all() {
     let_go_of_again();
-    for (flight* f : std::exchange(go_on_, {})) let_go(*f);
+    if (keyed_ && queued_ != 0) {
+        queued_ = 0;
+        for (void* batch : keyed_->drop_waiting()) input_->top().free_batch(batch);
+    }
     const auto let_go_unsent = [this](flight& f) {
         ++under_way_;
         let_go(f);
@@ -269,12 +292,6 @@ void running_route::begin_send(flight& f, route_slot& s) {
     ++s.busy;
     ++under_way_;
     if (gate_) gate_->begin(s.number, f.sequence);
-    // One by one, the batch is a part from the start.
-    if (one_by_one_ && f.index.empty() && f.messages.count > 1)
-        for (std::uint32_t i = 0; i < f.messages.count; ++i) {
-            f.index.push_back(i);
-            f.again.push_back(f.messages.copy(i));
-        }
     start_send(f);
 }
 
@@ -284,7 +301,6 @@ void running_route::start_send(flight& f) {
     ++sending_;
     hold(f.slot->flush);
     f.send.messages = f.index.empty() ? f.messages : message_list{std::span<const message>{f.again}};
-    if (one_by_one_) f.send.messages.count = std::min(f.send.messages.count, 1u);
     f.outcomes.assign(f.send.messages.count, outcome{});
     f.send.outcomes = list<outcome>{f.outcomes};
     f.send.texts.clear();
@@ -318,7 +334,6 @@ void running_route::sent(flight& f, status answer) {
     }
     const std::size_t failed = left.index.size();
     const bool has_progress = failed == 0 || left.index.front() != f.batch_index(0);
-    for (std::uint32_t k = n; k < f.index.size(); ++k) left.add(f.index[k], f.tries_of(k));
     add_responses(f);
     const std::string& path = definition_.output.path;
     const bool is_undone =
@@ -336,12 +351,12 @@ void running_route::sent(flight& f, status answer) {
     const auto is_unsent = [](const outcome& o) { return o.sent() == send_result::unsent; };
     if (failed && !(gathers_ && std::ranges::all_of(f.outcomes, is_unsent))) tell_comes_again(why_left, failed, "sent again");
     if (keeps_order_ && failed) gathers_ = true;
+    if (hurries_ && failed && gap_ == order_gap::none) gap_ = order_gap::open;
     if (has_progress) f.tries = 0;
     f.again.clear();
     f.index = std::move(left.index);
     f.tried = std::move(left.tried);
     for (std::uint32_t i : f.index) f.again.push_back(f.messages.copy(i));
-    f.goes_on = failed == 0;
     f.send.delay_ns = left.not_before_ns;
     f.unsettled -= static_cast<std::uint32_t>(f.entries.size());
     f.settle.entries = list<const settle_entry>{f.entries};
@@ -363,7 +378,7 @@ void running_route::decide(flight& f, std::uint32_t k, flight::remainder& left) 
     const auto text = f.send.texts.best(k);
     const auto give_up_on = [&](death why) {
         if (!can_reject_) {
-            fail(definition_.output.path + ": refused a message" + (text.empty() ? std::string{} : ": " + std::string{text}));
+            fail_permanently(definition_.output.path + ": refused a message" + (text.empty() ? std::string{} : ": " + std::string{text}));
             left.add(e.index, 0);
             return;
         }
@@ -474,10 +489,10 @@ void running_route::settled(flight& f, status answer) {
 }
 
 void running_route::after_settle(flight& f) {
-    if (f.unsettled == 0 || failing_ || is_late_ || (hurries_ && !f.goes_on)) return let_go(f);
-    if (!f.goes_on) return send_again(f);
-    f.at = flight::stage::pausing;
-    go_on_.push_back(&f);
+    if (keyed_)
+        for (const settle_entry& entry : f.entries) keyed_->finish(f.sequence, entry.index);
+    if (f.unsettled == 0 || failing_ || is_late_ || hurries_) return let_go(f);
+    send_again(f);
 }
 
 void running_route::send_again(flight& f) {
@@ -502,7 +517,13 @@ void running_route::let_go(flight& f) {
         if (f.first_failed_at != 0) --f.slot->failed;
         if (gate_) gate_->end(f.slot->number);
     }
-    if (!f.share || --f.share->flights == 0) input_->top().free_batch(f.batch);
+    if (f.unsettled != 0 && gap_ == order_gap::none) gap_ = order_gap::open;
+    if (keyed_) {
+        for (const std::uint32_t index : f.index) keyed_->finish(f.sequence, index);
+        if (keyed_->release(f.sequence)) input_->top().free_batch(f.batch);
+    } else if (!f.share || --f.share->flights == 0) {
+        input_->top().free_batch(f.batch);
+    }
     f.share.reset();
     f.slot = nullptr;
     f.batch = nullptr;

@@ -2,6 +2,7 @@
 #include "core/route/running_route.hpp"
 
 #include "core/ledger/endpoint_dead_letters.hpp"
+#include "core/middlewares/config_fields.hpp"
 #include "core/route/nested_chain.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -110,7 +111,7 @@ boost::asio::awaitable<void> running_route::run(std::shared_ptr<running_route> s
             clean = self->stuck_.empty();
         }
         if (clean) clean = co_await self->close_all();
-    } catch (const std::exception& e) { self->fail(std::string{"internal error: "} + e.what()); }
+    } catch (const std::exception& e) { self->fail_permanently(std::string{"internal error: "} + e.what()); }
     if (!clean) self->leave_behind();
     self->finish();
 }
@@ -149,6 +150,10 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
     if (connected && definition_.connect_only) connected = co_await ask_permissions(consumer_side);
     is_connected_ = connected;
+    {
+        std::lock_guard lock{mutex_};
+        report_.has_connected = connected;
+    }
     borrower_log_.is_connecting = false;
     if (startup_.pending) clock_.cancel(startup_);
     if (connected) lost_cause_.clear();
@@ -213,6 +218,7 @@ boost::asio::awaitable<void> running_route::move_messages() {
         if (!lost_cause_.empty()) note_next_try();  // a link that was lost decides when after it has said so
         if (is_over()) co_return;
         if (paused_) look_if_quiet();
+        if (announcer_) announce_state();
         if (!has_read && !has_sent && !box_.has_mail())
             co_await until_mail();
         else if (coarse_now() - turn_began_ns_ >= longest_turn_ns)
@@ -352,6 +358,12 @@ std::uint64_t nanoseconds(std::chrono::milliseconds time) {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
 }
 
+void add_essential_outputs(const endpoint_definition& output, std::vector<std::string>& names) {
+    names.push_back(output.path + '.' + output.type);
+    if (output.type != "fanout") return;
+    for (const nested_definition& branch : output.nested) add_essential_outputs(branch.endpoint, names);
+}
+
 }  // namespace
 
 chain_parts running_route::parts(const route_definition& of) {
@@ -471,7 +483,7 @@ void running_route::set_up() {
     const promises top = promised ? promised->output : output_->top_promises;
     const auto [slots, window, one_by_one, joins] = definition_.sends_to(top);
     window_ = window;
-    one_by_one_ = one_by_one;
+    if (one_by_one) keyed_.emplace(definition_.orders_by_key(top) ? definition_.order_by : keyed_queue::key_function{}, slots);
     joins_ = joins;
     may_flush_ = top.has(promises::concurrent | promises::ordered_retry);
     keeps_order_ = slots == 1 && window_ > 1 && top.has(promises::ordered_retry);
@@ -480,6 +492,12 @@ void running_route::set_up() {
     if (promised) {
         can_nack_ = (promised->input.dispositions & bit(disposition::nack)) != 0;
         can_reject_ = (promised->input.dispositions & bit(disposition::reject)) != 0;
+        const bool redelivers = promised->input.has(promises::acknowledges) && !input_->leaf.has(promises::emptied_at_stop);
+        if (in_place_ && redelivers) gap_ = order_gap::none;
+    }
+    if (input_->leaf.has(promises::returns_failures)) {
+        announcer_.emplace(*input_->link);
+        add_essential_outputs(definition_.output, essential_outputs_);
     }
     wants_replies_ = (input_->leaf.dispositions & bit(disposition::reply)) != 0;
     for (std::uint32_t n = 0; n < slots; ++n) {
@@ -563,7 +581,7 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     if (startup_.pending) clock_.cancel(startup_);
     while (!is_too_late_ && (receive_.pending || under_way_ != 0 || !ready_.empty() || queued_ != 0 || is_flush_pending())) {
         send_next();
-        if (go_on_.empty() && (under_way_ != 0 || receive_.pending || is_flush_pending() || links_.settling() != 0)) co_await until_mail();
+        if (under_way_ != 0 || receive_.pending || is_flush_pending() || links_.settling() != 0) co_await until_mail();
     }
     if (!is_too_late_) {
         std::vector<flushing*> outputs;
@@ -618,6 +636,12 @@ boost::asio::awaitable<bool> running_route::ask_permissions(side which) {
     if (last_word_.came == status::rejected)
         fail((which == consumer_side ? definition_.input : definition_.output).path + ": " +
              std::string{last_word_.texts.best(whole_call)});
+    if (last_word_.came == status::ok) {
+        if (const auto response = config_fields::read(last_word_.answer)) {
+            std::lock_guard lock{mutex_};
+            for (std::string& resource : response->texts("created")) report_.created.push_back(std::move(resource));
+        }
+    }
     co_return last_word_.came != status::pending && !failing_;
 }
 
@@ -706,10 +730,10 @@ void running_route::finish() {
     has_finished_ = true;
     const ledger_totals totals = counters_.totals();
     if (input_ && input_->book->count_held() != totals.in_flight)
-        fail("internal error: the number of messages in the ledger differs from its in-flight counter");
+        fail_permanently("internal error: the number of messages in the ledger differs from its in-flight counter");
     if (!totals.is_exact())
-        fail("the ledger does not add up: received " + std::to_string(totals.received) + ", accounted " +
-             std::to_string(totals.accounted()));
+        fail_permanently("the ledger does not add up: received " + std::to_string(totals.received) + ", accounted " +
+                         std::to_string(totals.accounted()));
     route_state end = stop_requested_ ? route_state::stopped : route_state::completed;
     if (failing_) end = route_state::failed;
     set_state(end, {});
@@ -735,6 +759,23 @@ void running_route::fail(std::string cause) {
         input_->book->stop_presenting();
         set_deadline();
     }
+}
+
+void running_route::fail_permanently(std::string cause) {
+    if (!failing_) {
+        std::lock_guard lock{mutex_};
+        report_.needs_operator = true;
+    }
+    fail(std::move(cause));
+}
+
+// An output that reports an outage by itself may need a send to notice the recovery, so the input stays open while none is in flight.
+void running_route::announce_state() {
+    using state = state_announcer::state;
+    const bool is_down = std::ranges::any_of(essential_outputs_, [this](const std::string& name) { return outages_.is_down(name); });
+    if (is_down && (under_way_ != 0 || !output_->link->is_connected())) return announcer_->update(state::disconnected);
+    if (!paused_) return announcer_->update(state::accepting);
+    announcer_->update(pause_cause_ == "paused" ? state::paused : state::paused_by_failure);
 }
 
 void running_route::set_state(route_state state, std::string cause) {
@@ -781,6 +822,12 @@ const std::string& running_route::cause_now() const {
 }
 
 void running_route::set_trouble(std::string cause) {
+    constexpr std::uint64_t shortest_reported_seconds = 5;
+    if (!is_in_trouble_) trouble_began_ns_ = clock_.now_steady();
+    const std::uint64_t seconds = cause.empty() ? (clock_.now_steady() - trouble_began_ns_) / 1'000'000'000 : 0;
+    if (seconds >= shortest_reported_seconds)
+        log_.write_recovery(definition_.name, definition_.output.path + '.' + definition_.output.type + " accepts messages again after " +
+                                                  std::to_string(seconds) + " s");
     is_in_trouble_ = !cause.empty();
     std::lock_guard lock{mutex_};
     trouble_ = std::move(cause);
@@ -804,7 +851,11 @@ route_snapshot running_route::snapshot() const {
             abandoned_,
             next_try,
             lag_,
-            counts_};
+            counts_,
+            report_.has_connected,
+            report_.needs_operator,
+            state_ == route_state::paused && cause_.starts_with(unwritable_dead_letters),
+            report_.created};
 }
 
 void running_route::update_state() {
@@ -815,6 +866,10 @@ void running_route::update_state() {
     set_state(drains() ? route_state::draining : route_state::running, {});
 }
 
+void running_route::on_link_state(std::string_view endpoint, link_state state, std::string_view cause) {
+    if (!failing_) outages_.record(endpoint, state, cause);
+}
+
 void running_route::on_state(bool connected, std::string_view cause) {
     if (failing_) return;
     if (connected) {
@@ -822,7 +877,7 @@ void running_route::on_state(bool connected, std::string_view cause) {
         if (in_.observer && !lost_cause_.empty()) in_.observer->on_reconnect();
         lost_cause_.clear();
     } else {
-        log_.write(log_level::warning, definition_.name, {}, cause);
+        if (!outages_.has_logged(cause)) log_.write(log_level::warning, definition_.name, {}, cause);
         lost_cause_ = cause.empty() ? std::string{"disconnected"} : std::string{cause};
         note_next_try();
     }

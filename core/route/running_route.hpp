@@ -4,9 +4,12 @@
 #include "core/call_pool.hpp"
 #include "core/middlewares/buffer/buffer_publisher.hpp"
 #include "core/route/flight.hpp"
+#include "core/route/keyed_queue.hpp"
 #include "core/route/leaf_gate.hpp"
+#include "core/route/outage_log.hpp"
 #include "core/route/route_chain.hpp"
 #include "core/route/route_worker.hpp"
+#include "core/route/state_announcer.hpp"
 #include "core/route_observer.hpp"
 
 #include <boost/asio/awaitable.hpp>
@@ -105,6 +108,7 @@ private:
             to.write(is_expected ? log_level::debug : level, route, endpoint, text);
         }
         [[nodiscard]] std::string without_secrets(std::string_view text) const override { return to.without_secrets(text); }
+        void write_recovery(std::string_view route, std::string_view text) noexcept override { to.write_recovery(route, text); }
         logger& to;
         std::atomic<bool> is_connecting{true};
     };
@@ -173,6 +177,7 @@ private:
     // Sending (route_flow.cpp)
     bool send_next();
     [[nodiscard]] flight* next_for(route_slot& s);
+    [[nodiscard]] flight* next_by_key(const route_slot& slot);
     void let_go_of_again();
     void let_go_of_all();
     [[nodiscard]] bool may_send();
@@ -202,6 +207,9 @@ private:
     void let_go(flight& f);
 
     void fail(std::string cause);
+    // For a failure that a restart would repeat.
+    void fail_permanently(std::string cause);
+    void announce_state();
     void set_state(route_state state, std::string cause);
     // The state that the connections, a pause and a drain make up together.
     void update_state();
@@ -213,12 +221,13 @@ private:
     void note_next_try(std::uint64_t making_ns = 0);
 
     void on_state(bool connected, std::string_view cause) override;
+    void on_link_state(std::string_view endpoint, link_state state, std::string_view cause) override;
     void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t token) override;
     void on_count(std::string_view name, std::int64_t delta) override;
     void on_warning(std::string_view text) override;
     void on_bad_config(std::string_view text) override { fail(std::string{text}); }
-    void on_misbehaviour(std::string_view text) override { fail(std::string{text}); }
-    void on_undeliverable(std::string_view why) override { fail(std::string{why}); }
+    void on_misbehaviour(std::string_view text) override { fail_permanently(std::string{text}); }
+    void on_undeliverable(std::string_view why) override { fail_permanently(std::string{why}); }
     void on_dead_letters_stop(std::string_view why) override;
     void on_dead_lettered(std::size_t count, const failure_note& last) override;
     [[nodiscard]] std::string without_secrets(std::string_view text) const override { return log_.without_secrets(text); }
@@ -232,6 +241,7 @@ private:
     std::uint64_t turn_began_ns_ = 0;
     const std::unique_ptr<timers> own_clock_;
     timers& clock_ = *own_clock_;
+    outage_log outages_{log_, clock_, definition_.name};
     ledger_counters counters_;
     counter bytes_in_flight_;
     std::function<void()> on_ended_;
@@ -247,15 +257,19 @@ private:
     flushing dead_flush_;
     std::optional<leaf_gate> gate_;
     std::deque<route_slot> slots_;
+    std::optional<keyed_queue> keyed_;  // where one message of each lane or key is in flight; it replaces the other queues
+    std::optional<state_announcer> announcer_;
+    std::vector<std::string> essential_outputs_;  // every message needs them; named as in on_link_state
+    // A stop returns a failed message to its source. If the source redelivers it, and the route keeps order, no later message may be sent.
+    enum class order_gap : std::uint8_t { harmless, none, open };
+    order_gap gap_ = order_gap::harmless;
     plain_acks acks_;
     receiving receive_;
     call_pool<flight> flights_;
     std::deque<flight*> ready_;     // received, not sent yet, in order
     std::deque<flight*> again_;     // to be sent again, in order; used where the output keeps the order of what is sent again
-    std::deque<flight*> go_on_;     // whose next message is sent at once
     bool keeps_order_ = false;      // it does
     bool in_place_ = false;         // what fails for now is sent again from here, and not presented again
-    bool one_by_one_ = false;       // a message is sent when the one before it has its outcome
     bool joins_ = false;            // what waits for a slot goes in one send
     bool may_flush_ = false;        // an empty send may stand beside others
     std::uint64_t told_at_ns_ = 0;  // when the log was told last that messages come again
@@ -266,7 +280,7 @@ private:
     std::uint64_t next_sequence_ = 0;
     std::uint64_t received_when_asked_ = 0;  // what had been received in all before the receive in flight
     std::uint32_t under_way_ = 0;            // flights in sending, pausing or settling
-    std::uint32_t queued_ = 0;               // in the queues of the slots
+    std::uint32_t queued_ = 0;               // flights in the queues of the slots, or messages that wait in keyed_
     std::uint32_t window_ = 1;               // flights of one slot
     bool wants_replies_ = false;
     bool is_connected_ = false;       // every handle was once
@@ -297,6 +311,7 @@ private:
     std::string pause_cause_;
     std::string lost_cause_;  // of a connection
     bool is_in_trouble_ = false;
+    std::uint64_t trouble_began_ns_ = 0;
     std::uint64_t next_dead_letter_warning_ns_ = 0;
     std::uint64_t unreported_dead_letters_ = 0;  // since the last warning
 
@@ -314,6 +329,11 @@ private:
     bool answers_lag_ = false;  // while messages move
     std::optional<source_lag> lag_;
     named_counts counts_;
+    struct {
+        bool has_connected = false;
+        bool needs_operator = false;
+        std::vector<std::string> created;
+    } report_;  // as in route_snapshot; the route never acts on these
     std::vector<std::function<void()>> lag_askers_;
 };
 

@@ -29,7 +29,7 @@ boost::asio::awaitable<result<std::vector<branch>>> make_branches(instance_conte
 // order of what is sent again takes them beside others that do not keep it, too.
 result<promises> promise_of_branches(const nested_promises& all) {
     constexpr std::uint32_t of_all = promises::ordered | promises::ordered_retry | promises::concurrent | promises::idempotent;
-    constexpr std::uint32_t of_any = promises::responds | promises::unconfirmed;
+    constexpr std::uint32_t of_any = promises::responds | promises::unconfirmed | promises::endpoint_facts;
     promises out;
     out.flags = of_all;
     bool take_several = true;

@@ -14,14 +14,16 @@ result<std::size_t> phase_cursor::load(std::size_t count) const {
 
 result<std::size_t> phase_cursor::phase_of(const std::string& mark, std::size_t count) const {
     std::size_t phase = 0;
+    if (mark.empty()) return phase;
+    const std::string remedy = "run `mqbridge checkpoint reset ROUTE ROUTE_FILE` to start over";
     const auto read = std::from_chars(mark.data(), mark.data() + mark.size(), phase);
     const std::string name = "\"" + key() + "\" in " + store;
     if (read.ec != std::errc{} || read.ptr == mark.data() + mark.size() || *read.ptr != ' ')
-        return failure{status::bad_config, name + " is not a valid sequence checkpoint: \"" + mark + '"'};
+        return failure{status::bad_config, name + " is not a valid sequence checkpoint: \"" + mark + "\"; " + remedy};
     const std::string was{read.ptr + 1, mark.data() + mark.size()};
     if (was != types || phase >= count)
         return failure{status::bad_config, name + " was saved by a sequence of " + was + ", but this sequence reads " + types +
-                                               ": use a different cursor_id, or delete the checkpoint to start over"};
+                                               ": use a different cursor_id, or " + remedy};
     return phase;
 }
 

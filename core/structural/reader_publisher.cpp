@@ -1,6 +1,7 @@
 #include "core/structural/reader_publisher.hpp"
 
 #include "core/broken_record.hpp"
+#include "core/middlewares/config_fields.hpp"
 #include "core/text/encoding.hpp"
 
 #include <algorithm>
@@ -11,6 +12,26 @@ namespace mqb::core {
 namespace {
 
 constexpr std::uint64_t pause_ns = 10'000'000;  // until an input that has nothing now is asked again
+
+bool caller_waits(const outcome& result) { return result.sent() == send_result::unsent; }
+
+std::uint32_t waiting_callers(const send_call& requests) {
+    std::uint32_t count = 0;
+    for (std::uint32_t i = 0; i < requests.outcomes.count; ++i)
+        if (caller_waits(requests.outcomes[i])) ++count;
+    return count;
+}
+
+// Returns whether the send has a waiting request with this id.
+bool discard_request(send_call& requests, const departed_senders::message_id& id) {
+    for (std::uint32_t i = 0; i < requests.messages.count; ++i) {
+        if (requests.messages[i].id != id || !caller_waits(requests.outcomes[i])) continue;
+        requests.outcomes[i].set(send_result::done);
+        requests.outcomes[i].number = static_cast<std::uint64_t>(became::discarded);
+        return true;
+    }
+    return false;
+}
 
 }  // namespace
 
@@ -47,7 +68,8 @@ reader_publisher::~reader_publisher() {
 }
 
 status reader_publisher::send(send_call& c) {
-    if (c.messages.empty()) return status::ok;
+    for (const auto& id : std::exchange(departed_, {})) discard_request(c, id);
+    if (waiting_callers(c) == 0) return status::ok;
     if (!c.answer) {  // nothing is read that nobody would get
         for (std::uint32_t i = 0; i < c.outcomes.count; ++i) {
             c.outcomes[i].set(send_result::done);
@@ -63,9 +85,29 @@ status reader_publisher::send(send_call& c) {
     return now;
 }
 
+status reader_publisher::control(control_call& c) {
+    if (c.id != sender_gone_control) return status::unsupported;
+    const auto fields = config_fields::read(c.request);
+    const auto id = fields ? departed_senders::parse_id(fields->text("id", "")) : std::nullopt;
+    if (!id) return status::rejected;
+    for (const one_send& waiting : line_) {
+        if (!discard_request(*waiting.upper, *id)) continue;
+        if (&waiting == &line_.front() && read_.is_pending) {
+            read_.is_outdated = true;
+            input_->cancel(read_);
+        }
+        post_turn();
+        return status::ok;
+    }
+    departed_.push_back(*id);
+    return status::ok;
+}
+
 status reader_publisher::read() {
+    read_.max_messages = waiting_callers(*line_.front().upper);
+    read_.is_outdated = false;
+    if (read_.max_messages == 0) return status::ok;
     if (has_ended_) return came(status::end);
-    read_.max_messages = line_.front().upper->messages.count;
     read_.max_bytes = how_.most_bytes;
     read_.messages = {};
     read_.batch = nullptr;
@@ -84,6 +126,11 @@ status reader_publisher::came(status answer) {
         if (answer == status::ok && read_.batch) input_->free_batch(std::exchange(read_.batch, nullptr));
         return status::cancelled;
     }
+    if (read_.is_outdated) {
+        const bool has_surplus = answer == status::ok && read_.messages.count > waiting_callers(*first.upper);
+        if (has_surplus) input_->free_batch(std::exchange(read_.batch, nullptr));
+        if (has_surplus || answer == status::cancelled) return read();
+    }
     switch (answer) {
         case status::ok:
             if (read_.batch) return give(*first.upper), status::ok;
@@ -101,7 +148,8 @@ status reader_publisher::came(status answer) {
 }
 
 status reader_publisher::fail_all(send_call& to, send_result how, std::string_view why) const {
-    for (std::uint32_t i = 0; i < to.outcomes.count; ++i) to.outcomes[i].set(how);
+    for (std::uint32_t i = 0; i < to.outcomes.count; ++i)
+        if (caller_waits(to.outcomes[i])) to.outcomes[i].set(how);
     to.texts.set(whole_call, placed(why));
     return status::ok;
 }
@@ -124,13 +172,14 @@ void reader_publisher::end_first(status answer) {
 // Of those that wait for others before them.
 void reader_publisher::take_out_cancelled() {
     for (std::size_t i = is_busy() ? 1 : 0; i < line_.size();) {
-        if (!line_[i].is_cancelled) {
+        const bool is_cancelled = line_[i].is_cancelled;
+        if (!is_cancelled && waiting_callers(*line_[i].upper) != 0) {
             ++i;
             continue;
         }
         send_call& upper = *line_[i].upper;
         line_.erase(line_.begin() + static_cast<std::ptrdiff_t>(i));
-        upper.done(upper, status::cancelled);
+        upper.done(upper, is_cancelled ? status::cancelled : status::ok);
     }
 }
 
@@ -144,9 +193,14 @@ void reader_publisher::give(send_call& to) {
     });
     op.batch = std::exchange(read_.batch, nullptr);
     op.all.clear();
-    const std::uint32_t n = std::min(read_.messages.count, to.messages.count);
-    for (std::uint32_t i = 0; i < n; ++i) op.all.push_back(give_one(to, i, read_.messages.copy(i)));
-    for (std::uint32_t i = n; i < to.messages.count; ++i) {
+    std::uint32_t next = 0;
+    for (std::uint32_t i = 0; i < to.messages.count; ++i) {
+        if (!caller_waits(to.outcomes[i])) continue;
+        if (next < read_.messages.count) {
+            op.all.push_back(give_one(to, i, read_.messages.copy(next)));
+            op.all.back().index = next++;
+            continue;
+        }
         to.outcomes[i].set(send_result::again);
         to.texts.set(i, placed("no message was available for this request"));
     }
@@ -156,7 +210,6 @@ void reader_publisher::give(send_call& to) {
 // What becomes of the message that was read.
 settle_entry reader_publisher::give_one(send_call& to, std::uint32_t i, const message& m) {
     settle_entry out;
-    out.index = i;
     if (is_broken_record(m)) {
         const std::string_view why = reason_of_broken_record(m);
         to.outcomes[i].set(send_result::refused);
@@ -168,7 +221,7 @@ settle_entry reader_publisher::give_one(send_call& to, std::uint32_t i, const me
     }
     std::string id;
     encode_uuid(id, m.id);
-    const std::array edits{text_edit{"mqb.reader.message_id", id}};
+    const std::array edits{text_edit{consumed_message_key, id}};
     const counted_block metadata = edited(m.metadata, edits);
     message response = to.messages.copy(i);
     response.payload = m.payload;

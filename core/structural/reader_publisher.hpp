@@ -33,6 +33,8 @@ public:
 
     status connect(call& c) override { return input_->connect(c); }
     status send(send_call& c) override;
+    // sender.gone: that request is discarded, and nothing is read for it.
+    status control(control_call& c) override;
     void cancel(call& c) override;
     // Pending while something is settled.
     status close(call& c) override;
@@ -45,6 +47,7 @@ private:
     };
     struct reading : receive_call {
         reader_publisher* self = nullptr;
+        bool is_outdated = false;  // a caller has gone since it was started
         bool is_pending = false;
     };
     struct settling : settle_call {
@@ -90,6 +93,7 @@ private:
     stage_log log_;
     chain_links* links_;
     std::deque<one_send> line_;
+    std::vector<departed_senders::message_id> departed_;  // of the next send
     reading read_;
     pause_timer pause_;
     turn turn_;

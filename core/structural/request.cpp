@@ -73,6 +73,7 @@ result<promises> request_factory::promise_over(std::string_view, side, const nes
     if (takes_several(both->to) && takes_several(both->forward_to)) out.flags |= promises::concurrent;
     if (keep_order(*both)) out.flags |= promises::ordered;
     out.flags |= both->to.flags & both->forward_to.flags & promises::idempotent;
+    out.flags |= (both->to.flags | both->forward_to.flags) & promises::needs_serial_sends;
     out.flags |= both->forward_to.flags & (promises::responds | promises::unconfirmed);
     return out;
 }

@@ -46,7 +46,8 @@ std::uint32_t smaller_limit(std::uint32_t a, std::uint32_t b) noexcept { return 
 // One after the other, each with nothing of it left when the next one begins: what all of them keep to.
 result<promises> promise_of_phases(const nested_promises& all) {
     constexpr std::uint32_t of_all = promises::acknowledges | promises::stable_identity | promises::ordered;
-    constexpr std::uint32_t of_any = promises::needs_polling | promises::emptied_at_stop | promises::keeps_position;
+    constexpr std::uint32_t of_any =
+        promises::needs_polling | promises::emptied_at_stop | promises::keeps_position | promises::redelivers_late;
     promises out;
     bool is_first = true;
     for (const std::string& where : all.all()) {

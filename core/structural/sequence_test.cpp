@@ -230,9 +230,11 @@ TEST_CASE("a mark is of one list of endpoints") {
         const auto found = mine.load(2);
         REQUIRE_FALSE(found.has_value());
         CHECK(found.error().what == status::bad_config);
-        CHECK(found.error().text.find("use a different cursor_id, or delete the checkpoint to start over") != std::string::npos);
+        CHECK(found.error().text.find("use a different cursor_id, or run `mqbridge checkpoint reset") != std::string::npos);
     }
     marks->all["sequence:s"] = "x";
-    CHECK(mine.load(2).error().text == "\"sequence:s\" in file:///m is not a valid sequence checkpoint: \"x\"");
+    CHECK(mine.load(2).error().text ==
+          "\"sequence:s\" in file:///m is not a valid sequence checkpoint: \"x\"; run `mqbridge checkpoint reset ROUTE ROUTE_FILE` to "
+          "start over");
     CHECK(*phase_cursor{}.load(2) == 0);
 }

@@ -60,7 +60,8 @@ config_place place_of(const typed_config& what, std::string_view pointer) {
 
 core::promises everything() {
     core::promises out;
-    out.flags = core::promises::all_flags & ~std::uint32_t{core::promises::unconfirmed};
+    out.flags = core::promises::all_flags &
+                ~std::uint32_t{core::promises::unconfirmed | core::promises::redelivers_late | core::promises::orders_on_request};
     out.dispositions = core::bit(core::disposition::ack) | core::bit(core::disposition::nack) | core::bit(core::disposition::reject);
     return out;
 }
@@ -77,6 +78,9 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     deduplications_.clear();
     accepts_loss_ = std::ranges::count(route.options.require, "at_most_once", &requirement::what) != 0;
     is_exclusive_ = route.options.exclusive.has_value();
+    ordered_sides_ = 0;
+    for (const core::side which : {core::consumer_side, core::publisher_side})
+        if (route.definition.asks_for_order(which)) ordered_sides_ |= which;
     out_ = {};
     answered input = plan(route.input, core::consumer_side, {}, 0);
     answered output = plan(route.output, core::publisher_side, {}, 0);
@@ -100,6 +104,7 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
         out_.output_chain = std::move(output.chain);
         out_.responses = std::move(output.responses);
     }
+    input_.reset();
     return std::move(out_);
 }
 
@@ -154,6 +159,9 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
         if (!wanted_) tell_all(what, factory->mistakes(out.definition.config, which), may_ask(before));
         inside nested = plan_nested(checks_.take_nested(), which, open, depth);
         if (may_ask(before)) add_link(what, path + '.' + what.type, factory->promise_over(out.definition.config, which, nested), out.chain);
+        if (!out.chain.empty() && (ordered_sides_ & which) != 0)
+            out.chain.front().has = core::with_order_requested(out.chain.front().has, which);
+        note_options(what, factory->schema(), which, path);
         note_loss_cause(what, factory->schema(), which, out.chain);
         out.definition.nested = std::move(nested.definitions);
         note_address(what, factory->schema(), out, which);
@@ -343,7 +351,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         return out;
     }
     warn_of_content(what, out, to_);
-    if (what.config) warn_of_options(*what.config, **schema, where, {accepts_loss_, is_exclusive_}, to_);
+    warn_of_options(what.config ? *what.config : node{}, **schema, where, {accepts_loss_, is_exclusive_, input_ ? &*input_ : nullptr}, to_);
     if (what.config && is_enabled_ && !route_.empty()) add_process_resources(*what.config, **schema, where, route_, resources_);
     if (what.config && where.side == core::publisher_side)
         for (const entry& one : what.config->entries)
@@ -364,6 +372,15 @@ core::result<std::shared_ptr<const schema>> endpoint_planner::schema_of(std::str
 void endpoint_planner::note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain) {
     const auto schema = schema_of(schema_text);
     if (schema && !chain.empty()) chain.front().loss_cause = loss_cause(what.config ? *what.config : node{}, **schema, which);
+}
+
+void endpoint_planner::note_options(const typed_config& what, std::string_view schema_text, core::side which, const std::string& path) {
+    const auto schema = schema_of(schema_text);
+    if (!schema) return;
+    const node options = what.config ? *what.config : node{};
+    for (const std::string& note : limit_notes(options, **schema, which)) out_.limits.push_back(path + '.' + what.type + ": " + note);
+    if (auto address = listening_address(options, **schema, which)) out_.listeners[path] = std::move(*address);
+    if (path == "input") input_ = input_options{what.type, options, *schema};
 }
 
 void endpoint_planner::note_uses(const typed_config& what, core::side which) {

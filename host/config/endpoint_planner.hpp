@@ -40,6 +40,8 @@ struct planned_ends {
     bool has_one_stack = false;             // as in the definition of a route
     bool lacks_output = false;              // it is missing or empty, so messages are discarded
     bool is_complete = true;                // everything that the chains of promises need is there
+    std::vector<std::string> limits = {};   // as in planned_route
+    std::map<std::string, std::string> listeners = {};
 };
 
 class endpoint_planner {
@@ -98,6 +100,7 @@ private:
                        core::side which);
     core::result<std::shared_ptr<const schema>> schema_of(std::string_view text);
     void note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain);
+    void note_options(const typed_config& what, std::string_view schema_text, core::side which, const std::string& path);
     void note_uses(const typed_config& what, core::side which);
     void note_address(const typed_config& what, std::string_view schema_text, const answered& endpoint, core::side which);
     void refuse_shared_keys(const typed_config& what, const core::middleware_definition& made);
@@ -127,6 +130,8 @@ private:
     bool allows_faults_ = true;
     bool accepts_loss_ = false;
     bool is_exclusive_ = false;
+    std::uint32_t ordered_sides_ = 0;  // whose endpoints are asked to keep order
+    std::optional<input_options> input_;
     std::map<std::string, std::string> deduplications_;  // by store and key template: the path of the entry
     std::size_t count_ = 0;
     std::map<std::string, int> stores_;  // how many there are for each purpose

@@ -21,7 +21,7 @@ std::string because(const chain_link& link) { return link.loss_cause.empty() ? "
 // Workers do not know of each other's messages: only what is divided among them by its key keeps its order.
 std::string order_weakness(const chain_promises& output, const core::route_definition& route) {
     if (const chain_link* weak = weak_link(output, promises::ordered)) return weak->name + " does not preserve order";
-    if (route.keep_order) return {};
+    if (route.keep_order || route.sends_to(output.back().has).one_by_one) return {};
     if (route.requires_exactly_once && (!route.has_workers() || route.order_by)) return {};  // a failure aborts all later messages too
     if (const chain_link* weak = weak_link(output, promises::ordered_retry))
         return weak->name + " may receive a retried message after later ones";
@@ -62,8 +62,14 @@ guarantee guarantee_of(const chain_promises& input, const chain_promises& output
         out.how = delivery::effectively_once;
     }
     out.disorder = order_weakness(output, route);
+    const chain_link& source = input.front();
+    if (out.disorder.empty() && source.has.has(promises::redelivers_late)) {
+        out.is_ordered_until_crash = true;
+        out.disorder = source.name + " may redeliver messages behind later ones after a crash";
+        if (source.has.has(promises::orders_on_request)) out.disorder += "; require: [ordered] prevents that";
+    }
     out.is_ordered = out.disorder.empty();
-    out.is_by_key = route.divides_by_key(output.back().has) && !route.order_by_is_lane;
+    out.is_by_key = route.orders_by_key(output.back().has);
     return out;
 }
 
@@ -73,7 +79,7 @@ std::string shortfall(std::string_view wanted, const guarantee& has) {
                                                         : delivery::at_most_once;
     const std::string asks = "requires " + std::string{wanted} + ", but the route is ";
     if (has.how < least) return asks + std::string{to_text(has.how)} + ": " + has.weakness;
-    return wanted == "ordered" && !has.is_ordered ? asks + "not ordered: " + has.disorder : std::string{};
+    return wanted == "ordered" && !has.is_ordered && !has.is_ordered_until_crash ? asks + "not ordered: " + has.disorder : std::string{};
 }
 
 }  // namespace mqb::config

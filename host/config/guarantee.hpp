@@ -25,8 +25,9 @@ struct guarantee {
     delivery how = delivery::at_most_once;
     std::string weakness;  // the link that keeps it from being more, in words; empty for effectively once
     bool is_ordered = false;
-    std::string disorder;    // the same for the order; empty if it is kept
-    bool is_by_key = false;  // it is kept among the messages of one value of order_by
+    std::string disorder;                 // the same for the order; empty if it is kept
+    bool is_by_key = false;               // it is kept among the messages of one value of order_by
+    bool is_ordered_until_crash = false;  // only late redelivery breaks the order, which does not keep the route from starting
 
     // "at least once (output.file does not detect duplicates), ordered"
     [[nodiscard]] std::string text() const;

@@ -2,6 +2,8 @@
 
 #include "host/config/scalar.hpp"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -21,15 +23,59 @@ std::optional<std::string> given_value(const node& options, const schema& agains
     return {};
 }
 
-bool applies(const warning_rule& rule, const std::string& value, const node& options, const schema& against) {
+bool has_options(const node& options, const schema& against, const std::vector<std::pair<std::string, std::string>>& present,
+                 const std::vector<std::string>& absent) {
     const auto has = [&](const auto& sibling) {
         const auto given = given_value(options, against, sibling.first);
         return given && (sibling.second == "*" || *given == sibling.second);
     };
     const auto lacks = [&](const std::string& sibling) { return !given_value(options, against, sibling); };
-    return value == rule.equals.value_or(value) && value.starts_with(rule.prefix) &&
-           (!rule.below || std::strtod(value.c_str(), nullptr) < *rule.below) && std::ranges::all_of(rule.with, has) &&
-           std::ranges::all_of(rule.without, lacks);
+    return std::ranges::all_of(present, has) && std::ranges::all_of(absent, lacks);
+}
+
+bool applies(const warning_rule& rule, const std::string& value, const node& options, const schema& against) {
+    if (value != rule.equals.value_or(value) || !value.starts_with(rule.prefix)) return false;
+    const auto size = read_size(value);
+    const double number = size ? static_cast<double>(*size) : std::strtod(value.c_str(), nullptr);
+    if ((rule.below && number >= *rule.below) || (rule.above && number <= *rule.above)) return false;
+    if (!rule.pattern.empty() && ::fnmatch(rule.pattern.c_str(), value.c_str(), 0) != 0) return false;
+    return has_options(options, against, rule.with, rule.without);
+}
+
+bool warns_in_route(const warning_rule& rule, route_traits route) {
+    if (rule.needs_one_process || rule.is_limit || rule.listens) return false;
+    if ((rule.is_about_loss && route.accepts_loss) || (rule.is_about_local_state && !route.is_exclusive)) return false;
+    if (rule.input_type.empty()) return true;
+    if (!route.input || route.input->type != rule.input_type) return false;
+    return has_options(route.input->options, *route.input->against, rule.input_with, rule.input_without);
+}
+
+bool ends_with_empty_item(const node& value) {
+    if (value.items.empty() && value.entries.empty()) return false;
+    const node& last = value.items.empty() ? *value.entries.back().value : *value.items.back();
+    return last.what == shape::scalar && last.text.empty();
+}
+
+// `written` is null if the route file does not have the key.
+bool warns_of_form(const warning_rule& rule, const entry* written) {
+    const bool has_value = written && written->value->what != shape::null;
+    if (rule.is_about_null) return written && !has_value;
+    if (rule.is_unset) return rule.warns_if_unset && !has_value;
+    return has_value && (!rule.has_empty_item || ends_with_empty_item(*written->value));
+}
+
+bool holds_credential(const schema& option) {
+    return option.is_secret || std::ranges::any_of(option.properties, [](const property& part) { return holds_credential(part.what); });
+}
+
+// As a route file would spell it.
+std::optional<std::string> default_value(const schema& option) {
+    if (!option.standard || *option.standard == "null") return std::nullopt;
+    const std::string& json = *option.standard;
+    if (json.starts_with('"')) return json.substr(1, json.size() - 2);
+    const std::uint64_t bytes = option.is_size ? read_size(json).value_or(0) : 0;
+    if (bytes == 0 || bytes % (1U << 20) != 0) return json;
+    return bytes % (1U << 30) == 0 ? std::to_string(bytes >> 30) + " GiB" : std::to_string(bytes >> 20) + " MiB";
 }
 
 std::string warning_text(const warning_rule& rule) {
@@ -51,17 +97,50 @@ std::string resource_name(std::string value, const schema& of) {
 }  // namespace
 
 void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to) {
-    for (const entry& one : options.entries) {
-        const property* const option = against.find(one.key);
-        const auto value = option && !option->what.warnings.empty() ? given_value(options, against, one.key) : std::nullopt;
-        if (!value) continue;
-        for (const warning_rule& rule : option->what.warnings) {
-            if (rule.is_unset || rule.needs_one_process || (rule.sides & where.side) == 0 || (rule.is_about_loss && route.accepts_loss) ||
-                (rule.is_about_local_state && !route.is_exclusive) || !applies(rule, *value, options, against))
-                continue;
-            to.warning(one.at, joined(where.path, one.key), warning_text(rule));
+    for (const property& option : against.properties) {
+        if ((option.what.sides & where.side) == 0) continue;
+        const auto found = std::ranges::find(options.entries, &option, [&](const entry& given) { return against.find(given.key); });
+        const entry* const written = found == options.entries.end() ? nullptr : &*found;
+        if (!written && option.what.warnings.empty()) continue;
+        const place here{written ? written->at : where.at, joined(where.path, written ? written->key : option.name), where.side};
+        const std::string value = given_value(options, against, option.name).value_or("");
+        bool has_warned = false;
+        for (const warning_rule& rule : option.what.warnings) {
+            if ((rule.sides & where.side) == 0 || !warns_in_route(rule, route) || !warns_of_form(rule, written)) continue;
+            if (!applies(rule, value, options, against)) continue;
+            to.warning(here.at, here.path, warning_text(rule));
+            has_warned = true;
         }
+        if (!written) continue;
+        if (written->value->what == shape::map) warn_of_options(*written->value, option.what, here, route, to);
+        if (written->value->what == shape::null && !has_warned && holds_credential(option.what))
+            to.warning(here.at, here.path, "has no value, so it is switched off; give it a value, or remove the key if that is intended");
     }
+}
+
+std::vector<std::string> limit_notes(const node& options, const schema& against, std::uint32_t side) {
+    std::vector<std::string> notes;
+    for (const property& option : against.properties)
+        for (const warning_rule& rule : option.what.warnings) {
+            if (!rule.is_limit || (rule.sides & option.what.sides & side) == 0) continue;
+            auto value = given_value(options, against, option.name);
+            if (!value && !rule.is_unset) value = default_value(option.what);
+            if (rule.is_unset == value.has_value() || !applies(rule, value.value_or(""), options, against)) continue;
+            std::string note = rule.text;
+            if (const std::size_t at = note.find("{}"); at != std::string::npos) note.replace(at, 2, value.value_or(""));
+            if (std::ranges::count(notes, note) == 0) notes.push_back(std::move(note));
+        }
+    return notes;
+}
+
+std::optional<std::string> listening_address(const node& options, const schema& against, std::uint32_t side) {
+    for (const property& option : against.properties)
+        for (const warning_rule& rule : option.what.warnings) {
+            if (!rule.listens || (rule.sides & side) == 0) continue;
+            const auto value = given_value(options, against, option.name);
+            if (value && applies(rule, *value, options, against)) return resource_name(*value, option.what);
+        }
+    return std::nullopt;
 }
 
 void add_process_resources(const node& options, const schema& against, const place& where, const std::string& route,

@@ -5,13 +5,27 @@
 
 namespace mqb::config {
 
+// The input of a route, for the rules of its outputs.
+struct input_options {
+    std::string type;
+    node options;
+    std::shared_ptr<const schema> against;
+};
+
 struct route_traits {
     bool accepts_loss = false;  // it has `required_delivery: at_most_once`
     bool is_exclusive = false;
+    const input_options* input = nullptr;
 };
 
 // `options` is the map of one endpoint or middleware.
 void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to);
+
+// The limits of an endpoint that qualify its route's guarantee, as sentences.
+[[nodiscard]] std::vector<std::string> limit_notes(const node& options, const schema& against, std::uint32_t side);
+
+// The host and port that an endpoint listens on.
+[[nodiscard]] std::optional<std::string> listening_address(const node& options, const schema& against, std::uint32_t side);
 
 // The option that makes an endpoint at most once, as a clause such as "qos is 0". Empty if the schema names none.
 [[nodiscard]] std::string loss_cause(const node& options, const schema& against, std::uint32_t side);

@@ -10,6 +10,26 @@ namespace mqb::config {
 
 namespace {
 
+// Warns if the route starts although it does not keep the order that it asks for.
+void warn_of_order(const route_options& options, const planned_route& route, core::promises output, findings& to) {
+    const guarantee& has = *route.has;
+    const core::route_definition& definition = route.definition;
+    std::string text = "the route is not ordered: " + has.disorder;
+    if (has.is_ordered_until_crash)
+        text += ". An old value can then overwrite a newer one, unless the destination compares versions";
+    else if (output.has(core::promises::ordered))
+        text += ". Add require: [ordered] to send one message of each key at a time";
+    const auto required = std::ranges::find(options.require, "ordered", &requirement::what);
+    if (required != options.require.end() && has.is_ordered_until_crash) to.warning(required->at, required->path, text);
+    if (!options.order_by) return;
+    if (!definition.keep_order && !has.is_ordered) to.warning(options.order_by->at, options.order_by->path, text);
+    const bool sends_by_lane = definition.sends_to(output).one_by_one && !has.is_by_key;
+    if (sends_by_lane && !definition.order_by_is_lane && definition.concurrency == 1 && output.has(core::promises::concurrent))
+        to.warning(
+            options.order_by->at, options.order_by->path,
+            "has no effect, because require: [ordered] keeps whole lanes in order; set concurrency above 1 to send keys in parallel");
+}
+
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
     const auto promised = core::promises_of(route.definition, types.endpoints, types.middlewares);
@@ -21,6 +41,9 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     }
     route.has = guarantee_of(ends.input_chain, ends.output_chain, route.definition);
     route.is_drained_at_stop = ends.input_chain.front().has.has(core::promises::emptied_at_stop);
+    const core::promises& source = ends.input_chain.front().has;
+    route.input_resumes = source.has(core::promises::keeps_position | core::promises::emptied_at_stop) ||
+                          !source.has(core::promises::acknowledges) || ends.input_chain.back().has.has(core::promises::keeps_position);
     if (route.isolated)
         route.isolated->input_resumes =
             ends.input_chain.front().has.has(core::promises::keeps_position) || route.has->how == delivery::at_most_once;
@@ -37,6 +60,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
         const std::string text = shortfall(wanted.what, *route.has);
         if (!text.empty()) to.error(wanted.at, wanted.path, text);
     }
+    warn_of_order(from.options, route, ends.output_chain.back().has, to);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;
     if ((input.dispositions & core::bit(core::disposition::reject)) == 0)
@@ -68,6 +92,8 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.definition.has_one_stack = ends.has_one_stack;
     if (!from.options.has_send_window) out.definition.send_window = std::max(out.definition.send_window, ends.send_window);
     out.broken = std::move(ends.broken);
+    out.limits = std::move(ends.limits);
+    out.listeners = std::move(ends.listeners);
     if (const auto& isolate = from.options.isolate) {
         out.isolated = from.options.limits;
         if (const std::string obstacle = isolation_obstacle(out.definition); !obstacle.empty())

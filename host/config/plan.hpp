@@ -6,6 +6,7 @@
 #include "host/config/known_types.hpp"
 #include "host/config/route_set.hpp"
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +23,9 @@ struct planned_route {
     bool lacks_output = false;
     std::string options_json = {};  // as in route_options
     std::optional<isolation> isolated = {};
+    std::vector<std::string> limits = {};               // that qualify the guarantee, each as "PATH.TYPE: TEXT"
+    std::map<std::string, std::string> listeners = {};  // host and port, by the path of the endpoint
+    bool input_resumes = false;                         // a new run does not read again what an earlier one has settled
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

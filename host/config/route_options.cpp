@@ -37,7 +37,7 @@ constexpr std::string_view schema_text = R"({
     "max_in_flight_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 67108864, "description": "The maximum size of all messages in flight. A larger message waits until it is the only one."},
     "send_window": {"type": "integer", "minimum": 1, "maximum": 65536, "default": 8, "description": "The maximum number of sends that are started, in order, before the first is confirmed. Some outputs raise the default."},
     "commit_concurrency_limit": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 4096, "description": "The maximum number of pending acknowledgement calls to the input."},
-    "order_by": {"type": "string", "description": "The ordering key: a template or `${lane}`. With `concurrency` above 1, messages with the same key stay in order."},
+    "order_by": {"type": "string", "description": "The ordering key: a template or `${lane}`. Messages with the same key stay in order, and different keys can be sent in parallel."},
     "max_deliveries": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 0, "description": "The number of delivery attempts before a message is dead-lettered. 0 means no limit."},
     "on_error": {"type": "string", "enum": ["dead_letter", "reject", "stop"], "default": "dead_letter", "description": "What happens to a message that fails permanently: it is dead-lettered, it is rejected at the input, or the route stops."},
     "dead_letters": {"type": "object", "description": "The handling of failed messages that no `dlq` middleware has taken.", "additionalProperties": false, "properties": {
@@ -207,6 +207,7 @@ route_options read_route_options(const node& value, const place& where, core::ro
     }
     read_isolation(value, parsed.get_object(), where, out, to);
     read_order(value, where, definition, to);
+    if (definition.order_by) out.order_by = place{value.find("order_by")->at, joined(where.path, "order_by")};
     read_requirements(value, where, out, definition);
     return out;
 }

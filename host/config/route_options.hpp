@@ -30,6 +30,7 @@ struct route_options {
     bool has_send_window = false;
     std::optional<place> exclusive;  // of `exclusive: true`
     std::optional<place> isolate;    // of `isolate: true`
+    std::optional<place> order_by;
     isolation limits;
     std::string json;  // the options that have an effect, with their defaults and without the endpoints
 };

@@ -88,7 +88,19 @@ void read_properties(const json::object& from, schema& to) {
 warning_rule read_warning(const json::object& from) {
     warning_rule rule;
     rule.is_unset = is_set(from, "unset");
-    if (!rule.is_unset) rule.text = text_of(from.at("text"));
+    rule.warns_if_unset = is_set(from, "warn");
+    rule.is_about_null = is_set(from, "null");
+    rule.is_limit = is_set(from, "limit");
+    rule.listens = is_set(from, "listens");
+    rule.has_empty_item = is_set(from, "empty_item");
+    const bool is_silent = rule.listens || (rule.is_unset && !rule.warns_if_unset && !rule.is_limit);
+    if (!is_silent || from.contains("text")) rule.text = text_of(from.at("text"));
+    if (const json::value* value = from.if_contains("above")) rule.above = value->to_number<double>();
+    if (const json::value* value = from.if_contains("matches")) rule.pattern = text_of(*value);
+    if (const json::value* value = from.if_contains("input")) rule.input_type = text_of(*value);
+    if (const json::value* value = from.if_contains("input_without")) rule.input_without = texts_of(*value);
+    if (const json::value* value = from.if_contains("input_with"))
+        for (const auto& member : value->as_object()) rule.input_with.emplace_back(std::string{member.key()}, text_of(member.value()));
     if (const json::value* value = from.if_contains("is")) rule.equals = text_of(*value);
     if (const json::value* value = from.if_contains("below")) rule.below = value->to_number<double>();
     if (const json::value* value = from.if_contains("sides")) rule.sides = sides_of(*value);
@@ -115,6 +127,10 @@ void read_extensions(const json::object& from, schema& to) {
     if (is_set(from, "x-mqb-exclusive"))
         to.exclusive = from.at("x-mqb-exclusive").is_string() ? text_of(from.at("x-mqb-exclusive")) : "text";
     if (is_set(from, "x-mqb-store")) to.store = from.at("x-mqb-store").is_string() ? text_of(from.at("x-mqb-store")) : "state";
+    if (const json::value* schemes = from.if_contains("x-mqb-checkpoint-store"); schemes && schemes->is_array()) {
+        to.store = "checkpoints";
+        to.own_schemes = texts_of(*schemes);
+    }
     if (const json::value* uri = from.if_contains("x-mqb-uri")) to.uri = text_of(*uri);
     if (const json::value* value = from.if_contains("x-mqb-uri-default")) to.uri_standard = text_of(*value);
     if (const json::value* sides = from.if_contains("x-mqb-sides")) to.sides = sides_of(*sides);

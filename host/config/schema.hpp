@@ -2,7 +2,8 @@
 //
 // Keywords: type, properties, required, default, description, enum, minimum, maximum, minLength, items, additionalProperties,
 // deprecated. Extensions: x-mqb-secret, x-mqb-aliases, x-mqb-uri, x-mqb-uri-default, x-mqb-size, x-mqb-template, x-mqb-endpoint, x-mqb-store,
-// x-mqb-sides, x-mqb-exclusive, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files. Other keywords say nothing to us.
+// x-mqb-sides, x-mqb-exclusive, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files, x-mqb-checkpoint-store.
+// Other keywords say nothing to us.
 #pragma once
 
 #include "core/result.hpp"
@@ -30,10 +31,20 @@ struct warning_rule {
     std::vector<std::pair<std::string, std::string>> with;  // sibling options and their values; "*" is any value
     std::vector<std::string> without;                       // sibling options that are not set
     bool is_about_loss = false;                             // silent if the route asks for at_most_once
-    bool is_unset = false;                                  // applies if the option is not set; names a cause of loss and does not warn
+    bool is_unset = false;                                  // applies if the option is not set; warns only with warns_if_unset
     bool is_about_local_state = false;                      // applies only to an exclusive route
     std::string prefix = {};                                // of the value
     bool needs_one_process = false;                         // applies only to routes that share the value, if one of them is isolated
+    bool warns_if_unset = false;
+    bool is_about_null = false;   // applies if the key is written without a value
+    bool is_limit = false;        // a note beside the guarantee instead of a warning; applies to the default value too
+    bool listens = false;         // no warning: the value is an address that the endpoint listens on
+    bool has_empty_item = false;  // the last item of the value is an empty string
+    std::optional<double> above = {};
+    std::string pattern = {};     // a glob that the value matches
+    std::string input_type = {};  // of the route's input
+    std::vector<std::pair<std::string, std::string>> input_with = {};
+    std::vector<std::string> input_without = {};
 };
 
 struct schema {
@@ -69,6 +80,7 @@ struct schema {
     std::uint32_t send_window = 0;         // the default of a route whose output has a template here; 0: none
     std::optional<std::string> suggested;  // for a generated route
     bool rereads_secrets = false;
+    std::vector<std::string> own_schemes = {};  // of a checkpoint store: URLs that the plugin opens by itself
 
     [[nodiscard]] bool takes(std::uint32_t type) const noexcept { return types == 0 || (types & type) != 0; }
     // A list of [name, value] pairs, which a route file may also write as a map.

@@ -153,6 +153,14 @@ std::string free_json(const node& value) {
     return "null";
 }
 
+// Whether the value of a store option remains a string. A plugin that also takes a string keeps at least a file by itself.
+static bool is_opened_by_plugin(const node& value, const schema& against) {
+    if (against.own_schemes.empty()) return (against.types & is_string) != 0 && value.text.starts_with("file:");
+    if (value.what != shape::scalar) return false;
+    const std::size_t end = value.text.find("://");
+    return end == std::string::npos || std::ranges::count(against.own_schemes, value.text.substr(0, end)) != 0;
+}
+
 std::string validation::check(const node& value, const schema& against, const place& where) {
     if ((against.sides & where.side) == 0) to_.error(where.at, where.path, against.sides == 1 ? "only for an input" : "only for an output");
     if (against.is_secret) collect_scalars(value, secrets_);
@@ -161,11 +169,10 @@ std::string validation::check(const node& value, const schema& against, const pl
         nested_.push_back({where.pointer, std::make_shared<const node>(value), where.at, where.path, against.endpoint_side});
         return "null";
     }
-    // Who also takes a text keeps a file by itself.
-    if (!against.store.empty() && !((against.types & is_string) != 0 && value.text.starts_with("file:"))) {
+    if (!against.store.empty() && !is_opened_by_plugin(value, against)) {
         collect_password(value.text, secrets_);
         nested_.push_back({where.pointer, std::make_shared<const node>(value), where.at, where.path, 0, against.store});
-        return "null";
+        return against.own_schemes.empty() ? "null" : "{}";
     }
     if (against.is_template && value.what == shape::scalar && !is_template(value, against, where)) return "null";
     switch (value.what) {

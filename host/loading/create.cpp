@@ -57,6 +57,8 @@ core::result<void> creation::prepare() {
     c.children = mqb_list_of(children_.data(), static_cast<std::uint32_t>(children_.size()), sizeof(mqb_child));
     c.input_flags = context_.input_flags;
     c.required_flags = context_.requires_at_least_once ? MQB_ACKNOWLEDGES : 0;
+    if (context_.keeps_order) c.required_flags |= MQB_ORDERED;
+    if (context_.requires_ordered_retry) c.required_flags |= MQB_ORDERED_RETRY;
     c.shutdown_timeout_ms = context_.shutdown_timeout_ms;
     c.transaction = context_.transaction;
     c.made = nullptr;

@@ -72,13 +72,17 @@ awaitable<consumer_result> plugin_endpoint_factory::make_consumer(core::instance
 
 awaitable<publisher_result> plugin_endpoint_factory::make_publisher(core::instance_context context, std::string config) {
     const core::result<core::promises> promised = promise(config, core::publisher_side);
-    const bool keeps_retry_order = promised && promised->has(core::promises::ordered_retry);
+    const bool keeps_retry_order = context.requires_ordered_retry || (promised && promised->has(core::promises::ordered_retry));
     return make_publisher_of(std::make_shared<creation>(what_, services_, std::move(context), std::move(config), core::publisher_side),
                              nullptr, false, keeps_retry_order);
 }
 
 core::result<core::promises> plugin_middleware_factory::promise(std::string_view config, core::side which, core::promises inner) const {
-    return ask(config, which, inner);
+    const std::uint32_t facts = inner.flags & core::promises::endpoint_facts;
+    inner.flags &= ~facts;
+    core::result<core::promises> answer = ask(config, which, inner);
+    if (answer) answer->flags |= facts;
+    return answer;
 }
 
 awaitable<consumer_result> plugin_middleware_factory::wrap(core::instance_context context, std::string config, core::consumer& inner) {

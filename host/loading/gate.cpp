@@ -93,7 +93,7 @@ void gate::tell(told_event e) noexcept try {
     if (m) {
         spare_ = m->next_spare;
     } else {
-        const bool may_drop = e.kind == MQB_COUNT || e.kind == MQB_WARN || e.kind == MQB_STATE;
+        const bool may_drop = e.kind == MQB_COUNT || e.kind == MQB_WARN || e.kind == MQB_STATE || e.kind == MQB_SENDER_GONE;
         if (mails_.size() >= most_mails && may_drop) {
             misbehaviours_.fetch_add(1, std::memory_order_relaxed);
             return;
@@ -140,6 +140,7 @@ void gate::hand_over(const told_event& e) noexcept {
         case MQB_LANES_ENDED: return sink_->on_lanes_ended(static_cast<std::uint64_t>(e.number));
         case MQB_COUNT: return sink_->on_count(e.text, e.number);
         case MQB_WARN: return sink_->on_warning(e.text);
+        case MQB_SENDER_GONE: return sink_->on_sender_gone(e.text);
         case told_event::misbehaviour: return sink_->on_misbehaviour(e.text);
         default: return;
     }

@@ -43,7 +43,7 @@ void host_object::on_event(mqb_host* host, const mqb_event* event) {
 void host_object::take_event(gate& g, const mqb_event* event) {
     constexpr std::size_t needed = offsetof(mqb_event, lane_count) + sizeof(event->lane_count);
     if (!event || event->struct_size < needed) return g.misbehaved("raises an event that is too short");
-    if (event->kind < MQB_STATE || event->kind > MQB_WARN) return;
+    if (event->kind < MQB_STATE || event->kind > MQB_SENDER_GONE) return;
     switch (g.admits()) {
         case admission::fine: break;
         case admission::late: return;

@@ -29,6 +29,7 @@ void look(const json::value& schema, const json::value& value, const std::string
     const json::object& s = schema.get_object();
     if (is_set(s, "x-mqb-endpoint")) return found.push_back({path, offer_kind::endpoint, side_of(s.at("x-mqb-endpoint"))});
     if (is_set(s, "x-mqb-store")) return found.push_back({path, offer_kind::store, 0});
+    if (is_set(s, "x-mqb-checkpoint-store") && value.is_object()) return found.push_back({path, offer_kind::store, 0});
     if (const json::value* items = s.if_contains("items"); items && value.is_array())
         for (std::size_t i = 0; i < value.get_array().size(); ++i)
             look(*items, value.get_array()[i], path + '/' + std::to_string(i), found);
@@ -46,7 +47,9 @@ void look(const json::value& schema, const json::value& value, const std::string
 
 core::result<std::vector<nested_field>> nested_fields(std::string_view schema, std::string_view config) {
     // Most schemas nest nothing: those are not parsed.
-    if (schema.find("x-mqb-endpoint") == schema.npos && schema.find("x-mqb-store") == schema.npos) return std::vector<nested_field>{};
+    if (schema.find("x-mqb-endpoint") == schema.npos && schema.find("x-mqb-store") == schema.npos &&
+        schema.find("x-mqb-checkpoint-store") == schema.npos)
+        return std::vector<nested_field>{};
     boost::system::error_code e;
     const json::value s = json::parse(json::string_view{schema.data(), schema.size()}, e);
     if (e) return core::failure{core::status::bad_config, "its schema is not valid JSON"};

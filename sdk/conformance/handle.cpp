@@ -66,6 +66,7 @@ creation create(const recipe& r, fake_host& host) {
     c.side = r.side;
     c.drain = r.drain;
     c.concurrency = 1;
+    c.required_flags = r.required_flags;
     c.batch_messages = 128;
     c.byte_budget = 64u << 20;
     c.shutdown_timeout_ms = 10000;

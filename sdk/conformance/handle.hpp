@@ -24,6 +24,7 @@ struct recipe {
     const quirks* q = nullptr;
     place where = {};
     bool drain = false;
+    std::uint32_t required_flags = 0;
 };
 
 mqb_promises promises_of(const recipe&, mqb_status* status = nullptr);
@@ -47,7 +48,7 @@ public:
     Face* self() const { return self_; }
     const Table& slots() const { return slots_; }
     const mqb_promises& promises() const { return promises_; }
-    bool promises_to(std::uint32_t flag) const { return (promises_.flags & flag) != 0; }
+    bool promises_to(std::uint32_t flag) const { return ((promises_.flags | recipe_.required_flags) & flag) != 0; }
     fake_host& host() const { return host_; }
     const quirks& q() const { return *recipe_.q; }
     std::recursive_mutex* serial() { return recipe_.factory && is_middleware() ? &serial_ : nullptr; }

@@ -55,10 +55,13 @@ consumer& stage::make_consumer() {
     if (listener_) std::exchange(listener_, nullptr)->close();  // the new one needs its address
     return *consumers_.emplace_back(std::make_unique<consumer>(recipe_for(MQB_SIDE_CONSUMER)));
 }
-publisher& stage::make_publisher() {
+publisher& stage::make_publisher(bool asks_for_order) {
     const bool handler = about.kind == MQB_HANDLER;
     listen_for_publisher();
-    return *publishers_.emplace_back(std::make_unique<publisher>(recipe_for(handler ? 0u : std::uint32_t(MQB_SIDE_PUBLISHER))));
+    recipe r = recipe_for(handler ? 0u : std::uint32_t(MQB_SIDE_PUBLISHER));
+    constexpr std::uint32_t offer = MQB_ORDERED | MQB_ORDERS_ON_REQUEST;
+    if (asks_for_order && (promises_of(r).flags & offer) == offer) r.required_flags = MQB_ORDERED | MQB_ORDERED_RETRY;
+    return *publishers_.emplace_back(std::make_unique<publisher>(std::move(r)));
 }
 consumer& stage::open_consumer() {
     consumer& c = make_consumer();

@@ -25,7 +25,8 @@ public:
     // With the quirk consumer_listens: opens a consumer unless one is open. It is closed when the case makes its own.
     void listen_for_publisher();
     consumer& make_consumer();
-    publisher& make_publisher();
+    // With `asks_for_order`, an endpoint that offers ORDERED_RETRY on request is asked for it.
+    publisher& make_publisher(bool asks_for_order = false);
     consumer& open_consumer();
     publisher& open_publisher();
 

@@ -2,6 +2,9 @@
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/validation.hpp"
+#include "host/loading/library.hpp"
+
+#include <mqb/service.h>
 
 #include <iomanip>
 #include <iostream>
@@ -28,7 +31,9 @@ constexpr flag_name flag_names[] = {{core::promises::acknowledges, "acknowledges
                                     {core::promises::keeps_position, "keeps_position"},
                                     {core::promises::returns_failures, "returns_failures"},
                                     {core::promises::unconfirmed, "unconfirmed"},
-                                    {core::promises::exactly_once, "exactly_once"}};
+                                    {core::promises::exactly_once, "exactly_once"},
+                                    {core::promises::redelivers_late, "redelivers_late"},
+                                    {core::promises::orders_on_request, "orders_on_request"}};
 
 std::vector<std::string> names_of(const core::promises& of) {
     std::vector<std::string> out;
@@ -85,13 +90,13 @@ struct side_name {
 constexpr side_name side_names[] = {{core::consumer_side, "consumer"}, {core::publisher_side, "publisher"}};
 
 void print(const std::string& name, const subject& of, const config::schema& schema) {
-    std::cout << name << ": " << of.kind << ", " << (of.file.empty() ? "built in" : of.file) << '\n';
+    std::cout << name << ": " << of.kind << ", " << (of.kind == "service" ? "a plugin" : of.file.empty() ? "built in" : of.file) << '\n';
     if (!schema.description.empty()) std::cout << schema.description << '\n';
     const char* const place = of.sides == 0                     ? "a route's handler"
                               : of.sides == 3                   ? "input and output"
                               : of.sides == core::consumer_side ? "input"
                                                                 : "output";
-    std::cout << "usable as: " << place << '\n';
+    if (of.kind != "service") std::cout << "usable as: " << place << '\n';
     for (const auto& [side, side_text] : side_names) {
         const auto promised = default_promises(of, schema, side);
         if (!promised) continue;
@@ -121,6 +126,16 @@ std::string as_json(const std::string& name, const subject& of, const config::sc
            "},\"schema\":" + (of.schema.empty() ? "{}" : of.schema) + "}\n";
 }
 
+std::optional<std::string> service_schema(const std::string& name, loading::plugin_catalogue& catalogue) {
+    if (!catalogue.open_by_name(name).empty()) return std::nullopt;
+    const auto* coordinator = static_cast<const mqb_coordinator*>(loading::table_of_open_library(name, MQB_COORDINATOR_ID));
+    if (coordinator && MQB_HAS(mqb_coordinator, coordinator, schema))
+        return std::string{coordinator->schema.data, coordinator->schema.size};
+    const auto* admin = static_cast<const mqb_admin*>(loading::table_of_open_library(name, MQB_ADMIN_ID));
+    if (admin && MQB_HAS(mqb_admin, admin, schema)) return std::string{admin->schema.data, admin->schema.size};
+    return std::nullopt;
+}
+
 }  // namespace
 
 int describe(const describe_options& options) {
@@ -144,6 +159,8 @@ int describe(const describe_options& options) {
     } else if (const auto store = types.stores.find(scheme)) {
         found = {"store", dynamic_cast<const loading::plugin_factory&>(*store).from().file().string(), std::string{store->schema()}, 0,
                  nullptr};
+    } else if (const auto service = service_schema(options.name, catalogue)) {
+        found = {"service", "", *service, 0, nullptr};
     } else {
         const bool is_broken = types.broken_endpoints.contains(options.name);
         std::cerr << (is_broken ? types.broken_endpoints : types.missing_endpoints).begin()->second << '\n';

@@ -34,7 +34,8 @@ MQB_WIRE_MEMBERS(core::route_definition, name, input, output, drain, connect_onl
 MQB_WIRE_MEMBERS(core::ledger_totals, received, delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked,
                  returned, in_flight)
 MQB_WIRE_MEMBERS(core::source_lag, messages, bytes)
-MQB_WIRE_MEMBERS(core::route_snapshot, state, since, cause, totals, in_flight_bytes, seconds, is_quiet, abandoned, next_try, lag, counts)
+MQB_WIRE_MEMBERS(core::route_snapshot, state, since, cause, totals, in_flight_bytes, seconds, is_quiet, abandoned, next_try, lag, counts,
+                 has_connected, needs_operator, awaits_dead_letters, created)
 MQB_WIRE_MEMBERS(config::isolation, max_memory_bytes, hang_timeout, stall_timeout, order_by, input_resumes, plugin_dirs, plugin_files,
                  secrets)
 MQB_WIRE_MEMBERS(suspect, limit, crash)
@@ -44,7 +45,7 @@ MQB_WIRE_MEMBERS(sampled_message, id, size, payload, metadata)
 MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumptions, lag_questions, tap_messages, tap_bytes, lease_duration,
                  lease_extended_from)
 MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command)
-MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text)
+MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text, is_recovery)
 MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples)
 MQB_WIRE_MEMBERS(child_event, log, status)
 #undef MQB_WIRE_MEMBERS

@@ -40,6 +40,7 @@ struct child_log_line {
     core::log_level level = core::log_level::info;
     bool is_collapsed = true;
     std::string endpoint, text;
+    bool is_recovery = false;
 };
 
 struct child_status {

@@ -56,7 +56,10 @@ std::string after_a_crash(const promises& source, const promises& output, const 
 
 route_facts facts_of(const route_outline& outline, const config::known_types& types) {
     const core::route_definition& d = outline.route->definition;
-    const promises source = core::promise_of_chain(d.input, core::consumer_side, types.endpoints, types.middlewares).value().leaf;
+    const promises source =
+        core::promise_of_chain(d.input, core::consumer_side, types.endpoints, types.middlewares, d.asks_for_order(core::consumer_side))
+            .value()
+            .leaf;
     const promises output = core::promises_of(d, types.endpoints, types.middlewares).value().output;
     route_facts out;
     out.failure = (d.requires_exactly_once ? "transient errors abort the transaction and are retried " : "transient errors are retried ") +
@@ -68,10 +71,15 @@ route_facts facts_of(const route_outline& outline, const config::known_types& ty
     if (d.on_error == core::error_policy::dead_letter && d.dead_letters.stop_after != 0)
         out.failure += ", and " + std::to_string(d.dead_letters.stop_after) + " consecutive dead letters pause the route";
     const core::send_shape sends = d.sends_to(output);
-    out.being_sent = std::uint64_t{sends.slots} * sends.window * (sends.one_by_one ? 1 : d.batch_size);
+    out.being_sent = std::uint64_t{sends.slots} * sends.window * d.batch_size;
     out.most_bytes = d.max_in_flight_bytes;
     out.memory.push_back(size_text(out.most_bytes) + " for messages in flight, measured as received");
     out.crash.push_back(after_a_crash(source, output, *outline.route->has, out.being_sent));
+    if (sends.one_by_one)
+        out.crash.push_back(std::string{"only one message of each "} + (d.orders_by_key(output) ? "key" : "lane") +
+                            " is being sent at a time");
+    if (source.has(promises::redelivers_late))
+        out.crash.emplace_back("redelivered messages may arrive behind later ones, so an old value can overwrite a newer one");
     add_costs(outline.main, d.has_workers() ? d.concurrency : 1, out);
     return out;
 }
@@ -128,6 +136,7 @@ std::string explanation_text(const std::vector<route_outline>& routes, const con
         facts.memory.push_back((facts.memory.size() > 1 ? size_text(facts.most_bytes) + " in total; " : "") +
                                "plugin buffers and payloads created by middlewares are not included");
         add_section("delivery", {one.route->has->text()}, out);
+        add_section("limits", one.route->limits, out);
         add_section("pipeline", way, out, SIZE_MAX);
         add_section("failure", {facts.failure}, out);
         add_section("memory", facts.memory, out);

@@ -128,7 +128,7 @@ void reconnect(stage& s) {
 }
 
 void ordered_retry(stage& s) {
-    publisher& p = s.make_publisher();
+    publisher& p = s.make_publisher(true);
     if (!p.promises_to(MQB_ORDERED_RETRY)) skip("ORDERED_RETRY is not declared");
     s.how_to("refusal");
     consumer* c = s.round_trips() && s.q().consumer_first ? &s.open_consumer() : nullptr;

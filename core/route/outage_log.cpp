@@ -1,0 +1,39 @@
+#include "core/route/outage_log.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace mqb::core {
+
+void outage_log::record(std::string_view endpoint, link_state state, std::string_view cause) {
+    const std::string name{endpoint};
+    history& link = endpoints_[name];
+    const link_state previous = std::exchange(link.state, state);
+    if (state == link_state::down) {
+        if (previous == link_state::up) link.lost_ns = clock_.now_steady();
+        link.cause = cause;
+        log_.write(log_level::warning, route_, endpoint, cause.empty() ? "disconnected" : cause);
+        return;
+    }
+    if (previous == link_state::down) link.connected_ns = clock_.now_steady();
+    if (state == link_state::unproven) return;
+    const bool was_connected = std::exchange(link.was_connected, true);
+    if (previous == link_state::up) return;
+    constexpr std::uint64_t one_second_ns = 1'000'000'000;
+    const std::uint64_t seconds = (link.connected_ns - link.lost_ns + one_second_ns / 2) / one_second_ns;
+    log_.write_recovery(route_, name + (was_connected ? " reconnected after " : " connected after ") + std::to_string(seconds) + " s");
+}
+
+bool outage_log::has_logged(std::string_view cause) const {
+    const auto matches = [cause](const auto& entry) {
+        return entry.second.state == link_state::down && cause.ends_with(entry.second.cause);
+    };
+    return std::ranges::any_of(endpoints_, matches);
+}
+
+bool outage_log::is_down(std::string_view endpoint) const {
+    const auto found = endpoints_.find(endpoint);
+    return found != endpoints_.end() && found->second.state == link_state::down;
+}
+
+}  // namespace mqb::core
