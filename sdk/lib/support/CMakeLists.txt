@@ -1,5 +1,6 @@
-# support: header-only helpers for endpoints that make blocking calls or save a position in a file.
+# support: header-only helpers for endpoints that make blocking calls or save a position. Installed with the SDK as mqb::support.
 add_library(mqb_support INTERFACE)
 add_library(mqb::support ALIAS mqb_support)
-target_include_directories(mqb_support INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}/..")
+target_include_directories(mqb_support INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/..> $<INSTALL_INTERFACE:include/mqb/lib>)
 target_link_libraries(mqb_support INTERFACE mqb::sdk)
+set_target_properties(mqb_support PROPERTIES EXPORT_NAME support)

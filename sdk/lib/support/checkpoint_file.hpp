@@ -1,8 +1,9 @@
 // One entry of a JSON file that maps names to saved positions. Several inputs and processes can share the file.
 #pragma once
 
+#include "checkpoint_storage.hpp"
+
 #include <mqb/sdk/json.hpp>
-#include <mqb/sdk/status.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 #include <fcntl.h>
@@ -10,7 +11,6 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <sstream>
 
 namespace mqb::support {
@@ -21,35 +21,57 @@ inline std::optional<std::string> checkpoint_path(const std::string& option) {
     return option.find("://") == std::string::npos ? std::optional(option) : std::nullopt;
 }
 
-// Errors: bad_config for a file that is not a checkpoint file or may not be written, disconnected for other write errors.
-class checkpoint_file {
+// A damaged file is renamed to PATH.damaged when one of its inputs is reset. The positions of the others are lost with it, so while
+// that file exists, a missing entry counts as damaged, and a removed entry is stored as an empty string.
+// Errors: damaged_checkpoint; bad_config for a file that may not be read or written; disconnected for other write errors.
+class checkpoint_file final : public checkpoint_storage {
 public:
     checkpoint_file(std::string path, std::string key) : path_(std::move(path)), key_(std::move(key)) {}
 
     const std::string& path() const noexcept { return path_; }
+    std::string location() const override { return sdk::join("the file '", path_, '\''); }
 
-    std::optional<std::string> load() const {
-        auto all = read();
-        return all.contains(key_) ? std::optional(std::move(all[key_])) : std::nullopt;
+    // An entry that is an object is returned as JSON.
+    std::optional<std::string> load() const override {
+        const sdk::json_value entries = read();
+        const sdk::json_value* const entry = entries.find(key_);
+        if (entry == nullptr && was_damaged()) throw damaged_checkpoint(sdk::join("it may have been in '", damaged_path(), '\''));
+        if (entry == nullptr) return {};
+        if (entry->is(sdk::json_kind::object)) return json_of(*entry);
+        if (!entry->is(sdk::json_kind::text)) throw damaged_checkpoint("its entry is not a string");
+        return entry->text.empty() ? std::nullopt : std::optional(entry->text);
     }
 
-    // Replaces the file atomically. No position removes the entry.
-    void save(const std::optional<std::string>& position) const {
+    void save(const std::optional<std::string>& position) const override {
+        const sdk::unique_fd lock = lock_file();
+        sdk::json_value entries = read();
+        std::erase_if(entries.members, [&](const sdk::json_member& entry) { return entry.name == key_; });
+        if (position || was_damaged()) entries.members.push_back({key_, {sdk::json_kind::text, false, position.value_or(""), {}, {}}});
+        replace_with(json_of(entries) + '\n');
+    }
+
+    void discard_damage() const override {
+        const sdk::unique_fd lock = lock_file();
+        try {
+            read();
+        } catch (const damaged_checkpoint&) { require(std::rename(path_.c_str(), damaged_path().c_str()) == 0); }
+    }
+
+private:
+    static constexpr std::size_t max_bytes = std::size_t{256} << 20;
+
+    std::string damaged_path() const { return path_ + ".damaged"; }
+    bool was_damaged() const { return ::access(damaged_path().c_str(), F_OK) == 0; }
+
+    sdk::unique_fd lock_file() const {
         std::error_code ignored;
         std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
-        const sdk::unique_fd lock(::open((path_ + ".lock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666));
+        sdk::unique_fd lock(::open((path_ + ".lock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666));
         require(lock && ::flock(lock.get(), LOCK_EX) == 0);
-        auto all = read();
-        all.erase(key_);
-        if (position) all.emplace(key_, *position);
-        std::string text = "{";
-        for (const auto& [key, value] : all) {
-            if (text.size() > 1) text += ",\n";
-            sdk::append_json_text(text, key);
-            text += ':';
-            sdk::append_json_text(text, value);
-        }
-        text += "}\n";
+        return lock;
+    }
+
+    void replace_with(const std::string& text) const {
         const std::string staged = path_ + ".new";
         const sdk::unique_fd file(::open(staged.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
         require(static_cast<bool>(file));
@@ -61,25 +83,46 @@ public:
         require(::fdatasync(file.get()) == 0 && std::rename(staged.c_str(), path_.c_str()) == 0);
     }
 
-private:
-    std::map<std::string, std::string> read() const {
+    sdk::json_value read() const {
+        std::error_code error;
+        const std::uintmax_t size = std::filesystem::file_size(path_, error);
+        if (error == std::errc::no_such_file_or_directory) return sdk::parse_json("{}");
+        if (error) throw sdk::bad_config("cannot read the checkpoint file '", path_, "': ", error.message());
+        if (size > max_bytes) throw damaged_checkpoint("the file is larger than 256 MiB");
         const std::ifstream file(path_);
-        if (!file && errno == ENOENT) return {};
         if (!file) throw sdk::bad_config("cannot read the checkpoint file '", path_, "': ", std::generic_category().message(errno));
         std::ostringstream text;
         text << file.rdbuf();
-        std::map<std::string, std::string> all;
         try {
-            sdk::json_value whole = sdk::parse_json(text.view(), {.bytes = std::size_t{256} << 20});
-            if (!whole.is(sdk::json_kind::object)) throw std::runtime_error("it is not a JSON object");
-            for (sdk::json_member& entry : whole.members) {
-                if (!entry.value.is(sdk::json_kind::text)) throw std::runtime_error("the entry \"" + entry.name + "\" is not a string");
-                all.emplace(std::move(entry.name), std::move(entry.value.text));
-            }
-        } catch (const std::runtime_error& error) {
-            throw sdk::bad_config("the checkpoint file '", path_, "' is not valid: ", error.what(), "; remove it to start again");
+            sdk::json_value entries = sdk::parse_json(text.view(), {.bytes = max_bytes});
+            if (!entries.is(sdk::json_kind::object)) throw damaged_checkpoint("the file is not a JSON object");
+            return entries;
+        } catch (const sdk::json_error& invalid) { throw damaged_checkpoint(sdk::join("the file is not valid JSON: ", invalid.what())); }
+    }
+
+    static std::string json_of(const sdk::json_value& value) {
+        std::string json;
+        switch (value.kind) {
+            case sdk::json_kind::null: return "null";
+            case sdk::json_kind::boolean: return value.boolean ? "true" : "false";
+            case sdk::json_kind::number: return value.text;
+            case sdk::json_kind::text: sdk::append_json_text(json, value.text); break;
+            case sdk::json_kind::array:
+                for (const sdk::json_value& item : value.items) {
+                    if (!json.empty()) json += ',';
+                    json += json_of(item);
+                }
+                return '[' + json + ']';
+            case sdk::json_kind::object:
+                for (const sdk::json_member& member : value.members) {
+                    if (!json.empty()) json += ',';
+                    sdk::append_json_text(json, member.name);
+                    json += ':';
+                    json += json_of(member.value);
+                }
+                return '{' + json + '}';
         }
-        return all;
+        return json;
     }
 
     void require(bool has_succeeded) const {
