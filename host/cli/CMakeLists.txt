@@ -15,12 +15,16 @@ add_library(mqb_host STATIC
     admin/message_preview.cpp
     admin/server.cpp
     admin/tap_request.cpp
+    checkpoints/endpoint_checkpoints.cpp
+    checkpoints/idle_route.cpp
+    checkpoints/route_access.cpp
     command_line.cpp
     command_line_state.cpp
     command_words.cpp
     commands/check.cpp
     commands/check_connect.cpp
     commands/check_report.cpp
+    commands/checkpoint.cpp
     commands/completion.cpp
     commands/copy.cpp
     commands/copy_files.cpp

@@ -67,6 +67,36 @@ void add_dlq(CLI::App& app, state_words& into) {
         add_place(*command, into.letters, "Dead-letter ids, or route files whose state_dir applies unless --state-dir is given");
 }
 
+void add_checkpoint(CLI::App& app, state_words& into) {
+    checkpoint_options& options = into.checkpoint;
+    CLI::App& checkpoint = add_command(app, "checkpoint", "Show, set or reset the positions that mqbridge saves for inputs",
+                                       "mqbridge checkpoint show routes.yaml");
+    checkpoint.require_subcommand(1);
+    CLI::App& show = add_command(checkpoint, "show", "Show the saved positions", "mqbridge checkpoint show orders routes.yaml --json");
+    show.add_option("files", options.files, "Route files, and the names of the routes to show (default: all)")
+        ->required()
+        ->type_name("FILE");
+    show.add_option("--route", options.routes, "Show only this route (repeatable)")->type_name("ROUTE")->allow_extra_args(false);
+    CLI::App& set = add_command(checkpoint, "set", "Replace the saved position of a route that is not running",
+                                "mqbridge checkpoint set orders routes.yaml --to 1500");
+    set.add_option("--to", options.request.position, "The new position, in the form that checkpoint show prints")
+        ->required()
+        ->type_name("POSITION");
+    CLI::App& reset = add_command(checkpoint, "reset", "Remove the saved positions of a route that is not running",
+                                  "mqbridge checkpoint reset orders routes.yaml");
+    for (CLI::App* command : {&set, &reset}) {
+        command->add_option("route", into.checkpoint_route, "Name of the route")->required()->type_name("ROUTE");
+        command->add_option("files", options.files, "Route files, or directories of them")->required()->type_name("FILE");
+    }
+    for (CLI::App* command : {&show, &set, &reset}) {
+        command->add_option("--endpoint", options.endpoint, "Select one endpoint of a nested input by its path")->type_name("PATH");
+        command->add_option("--name", options.request.name, "Select one of the checkpoints of an input by its name")->type_name("NAME");
+        command->add_option("--state-dir", options.state_dir, "State directory of the host")->type_name("DIR");
+        add_plugin_options(*command, options.plugins);
+        command->add_flag("--json", options.json, for_scripts);
+    }
+}
+
 void add_live_commands(CLI::App& app, state_words& into) {
     CLI::App& reload = add_command(app, "reload", "Apply the changes in the route files of a running host", "mqbridge reload");
     reload.add_option("--restart", into.reload.restart, "Restart this route even if it is unchanged (repeatable)")
@@ -127,6 +157,16 @@ bool take_ids(std::vector<std::string>& arguments, letter_selection& into) {
     return true;
 }
 
+int run_checkpoint(const CLI::App& command, state_words& given) {
+    checkpoint_options& options = given.checkpoint;
+    options.request.action = command.get_subcommands().front()->get_name();
+    if (options.request.action == "show")
+        std::ranges::move(take_plain_words(options.files), std::back_inserter(options.routes));
+    else
+        options.routes = {given.checkpoint_route};
+    return run_checkpoint_command(options);
+}
+
 template <class Options>
 int with_place(const place_options& from, Options options, int (*run)(const Options&)) {
     state_place found;
@@ -151,6 +191,7 @@ void add_state_commands(CLI::App& app, state_words& into) {
     add_place(resume, into.resume.place);
     add_live_commands(app, into);
     add_dlq(app, into);
+    add_checkpoint(app, into);
 }
 
 std::optional<int> run_state_command(const CLI::App& app, state_words& given) {
@@ -166,6 +207,7 @@ std::optional<int> run_state_command(const CLI::App& app, state_words& given) {
         return top(given.top);
     }
     if (app.got_subcommand("tap")) return tap(given.tap);
+    if (app.got_subcommand("checkpoint")) return run_checkpoint(*app.get_subcommand("checkpoint"), given);
     if (!app.got_subcommand("dlq")) return std::nullopt;
     const CLI::App& dlq = *app.get_subcommand("dlq");
     if (dlq.got_subcommand("show")) return with_place(given.letters, given.show, &dlq_show);

@@ -1,7 +1,8 @@
 // command_line_state: the words that are about a state directory and the host that runs on it: status, pause, resume, reload, top,
-// tap, dlq.
+// tap, dlq, checkpoint.
 #pragma once
 
+#include "host/cli/commands/checkpoint.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/dlq.hpp"
 #include "host/cli/commands/live_commands.hpp"
@@ -30,6 +31,8 @@ struct state_words {
     dlq_show_options show;
     dlq_purge_options purge;
     dlq_replay_options replay;
+    checkpoint_options checkpoint;
+    std::string checkpoint_route;  // of set and reset
 };
 
 void add_state_commands(CLI::App& app, state_words& into);
