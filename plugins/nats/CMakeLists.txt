@@ -9,4 +9,5 @@ pkg_check_modules(nats_client QUIET IMPORTED_TARGET libnats)
 mqb_plugin_needs(nats nats_client_FOUND "nats.c (Debian: libnats-dev)")
 
 mqb_add_plugin(nats LIBS PkgConfig::nats_client
-    SOURCES config.cpp connection.cpp connector.cpp consumer.cpp jetstream.cpp message.cpp plugin.cpp publisher.cpp)
+    SOURCES config.cpp connection.cpp connector.cpp consumer.cpp gap_monitor.cpp jetstream.cpp message.cpp pending_recovery.cpp
+    plugin.cpp publisher.cpp)

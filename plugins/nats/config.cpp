@@ -81,6 +81,9 @@ void config::check(std::uint32_t side) const {
     if (reads && !stream && !no_jetstream) throw sdk::bad_config("stream: is required on an input, unless no_jetstream is true");
     if (durable && (subscriber_mode || no_jetstream))
         throw sdk::bad_config("durable: cannot be combined with subscriber_mode or no_jetstream");
+    if (reads && wants_work_queue() && (subscriber_mode || start_policy() != "all"))
+        throw sdk::bad_config(
+            "stream_retention: a work queue delivers every message to one consumer; remove subscriber_mode, start and deliver_policy");
     if (nkey.has_value() != nkey_seed_file.has_value()) throw sdk::bad_config("nkey and nkey_seed_file must be set together");
     if (tls.cert_password) throw sdk::bad_config("tls.cert_password: the NATS client does not support encrypted keys");
 }

@@ -14,11 +14,11 @@ namespace mqb::nats {
 namespace broker = sdk::broker;
 
 struct config : broker::settings {
-    std::string url, deliver_policy;
+    std::string url, deliver_policy, stream_retention;
     sdk::name_field subject;
     std::optional<std::string> stream, durable, start, token, credentials_file, nkey, nkey_seed_file;
     std::vector<std::string> stream_subjects;
-    bool no_jetstream, subscriber_mode, deduplicate, shared, tls_handshake_first, stream_timestamp;
+    bool no_jetstream, subscriber_mode, deduplicate, shared, tls_handshake_first, stream_timestamp, pipeline_ordered;
     std::int64_t stream_max_messages, stream_max_bytes;
     int prefetch_count, ack_wait_ms, stream_replicas;
 
@@ -89,6 +89,22 @@ struct config : broker::settings {
                        .by_default(false)
                        .publisher_only()
                        .doc("Sets `Nats-Msg-Id` from the message id and the subject, unless the message has that header."),
+                   option("pipeline_ordered", &config::pipeline_ordered)
+                       .by_default(false)
+                       .publisher_only()
+                       .warns(R"([{"without":["stream"],"text":"has no effect without stream"},)"
+                              R"({"with":{"no_jetstream":"true"},"text":"has no effect with no_jetstream: true"},)"
+                              R"({"with":{"request_reply":"true"},"text":"has no effect with request_reply: true"}])")
+                       .doc("Keeps many messages in flight in a route that asks for order. Each is stored with the headers `Nats-Msg-Id` "
+                            "and `Nats-Expected-Last-Msg-Id`."),
+                   option("stream_retention", &config::stream_retention)
+                       .by_default("limits")
+                       .value("limits")
+                       .value("work_queue")
+                       .warns(R"([{"without":["stream"],"text":"has no effect without stream"},)"
+                              R"({"with":{"no_jetstream":"true"},"text":"has no effect with no_jetstream: true"}])")
+                       .doc("The kind of a new stream. With `limits`, a full stream drops its oldest messages, read or not. A `work_queue` "
+                            "removes each message when it is acknowledged, and refuses writes when it is full."),
                    option("stream_subjects", &config::stream_subjects)
                        .warns(needs_jetstream)
                        .doc("The subjects of a new stream. The default is `STREAM.>` if `subject` begins that way or is a template, and "
@@ -101,10 +117,26 @@ struct config : broker::settings {
                        .doc("The number of replicas of a new stream."),
                    option("stream_max_messages", &config::stream_max_messages)
                        .by_default(1'000'000)
-                       .doc("How many messages a new stream keeps before it drops the oldest. -1 means no limit."),
+                       .warns(
+                           R"([{"limit":true,"above":0,"with":{"stream":"*"},"without":["no_jetstream","request_reply","stream_retention"],)"
+                           R"("text":"a stream that the route creates keeps {} messages and then drops the oldest messages, read or not; )"
+                           R"(stream_retention: work_queue refuses writes instead"},)"
+                           R"({"limit":true,"above":0,"with":{"stream_retention":"limits"},)"
+                           R"("text":"a stream that the route creates keeps {} messages and then drops the oldest messages, read or not"},)"
+                           R"({"limit":true,"above":0,"with":{"stream_retention":"work_queue"},)"
+                           R"("text":"a stream that the route creates refuses writes while it holds {} messages"}])")
+                       .doc("How many messages a new stream holds when it is full. -1 means no limit."),
                    option("stream_max_bytes", &config::stream_max_bytes)
                        .by_default(1 << 30)
-                       .doc("How many bytes a new stream keeps before it drops the oldest messages. -1 means no limit."),
+                       .warns(
+                           R"([{"limit":true,"above":0,"with":{"stream":"*"},"without":["no_jetstream","request_reply","stream_retention"],)"
+                           R"("text":"a stream that the route creates keeps {} bytes and then drops the oldest messages, read or not; )"
+                           R"(stream_retention: work_queue refuses writes instead"},)"
+                           R"({"limit":true,"above":0,"with":{"stream_retention":"limits"},)"
+                           R"("text":"a stream that the route creates keeps {} bytes and then drops the oldest messages, read or not"},)"
+                           R"({"limit":true,"above":0,"with":{"stream_retention":"work_queue"},)"
+                           R"("text":"a stream that the route creates refuses writes while it holds {} bytes"}])")
+                       .doc("How many bytes a new stream holds when it is full. -1 means no limit."),
                    option("token", &config::token).secret().doc("An authentication token, used instead of a user name and password."),
                    option("credentials_file", &config::credentials_file).doc("A `.creds` file with a user JWT and its seed."),
                    option("nkey", &config::nkey).doc("The public NKey of a user."),
@@ -126,6 +158,7 @@ struct config : broker::settings {
     config in_route(const sdk::context& made) const;
     // The name that JetStream has for where a new consumer starts.
     std::string start_policy() const;
+    bool wants_work_queue() const noexcept { return stream_retention == "work_queue" && !no_jetstream; }
 };
 
 bool is_subject(std::string_view text, bool takes_wildcards);

@@ -8,7 +8,6 @@ namespace mqb::nats {
 
 namespace {
 
-constexpr std::chrono::nanoseconds pull_time = std::chrono::seconds(1);
 constexpr std::chrono::milliseconds status_delay{10};
 constexpr std::int64_t pull_bytes = 8 << 20;
 
@@ -22,10 +21,15 @@ sdk::promises consumer::promise(const config& with) {
     all.takes(MQB_ACK).takes(MQB_REPLY).takes(MQB_REPLY_MORE);
     if (with.no_jetstream) return all.emptied_at_stop();
     all.stable_identity().takes(MQB_NACK).takes(MQB_REJECT);
-    if (!with.subscriber_mode) all.keeps_position();
+    if (!with.subscriber_mode) all.keeps_position().redelivers_late().orders_on_request();
     return with.subscriber_mode && (with.start_policy() != "all" && !with.start_policy().starts_with("by_"))
                ? all
                : all.acknowledges(sdk::settles::message);
+}
+
+sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == sdk::checkpoint_control::name && gaps_ && !config_.subscriber_mode) return gaps_->control(call);
+    return broker::consumer<receipt>::control(call);
 }
 
 void consumer::open() {
@@ -45,29 +49,36 @@ void consumer::open() {
 void consumer::open_jetstream() {
     const stream_info stream = jetstream_.emplace(*connection_, config_).require_stream(MQB_SIDE_CONSUMER);
     ids_ = broker::position_ids(stream.identity);
-    consumer_ = jetstream_->require_consumer();
+    if (stream.is_new) report_created(sdk::join("the stream '", *config_.stream, '\''));
+    consumer_ = jetstream_->require_consumer(gaps_->is_replacement(stream) && !config_.subscriber_mode);
+    if (consumer_.is_new && !config_.subscriber_mode) report_created(sdk::join("the consumer '", consumer_.name, '\''));
     report_limits(stream);
+    gaps_->attach(*jetstream_, stream, consumer_);
+    if (requires_order_) recovery_.emplace(host(), consumer_.name);
     inbox_ = "_INBOX." + broker::unique_name();
     connection_->subscribe(inbox_);
 }
 
 void consumer::report_limits(const stream_info& stream) {
     const std::string name = sdk::join("the consumer \"", consumer_.name, '"');
-    const bool wants_all = std::ranges::all_of(stream.stored_subjects, [&](const std::string& stored) {
-        return std::ranges::any_of(config_.subject.names(), [&](const std::string& wanted) { return covers(wanted, stored); });
-    });
     if (stream.is_in_memory) guarantee_.weakened(sdk::join("the stream \"", *config_.stream, "\" is stored in memory"));
     if (consumer_.max_deliver > 0) guarantee_.weakened(sdk::join(name, " gives a message up after ", consumer_.max_deliver, " deliveries"));
     if (consumer_.has_backoff) host().warn(name + ": its backoff overrides ack_wait; deadlines are extended in time");
-    if (consumer_.filters.empty() && !wants_all) host().warn(name + " has no filter, so subject has no effect");
-    const std::int64_t missed = stream.first_sequence - 1 - std::max(consumer_.delivered_sequence, gap_reported_to_);
-    if (consumer_.is_new || !stream.has_limits_retention || missed <= 0) return;
-    gap_reported_to_ = stream.first_sequence - 1;
-    const bool is_exact = wants_all || consumer_.filters.empty();
-    broker::report_gap(host(),
-                       sdk::join("the stream \"", *config_.stream, "\" discarded ", missed, " messages before ", name, " reached them",
-                                 is_exact ? "" : "; some or all may have had other subjects"),
-                       is_exact ? std::optional(missed) : std::nullopt);
+    if (consumer_.filters.empty() && !selects_all(config_, stream)) host().warn(name + " has no filter, so subject has no effect");
+    warn_of_retention(host(), config_, stream);
+}
+
+unsettled_messages consumer::unsettled(bool includes_held) const {
+    const std::int64_t held = includes_held ? std::ssize(held_) : 0;
+    if (held == 0 && backlog_.empty()) return {};
+    const char* const oldest = held != 0 ? held_.front().c_str() : natsMsg_GetReply(backlog_.front().get());
+    return {held + std::ssize(backlog_), static_cast<std::int64_t>(delivery_of(oldest).sequence)};
+}
+
+// A slow response or an election is no reason to give up the messages in flight. A lasting fault also fails the next pull.
+void consumer::check_for_gaps() try { gaps_->check(*jetstream_, unsettled(true)); } catch (const sdk::failure& failed) {
+    if (failed.answer != sdk::status::disconnected) throw;
+    connection_->check();
 }
 
 // NATS 2.9 repeats a message if it has one to redeliver and finds only a pull whose inbox is gone. So the inbox stays until the pull
@@ -97,6 +108,8 @@ void consumer::return_read_ahead() {
 
 void consumer::close() noexcept {
     try {
+        // Unless the route stops, it still delivers the messages that it has taken.
+        if (!inbox_.empty()) gaps_->detach(unsettled(is_stopping()));
         if (connection_ && is_stopping()) {
             if (jetstream_) return_read_ahead();
             connection_->round_trip();
@@ -109,6 +122,8 @@ void consumer::close() noexcept {
     held_.clear();
     awaited_ = 0;
     is_unsubscribed_ = false;
+    inbox_.clear();
+    recovery_.reset();
     jetstream_.reset();
     connection_.reset();
 }
@@ -122,18 +137,29 @@ void consumer::serve() {
         connection_->collect(backlog_);
     if (jetstream_ || backlog_.empty()) connection_->check();  // what core NATS has brought does not come again
     if (jetstream_ && extended_.is_due(consumer_.ack_wait / 3)) tell_of_all_held("+WPI");
+    if (jetstream_ && gaps_->is_due(is_asked() && held_.empty())) check_for_gaps();
     if (const std::int64_t dropped = connection_->take_dropped(); dropped > 0 && !jetstream_) {
         host().count("messages_dropped", dropped);
         host().warning(dropped, " messages are lost: core NATS does not wait for a slow route");
     }
 }
 
+bool consumer::admits(const char* ack_subject) {
+    const delivery delivered = delivery_of(ack_subject);
+    gaps_->note_delivery(delivered);
+    if (!recovery_ || recovery_->admits(delivered)) return true;
+    // If the original is settled, the server may have lost its acknowledgement.
+    const unsettled_messages in_flight = unsettled(true);
+    if (in_flight.count == 0 || std::cmp_less(delivered.sequence, in_flight.first_sequence)) connection_->publish(ack_subject, "+ACK");
+    return false;
+}
+
 void consumer::collect_pulled() {
     std::deque<message> came;
     connection_->collect(came);
     for (message& one : came) {
-        if (natsMsg_GetReply(one.get())) {
-            backlog_.push_back(std::move(one));
+        if (const char* const ack_subject = natsMsg_GetReply(one.get())) {
+            if (is_stopping() || admits(ack_subject)) backlog_.push_back(std::move(one));
             awaited_ = std::max<std::int64_t>(awaited_ - 1, 0);
             continue;
         }
@@ -153,6 +179,7 @@ std::chrono::nanoseconds consumer::pull_duration() const {
 
 // A pull can end without a status: the consumer may be gone, and NATS before 2.9.16 sends none if a message arrives as the pull expires.
 void consumer::pull(std::uint32_t messages) {
+    if (recovery_ && !recovery_->may_pull(*jetstream_)) return;
     if (awaited_ != 0) {
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(pull_expires_at_ + status_delay - broker::clock::now());
         if (left.count() > 0) return hurry(left);
@@ -160,13 +187,26 @@ void consumer::pull(std::uint32_t messages) {
         collect_pulled();
         if (!backlog_.empty()) return hurry();
     }
-    const std::int64_t bytes = std::max(pull_bytes, natsConnection_GetMaxPayload(connection_->get()) + 8192);
-    awaited_ = asked_ = within(messages, consumer_.max_batch);
+    const std::int64_t largest_message = natsConnection_GetMaxPayload(connection_->get()) + 8192;
+    std::int64_t bytes = std::max(pull_bytes, largest_message);
+    asked_ = within(messages, consumer_.max_batch);
+    // NATS 2.9 postpones a redelivery that exceeds the byte limit of a pull, so the number of messages bounds the size instead.
+    if (recovery_ && recovery_->expects_redeliveries()) {
+        asked_ = std::min(asked_, 4 * bytes / largest_message);
+        bytes = 0;
+    }
+    awaited_ = asked_;
     pull_expires_at_ = broker::clock::now() + pull_duration();
     connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_.name).c_str(),
                          sdk::join(R"({"batch":)", awaited_, R"(,"max_bytes":)", within(bytes, consumer_.max_bytes), R"(,"expires":)",
                                    pull_duration().count(), '}'),
                          inbox_.c_str());
+}
+
+// With the id of the message that it replaces, an idempotent output would discard it.
+sdk::message_id consumer::id_of(const delivery& delivered) const {
+    if (!gaps_->has_reused_sequence(delivered)) return ids_.at(delivered.sequence);
+    return broker::position_ids(sdk::join(*config_.stream, '/', delivered.stored_ns)).at(delivered.sequence);
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
@@ -176,7 +216,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         const char* const reply = natsMsg_GetReply(one.get());
         const delivery as = jetstream_ ? delivery_of(reply) : delivery{};
         read_message(one, arrival_, left_out_);
-        if (!arrival_.id && as.sequence != 0) arrival_.id = ids_.at(as.sequence);
+        if (!arrival_.id && as.sequence != 0) arrival_.id = id_of(as);
         if (const auto named = arrival_.id ? "" : header_of(one, "Nats-Msg-Id"); !named.empty()) arrival_.id = sdk::id_from_text(named);
         if (reply && !jetstream_) arrival_.any(broker::keys::reply_to, reply);
         if (config_.source_metadata) arrival_.any("mqb.src.nats_subject", natsMsg_GetSubject(one.get()));
@@ -196,13 +236,16 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
 bool consumer::is_drained() {
     if (!jetstream_) return is_unsubscribed_ ? connection_->has_ended() : quiet_.is_due(5 * tick);
     if (!quiet_.is_due(tick / 2)) return false;
-    const consumer_info now = jetstream_->consumer(consumer_.name);
+    const consumer_info now = gaps_->check(*jetstream_, unsettled(true));
+    if (gaps_->has_skips()) check_for_gaps();
     return now.pending == 0 && now.ack_pending <= std::ssize(held_);
 }
 
 void consumer::acknowledge(const receipt& of, std::string_view word) {
     if (!jetstream_) return;
     if (has_unconfirmed_replies_) return (void)deferred_.emplace_back(of, word);
+    if (recovery_ && word.starts_with("-NAK")) recovery_->note_returned();
+    gaps_->note_acknowledgements();
     connection_->publish(of->c_str(), word);
     held_.erase(of);
 }

@@ -1,8 +1,9 @@
 // consumer: a subscription of core NATS, or a pull consumer of JetStream, which extends the deadline of all that it holds (C020).
 #pragma once
 
-#include "jetstream.hpp"
+#include "gap_monitor.hpp"
 #include "message.hpp"
+#include "pending_recovery.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -18,9 +19,12 @@ using receipt = std::list<std::string>::const_iterator;
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made) {}
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made), requires_order_(made.requires_order()) {
+        if (!config_.no_jetstream) gaps_.emplace(made, config_);
+    }
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
+    sdk::status control(sdk::control_call& call);
 
 private:
     void open() override;
@@ -38,16 +42,21 @@ private:
 
     void open_jetstream();
     void report_limits(const stream_info& stream);
+    unsettled_messages unsettled(bool includes_held) const;
+    sdk::message_id id_of(const delivery& delivered) const;
+    void check_for_gaps();
     void finish_pull();
     void return_read_ahead();
     std::chrono::nanoseconds pull_duration() const;
     void pull(std::uint32_t messages);
+    bool admits(const char* ack_subject);
     void collect_pulled();
     void acknowledge(const receipt& of, std::string_view word);
     void tell_of_all_held(std::string_view word);
 
     config config_;
     broker::guarantee guarantee_;
+    const bool requires_order_;
     connector connector_{[this] { return is_stopping(); }};
     std::optional<connection> connection_;
     std::deque<message> backlog_;
@@ -67,7 +76,8 @@ private:
     broker::pace extended_;
     bool has_unconfirmed_replies_ = false;
     std::vector<std::pair<receipt, std::string>> deferred_;  // acknowledgements that wait for those replies
-    std::int64_t gap_reported_to_ = 0;                       // a stream sequence
+    std::optional<pending_recovery> recovery_;
+    std::optional<gap_monitor> gaps_;
 };
 
 }  // namespace mqb::nats

@@ -34,16 +34,14 @@ std::string listed(const std::vector<std::string>& names) {
     return text;
 }
 
-// With a hash, since "a.b" and "a_b" must not share a position.
-std::string durable_of(const config& with) {
-    std::vector<std::string> subjects = with.subject.names();
-    std::ranges::sort(subjects);
-    std::string subject;
-    for (const std::string& one : subjects) subject += (subject.empty() ? "" : ",") + one;
-    std::string name = sdk::join("mqbridge-", *with.stream, '-', subject).substr(0, 100);
-    std::ranges::replace_if(
-        name, [](unsigned char c) { return c > '~' || std::strchr(".*>/\\\"", c); }, '_');
-    return with.durable.value_or(name + '-' + broker::hex_of(sdk::id_from_text("subject " + subject).data()).substr(24));
+std::int64_t nanoseconds_at(const json_value& parent, std::string_view path) {
+    constexpr std::int64_t second = 1'000'000'000;
+    const auto [seconds, fraction] = broker::parse_rfc3339(at(parent, path).text).value_or(sdk::time_point{});
+    return seconds > 0 && seconds < INT64_MAX / second ? seconds * second + fraction : 0;
+}
+
+bool is_selected(const config& options, const std::string& subject) {
+    return std::ranges::any_of(options.subject.names(), [&](const std::string& wanted) { return covers(wanted, subject); });
 }
 
 // A token of the destination that is computed may be anything, and a function may yield several tokens.
@@ -73,6 +71,20 @@ stream_info read_stream(const json_value& info) {
     out.has_limits_retention = at(config, "retention").text == "limits";
     out.discards_unread = at(config, "retention").text == "interest" && number_at(info, "state.consumer_count") == 0;
     out.first_sequence = number_at(info, "state.first_seq");
+    out.last_sequence = number_at(info, "state.last_seq");
+    out.is_work_queue = at(config, "retention").text == "workqueue";
+    out.refuses_when_full = at(config, "discard").text == "new";
+    out.messages = number_at(info, "state.messages");
+    out.bytes = number_at(info, "state.bytes");
+    out.subject_count = number_at(info, "state.num_subjects");
+    out.consumers = number_at(info, "state.consumer_count");
+    out.max_messages = number_at(config, "max_msgs");
+    out.max_bytes = number_at(config, "max_bytes");
+    out.max_age_ns = number_at(config, "max_age");
+    if (out.messages != 0) {
+        out.first_stored_ns = nanoseconds_at(info, "state.first_ts");
+        out.last_stored_ns = nanoseconds_at(info, "state.last_ts");
+    }
     return out;
 }
 
@@ -94,10 +106,35 @@ consumer_info read_consumer(const json_value& info) {
     out.pending = number_at(info, "num_pending");
     out.ack_pending = number_at(info, "num_ack_pending");
     out.delivered_sequence = number_at(info, "delivered.stream_seq");
+    out.deliveries = number_at(info, "delivered.consumer_seq");
+    out.acknowledged_sequence = number_at(info, "ack_floor.stream_seq");
+    out.open_pulls = number_at(info, "num_waiting");
     return out;
 }
 
 }  // namespace
+
+// With a hash, since "a.b" and "a_b" must not share a position.
+std::string durable_of(const config& with) {
+    std::vector<std::string> subjects = with.subject.names();
+    std::ranges::sort(subjects);
+    std::string subject;
+    for (const std::string& one : subjects) subject += (subject.empty() ? "" : ",") + one;
+    std::string name = sdk::join("mqbridge-", *with.stream, '-', subject).substr(0, 100);
+    std::ranges::replace_if(
+        name, [](unsigned char c) { return c > '~' || std::strchr(".*>/\\\"", c); }, '_');
+    return with.durable.value_or(name + '-' + broker::hex_of(sdk::id_from_text("subject " + subject).data()).substr(24));
+}
+
+bool selects_all(const config& options, const stream_info& stream) {
+    return std::ranges::all_of(stream.stored_subjects, [&](const std::string& stored) { return is_selected(options, stored); });
+}
+
+void warn_of_retention(sdk::host_ref host, const config& options, const stream_info& stream) {
+    if (!options.wants_work_queue() || (stream.is_work_queue && stream.refuses_when_full)) return;
+    host.warn(sdk::join("stream_retention has no effect, because the stream \"", *options.stream, "\" exists with other settings",
+                        stream.refuses_when_full ? "" : "; it drops unread messages when it is full"));
+}
 
 json_value jetstream::request(const std::string& operation, const std::string& body) try {
     natsMsg* made = nullptr;
@@ -109,6 +146,7 @@ json_value jetstream::request(const std::string& operation, const std::string& b
     const std::string why =
         status == NATS_NO_RESPONDERS ? "JetStream is not enabled on the server: enable it, or set no_jetstream: true" : reason(status);
     on_.check();
+    if (!config_.stream) throw sdk::failure(status == NATS_NO_RESPONDERS ? sdk::status::rejected : sdk::status::disconnected, why);
     throw sdk::disconnected("stream \"", *config_.stream, "\": ", why);
 } catch (const sdk::json_error& failed) { throw sdk::disconnected("JetStream's response is not JSON: ", failed.what()); }
 
@@ -141,7 +179,8 @@ std::string jetstream::stream_config() const {
             subjects.push_back(name + ".>");
     }
     return sdk::join(R"({"name":)", json_of(name), R"(,"subjects":[)", listed(subjects), R"(],"max_msgs":)", config_.stream_max_messages,
-                     R"(,"max_bytes":)", config_.stream_max_bytes, R"(,"num_replicas":)", config_.stream_replicas, '}');
+                     R"(,"max_bytes":)", config_.stream_max_bytes, R"(,"num_replicas":)", config_.stream_replicas,
+                     config_.wants_work_queue() ? R"(,"retention":"workqueue","discard":"new"})" : "}");
 }
 
 // Messages stay under the subject with which they were stored, whatever the stream's configuration is now.
@@ -152,9 +191,11 @@ bool jetstream::has_messages_of(const std::string& subject) {
 stream_info jetstream::require_stream(std::uint32_t side) {
     const std::string& name = *config_.stream;
     json_value info = request("STREAM.INFO." + name);
-    if (number_at(info, "error.err_code") == JSStreamNotFoundErr) info = request("STREAM.CREATE." + name, stream_config());
+    const bool is_new = number_at(info, "error.err_code") == JSStreamNotFoundErr;
+    if (is_new) info = request("STREAM.CREATE." + name, stream_config());
     require(info, "stream");
     stream_info stream = read_stream(info);
+    stream.is_new = is_new;
     const bool reads = side == MQB_SIDE_CONSUMER;
     for (const std::string& subject : config_.subject.names()) {
         const auto matches = [&](const std::string& one) { return overlap(one, subject); };
@@ -167,28 +208,69 @@ stream_info jetstream::require_stream(std::uint32_t side) {
     return stream;
 }
 
-std::string jetstream::consumer_config(const std::string& durable) const {
+stream_info jetstream::stream() {
+    const json_value info = request("STREAM.INFO." + *config_.stream);
+    if (info.find("error")) throw sdk::disconnected("stream \"", *config_.stream, "\": ", at(info, "error.description").text);
+    // Without a leader, a replica that is behind can respond.
+    if (!at(info, "cluster.replicas").items.empty() && at(info, "cluster.leader").text.empty())
+        throw sdk::disconnected("the stream \"", *config_.stream, "\" has no leader");
+    return read_stream(info);
+}
+
+bool jetstream::holds_only_selected_subjects(const stream_info& known) {
+    constexpr std::int64_t max_listed = 1000;
+    if (known.subject_count > max_listed) return false;
+    const json_value info = request("STREAM.INFO." + *config_.stream, R"({"subjects_filter":">"})");
+    const auto& subjects = at(info, "state.subjects").members;
+    return !subjects.empty() && std::ranges::all_of(subjects, [&](const auto& subject) { return is_selected(config_, subject.name); });
+}
+
+// A user who may publish need not be allowed to list streams.
+bool jetstream::may_store(const std::string& subject) try {
+    const json_value names = request("STREAM.NAMES", R"({"subject":)" + json_of(subject) + '}');
+    return names.find("error") != nullptr || number_at(names, "total") != 0;
+} catch (const sdk::failure& failed) { return failed.answer != sdk::status::rejected; }
+
+// The server identifies the message by its stream sequence, and accepts the number of any delivery above its acknowledgement floor.
+void jetstream::acknowledge_from(const consumer_info& reader, std::int64_t first, const std::string& word) {
+    constexpr std::int64_t per_round_trip = 1000;
+    for (std::int64_t sequence = first; sequence <= reader.delivered_sequence; ++sequence) {
+        const std::string subject =
+            sdk::join("$JS.ACK.", *config_.stream, '.', reader.name, ".1.", sequence, '.', reader.deliveries, ".0.0");
+        if ((reader.delivered_sequence - sequence) % per_round_trip != 0) {
+            on_.publish(subject.c_str(), word);
+            continue;
+        }
+        natsMsg* received = nullptr;
+        const natsStatus status =
+            natsConnection_RequestString(&received, on_.get(), subject.c_str(), word.c_str(), config_.connect_timeout_ms);
+        const message confirmation(received);
+        if (status != NATS_OK) throw sdk::disconnected("consumer \"", reader.name, "\": ", reason(status));
+    }
+}
+
+std::string jetstream::consumer_config(const std::string& durable, bool from_start) const {
     const std::vector<std::string> subjects = config_.subject.names();
     std::string json = sdk::join(R"({"stream_name":)", json_of(*config_.stream), R"(,"config":{"ack_policy":"explicit","ack_wait":)",
                                  std::chrono::nanoseconds(std::chrono::milliseconds(config_.ack_wait_ms)).count(), R"(,"max_ack_pending":)",
-                                 config_.prefetch_count, R"(,"deliver_policy":)", json_of(config_.start_policy()));
+                                 config_.prefetch_count, R"(,"deliver_policy":)", json_of(from_start ? "all" : config_.start_policy()));
     json += subjects.size() == 1 ? R"(,"filter_subject":)" + listed(subjects) : R"(,"filter_subjects":[)" + listed(subjects) + ']';
     json += config_.subscriber_mode ? sdk::join(R"(,"inactive_threshold":)", std::chrono::nanoseconds(std::chrono::minutes(5)).count())
                                     : R"(,"durable_name":)" + json_of(durable);
-    const auto start = broker::start_position::parse(config_.start.value_or("earliest"));
+    const auto start = broker::start_position::parse(from_start ? "earliest" : config_.start.value_or("earliest"));
     if (start.from == broker::start_position::kind::offset)
         json += sdk::join(R"(,"opt_start_seq":)", std::max<std::int64_t>(start.offset, 1));
     if (start.from == broker::start_position::kind::time) sdk::append_rfc3339(json += R"(,"opt_start_time":")", start.time), json += '"';
     return json + "}}";
 }
 
-consumer_info jetstream::require_consumer() {
+consumer_info jetstream::require_consumer(bool from_start) {
     const std::string name = durable_of(config_), path = *config_.stream + '.' + name;
     json_value info = config_.subscriber_mode ? json_value{} : request("CONSUMER.INFO." + path);
     const bool is_new = config_.subscriber_mode || number_at(info, "error.err_code") == JSConsumerNotFoundErr;
     if (is_new)
         info = request(config_.subscriber_mode ? "CONSUMER.CREATE." + *config_.stream : "CONSUMER.DURABLE.CREATE." + path,
-                       consumer_config(name));
+                       consumer_config(name, from_start));
     require(info, "consumer of the stream");
     consumer_info found = read_consumer(info);
     found.is_new = is_new;
@@ -223,8 +305,8 @@ delivery delivery_of(std::string_view rest) noexcept {
     for (int before = std::ranges::count(rest, '.') == 8 ? 4 : 6; before > 0; --before) next();
     const auto count = broker::number_in<std::uint32_t>(next());
     const auto sequence = broker::number_in<std::uint64_t>(next());
-    next();
-    return {sequence.value_or(0), count.value_or(0), broker::number_in<std::int64_t>(next()).value_or(0)};
+    const auto number = broker::number_in<std::int64_t>(next());
+    return {sequence.value_or(0), count.value_or(0), broker::number_in<std::int64_t>(next()).value_or(0), number.value_or(0)};
 }
 
 }  // namespace mqb::nats

@@ -5,12 +5,19 @@
 
 namespace mqb::nats {
 
+// How long a pull stays open at most.
+inline constexpr std::chrono::nanoseconds pull_time = std::chrono::seconds(1);
+
 struct stream_info {
     std::string identity;                                // differs from that of an earlier stream of the same name
     std::vector<std::string> subjects, stored_subjects;  // the latter: after the stream's subject transform
     bool has_sources = false;                            // it is filled from other streams too
     bool is_in_memory = false, discards_unread = false, has_limits_retention = false;
-    std::int64_t first_sequence = 0;
+    bool is_new = false, is_work_queue = false, refuses_when_full = false;
+    std::int64_t first_sequence = 0, last_sequence = 0;
+    std::int64_t first_stored_ns = 0, last_stored_ns = 0;  // 0 if it is empty
+    std::int64_t messages = 0, bytes = 0, subject_count = 0, consumers = 0;
+    std::int64_t max_messages = 0, max_bytes = 0, max_age_ns = 0;  // below 1: no limit
 };
 
 // A limit of 0 is none.
@@ -21,6 +28,9 @@ struct consumer_info {
     bool has_backoff = false, is_new = false;
     std::int64_t max_deliver = 0, max_batch = 0, max_bytes = 0, max_expires = 0;
     std::int64_t pending = 0, ack_pending = 0, delivered_sequence = 0;
+    std::int64_t deliveries = 0;             // to all clients, redeliveries included
+    std::int64_t acknowledged_sequence = 0;  // nothing up to it is pending
+    std::int64_t open_pulls = 0;
 };
 
 // Uses the JSON API directly: nats.c 3.4 does not know the fields that NATS 2.10 added.
@@ -31,8 +41,15 @@ public:
 
     // Creates it if it is missing, and checks that the endpoint's subjects are in it.
     stream_info require_stream(std::uint32_t side);
-    // An existing consumer is checked and never changed.
-    consumer_info require_consumer();
+    stream_info stream();
+    // Whether the stream has messages, and all have one of the input's subjects.
+    bool holds_only_selected_subjects(const stream_info& known);
+    // Returns false only if the server reports that no stream takes the subject.
+    bool may_store(const std::string& subject);
+    // An existing consumer is checked and never changed. `from_start` overrides where a new one starts.
+    consumer_info require_consumer(bool from_start);
+    // Sends `word` for each sequence from `first` to the last delivered one, and waits until the server has processed them.
+    void acknowledge_from(const consumer_info& reader, std::int64_t first, const std::string& word);
     consumer_info consumer(const std::string& name);
     // Returns when the server has registered every pull that was sent to this consumer before.
     void await_pulls(const std::string& consumer_name);
@@ -41,17 +58,24 @@ private:
     sdk::json_value request(const std::string& operation, const std::string& body = {});
     void require(const sdk::json_value& response, std::string_view what) const;
     std::string stream_config() const;
-    std::string consumer_config(const std::string& durable) const;
+    std::string consumer_config(const std::string& durable, bool from_start) const;
     bool has_messages_of(const std::string& subject);
 
     connection& on_;
     const config& config_;
 };
 
+std::string durable_of(const config& with);
+// Whether the input's subjects cover those of the stream.
+bool selects_all(const config& options, const stream_info& stream);
+// An existing stream is never changed, so this warns if it drops messages although the options ask for a work queue.
+void warn_of_retention(sdk::host_ref host, const config& options, const stream_info& stream);
+
 struct delivery {
     std::uint64_t sequence = 0;  // in the stream
     std::uint32_t count = 0;
     std::int64_t stored_ns = 0;
+    std::int64_t number = 0;  // among the deliveries of the consumer
 };
 // $JS.ACK[.domain.account].stream.consumer.count.sequence.consumer-sequence.time.…; zeros for another subject.
 delivery delivery_of(std::string_view ack_subject) noexcept;

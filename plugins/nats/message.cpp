@@ -49,6 +49,7 @@ void read_message(const message& from, broker::arrival& to, broker::omissions& l
         }
         const text_list all_values(values);
         for (const char* value : std::span(values, static_cast<std::size_t>(value_count))) {
+            if (std::string_view(names[i]).starts_with("Nats-") && std::string_view(value).starts_with(chain_id_prefix)) continue;
             if (names[i] == empty_header)
                 to.header(dialect, value, "", left_out);
             else if (names[i] == deduplication)

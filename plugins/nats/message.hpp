@@ -7,6 +7,9 @@
 
 namespace mqb::nats {
 
+// Begins the ids that only serve to link messages. An input omits the headers that hold them.
+inline constexpr std::string_view chain_id_prefix = "mqb-chain.";
+
 std::string_view payload_of(const message& of) noexcept;
 // Empty: it has none.
 std::string_view header_of(const message& of, const char* name) noexcept;

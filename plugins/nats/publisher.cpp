@@ -19,6 +19,7 @@ constexpr std::chrono::seconds confirmation_time{5};
 // Core NATS drops what nobody is subscribed to. The window of `deduplicate` is minutes: that is no promise of idempotence.
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
+    if (!with.request_reply && (with.no_jetstream || (with.stream && with.pipeline_ordered))) all.orders_on_request();
     return with.no_jetstream && !with.request_reply ? all.unconfirmed() : all;
 }
 
@@ -34,7 +35,17 @@ void publisher::open_stream() {
     const std::string name = sdk::join("the stream \"", *config_.stream, '"');
     if (stream.is_in_memory) guarantee_.weakened(name + " is stored in memory");
     if (stream.discards_unread) guarantee_.weakened(name + " has interest retention and no consumer, so it discards every message");
+    if (stream.is_new) report_created(sdk::join("the stream '", *config_.stream, '\''));
+    warn_of_retention(host(), config_, stream);
+    stream_max_bytes_ = stream.max_bytes;
     stream_subjects_ = stream.subjects;
+}
+
+void publisher::try_permissions() {
+    if (config_.stream || config_.no_jetstream || config_.request_reply || subjects_.is_templated()) return;
+    if (!jetstream(*connection_, config_).may_store(config_.subject))
+        throw sdk::bad_config("no stream stores the subject ", broker::quoted(config_.subject),
+                              "; set stream to create one, or no_jetstream: true to publish without storing");
 }
 
 const std::string& publisher::subject_of(sdk::message_view from) {
@@ -70,6 +81,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view from) {
     message made = write_message(from, subject_of(from), reply.empty() ? nullptr : reply.c_str(), config_, left_out_);
     if (!forwards_ttl_ && natsMsgHeader_Delete(made.get(), ttl_header) == NATS_OK)
         left_out_.add(ttl_header, "the stream does not allow message TTLs");
+    if (is_order_required() && !config_.no_jetstream && !chain_.link(made, unconfirmed_.empty())) return false;
     connection_->publish(made);
     spent_.add(std::move(made), from.payload().size() + from.metadata().raw().size);
     has_published_ = true;
@@ -94,6 +106,9 @@ void publisher::serve() {
         const auto number = ticket_of(natsMsg_GetSubject(reply.get()) + inbox_prefix.size());
         if (!number) continue;
         if (natsMsg_IsNoResponders(reply.get())) {
+            if (config_.stream && !config_.request_reply)
+                throw sdk::disconnected("no stream stores the subject ", subject_text(*number), ": the stream \"", *config_.stream,
+                                        "\" was deleted or is unavailable");
             put_off(*number, sdk::join(config_.request_reply ? "no responder listens on" : "no stream stores", " the subject ",
                                        subject_text(*number)));
         } else if (config_.request_reply) {
@@ -121,14 +136,29 @@ void publisher::take_confirmation(broker::ticket number, std::string_view json) 
     const sdk::json_value* const error = answer.find("error");
     if (!error && answer.find("stream") && answer.find("seq"))
         return confirmed(number, answer.find("duplicate") && answer.find("duplicate")->boolean ? MQB_DUPLICATE : MQB_DELIVERED);
-    if (!error || !error->find("err_code") || !error->find("description")) return;
-    const int code = error->find("err_code")->as_integer<int>().value_or(0);
-    const std::string why = sdk::join("subject ", subject_text(number), ": ", error->find("description")->text);
-    if (code == ttl_disabled) forwards_ttl_ = false;
-    // Class 400 blames the message, such as its size or one of its headers, except where the stream is sealed.
-    const bool is_bad_request = error->find("code") && error->find("code")->as_integer<int>() == 400;
-    const bool is_final = code == JSStreamRollupFailedErr || (is_bad_request && code != JSStreamSealedErr && code != ttl_disabled);
-    is_final ? refused(number, why) : put_off(number, why);
+    if (error && error->find("err_code") && error->find("description")) take_error(number, *error);
 } catch (const sdk::json_error&) {}
+
+void publisher::take_error(broker::ticket number, const sdk::json_value& error) {
+    const auto sent = message_of(number);
+    if (!sent) return;
+    const int code = error.find("err_code")->as_integer<int>().value_or(0);
+    if (code == JSStreamWrongLastMsgIDErr && is_order_required()) return resend(number);
+    const std::string& description = error.find("description")->text;
+    const std::string why = sdk::join("subject ", subject_text(number), ": ", description);
+    if (code == ttl_disabled) {
+        forwards_ttl_ = false;
+        return back_off(number, why);
+    }
+    // Class 400 blames the message, such as its size or one of its headers, except where the stream is sealed or the account is full.
+    const bool is_bad_request = error.find("code") && error.find("code")->as_integer<int>() == 400;
+    const bool is_about_stream = code == JSStreamSealedErr || code == JSAccountResourcesExceededErr;
+    const bool never_fits = description == "maximum bytes exceeded" && stream_max_bytes_ > 0 &&
+                            std::cmp_greater_equal(sent->payload().size() + sent->metadata().raw().size, stream_max_bytes_);
+    if (code == JSStreamRollupFailedErr || never_fits || (is_bad_request && !is_about_stream)) return refused(number, why);
+    const bool others_can_pass = subjects_.is_templated() && (!config_.stream || description.find("per subject") != std::string::npos);
+    if (others_can_pass && !is_order_required()) return put_off(number, why);
+    back_off(number, why);
+}
 
 }  // namespace mqb::nats

@@ -1,7 +1,7 @@
 // publisher: publishes to subjects. Confirmations of JetStream and answers come to one inbox, each under the number of its message.
 #pragma once
 
-#include "message.hpp"
+#include "message_chain.hpp"
 #include "release_batch.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -12,7 +12,9 @@ namespace mqb::nats {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made) {}
+        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made) {
+        order_on_request(made, promise(with));
+    }
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -20,6 +22,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    void try_permissions() override;
     pollfd watched() override { return connection_->watched(); }
     bool publish(broker::ticket number, sdk::message_view from) override;
     void flush() override;
@@ -28,6 +31,7 @@ private:
     const std::string& subject_of(sdk::message_view from);
     std::string subject_text(broker::ticket number);
     void take_confirmation(broker::ticket number, std::string_view json);
+    void take_error(broker::ticket number, const sdk::json_value& error);
     bool expects_replies() const noexcept { return config_.request_reply || !config_.no_jetstream; }
 
     config config_;
@@ -35,6 +39,8 @@ private:
     connector connector_{[this] { return is_stopping(); }};
     broker::destination subjects_{host(), "subject", config_.subject};
     std::vector<std::string> stream_subjects_;  // empty: not known
+    std::int64_t stream_max_bytes_ = 0;         // below 1: none, or not known
+    message_chain chain_{name()};
     broker::pace stream_checked_;
     bool has_published_ = false;  // in this turn
     bool forwards_ttl_ = true;    // until a stream refuses the header

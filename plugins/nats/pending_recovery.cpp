@@ -1,0 +1,55 @@
+#include "pending_recovery.hpp"
+
+namespace mqb::nats {
+
+bool pending_recovery::may_pull(jetstream& server) {
+    if (state_ == state::ready) return true;
+    const bool is_overdue = broker::clock::now() >= deadline_;
+    if (state_ == state::awaiting_expiry) return is_overdue;
+    const consumer_info reader = server.consumer(consumer_name_);
+    if (reader.open_pulls != 0 && !is_overdue) return false;
+    state_ = state::ready;
+    if (reader.open_pulls != 0)
+        host_.warn(sdk::join("another client reads the consumer \"", consumer_name_,
+                             "\", so messages are not delivered in order; make the route exclusive, or give it its own durable"));
+    else if (reader.ack_pending != 0)
+        request_redelivery(server, reader);
+    return state_ == state::ready;
+}
+
+void pending_recovery::request_redelivery(jetstream& server, const consumer_info& reader) {
+    constexpr std::int64_t max_sequences = 200'000;
+    expected_ = reader.ack_pending;
+    const std::int64_t first = std::max(reader.acknowledged_sequence + 1, server.stream().first_sequence);
+    if (reader.delivered_sequence - first >= max_sequences) {
+        host_.info("waiting for ack_wait to pass, so that ", expected_, " unacknowledged messages are redelivered first");
+        state_ = state::awaiting_expiry;
+        deadline_ = broker::clock::now() + reader.ack_wait + pull_time;
+        return;
+    }
+    // A message that is already queued for redelivery would keep its place. A NAK with a delay takes it out of that queue.
+    server.acknowledge_from(reader, first, sdk::join(R"(-NAK {"delay":)", reader.ack_wait.count(), '}'));
+    server.acknowledge_from(reader, first, "-NAK");
+}
+
+bool pending_recovery::admits(const delivery& delivered) {
+    --expected_;
+    if (last_number_ != 0 && delivered.number != last_number_ + 1) recognises_copies_ = false;
+    last_number_ = delivered.number;
+    if (delivered.sequence > highest_sequence_) {
+        highest_sequence_ = delivered.sequence;
+        if (delivered.count == 1 && !first_new_sequence_) first_new_sequence_ = delivered.sequence;
+        if (delivered.count != 1 && first_new_sequence_) recognises_copies_ = false;
+        if (delivered.count != 1 && recognises_copies_) recovered_.insert(delivered.sequence);
+        return true;
+    }
+    const bool was_received = delivered.sequence >= first_new_sequence_.value_or(UINT64_MAX) || recovered_.contains(delivered.sequence);
+    if (recognises_copies_ && was_received) return false;
+    recognises_copies_ = false;
+    if (delivered.sequence < highest_sequence_ && !std::exchange(has_warned_, true))
+        host_.warn(sdk::join("the consumer \"", consumer_name_, "\" redelivered the sequence ", delivered.sequence,
+                             " behind later ones, because it was returned or another client held it"));
+    return true;
+}
+
+}  // namespace mqb::nats

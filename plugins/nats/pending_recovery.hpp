@@ -1,0 +1,49 @@
+// Makes a consumer redeliver the messages that an earlier connection left unacknowledged, in order and ahead of new ones.
+#pragma once
+
+#include "jetstream.hpp"
+
+#include <set>
+
+namespace mqb::nats {
+
+// The server would redeliver them only after ack_wait. It serves negatively acknowledged messages first, so this class sends a NAK
+// for each sequence that can be pending; the server ignores the others.
+//
+// States:
+//   awaiting_pulls   A pull of the earlier connection may still be open, and would take messages.
+//   awaiting_expiry  There are too many sequences to name, so the pending messages are left to expire.
+//   ready            The input may pull.
+// Threads: one. Errors: as for jetstream.
+class pending_recovery {
+public:
+    pending_recovery(sdk::host_ref host, std::string consumer_name) : host_(host), consumer_name_(std::move(consumer_name)) {}
+
+    // Call it before each pull.
+    bool may_pull(jetstream& server);
+    bool expects_redeliveries() const noexcept { return expected_ > 0; }
+    // Returns false for a copy of a message that this connection has received and not returned, which must not follow later ones.
+    // The server sends such copies after a stall beyond ack_wait. Warns once about any other message that is out of order.
+    bool admits(const delivery& delivered);
+    void note_returned() noexcept { recognises_copies_ = false; }
+
+private:
+    enum class state { awaiting_pulls, awaiting_expiry, ready };
+
+    void request_redelivery(jetstream& server, const consumer_info& reader);
+
+    const sdk::host_ref host_;
+    const std::string consumer_name_;
+    state state_ = state::awaiting_pulls;
+    broker::clock::time_point deadline_ = broker::clock::now() + 3 * pull_time;
+    std::int64_t expected_ = 0;
+    std::uint64_t highest_sequence_ = 0;
+    // While it holds, every delivery has come to this connection in order: `recovered_`, and then all from `first_new_sequence_` on.
+    bool recognises_copies_ = true;
+    std::set<std::uint64_t> recovered_;
+    std::optional<std::uint64_t> first_new_sequence_;
+    std::int64_t last_number_ = 0;
+    bool has_warned_ = false;
+};
+
+}  // namespace mqb::nats

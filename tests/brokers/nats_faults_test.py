@@ -1,0 +1,189 @@
+"""JetStream under retention, crashes and full streams, with nats-py at the other end."""
+
+import asyncio
+import importlib
+import shutil
+import signal
+import sys
+import time
+
+import bridge
+import broker_faults
+import servers
+from routes import file, numbers, route
+
+sys.path.append(f"{servers.CACHE}/clients")
+nats = importlib.import_module("nats")
+
+
+class JetStream(broker_faults.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Nats())
+
+    def ask(self, request):
+        async def connected():
+            async with await nats.connect(self.server.url(), connect_timeout=bridge.PATIENCE) as client:
+                return await request(client.jetstream(timeout=bridge.PATIENCE))
+
+        return asyncio.run(connected())
+
+    def create(self, **limits):
+        self.ask(lambda api: api.add_stream(name=self.name, subjects=[f"{self.name}.>"], **limits))
+
+    def publish(self, payloads, token="all"):
+        async def publish_all(api):
+            for payload in payloads:
+                await api.publish(f"{self.name}.{token}", payload.encode())
+
+        self.ask(publish_all)
+
+    def source(self, **options):
+        return self.server.input(self.name, durable="d", ack_wait_ms=600_000, **options)
+
+    def test_N01_retention_overtakes_a_connected_reader(self):
+        target = self.enterContext(servers.Nats())
+        running = self.resume(self.source(stream_max_messages=50, prefetch_count=5), target.output(self.name), max_in_flight_bytes=1)
+        self.until_state(running)
+        with target.down():
+            self.publish(numbers(45))
+            self.assertTrue(running.wait_for("near its limit of 50 messages, beyond which it drops unread messages"))
+            self.publish(numbers(55, 45))
+            self.assertTrue(running.wait_for(r"discarded \d+ messages"))
+            self.publish(numbers(100, 100))
+        self.until(lambda: self.ask(lambda api: api.consumer_info(self.name, "d")).ack_floor.stream_seq == 200)
+        self.stop(running)
+        counts = self.counts(running)
+        arrived = set(self.received(target.input(self.name)))
+        self.assertEqual(counts, {"source_gaps": 1, "messages_missed": 200 - len(arrived)})
+        self.assertEqual(self.drain_again(self.source()), ([], {}))
+
+    def test_N01_messages_in_flight_that_retention_removes_before_a_crash_are_counted(self):
+        self.create(max_msgs=10)
+        self.publish(numbers(10))
+        running = self.stall(self.source(), 10)
+        self.until(lambda: '"unsettled":10' in self.state_file("source-*").read_text())
+        running.close()
+        self.publish(numbers(10, 10))
+        self.assertEqual(self.drain_again(self.source()), (numbers(10, 10), {"source_gaps": 1, "messages_missed": 10}))
+
+    def test_N01_other_subjects_and_other_hosts_cause_no_gap(self):
+        self.create(max_msgs=20)
+        for payload in "ab":
+            self.publish(numbers(15), "other")
+            self.publish([payload])
+            self.assertEqual(self.drain_again(self.source()), ([payload], {}))
+        for _ in range(2):
+            self.publish(numbers(15))
+            self.assertEqual(self.received(self.source()), numbers(15))
+        self.assertEqual(self.drain_again(self.source()), ([], {}))
+
+    def test_N01_a_recreated_stream_is_reported_once_and_read_from_its_start(self):
+        source = self.source(start="latest")
+        self.drain_again(source)
+        self.publish(numbers(3))
+        self.assertEqual(self.drain_again(source), (numbers(3), {}))
+        self.ask(lambda api: api.delete_stream(self.name))
+        self.create()
+        self.publish(numbers(5, 3))
+        self.assertEqual(self.drain_again(source), (numbers(5, 3), {"source_gaps": 1}))
+        self.assertEqual(self.drain_again(source), ([], {}))
+
+    def test_N01_a_restored_stream_is_reported_although_it_has_grown_again(self):
+        self.server = self.enterContext(servers.Nats())
+        self.drain_again(self.source())
+        with self.server.down():
+            shutil.copytree(self.server.folder / "data", self.folder / "backup")
+        self.publish(numbers(3))
+        self.drain_again(self.source())
+        with self.server.down():
+            shutil.rmtree(self.server.folder / "data")
+            shutil.copytree(self.folder / "backup", self.server.folder / "data")
+        self.publish(numbers(5, 3))
+        self.assertEqual(self.drain_again(self.source()), (numbers(5, 3), {"source_gaps": 1}))
+
+    def test_N01_check_names_the_limit(self):
+        for options, text in (({}, "keeps 1000000 messages"), ({"stream_retention": "work_queue"}, "refuses writes")):
+            done = self.check({"static": "x"}, {"nats": {"url": "nats://localhost", "stream": "s"} | options})
+            self.assertEqual((done.returncode, done.stderr), (0, ""))
+            self.assertIn(text, done.stdout)
+
+    def test_N01_a_full_work_queue_refuses_writes_and_no_message_is_blamed(self):
+        target = self.server.output(self.name, stream_retention="work_queue", stream_max_messages=50)
+        writer = self.host("--drain", r=route(self.append(numbers(200)), target, max_deliveries=1))
+        self.assertTrue(writer.wait_for("maximum messages exceeded"), writer.text)
+        reader = self.resume(self.source())
+        self.assertEqual((writer.end(), self.dead_letters(writer)), (0, []))
+        self.until(lambda: len(self.lines()) >= 200)
+        self.stop(reader)
+        self.assertEqual((sorted(self.lines(), key=int), self.counts(reader)), (numbers(200), {}))
+
+    def test_N01_an_existing_stream_is_not_altered(self):
+        self.create()
+        running = self.send(["x"], self.server.output(self.name, stream_retention="work_queue"))
+        self.assertIn("stream_retention has no effect", running.text)
+        self.assertEqual(self.ask(lambda api: api.stream_info(self.name)).config.retention, "limits")
+
+    def test_N02_pending_messages_come_first_after_each_crash(self):
+        self.create()
+        self.publish(numbers(300))
+        self.stall(self.source(), 300).close()
+        self.publish(numbers(5, 300))
+        self.stall(self.source(), 1, require=["ordered"], batch_size=10, max_in_flight_bytes=1).close()
+        running = self.resume(self.source(), require=["ordered"])
+        self.until_delivered(running, "304")
+        self.assertEqual(self.lines(), numbers(305))
+        self.assertIn("not ordered", self.check(self.source(), file("out")).stdout)
+
+    def test_N02_messages_that_expire_while_the_host_is_suspended_do_not_follow_later_ones(self):
+        target = self.enterContext(servers.Nats())
+        source = self.server.input(self.name, durable="d", ack_wait_ms=500, connect_timeout_ms=60_000)
+        running = self.until_state(self.resume(source, target.output(self.name), require=["ordered"]))
+
+        def is_redelivered_after_a_suspension():
+            running.process.send_signal(signal.SIGSTOP)
+            time.sleep(1)
+            running.process.send_signal(signal.SIGCONT)
+            self.status(running)
+            return self.ask(lambda api: api.consumer_info(self.name, "d")).delivered.consumer_seq > 5
+
+        with target.down():
+            self.publish(numbers(5))
+            self.until(lambda: self.status(running)["in_flight"] > 0)
+            self.until(is_redelivered_after_a_suspension)
+        self.until(lambda: self.ask(lambda api: api.consumer_info(self.name, "d")).num_ack_pending == 0)
+        self.stop(running)
+        self.assertEqual(self.received(target.input(self.name)), numbers(5))
+
+    def test_N12_check_connect_reports_a_missing_stream_and_what_it_creates(self):
+        target = self.server.output(self.name, stream=None)
+        done = self.check({"static": "x"}, target, "--connect")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("no stream stores the subject", done.stdout + done.stderr)
+        self.assert_reports_creating(self.source(), None, f"the stream '{self.name}'", "the consumer 'd'")
+        self.assertEqual(self.check({"static": "x"}, target, "--connect").returncode, 0)
+
+    def test_pipelined_order_survives_a_full_stream_a_refusal_and_another_writer(self):
+        self.create(retention="workqueue", discard="new", max_bytes=20_000, max_msg_size=4000)
+        payloads = {writer: [f"{writer}{n}".ljust(3000 if n % 7 == 0 else 0, ".") for n in range(100)] for writer in "ab"}
+        target = self.server.output(self.name, pipeline_ordered=True)
+        sources = {name: self.append([*lines[:50], "x" * 5000, *lines[50:]], name) for name, lines in payloads.items()}
+        writers = self.host("--drain", **{name: route(source, target, require=["ordered"]) for name, source in sources.items()})
+        self.assertTrue(writers.wait_for("maximum bytes exceeded"), writers.text)
+        stored = [self.ask(lambda api, n=n: api.get_msg(self.name, n)) for n in range(1, 11)]
+        self.assertTrue(any("Nats-Expected-Last-Msg-Id" in message.headers for message in stored))
+        self.resume(self.source())
+        self.assertEqual((writers.end(), len(self.dead_letters(writers))), (0, 2))
+        self.until(lambda: len(self.lines()) >= 200)
+        self.assertEqual({name: [line for line in self.lines() if line.startswith(name)] for name in "ab"}, payloads)
+
+    def test_an_output_recreates_a_deleted_stream(self):
+        running = self.until_state(self.resume(self.append([]), self.server.output(self.name), max_deliveries=1))
+        self.ask(lambda api: api.delete_stream(self.name))
+        self.append(["x"])
+        self.until(lambda: self.status(running)["delivered"] == 1)
+        self.assertEqual(self.received(self.source()), ["x"])
+
+
+if __name__ == "__main__":
+    bridge.main()
