@@ -101,6 +101,7 @@ struct config : server_settings {
                    option("maxlen", &config::maxlen)
                        .at_least(1)
                        .publisher_only()
+                       .warns(R"([{"limit":true,"above":0,"text":"the stream keeps {} entries and then drops the oldest, read or not"}])")
                        .doc("Trims the stream to this many entries, whether or not they have been read."),
                    option("approx_trim", &config::approx_trim)
                        .by_default(true)
@@ -131,6 +132,7 @@ struct entry_id {
 
     static std::optional<entry_id> parse(std::string_view text) noexcept;
     std::string text() const { return sdk::join(milliseconds, '-', sequence); }
+    bool operator==(const entry_id&) const = default;
     bool operator<(const entry_id& other) const noexcept {
         return std::tie(milliseconds, sequence) < std::tie(other.milliseconds, other.sequence);
     }

@@ -39,12 +39,24 @@ std::string fields_as_json(reply_view fields) {
 
 consumer::consumer(const sdk::context& made, const config& with)
     : broker::consumer<entry_id>(made), config_(with.in_route(made)), group_(with.group.value_or("mq-bridge-" + config_.stream)),
-      name_(with.consumer_name.value_or(default_consumer_name(made))), guarantee_(made), last_read_(with.start_id()) {}
+      name_(with.consumer_name.value_or(default_consumer_name(made))),
+      claims_in_order_(made.requires_order() && with.redelivery_timeout_ms > 0), guarantee_(made), last_read_(with.start_id()),
+      gaps_(made, config_, group_) {}
 
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.stable_identity().takes(MQB_ACK);
+    // The default name changes with the machine, and the entries of another name are taken over only after the timeout.
+    if (!with.subscriber_mode && !with.consumer_name) {
+        all.redelivers_late();
+        if (with.redelivery_timeout_ms > 0) all.orders_on_request();
+    }
     return with.subscriber_mode ? all : all.acknowledges(sdk::settles::message).keeps_position();
+}
+
+sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == sdk::checkpoint_control::name && !config_.subscriber_mode) return gaps_.control(call);
+    return broker::consumer<entry_id>::control(call);
 }
 
 void consumer::open() {
@@ -57,21 +69,38 @@ void consumer::open() {
         return;
     }
     if (const std::string problem = durability_problem(*commands_); !problem.empty()) guarantee_.weakened(problem);
-    // A group that has vanished starts at the beginning, or it would skip what was added since.
-    commands_->queue({"XGROUP", "CREATE", config_.stream, group_, was_open_ ? "0-0" : config_.start_id(), "MKSTREAM"});
-    const server_reply created = commands_->await_reply();
-    const std::string_view outcome = reply_view(created.get()).text();
-    if (outcome.starts_with("NOPERM")) {
-        commands_->command({"XPENDING", config_.stream, group_});
-    } else if (created->type == REDIS_REPLY_ERROR && !outcome.starts_with("BUSYGROUP")) {
-        throw failure_of(outcome);
-    } else if (outcome == "OK" && was_open_) {
-        broker::report_gap(host(),
-                           sdk::join("the group ", broker::quoted(group_), " was lost and is recreated at the start of the stream"));
-    }
+    require_group();
     own_pending_ = reclaim_from_ = "0-0";
     next_reclaim_ = {};
-    was_open_ = may_be_behind_ = true;
+    may_be_behind_ = true;
+    if (!claims_in_order_) return;
+    const server_reply pending = commands_->command({"XPENDING", config_.stream, group_});
+    const reply_view members = reply_view(pending.get())[3];
+    if (members.size() == 0 || (members.size() == 1 && members[0][0].text() == name_)) return;
+    own_pending_.reset();
+    claim_until_ = reply_view(pending.get())[2].text();
+    claimed_ = {};
+}
+
+// A group that has vanished starts at the beginning, or it would skip what was added since.
+void consumer::require_group() {
+    const std::string start = gaps_.knows_group() ? "0-0" : config_.start_id();
+    commands_->queue({"XINFO", "GROUPS", config_.stream});
+    const server_reply groups = commands_->await_reply();
+    if (find_group(groups, group_).size() != 0) return;
+    commands_->queue({"XGROUP", "CREATE", config_.stream, group_, start, "MKSTREAM"});
+    const server_reply created = commands_->await_reply();
+    const std::string_view outcome = reply_view(created.get()).text();
+    if (created->type != REDIS_REPLY_ERROR) {
+        if (reply_view(groups.get()).text().starts_with("ERR no such key")) report_created(sdk::join("the stream '", config_.stream, '\''));
+        report_created(sdk::join("the group '", group_, '\''));
+        return gaps_.note_created_group(*commands_);
+    }
+    if (outcome.starts_with("BUSYGROUP")) return;
+    // A user without XINFO can still read an existing group, also on a server that is full.
+    commands_->queue({"XPENDING", config_.stream, group_});
+    const server_reply pending = commands_->await_reply();
+    if (pending->type == REDIS_REPLY_ERROR) throw failure_of(outcome.starts_with("NOPERM") ? reply_view(pending.get()).text() : outcome);
 }
 
 void consumer::close() noexcept {
@@ -82,6 +111,8 @@ void consumer::close() noexcept {
     reply_.reset();
     next_ = 0;
     held_.clear();
+    vanished_.clear();
+    claim_until_.reset();
     acknowledged_.clear();
     returned_.clear();
 }
@@ -95,6 +126,8 @@ void consumer::try_permissions() {
 
 // Keeps other consumers from reclaiming entries that are still in flight.
 void consumer::serve() {
+    // While the route takes nothing, no read looks for gaps.
+    if (has_begun_reading_ && !is_asked() && !read_deadline_ && checked_.is_due(std::chrono::seconds(1))) gaps_.check(*commands_);
     constexpr std::int64_t longest_period_ms = 20'000;  // other members may have a timeout when this one has none
     const std::int64_t period =
         config_.redelivery_timeout_ms > 0 ? std::min(config_.redelivery_timeout_ms / 3, longest_period_ms) : longest_period_ms;
@@ -102,16 +135,25 @@ void consumer::serve() {
     std::vector<std::string> ids;
     ids.reserve(held_.size());
     for (const entry_id& id : held_) ids.push_back(id.text());
-    set_idle_time("0", ids);
+    for (const entry_id& id : set_idle_time("0", ids)) vanished_.insert(id);
+    gaps_.note_vanished(vanished_.size());
 }
 
-// Returns how many of the entries no longer exist.
-std::size_t consumer::set_idle_time(std::string_view idle_ms, std::span<const std::string> ids) {
-    if (ids.empty()) return 0;
+// Returns the entries that no longer exist.
+std::vector<entry_id> consumer::set_idle_time(std::string_view idle_ms, std::span<const std::string> ids) {
+    if (ids.empty()) return {};
     std::vector<std::string> arguments(ids.begin(), ids.end());
     arguments.insert(arguments.end(), {"IDLE", std::string(idle_ms), "JUSTID"});
     const server_reply claimed = commands_->command({"XCLAIM", config_.stream, group_, name_, "0"}, arguments);
-    return ids.size() - std::min(ids.size(), reply_view(claimed.get()).size());
+    std::vector<entry_id> missing;
+    std::size_t matched = 0;
+    for (const std::string& id : ids) {
+        if (reply_view(claimed.get())[matched].text() == id)
+            ++matched;
+        else
+            missing.push_back(entry_id::parse(id).value_or(entry_id{}));
+    }
+    return missing;
 }
 
 void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::receive_call& call) {
@@ -130,6 +172,7 @@ void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::
 
 void consumer::fetch(const sdk::receive_call& call) {
     const std::string count = std::to_string(std::min<std::size_t>(read_count_, call.max_messages()));
+    if (claim_until_) return claim_in_order(count);
     if (own_pending_)
         read_own_pending(count);
     else if (!config_.subscriber_mode && broker::clock::now() >= next_reclaim_)
@@ -149,6 +192,33 @@ void consumer::read_own_pending(const std::string& count) {
     adopt(std::move(found), entries);
 }
 
+// Claims the oldest pending entries up to the first one that another member may still be processing, and waits at that one.
+void consumer::claim_in_order(const std::string& count) {
+    const server_reply pending = commands_->command({"XPENDING", config_.stream, group_, '(' + claimed_.text(), *claim_until_, count});
+    const reply_view rows(pending.get());  // the id, the owner and the idle time
+    if (rows.size() == 0) {
+        claim_until_.reset();
+        return hurry();
+    }
+    std::vector<std::string> ids;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        if (rows[i][1].text() != name_ && rows[i][2].integer() < config_.redelivery_timeout_ms) break;
+        ids.emplace_back(rows[i][0].text());
+    }
+    if (ids.empty()) {
+        if (!std::exchange(has_logged_wait_, true))
+            host().info("to keep the order, waiting until the member ", broker::quoted(rows[0][1].text()),
+                        " acknowledges its entries or redelivery_timeout_ms passes");
+        return;
+    }
+    server_reply found = commands_->command({"XCLAIM", config_.stream, group_, name_, "0"}, ids);
+    const reply_view entries(found.get());
+    claimed_ = entry_id::parse(ids.back()).value_or(claimed_);
+    gaps_.report_deleted(ids.size() - std::min(ids.size(), entries.size()));
+    adopt(std::move(found), entries);
+    hurry();
+}
+
 void consumer::reclaim(const std::string& count) {
     const std::string min_idle =
         config_.redelivery_timeout_ms > 0 ? std::to_string(config_.redelivery_timeout_ms) : std::string(idle_when_returned);
@@ -157,14 +227,20 @@ void consumer::reclaim(const std::string& count) {
     reclaim_from_ = parts[0].text();
     if (reclaim_from_ == "0-0") next_reclaim_ = broker::clock::now() + std::chrono::seconds(1);
     std::size_t deleted = 0;
-    for (std::size_t i = 0; i < parts[2].size(); ++i)
-        deleted += held_.contains(entry_id::parse(parts[2][i].text()).value_or(entry_id{})) ? 0U : 1U;
-    report_deleted(deleted);
+    for (std::size_t i = 0; i < parts[2].size(); ++i) {
+        const entry_id id = entry_id::parse(parts[2][i].text()).value_or(entry_id{});
+        if (held_.contains(id))
+            vanished_.insert(id);
+        else
+            ++deleted;
+    }
+    gaps_.report_deleted(deleted);
     adopt(std::move(found), parts[1]);
 }
 
 void consumer::start_read(const std::string& count, bool drains) {
-    if (!config_.subscriber_mode && (checked_.is_due(tick) || may_be_behind_)) report_trimmed();
+    if (!config_.subscriber_mode && (checked_.is_due(tick) || may_be_behind_)) gaps_.check(*commands_);
+    has_begun_reading_ = !config_.subscriber_mode;
     std::vector<std::string> arguments{"COUNT", count};
     if (!drains) arguments.insert(arguments.end(), {"BLOCK", std::to_string(config_.block_ms)});
     arguments.insert(arguments.end(),
@@ -183,6 +259,7 @@ void consumer::finish_read() {
     const reply_view entries = reply_view(found.get())[0][1];
     is_caught_up_ = entries.size() == 0;
     may_be_behind_ = entries.size() >= read_count_;
+    if (const auto last = entry_id::parse(entries[entries.size() - 1][0].text())) gaps_.note_read(entries.size(), *last);
     adopt(std::move(found), entries);
     hurry(milliseconds(is_caught_up_ ? 10 : 0));
 }
@@ -204,7 +281,7 @@ void consumer::adopt(server_reply owner, reply_view entries) {
             backlog_.emplace_back(*id, entries[i][1]);
         }
     }
-    report_deleted(deleted);
+    gaps_.report_deleted(deleted);
     flush();
 }
 
@@ -228,56 +305,31 @@ void consumer::add_message(entry_id id, reply_view fields, sdk::batch& to) {
     payload ? head_.add_to(to, *payload) : head_.add_to(to, fields_as_json(fields));
 }
 
-reply_view consumer::own_group(const server_reply& groups) const {
-    const reply_view all(groups.get());
-    for (std::size_t i = 0; i < all.size(); ++i)
-        if (all[i].find("name").text() == group_) return all[i];
-    return {};
-}
-
-// Redis 7 counts the entries that were added and those that the group has read. If more were removed than read, some were never read.
-void consumer::report_trimmed() {
-    commands_->queue({"XINFO", "STREAM", config_.stream});
-    commands_->queue({"XINFO", "GROUPS", config_.stream});
-    const server_reply stream = commands_->await_reply(), groups = commands_->await_reply();
-    const reply_view about(stream.get()), read = own_group(groups).find("entries-read");
-    const std::int64_t removed = about.find("entries-added").integer() - about.find("length").integer();
-    const std::int64_t missed = removed - std::max(read.integer(), reported_until_);
-    if (!read.is(REDIS_REPLY_INTEGER) || missed <= 0) return;
-    reported_until_ = removed;
-    broker::report_gap(host(), sdk::join(missed, " entries were trimmed from ", broker::quoted(config_.stream), " before they were read"),
-                       missed);
-}
-
-void consumer::report_deleted(std::size_t entries) {
-    if (entries == 0) return;
-    broker::report_gap(
-        host(),
-        sdk::join(entries, " unacknowledged entries were removed from ", broker::quoted(config_.stream), " and cannot be redelivered"),
-        static_cast<std::int64_t>(entries));
-}
-
 // The entries of a crashed consumer are reclaimed after the timeout, so a drain waits for them.
 bool consumer::is_drained() {
+    if (is_caught_up_ && has_begun_reading_) gaps_.check(*commands_);
     if (!is_caught_up_ || config_.subscriber_mode || config_.redelivery_timeout_ms == 0) return is_caught_up_;
     const server_reply pending = commands_->command({"XPENDING", config_.stream, group_});
     return std::cmp_less_equal(reply_view(pending.get())[0].integer(), held_.size());
 }
 
 bool consumer::record(const entry_id& of, const sdk::settle_entry& /*entry*/) {
+    vanished_.erase(of);
     if (held_.erase(of) != 0) acknowledged_.push_back(of.text());
     return true;
 }
 
 void consumer::give_back(const entry_id& of) {
+    vanished_.erase(of);
     if (held_.erase(of) != 0) returned_.push_back(of.text());
 }
 
 void consumer::flush() {
+    gaps_.note_vanished(vanished_.size());
     if (!acknowledged_.empty()) commands_->command({"XACK", config_.stream, group_}, acknowledged_);
     acknowledged_.clear();
     if (returned_.empty()) return;
-    report_deleted(set_idle_time(idle_when_returned, std::exchange(returned_, {})));
+    gaps_.report_deleted(set_idle_time(idle_when_returned, std::exchange(returned_, {})).size());
     next_reclaim_ = {};
 }
 
@@ -285,7 +337,7 @@ std::optional<std::uint64_t> consumer::lag() {
     if (config_.subscriber_mode) return {};
     commands_->queue({"XINFO", "GROUPS", config_.stream});
     const server_reply groups = commands_->await_reply();
-    const reply_view unread = own_group(groups).find("lag");
+    const reply_view unread = find_group(groups, group_).find("lag");
     if (!unread.is(REDIS_REPLY_INTEGER)) return {};
     return static_cast<std::uint64_t>(unread.integer()) + backlog_.size() - next_;
 }

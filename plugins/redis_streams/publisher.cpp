@@ -18,9 +18,32 @@ void publisher::open() {
         max_value_bytes_ =
             std::min(max_value_bytes_, name.starts_with("client") ? bytes - std::min<std::size_t>(bytes / 2, 64 << 10) : bytes);
     }
+    uses_transactions_ = is_order_required() && allows_transactions();
+}
+
+bool publisher::allows_transactions() {
+    server_->queue({"MULTI"});
+    server_->queue({"EXEC"});
+    server_->await_reply();
+    if (server_->await_reply()->type == REDIS_REPLY_ARRAY) return true;
+    host().info("sending one message at a time to keep the order, because the server refuses MULTI or EXEC");
+    return false;
+}
+
+bool publisher::has_room_in_order(std::size_t bytes) const {
+    constexpr std::size_t max_messages = 4096, max_bytes = 4 << 20;
+    if (unconfirmed_.empty()) return true;
+    return is_transaction_open_ && unconfirmed_.size() < max_messages &&
+           transaction_bytes_ + bytes <= std::min(max_bytes, max_value_bytes_ / 2);
+}
+
+void publisher::flush() {
+    if (std::exchange(is_transaction_open_, false)) server_->queue({"EXEC"});
+    server_->flush();
 }
 
 void publisher::close() noexcept {
+    is_transaction_open_ = false;
     server_.reset();
     unconfirmed_.clear();
 }
@@ -38,14 +61,15 @@ void publisher::try_permissions() {
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     constexpr std::size_t max_queued = 128 << 10;
+    const std::size_t size = message.payload().size() + message.metadata().raw().size;
+    if (is_order_required() && !has_room_in_order(size)) return false;
     if (server_->queued_bytes() >= max_queued) server_->flush();
     const std::string& stream = stream_.of(message);
     if (stream_.is_templated()) {
         if (stream.size() > 1024 || stream.starts_with("mqb_")) stream_.reject("is longer than 1024 bytes, or is reserved");
         streams_.get(stream, [] { return true; });
     }
-    if (const std::size_t size = message.payload().size() + message.metadata().raw().size; size > max_value_bytes_)
-        throw sdk::rejected("the message has ", size, " bytes, and the server accepts ", max_value_bytes_);
+    if (size > max_value_bytes_) throw sdk::rejected("the message has ", size, " bytes, and the server accepts ", max_value_bytes_);
     fields_.clear();
     broker::each_header(
         redis_dialect, message, [](const sdk::metadata_entry&) { return false; },
@@ -56,6 +80,11 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
                 fields_.emplace_back(name, entry);
         });
     const bool is_tombstone = broker::is_tombstone(message);
+    if (uses_transactions_ && !std::exchange(is_transaction_open_, true)) {
+        server_->queue({"MULTI"});
+        transaction_bytes_ = transaction_replies_ = 0;
+    }
+    transaction_bytes_ += size;
     server_->begin(7 + 2 * fields_.size() + (config_.maxlen ? 3 : 0) + (is_tombstone ? 2 : 0));
     server_->add("XADD");
     server_->add(stream);
@@ -78,11 +107,11 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
 void publisher::serve() {
     const std::size_t before = unconfirmed_.size();
     while (const reply one = server_->poll_reply()) {
-        const std::string_view text = reply_view(one.get()).text();
         if (unconfirmed_.empty()) throw sdk::disconnected("the server sent a reply without a command");
-        const broker::ticket number = unconfirmed_.front();
-        unconfirmed_.pop_front();
-        one->type == REDIS_REPLY_ERROR ? take_error(number, text) : confirmed(number);
+        if (uses_transactions_)
+            take_transaction_reply(reply_view(one.get()));
+        else
+            take_result(reply_view(one.get()));
     }
     const auto now = broker::clock::now();
     if (unconfirmed_.size() != before) last_progress_ = now;
@@ -90,9 +119,41 @@ void publisher::serve() {
         throw server_->socket().timed_out();
 }
 
+void publisher::take_result(reply_view result) {
+    const broker::ticket number = unconfirmed_.front();
+    unconfirmed_.pop_front();
+    if (result.is(REDIS_REPLY_ERROR)) return take_error(number, result.text());
+    confirmed(number);
+}
+
+// The replies are one for MULTI, one for each queued command, and the results of EXEC.
+void publisher::take_transaction_reply(reply_view response) {
+    const std::size_t index = transaction_replies_++;
+    const bool is_error = response.is(REDIS_REPLY_ERROR);
+    if (index == 0 && is_error) throw sdk::disconnected(failure_of(response.text()).what());
+    if (index <= unconfirmed_.size()) {
+        if (is_error) take_error(unconfirmed_[index - 1], response.text());
+        return;
+    }
+    if (response.size() == unconfirmed_.size()) {
+        for (std::size_t i = 0; i < response.size(); ++i) take_result(response[i]);
+        return;
+    }
+    // Nothing was added. Either a queued command has named the cause, or it follows this text.
+    constexpr std::string_view before_cause = "EXECABORT Transaction discarded because of: ";
+    const std::string_view error = response.text();
+    if (!error.starts_with("EXECABORT")) throw sdk::disconnected(failure_of(error).what());
+    if (error.starts_with(before_cause)) {
+        const sdk::failure cause = failure_of(error.substr(before_cause.size()));
+        if (cause.answer != sdk::status::retry) throw sdk::disconnected(cause.what());
+        back_off(unconfirmed_.front(), cause.what());
+    }
+    for (const broker::ticket number : std::exchange(unconfirmed_, {})) resend(number);
+}
+
 void publisher::take_error(broker::ticket number, std::string_view error) {
     const sdk::failure failed = failure_of(error);
-    if (failed.answer == sdk::status::retry) return put_off(number, failed.what());
+    if (failed.answer == sdk::status::retry) return back_off(number, failed.what());
     const bool is_about_key =
         error.starts_with("WRONGTYPE") || (error.starts_with("NOPERM") && error.find("key") != std::string_view::npos);
     if (!is_about_key || !stream_.is_templated()) throw sdk::failure(failed);

@@ -10,11 +10,16 @@
 
 namespace mqb::redis_streams {
 
+// A full server can refuse one command and accept the next. If the route asks for order, the commands therefore go in transactions,
+// which the server refuses as a whole, and only one is in flight. `unconfirmed_` then holds exactly its messages.
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made) {}
+        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made) {
+        order_on_request(made, promise(with));
+    }
     ~publisher() override { stop(); }
+    static sdk::promises promise(const config& with) { return broker::publisher::promise(with).orders_on_request(); }
 
 private:
     void open() override;
@@ -24,8 +29,12 @@ private:
     pollfd watched() override { return {server_->socket().descriptor(), POLLIN, 0}; }
     void try_permissions() override;
     bool publish(broker::ticket number, sdk::message_view message) override;
-    void flush() override { server_->flush(); }
+    void flush() override;
 
+    bool allows_transactions();
+    bool has_room_in_order(std::size_t bytes) const;
+    void take_transaction_reply(reply_view response);
+    void take_result(reply_view result);
     void take_error(broker::ticket number, std::string_view error);
 
     config config_;
@@ -37,6 +46,9 @@ private:
     broker::omissions left_out_{host()};
     std::size_t max_value_bytes_ = 0;
     std::deque<broker::ticket> unconfirmed_;
+    bool uses_transactions_ = false;
+    bool is_transaction_open_ = false;  // EXEC has not been queued
+    std::size_t transaction_bytes_ = 0, transaction_replies_ = 0;
     broker::clock::time_point last_progress_;
     std::vector<std::pair<std::string_view, sdk::metadata_entry>> fields_;  // scratch
     std::string text_;                                                      // scratch

@@ -73,10 +73,15 @@ store::store(const sdk::context& made, const store_config& with)
     with.warn_of_server_risks(host());
 }
 
-void store::connect() {
+// A server that has accepted the login may refuse it while the password is being replaced.
+void store::connect() try {
     server_.reset();
     broker::reread_secrets(config_);
     server_ = connection::to_primary(config_, cancellation_);
+    has_connected_ = true;
+} catch (const sdk::failure& failed) {
+    if (has_connected_) throw sdk::retry_later(failed.what());
+    throw;
 }
 
 void store::apply(sdk::apply_call& call) {

@@ -39,6 +39,7 @@ private:
     std::string prefix_;
     support::interrupter cancellation_;
     std::unique_ptr<connection> server_;
+    bool has_connected_ = false;
     std::mt19937_64 random_{std::uint64_t{std::random_device{}()} << 32 | std::random_device{}()};
 };
 
