@@ -116,6 +116,10 @@ struct config : broker::settings {
     // With the defaults that depend on the route; warns of risks.
     config in_route(const sdk::context& made) const;
 
+    bool has_single_active_consumer() const {
+        const auto argument = queue_arguments.find("x-single-active-consumer");
+        return !no_declare_queue && argument != queue_arguments.end() && argument->second.boolean;
+    }
     bool binds() const noexcept { return !bindings.empty() || !binding_arguments.empty(); }
 };
 

@@ -142,6 +142,12 @@ std::uint32_t connection::messages_in(std::string_view queue) {
     return found->message_count;
 }
 
+std::uint32_t connection::consumers_of(std::string_view queue) {
+    const auto* const found = amqp_queue_declare(get(), channel, bytes_of(queue), true, false, false, false, amqp_empty_table);
+    require_answer();
+    return found->consumer_count;
+}
+
 void connection::consume(std::string_view queue, bool acknowledges, amqp_table_t options) {
     if (acknowledges) amqp_basic_qos(get(), channel, 0, config_.prefetch_count, false), require_answer();
     amqp_basic_consume(get(), channel, bytes_of(queue), amqp_empty_bytes, false, !acknowledges, false, options);

@@ -53,6 +53,7 @@ public:
     std::optional<refusal> attempt(const std::function<void()>& request);
     void close_side_channel();
     std::uint32_t messages_in(std::string_view queue);
+    std::uint32_t consumers_of(std::string_view queue);
     void consume(std::string_view queue, bool acknowledges, amqp_table_t options = amqp_empty_table);
     void select_confirms();
     // Each is the last thing that its connection does.

@@ -8,7 +8,16 @@ namespace mqb::amqp {
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.takes(MQB_ACK).takes(MQB_REJECT).takes(MQB_REPLY).takes(MQB_REPLY_MORE).unsettled(with.prefetch_count, 0);
+    if (!with.subscribe_mode && with.queue_type != "stream" && !with.has_single_active_consumer()) {
+        all.redelivers_late();
+        if (number_in_url(with.servers().front(), "heartbeat", 10) != 0) all.orders_on_request();
+    }
     return with.subscribe_mode ? all : all.acknowledges(sdk::settles::message).keeps_position();
+}
+
+sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() != sdk::checkpoint_control::name) return broker::consumer<std::uint64_t>::control(call);
+    return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return stream_.position().handle(request); });
 }
 
 // Consuming begins with the first receive: `check --connect` makes no message a redelivered one.
@@ -19,17 +28,37 @@ void consumer::open() {
     const bool binds = config_.subscribe_mode || config_.binds();
     if (binds || config_.exchange_type) topology_.prepare_exchange(config_.exchange);
     queue_ = config_.subscribe_mode ? topology_.declare_temporary_queue() : std::string(config_.queue);
-    if (!config_.subscribe_mode) topology_.prepare_queue(queue_);
+    const bool is_new = !config_.subscribe_mode && topology_.prepare_queue(queue_);
+    if (is_new && is_stream_.has_value() && !*is_stream_)
+        broker::report_gap(host(), sdk::join("the queue \"", queue_, "\" was deleted with any messages in it, and is declared again"));
     if (config_.no_declare_queue) connection_.messages_in(queue_);
     if (binds) topology_.bind(queue_);
     if (!is_stream_) is_stream_ = !config_.subscribe_mode && topology_.inspect(queue_);
     if (config_.start && !*is_stream_) throw sdk::bad_config("start: the queue \"", queue_, "\" is not a stream");
+    for (const std::string& description : topology_.take_created()) report_created(description);
+    opened_at_ = broker::clock::now();
+}
+
+// The broker requeues the messages of a dead connection in their old places, but only when it has missed up to three heartbeats.
+bool consumer::may_start_consuming() {
+    if (!requires_order_ || *is_stream_ || config_.has_single_active_consumer() || connection_.consumers_of(queue_) == 0) return true;
+    const std::chrono::seconds limit(4 * amqp_get_heartbeat(connection_.get()));
+    if (broker::clock::now() - opened_at_ >= limit) {
+        host().warn(
+            sdk::join("the queue \"", queue_,
+                      "\" has another consumer, so messages are delivered in order only if the queue has x-single-active-consumer"));
+        return true;
+    }
+    if (!std::exchange(has_logged_wait_, true))
+        host().info("to keep the order, waiting up to ", limit.count(), " s for another consumer of the queue \"", queue_, "\" to end");
+    return false;
 }
 
 void consumer::start_consuming() {
+    is_consuming_ = true;
     if (!*is_stream_) return connection_.consume(queue_, true);
-    if (!position_.is_persistent()) topology_.guarantee().weakened("the position in a stream needs a state directory");
-    amqp_table_entry_t offset{bytes_of("x-stream-offset"), position_.resume()};
+    if (!stream_.position().is_persistent()) topology_.guarantee().weakened("the position in a stream needs a state directory");
+    amqp_table_entry_t offset{bytes_of("x-stream-offset"), stream_.resume()};
     connection_.consume(queue_, true, {1, &offset});
     quiet_.restart();
 }
@@ -48,10 +77,11 @@ void consumer::close() noexcept {
 
 void consumer::serve() {
     replies_.serve();
-    if (is_asked() && !std::exchange(is_consuming_, true)) start_consuming();
+    if (is_asked() && !is_consuming_ && may_start_consuming()) start_consuming();
     if (is_asked() && !returned_.empty()) requeue_returned();
     while (!is_full()) {
         incoming* const one = connection_.next();
+        if (!one && is_consuming_) stream_.note_silence();
         if (!one) return;
         if (one->what == incoming::kind::delivery) accept(*one);
     }
@@ -60,9 +90,9 @@ void consumer::serve() {
 
 void consumer::accept(incoming& delivery) {
     if (*is_stream_) {
-        const auto header = delivery.head.metadata().get("x-stream-offset");
-        const auto offset = header ? header->as_int() : std::nullopt;
-        if (offset) position_.delivered(delivery.tag, *offset);
+        const auto offset = offset_of(delivery);
+        quiet_.restart();
+        if (offset && !stream_.accept(delivery, *offset)) return connection_.acknowledge(delivery.tag, true);
         is_stream_ = offset.has_value();  // another broker may ignore the consumer argument
     }
     backlog_bytes_ += backlog_.emplace_back(std::move(delivery)).body.size();
@@ -101,6 +131,7 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk:
 
 // Twice: the first answer may overtake the last deliveries.
 bool consumer::is_drained() {
+    if (!is_consuming_ || stream_.is_verifying()) return false;
     // A stream keeps what has been read, and AMQP cannot ask for its last offset.
     if (!quiet_.is_due(*is_stream_ ? 10 * tick : tick / 2)) return false;
     const bool is_empty = (connection_.messages_in(queue_) == 0 && connection_.messages_in(queue_) == 0) || *is_stream_;
@@ -111,7 +142,7 @@ bool consumer::is_drained() {
 
 bool consumer::record(const std::uint64_t& tag, const sdk::settle_entry& entry) {
     unsettled_.erase(tag);
-    if (*is_stream_) position_.settled(tag), quiet_.restart();
+    if (*is_stream_) stream_.settled(tag), quiet_.restart();
     (entry.disposition() == MQB_REJECT && !*is_stream_ ? rejected_ : acknowledged_).push_back(tag);
     return true;
 }
@@ -119,7 +150,7 @@ bool consumer::record(const std::uint64_t& tag, const sdk::settle_entry& entry) 
 // One frame for all that have nothing unsettled before them.
 void consumer::flush() {
     for (const std::string& why : replies_.flush()) drop_reply(why);
-    if (*is_stream_) position_.save();
+    if (*is_stream_) stream_.save();
     for (const std::uint64_t tag : std::exchange(rejected_, {})) connection_.reject(tag, false);
     std::ranges::sort(acknowledged_);
     auto behind = unsettled_.empty() ? acknowledged_.end() : std::ranges::lower_bound(acknowledged_, *unsettled_.begin());

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replier.hpp"
-#include "stream_position.hpp"
+#include "stream_reader.hpp"
 #include "topology.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -14,7 +14,8 @@ class consumer final : public broker::consumer<std::uint64_t> {
 public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)), topology_(connection_, config_, made),
-          position_(made, config_) {}
+          stream_(made, config_, connection_), requires_order_(made.requires_order()) {}
+    sdk::status control(sdk::control_call& call);
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -35,6 +36,7 @@ private:
 
     bool is_full() const noexcept { return backlog_bytes_ >= 8 << 20; }  // prefetch_count knows no sizes
 
+    bool may_start_consuming();
     void start_consuming();
     void accept(incoming& delivery);
     void requeue_returned();
@@ -44,7 +46,10 @@ private:
     connection connection_{host(), config_};
     replier replies_{host(), config_, connection_};
     topology topology_;
-    stream_position position_;
+    stream_reader stream_;
+    const bool requires_order_;
+    broker::clock::time_point opened_at_;
+    bool has_logged_wait_ = false;
     std::optional<bool> is_stream_;  // none: not inspected yet
     bool has_warned_of_count_ = false;
     std::string queue_;
@@ -56,6 +61,7 @@ private:
     std::vector<std::uint64_t> rejected_;      // and not written
     std::vector<std::uint64_t> returned_;      // they are requeued when messages are asked for again, or by closing the channel
     broker::pace quiet_;
+    sdk::checkpoint_control checkpoints_;
 };
 
 }  // namespace mqb::amqp

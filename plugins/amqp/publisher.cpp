@@ -12,6 +12,9 @@ constexpr const char* direct_reply_to = "amq.rabbitmq.reply-to";
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
+    // Any other queue can have a length limit, at which it rejects one message and accepts the next.
+    const bool is_one_stream = with.queue_type == "stream" && !with.queue.has_tokens() && !with.exchange.is_set() && !with.routing_key;
+    if (is_one_stream && !with.request_reply) all.orders_on_request();
     return with.mandatory || with.request_reply ? all : all.unconfirmed();
 }
 
@@ -24,6 +27,7 @@ void publisher::open() {
     if (has_queue && config_.exchange.empty() && !is_inspected_) topology_.inspect(config_.queue);
     if (config_.no_persistence) topology_.guarantee().weakened("no_persistence is set, so a broker restart loses messages");
     is_inspected_ = true;
+    for (const std::string& description : topology_.take_created()) report_created(description);
     if (config_.request_reply) connection_.consume(direct_reply_to, false);
     connection_.select_confirms();
 }
@@ -105,13 +109,23 @@ void publisher::take_confirm(const incoming& confirm) {
         if (confirm.what == incoming::kind::ack)
             confirmed(at->second.number);
         else
-            put_off(at->second.number, sdk::join("the broker rejected the message (basic.nack): is the queue ",
-                                                 config_.queue.empty() ? "" : "of " + broker::quoted(config_.queue) + ' ', "full?"));
+            take_nack(at->second.number);
     }
+}
+
+void publisher::take_nack(broker::ticket number) {
+    const std::string why = sdk::join("the broker rejected the message (basic.nack): is the queue ",
+                                      config_.queue.empty() ? "" : "of " + broker::quoted(config_.queue) + ' ', "full?");
+    if (is_order_required()) throw sdk::disconnected(why);
+    if (is_templated()) return put_off(number, why);
+    back_off(number, why);
 }
 
 // It comes without its number, and is confirmed afterwards (C025). All that it might be have failed: a repeat is better than a loss.
 void publisher::take_returned(const incoming& returned) {
+    // Connecting again declares a queue that has been deleted.
+    const bool is_own_queue = !is_templated() && config_.exchange.empty() && !config_.routing_key && !config_.no_declare_queue;
+    if (is_own_queue || is_order_required()) throw sdk::disconnected(returned.why);
     for (const auto& [tag, one] : unconfirmed_) {
         const auto message = is_templated() && one.destination != returned.returned_from ? std::nullopt : message_of(one.number);
         if (message && message->text() == returned.body)

@@ -10,7 +10,9 @@ namespace mqb::amqp {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), topology_(connection_, config_, made) {}
+        : broker::publisher(made, with), config_(with.in_route(made)), topology_(connection_, config_, made) {
+        order_on_request(made, promise(with));
+    }
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -33,6 +35,7 @@ private:
     bool prepare(const std::string& exchange, const std::string& key);
     bool has_room();
     void take_confirm(const incoming& confirm);
+    void take_nack(broker::ticket number);
     void take_returned(const incoming& returned);
 
     config config_;

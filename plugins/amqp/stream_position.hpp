@@ -4,38 +4,46 @@
 #include "config.hpp"
 #include "field.hpp"
 
+#include <mqb/sdk/checkpoint_control.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 namespace mqb::amqp {
 
-// The file has one line of 32 bytes, overwritten in place: `offset N`, or `time SECONDS` before the first message.
-// Threads: one. Errors: bad_config.
+struct stream_offset {
+    std::int64_t offset = 0;
+    std::optional<std::uint32_t> predecessor;  // the fingerprint of the message at `offset - 1`
+    bool operator==(const stream_offset&) const = default;
+};
+
+// The file has lines of 32 bytes, overwritten in place. The first is `offset N`, or `time SECONDS` before the first message. The second
+// is optional: `N FINGERPRINT`, which counts only if N is that offset. Threads: one. Errors: bad_config.
 class stream_position {
 public:
-    stream_position(const sdk::context& made, const config& with) : host_(made.host()), config_(with), directory_(made.directory()) {}
+    stream_position(const sdk::context& made, const config& with);
 
-    bool is_persistent() const noexcept { return !directory_.empty(); }
-    // The value of x-stream-offset for a new consumer. Deliveries of earlier consumers are forgotten.
+    bool is_persistent() const noexcept { return !path_.empty(); }
+    // The stored position, or else the option `start`, as a value of x-stream-offset.
     amqp_field_value_t resume();
-    // Throws disconnected if the stream has been recreated and must be read from its beginning.
-    void delivered(std::uint64_t tag, std::int64_t offset);
-    void settled(std::uint64_t tag) { unsettled_.erase(tag); }
-    // Stores the offset of the oldest unsettled message, or of the next one.
-    void save();
+    const std::optional<stream_offset>& stored_offset() const noexcept { return stored_offset_; }
+    void save(const stream_offset& next);
+    // To the beginning of the stream.
+    void rewind() { save_time(0); }
+    // For `mqbridge checkpoint`.
+    sdk::checkpoint_reports handle(const sdk::checkpoint_request& request);
 
 private:
+    std::string read() const;
     void load();
-    void write(std::string line);
+    void save_time(std::int64_t seconds);
+    void write(std::string lines, std::string_view second_line = {});
 
     const sdk::host_ref host_;
     const config& config_;
-    const std::string directory_;
+    const std::string route_;
     std::string path_;
     sdk::unique_fd file_;
     std::optional<broker::start_position> saved_;
-    std::map<std::uint64_t, std::int64_t> unsettled_;  // offsets, by delivery tag
-    std::optional<std::int64_t> next_;                 // after the last delivery of this consumer
-    bool is_stored_offset_ = false;                    // and not one that the route file asks for
+    std::optional<stream_offset> stored_offset_;  // and not one that the route file asks for
 };
 
 }  // namespace mqb::amqp

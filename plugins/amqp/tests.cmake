@@ -4,3 +4,4 @@ mqb_add_python_test(conformance.amqp brokers/kit_test.py -k amqp PLUGINS amqp SH
 mqb_add_python_test(e2e.amqp brokers/amqp_test.py PLUGINS amqp COST 150)
 mqb_add_python_test(chaos.amqp chaos/brokers_test.py -k amqp PLUGINS amqp COST 50)
 mqb_add_python_test(clusters.amqp chaos/clusters_test.py -k test_amqp PLUGINS amqp CONFIGURATIONS clusters)
+mqb_add_python_test(e2e.amqp_faults brokers/amqp_faults_test.py PLUGINS amqp SHARED amqp COST 20)

@@ -42,15 +42,25 @@ void topology::require(const std::optional<refusal>& refused, std::string_view h
                        sdk::join(on_.address(), ": ", refused->code, ' ', refused->text, is_permanent ? hint : ""));
 }
 
+bool topology::is_missing(const std::function<void()>& passive_declaration) {
+    const auto refused = on_.attempt(passive_declaration);
+    return refused && refused->code == AMQP_NOT_FOUND;
+}
+
 void topology::prepare_exchange(std::string_view name) {
     if (name.empty()) return;
     const bool declares = config_.exchange_type && !(config_.subscribe_mode && config_.no_declare_queue);
+    const bool is_new =
+        declares && notes_creations_ && is_missing([&] {
+            amqp_exchange_declare(on_.get(), side_channel, bytes_of(name), bytes_of("direct"), true, false, false, false, amqp_empty_table);
+        });
     const auto refused = on_.attempt([&] {
         amqp_exchange_declare(on_.get(), side_channel, bytes_of(name), bytes_of(config_.exchange_type.value_or("direct")), !declares,
                               !config_.no_persistence, false, false, amqp_empty_table);
     });
     if (config_.exchange.has_tokens() && refused) throw sdk::bad_config(refused->code, ' ', refused->text);
     require(refused, config_.subscribe_mode ? "; to use an existing exchange, set bindings on an input or routing_key on an output" : "");
+    if (is_new) created_.push_back(sdk::join("the exchange '", name, '\''));
 }
 
 std::optional<refusal> topology::try_declaring(std::string_view queue, bool is_durable, const arguments& with) {
@@ -58,13 +68,18 @@ std::optional<refusal> topology::try_declaring(std::string_view queue, bool is_d
         [&] { amqp_queue_declare(on_.get(), side_channel, bytes_of(queue), false, is_durable, false, false, table(with).get()); });
 }
 
-void topology::prepare_queue(std::string_view name) try {
-    if (config_.no_declare_queue) return;
+bool topology::prepare_queue(std::string_view name) try {
+    if (config_.no_declare_queue) return false;
+    const bool is_new = (notes_creations_ || is_input_) && is_missing([&] {
+                            amqp_queue_declare(on_.get(), side_channel, bytes_of(name), true, false, false, false, amqp_empty_table);
+                        });
     arguments all = config_.queue_arguments;
     if (config_.queue_type) all.emplace("x-queue-type", text_value(*config_.queue_type));
     auto refused = try_declaring(name, !config_.no_persistence || denies_transient_, all);
     if (config_.no_persistence && mentions(refused, "arg 'durable'")) refused = try_declaring(name, true, all);
     require(refused, "; no_declare_queue: true uses the existing queue without declaring it");
+    if (is_new) created_.push_back(sdk::join("the queue '", name, '\''));
+    return is_new;
 } catch (const sdk::failure& failed) {
     // RabbitMQ 4.3 closes the connection for a transient queue. The next one declares a durable queue for the transient messages.
     if (std::string_view(failed.what()).find("transient_nonexcl_queues") == std::string_view::npos) throw;

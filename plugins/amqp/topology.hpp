@@ -15,8 +15,8 @@ public:
 
     // Declares it if the configuration has exchange_type, and otherwise checks that it exists.
     void prepare_exchange(std::string_view name);
-    // Declares it, unless the configuration has no_declare_queue.
-    void prepare_queue(std::string_view name);
+    // Declares it, unless the configuration has no_declare_queue. Returns whether it is known to have been missing.
+    bool prepare_queue(std::string_view name);
     std::string declare_temporary_queue();
     void bind(std::string_view queue);
     // Fails as publishing would, without closing the channel for messages.
@@ -24,10 +24,17 @@ public:
     // Reports what is known about the queue that can lose messages, and returns whether it is a stream.
     bool inspect(std::string_view queue);
 
+    // What has been created, such as "the queue 'orders'". After the first call, only the queue of an input is examined.
+    std::vector<std::string> take_created() {
+        notes_creations_ = false;
+        return std::exchange(created_, {});
+    }
+
     broker::guarantee& guarantee() noexcept { return guarantee_; }
 
 private:
     std::optional<refusal> try_declaring(std::string_view queue, bool is_durable, const arguments& with);
+    bool is_missing(const std::function<void()>& passive_declaration);
     bool accepts_stream_offset(std::string_view queue);
     void require(const std::optional<refusal>& refused, std::string_view hint = {}) const;
 
@@ -35,7 +42,8 @@ private:
     const config& config_;
     broker::guarantee guarantee_;
     const bool is_input_;
-    bool denies_transient_ = false;
+    bool denies_transient_ = false, notes_creations_ = true;
+    std::vector<std::string> created_;
 };
 
 }  // namespace mqb::amqp

@@ -1,0 +1,124 @@
+"""RabbitMQ under retention, dead connections and full queues, with pika at the other end."""
+
+import pika
+
+import bridge
+import broker_faults
+import servers
+from routes import file, numbers, route
+
+
+class Rabbit(broker_faults.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Rabbit.shared())
+
+    def setUp(self):
+        super().setUp()
+        self.client = self.enterContext(pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.server.port, heartbeat=0)))
+        self.channel = self.client.channel()
+        self.channel.confirm_delivery()
+        self.stream = self.server.input(self.name, queue_type="stream", no_declare_queue=True, prefetch_count=5)
+
+    def publish(self, payloads):
+        for payload in payloads:
+            self.channel.basic_publish("", self.name, payload.encode())
+
+    def create_stream(self, payloads, limits=None):
+        self.channel.queue_delete(self.name)
+        self.channel.queue_declare(self.name, durable=True, arguments={"x-queue-type": "stream"} | (limits or {}))
+        self.publish(payloads)
+
+    def first_offset(self):
+        with self.client.channel() as channel:
+            channel.basic_qos(prefetch_count=1)
+            offsets = []
+            channel.basic_consume(
+                self.name, lambda *delivery: offsets.append(delivery[2].headers["x-stream-offset"]), arguments={"x-stream-offset": "first"}
+            )
+            self.until(lambda: self.client.process_data_events() or offsets)
+            return offsets[0]
+
+    def test_N01_retention_overtakes_a_connected_reader(self):
+        self.create_stream(["first"], {"x-max-length-bytes": 20_000, "x-stream-max-segment-size-bytes": 5000})
+        running = self.resume(self.stream)
+        self.until_delivered(running, "first")
+        self.command("pause", "r")
+        self.publish([number.ljust(1000) for number in numbers(100)] + ["last"])
+        self.until(lambda: self.first_offset() > 70)
+        self.command("resume", "r")
+        self.until_delivered(running, "last")
+        self.stop(running)
+        self.assertEqual(self.counts(running)["source_gaps"], 1)
+        lost = 102 - len(self.lines())
+        self.assertIn(self.counts(running)["messages_missed"], range(lost, lost + 25), "each segment uses one offset for itself")
+
+    def test_N01_a_recreated_stream_is_reported_whether_it_is_longer_or_shorter(self):
+        self.create_stream(numbers(5))
+        self.assertEqual(self.drain_again(self.stream), (numbers(5), {}))
+        for payloads in (numbers(8, 10), numbers(2, 20)):
+            self.create_stream(payloads)
+            self.assertEqual(self.drain_again(self.stream), (payloads, {"source_gaps": 1}))
+        self.assertEqual(self.drain_again(self.stream), ([], {}))
+
+    def test_a_position_without_a_fingerprint_is_adopted(self):
+        self.create_stream(numbers(5))
+        self.drain_again(self.stream)
+        self.assertEqual(self.state_file("stream-*").read_text()[:32], "offset 5".ljust(31) + "\n")
+        self.state_file("stream-*").write_text("offset 3".ljust(31) + "\n")
+        self.assertEqual(self.drain_again(self.stream), (numbers(2, 3), {}))
+
+    def test_checkpoint_shows_sets_and_resets_the_offset(self):
+        self.send(numbers(500), self.server.output(self.name, queue_type="stream"), require=["ordered"])
+        self.assertEqual(self.drain_again(self.stream), (numbers(500), {}))
+        self.assertIn("offset 500", self.checkpoint("show"))
+        self.assert_damage_stops_the_route(self.stream, "stream-*")
+        self.assertIn("offset N", self.checkpoint("set", "--to", "soon", code=1))
+        self.checkpoint("set", "--to", "498")
+        self.assertEqual(self.drain_again(self.stream), (numbers(2, 498), {}))
+        self.checkpoint("reset")
+        self.assertNotIn("offset", self.checkpoint("show"))
+
+    def test_N02_an_ordered_route_waits_for_the_messages_of_an_old_connection(self):
+        self.channel.queue_declare(self.name, durable=True)
+        self.publish(numbers(30))
+        self.channel.basic_qos(prefetch_count=10)
+        self.channel.basic_consume(self.name, lambda *_: None)
+        source = self.server.input(self.name, url=self.server.url() + "?heartbeat=60")
+        running = self.resume(source, require=["ordered"])
+        self.until(lambda: running.wait_a_moment() and ("to keep the order" in running.text or self.lines()))
+        with self.assertRaises(pika.exceptions.ChannelClosedByBroker):
+            self.channel.queue_declare(self.name + "-absent", passive=True)
+        self.until(lambda: len(self.lines()) >= 30)
+        self.assertEqual(self.lines(), numbers(30))
+        self.assertIn("not ordered", self.check(source, file("out")).stdout)
+
+    def test_N12_check_connect_reports_what_it_creates(self):
+        source = self.server.input(self.name, exchange=self.name, exchange_type="topic", bindings=["#"])
+        created = (f"the queue '{self.name}'", f"the exchange '{self.name}'", f"the queue '{self.name}-out'")
+        self.assert_reports_creating(source, self.server.output(self.name + "-out"), *created)
+
+    def test_a_full_queue_blames_no_message(self):
+        queue = self.server.input(self.name, queue_arguments={"x-max-length": 20, "x-overflow": "reject-publish"})
+        writer = self.host("--drain", r=route(self.append(numbers(100)), queue, max_deliveries=1))
+        self.assertTrue(writer.wait_for("basic.nack"))
+        self.resume(queue)
+        self.assertEqual((writer.end(), len(self.dead_letters(writer))), (0, 0))
+        self.until(lambda: len(self.lines()) >= 100)
+        self.assert_all(self.lines(), numbers(100))
+
+    def test_a_deleted_queue_is_declared_again_by_either_side(self):
+        writer = self.until_state(self.host(r=route(self.append([]), self.server.output(self.name))))
+        self.channel.queue_delete(self.name)
+        self.append(["x"])
+        self.until(lambda: self.status(writer)["delivered"] == 1)
+        reader = self.resume(self.server.input(self.name))
+        self.until_delivered(reader, "x")
+        self.channel.queue_delete(self.name)
+        self.assertTrue(reader.wait_for("is declared again"))
+        self.stop(reader)
+        self.assertEqual(self.counts(reader), {"source_gaps": 1})
+
+
+if __name__ == "__main__":
+    bridge.main()
