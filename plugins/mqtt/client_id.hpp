@@ -14,6 +14,7 @@ public:
 
     // Takes it at the first call. Throws bad_config, which names both endpoints.
     const std::string& claim();
+    const std::string& text() const noexcept { return text_; }
 
 private:
     const std::string server_, owner_;

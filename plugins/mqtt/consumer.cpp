@@ -8,10 +8,19 @@ sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::batch).takes(MQB_REPLY).unsettled(0, 1);
     const bool is_kept = with.qos != 0 && !with.clean_session && (!with.is_v5() || with.session_expiry_interval != 0u);
+    // A broker may pass the unacknowledged messages of a shared subscription to another member, or keep them for the first one.
+    const auto is_shared = [](const std::string& filter) { return filter.starts_with("$share/"); };
+    if (is_kept && std::ranges::any_of(with.topic.names(), is_shared)) all.redelivers_late();
     return is_kept ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
 }
 
+sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == sdk::checkpoint_control::name && promise(config_).has(MQB_KEEPS_POSITION)) return record_.control(call);
+    return broker::consumer<receipt>::control(call);
+}
+
 void consumer::open() {
+    if (!had_session_ && promise(config_).has(MQB_KEEPS_POSITION)) had_session_ = record_.load();
     broker::reread_secrets(config_);
     const std::string& id = id_.claim();
     failover_.connect(config_.servers(), [&](const broker::url& server) {
@@ -26,6 +35,8 @@ void consumer::check_session() {
     if (session_->imposed_expiry() == 0u) guarantee_.weakened(address + " discards the session when the connection ends");
     if (std::exchange(had_session_, true) && !session_->is_resumed())
         broker::report_gap(host(), address + " does not have the session: messages that were queued in it or published meanwhile are lost");
+    if (!session_->is_resumed()) report_created(sdk::join("the session '", id_.text(), '\''));
+    record_.save(R"({"has_session":true})");
 }
 
 void consumer::close() noexcept {

@@ -6,6 +6,7 @@
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/broker/source_record.hpp>
 #include <mqb/sdk/promises.hpp>
 
 namespace mqb::mqtt {
@@ -17,9 +18,11 @@ class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<receipt>(made), config_(with.in_route(made)), id_(made, config_), guarantee_(made),
-          shutdown_timeout_(made.shutdown_timeout()) {}
+          shutdown_timeout_(made.shutdown_timeout()),
+          record_(made, sdk::join("the session \"", id_.text(), "\" on ", config_.servers().front().address())) {}
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
+    sdk::status control(sdk::control_call& call);
 
 private:
     void open() override;
@@ -57,6 +60,7 @@ private:
     std::uint32_t in_window_ = 0;                       // of those, the ones with QoS 1
     bool is_given_back_ = false, has_asked_for_end_ = false;
     broker::pace quiet_;
+    broker::source_record record_;
 };
 
 }  // namespace mqb::mqtt

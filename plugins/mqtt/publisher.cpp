@@ -6,6 +6,8 @@ namespace mqb::mqtt {
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
+    // An MQTT 5 acknowledgement can refuse one message for now, while the broker accepts the next. MQTT orders only within a topic.
+    if ((!with.is_v5() || with.qos == 0) && !with.topic.has_tokens() && !with.request_reply) all.orders_on_request();
     return with.qos == 0 && !with.request_reply ? all.unconfirmed() : all;
 }
 
@@ -90,7 +92,10 @@ void publisher::take_confirmation(broker::ticket number, int reason) {
             if (config_.request_reply) return put_off(number, why);
             if (!std::exchange(has_told_of_nobody_, true)) host().warn(why + ": the broker keeps only retained messages");
             return confirmed(number);
+        case MQTT_RC_QUOTA_EXCEEDED: return back_off(number, why);
         case MQTT_RC_NOT_AUTHORIZED:
+            if (!topics_.is_templated() && config_.retain != retention::as_received) throw sdk::bad_config(why);
+            return refused(number, why);
         case MQTT_RC_TOPIC_NAME_INVALID:
         case MQTT_RC_PACKET_TOO_LARGE:
         case MQTT_RC_PAYLOAD_FORMAT_INVALID: return refused(number, why);

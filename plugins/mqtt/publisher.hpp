@@ -11,7 +11,9 @@ namespace mqb::mqtt {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), id_(made, config_) {}
+        : broker::publisher(made, with), config_(with.in_route(made)), id_(made, config_) {
+        order_on_request(made, promise(with));
+    }
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 

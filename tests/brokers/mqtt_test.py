@@ -128,7 +128,7 @@ class Mqtt(contract.Contract, routes.Case):
         self.assertRegex(self.dead_letters(self.send(["a", "x" * 100001, "b"], target))[0]["error"], "100001 bytes.*100000")
         self.assertEqual(self.received(source), ["a", "b"])
         for qos in (1, 2):
-            self.assertIn("Not authorized", self.dead_letters(self.send(["x"], self.server.output("$SYS/x", qos=qos)))[0]["error"])
+            self.assertIn("Not authorized", self.dead_letters(self.send(["x"], self.server.output("$SYS/${message:payload}", qos=qos)))[0]["error"])
 
     def test_a_pre_shared_key(self):
         port = servers.free_port()
