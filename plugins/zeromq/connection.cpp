@@ -55,7 +55,8 @@ void connection::epoll::add(const socket& one) const {
     if (::epoll_ctl(descriptor, EPOLL_CTL_ADD, one.number(ZMQ_FD), &wanted) != 0) throw sdk::disconnected("out of file descriptors");
 }
 
-connection::connection(sdk::host_ref host, const config& with) : host_(host), config_(with), context_(zmq_ctx_new()) {
+connection::connection(sdk::host_ref host, const config& with, secret_source& secrets)
+    : host_(host), config_(with), secrets_(secrets), context_(zmq_ctx_new()) {
     const int type = type_of(*with.socket_type);
     all_.add(data_.emplace(context_.get(), type));
     data_->set(ZMQ_RCVHWM, with.high_water_mark);
@@ -121,6 +122,7 @@ void connection::secure() {
 
 // RFC 27: version, id, domain, address, routing id, mechanism, credentials.
 void connection::answer_login() {
+    secrets_.reread();
     const frame_views credentials = event_.all().subspan(6);
     const auto is_it = [&](const std::string& key) { return key_bytes(key) == credentials[0]; };
     const bool is_welcome = config_.curve ? config_.curve->client_keys.empty() || std::ranges::any_of(config_.curve->client_keys, is_it)
@@ -139,6 +141,7 @@ bool connection::serve() {
         if (!(std::exchange(last_event_, event) & failed_handshakes) && event == ZMQ_EVENT_DISCONNECTED) has_lost = true;
         note(event);
     }
+    if (is_outdated_ && !is_ready(ZMQ_POLLIN)) throw sdk::disconnected(config_.url, ": reconnecting with the replaced credentials");
     // After a breach of the protocol, such as a frame that is too large, the library does not connect again.
     if (!is_retried_ && !is_ready(ZMQ_POLLIN) && lost_.is_due(std::chrono::seconds(1))) throw sdk::disconnected(trouble_);
     return has_lost;
@@ -150,6 +153,11 @@ void connection::note(int event) {
         : event & failed_handshakes              ? ": the handshake failed; check that socket_type, curve and username match at both ends"
         : event == ZMQ_EVENT_DISCONNECTED        ? ": the peer disconnected, has an incompatible socket type, or exceeded max_message_size"
                                                  : ": connection refused or host unreachable";
+    if (event & failed_handshakes) {
+        secrets_.reread();
+        is_outdated_ = secrets_.held_by_socket() != socket_secrets_;
+    }
+    if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) secrets_.were_accepted = true;
     if (config_.bind) {
         if (event == ZMQ_EVENT_DISCONNECTED) host_.count("peers_gone", 1);
         if (!(event & failed_handshakes)) return;
@@ -157,7 +165,7 @@ void connection::note(int event) {
         if (!std::exchange(has_warned_, true)) host_.warn(sdk::join("a peer of ", config_.url, why, " (further ones are only counted)"));
         return;
     }
-    if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) throw sdk::bad_config(config_.url, why);
+    if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH && !secrets_.were_accepted && !is_outdated_) throw sdk::bad_config(config_.url, why);
     has_peer_ = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
     is_retried_ = has_peer_ || event == ZMQ_EVENT_CONNECT_RETRIED;
     lost_.restart();

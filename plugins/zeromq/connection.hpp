@@ -1,7 +1,7 @@
 // connection: the socket of an endpoint in a context of its own, with the monitor that tells of peers and the handler that lets them in.
 #pragma once
 
-#include "config.hpp"
+#include "secret_source.hpp"
 #include "socket.hpp"
 
 namespace mqb::zeromq {
@@ -9,7 +9,7 @@ namespace mqb::zeromq {
 // Threads: one. Errors: bad_config for an address that is none and for a login that is refused, else disconnected.
 class connection {
 public:
-    connection(sdk::host_ref host, const config& with);
+    connection(sdk::host_ref host, const config& with, secret_source& secrets);
     // Waits up to linger_ms for what is not sent.
     ~connection();
 
@@ -36,6 +36,9 @@ private:
 
     const sdk::host_ref host_;
     const config& config_;
+    secret_source& secrets_;
+    const std::string socket_secrets_ = secrets_.held_by_socket();
+    bool is_outdated_ = false;  // a handshake has failed, and those have been replaced
     epoll all_;
     broker::owned<void, zmq_ctx_term> context_;
     std::optional<socket> logins_, monitor_, data_;

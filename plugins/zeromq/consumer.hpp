@@ -25,7 +25,11 @@ public:
     static sdk::promises promise(const config& with);
 
 private:
-    void open() override { broker::reread_secrets(config_), connection_.emplace(host(), config_), quiet_since_ = broker::clock::now(); }
+    void open() override {
+        secrets_.reread();
+        connection_.emplace(host(), config_, secrets_);
+        quiet_since_ = broker::clock::now();
+    }
     void close() noexcept override;
     void serve() override { connection_->serve(); }
     pollfd watched() override;
@@ -43,6 +47,7 @@ private:
     void address(const question& to);
 
     config config_;
+    secret_source secrets_{config_};
     std::optional<connection> connection_;
     frames frames_;
     frame_reader reader_{host()};

@@ -4,6 +4,7 @@ namespace mqb::zeromq {
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
+    if (!with.is_answered() && !with.is(pattern::router)) all.orders_on_request();  // no message is ever retried
     return with.is(pattern::req) ? all.responds() : with.ack ? all : all.unconfirmed();
 }
 

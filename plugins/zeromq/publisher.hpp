@@ -11,12 +11,17 @@ namespace mqb::zeromq {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with.at_side(made.side())), config_(with.at_side(made.side())) {}
+        : broker::publisher(made, with.at_side(made.side())), config_(with.at_side(made.side())) {
+        order_on_request(made, promise(with));
+    }
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 
 private:
-    void open() override { broker::reread_secrets(config_), connection_.emplace(host(), config_); }
+    void open() override {
+        secrets_.reread();
+        connection_.emplace(host(), config_, secrets_);
+    }
     void close() noexcept override;
     void serve() override;
     pollfd watched() override;
@@ -30,6 +35,7 @@ private:
     void take_answer();
 
     config config_;
+    secret_source secrets_{config_};
     broker::destination topics_{host(), "topic", config_.topic.value_or("")};
     std::optional<connection> connection_;
     frames frames_;
