@@ -8,7 +8,7 @@ import servers
 
 class WithBrokers(manual.Tutorial):
     def test_rabbitmq_to_kafka_with_a_filter(self):
-        ports = {"5672": self.enterContext(servers.Rabbit()).port, "9092": self.enterContext(servers.Kafka()).port}
+        ports = {"5672": self.enterContext(servers.Rabbit.shared()).port, "9092": self.enterContext(servers.Kafka.shared()).port}
         section = re.sub(r"(?<=127\.0\.0\.1:)\d+", lambda port: str(ports[port[0]]), manual.SECTIONS[manual.BRIDGE_SECTION])
         self.assertNotIn("localhost", section)
         checked, published, _ = self.follow(section)
