@@ -12,6 +12,10 @@ public:
 
     // Returns a response with any status. Throws retry_later if there is no complete one.
     response perform(request wanted);
+    // As client::set_secrets.
+    void set_secrets(const std::optional<std::string>& key_password, const std::optional<std::string>& proxy) {
+        client_.post([this, key_password, proxy] { client_.set_secrets(key_password, proxy); });
+    }
 
 private:
     client client_;

@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <fstream>
+#include <sstream>
 
 namespace mqb::http_client {
 
@@ -29,10 +31,29 @@ bool may_use_proxy(const client_options& options) {
                                [](const char* name) { return std::getenv(name) != nullptr; });
 }
 
+// Keeps the previous content if the file is missing or empty, as it can be while it is being replaced.
+void read_certificates(const std::optional<std::string>& path, std::string& content) {
+    struct stat status {};
+    constexpr off_t max_bytes = 4 << 20;
+    if (!path || ::stat(path->c_str(), &status) != 0 || status.st_size == 0 || status.st_size > max_bytes) return;
+    const std::ifstream file(*path, std::ios::binary);
+    std::ostringstream text;
+    if (text << file.rdbuf()) content = text.str();
+}
+
+// libcurl reuses a connection, a TLS session or a trust store for the same file name, but not for different content.
+void set_certificates(CURL* handle, CURLoption content_option, std::string& content, CURLoption file_option) {
+    if (content.empty()) return;
+    curl_blob blob{content.data(), content.size(), CURL_BLOB_COPY};
+    if (curl_easy_setopt(handle, content_option, &blob) == CURLE_OK) curl_easy_setopt(handle, file_option, nullptr);
+}
+
 }  // namespace
 
 client::client(client_options options)
     : options_(std::move(options)), uses_plain_connections_(!may_use_proxy(options_)), watched_{{wake_.descriptor(), POLLIN, 0}} {
+    if (options_.ca_file) certificate_files_.add(*options_.ca_file);
+    if (options_.cert_file) certificate_files_.add(*options_.cert_file);
     static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
     if (initialized == CURLE_OK) multi_ = curl_multi_init();
     if (multi_ == nullptr) throw sdk::retry_later("cannot initialize libcurl");
@@ -85,6 +106,8 @@ void client::start(transfer& one) {
 
 void client::start_with_curl(transfer& one, bool opens_plain_connection) {
     one.opens_plain_connection_ = opens_plain_connection;
+    follow_certificates();
+    one.handle_generation_ = generation_;
     one.begin(take_handle());
     if (curl_multi_add_handle(multi_, one.handle_) != CURLM_OK) one.deadline_ = {};
 }
@@ -229,11 +252,33 @@ void client::detach(transfer& one, bool keeps_handle) noexcept {
     } else {
         CURL* const handle = std::exchange(one.handle_, nullptr);
         curl_multi_remove_handle(multi_, handle);
-        keeps_handle ? idle_handles_.push_back(handle) : curl_easy_cleanup(handle);
+        if (keeps_handle && one.handle_generation_ == generation_)
+            idle_handles_.push_back(handle);
+        else
+            curl_easy_cleanup(handle);
     }
     running_.back()->position_ = one.position_;
     running_[one.position_] = running_.back();
     running_.pop_back();
+}
+
+void client::set_secrets(std::optional<std::string> key_password, std::optional<std::string> proxy) {
+    options_.key_password = std::move(key_password);
+    options_.proxy = std::move(proxy);
+    retire_handles();
+}
+
+void client::follow_certificates() {
+    if (!certificate_files_.poll()) return;
+    read_certificates(options_.ca_file, authorities_);
+    read_certificates(options_.cert_file, certificate_);
+    retire_handles();
+}
+
+void client::retire_handles() noexcept {
+    ++generation_;
+    for (CURL* handle : idle_handles_) curl_easy_cleanup(handle);
+    idle_handles_.clear();
 }
 
 CURL* client::take_handle() {
@@ -264,6 +309,8 @@ CURL* client::take_handle() {
     if (options_.ca_file) curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
     set_text(CURLOPT_CAINFO, options_.ca_file);
     set_text(CURLOPT_SSLCERT, options_.cert_file);
+    set_certificates(handle, CURLOPT_CAINFO_BLOB, authorities_, CURLOPT_CAINFO);
+    set_certificates(handle, CURLOPT_SSLCERT_BLOB, certificate_, CURLOPT_SSLCERT);
     set_text(CURLOPT_SSLKEY, options_.key_file);
     set_text(CURLOPT_KEYPASSWD, options_.key_password.value_or(""));
     set_text(CURLOPT_PROXY, options_.proxy);

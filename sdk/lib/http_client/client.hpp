@@ -2,6 +2,7 @@
 #pragma once
 
 #include "http_client/plain_connection.hpp"
+#include "net/file_watch.hpp"
 
 #include <mqb/sdk/broker/doorbell.hpp>
 
@@ -15,7 +16,7 @@
 namespace mqb::http_client {
 
 struct client_options {
-    std::optional<std::string> ca_file, cert_file, key_file, key_password;
+    std::optional<std::string> ca_file, cert_file, key_file, key_password;  // a replaced file is used from the next request on
     bool verifies_server = true;
     std::optional<std::string> proxy, no_proxy;  // unset: as in the environment
     std::chrono::milliseconds connect_timeout{4000}, tcp_keepalive{60000}, pool_idle_timeout{90000};
@@ -43,6 +44,8 @@ public:
     // Calls on_done before it returns. Does nothing if the transfer is not running.
     void cancel(transfer& one);
     void resume(transfer& one);
+    // Replaces these options for later requests. It cannot add or remove a proxy.
+    void set_secrets(std::optional<std::string> key_password, std::optional<std::string> proxy);
 
 private:
     void run();
@@ -57,10 +60,15 @@ private:
     void close_plain_connection(const plain_connection& one) noexcept;
     void detach(transfer& one, bool keeps_handle) noexcept;
     CURL* take_handle();
+    void follow_certificates();
+    void retire_handles() noexcept;
     static int watch_socket(CURL* handle, curl_socket_t socket, int what, void* self, void* unused) noexcept;
     static int set_timer(CURLM* multi, long milliseconds, void* self) noexcept;
 
-    const client_options options_;
+    client_options options_;
+    net::file_watch certificate_files_;
+    std::string authorities_, certificate_;  // the content of ca_file and cert_file
+    std::uint64_t generation_ = 0;           // of the options that a handle is created with
     sdk::broker::doorbell wake_;
     CURLM* multi_ = nullptr;
     std::vector<CURL*> idle_handles_;

@@ -41,6 +41,8 @@ public:
     void get(client& through);
     // For a token that the server has rejected.
     void invalidate(const std::string& authorization);
+    // For settings that have changed.
+    void forget_token() noexcept { authorization_.clear(); }
 
 private:
     void on_done() override;

@@ -75,6 +75,8 @@ void transfer::end(CURLcode result) {
     curl_off_t retry_after = 0;
     curl_easy_getinfo(handle_, CURLINFO_RETRY_AFTER, &retry_after);
     response.retry_after = std::chrono::seconds(std::clamp<curl_off_t>(retry_after, 0, 3600));
+    // libcurl reports success if the connection ends inside the response's header.
+    if (result == CURLE_OK && response.status == 0 && !request.only_connects) result = CURLE_RECV_ERROR;
     if (result == CURLE_OK || response.failure != fault::none) return;
     curl_off_t sending_began = 0;
     curl_easy_getinfo(handle_, CURLINFO_PRETRANSFER_TIME_T, &sending_began);

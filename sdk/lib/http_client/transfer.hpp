@@ -88,6 +88,7 @@ private:
     static std::size_t write_body(char* data, std::size_t one, std::size_t size, void* self) noexcept;
 
     CURL* handle_ = nullptr;
+    std::uint64_t handle_generation_ = 0;
     plain_connection* connection_ = nullptr;  // instead of the handle
     bool opens_plain_connection_ = false;     // the handle only connects
     std::string header_lines_;

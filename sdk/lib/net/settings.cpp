@@ -39,6 +39,20 @@ std::vector<std::string> settings::authorizations() const {
     return all;
 }
 
+std::vector<std::string> settings::accepted_authorizations() const {
+    std::vector<std::string> accepted = authorizations();
+    const sdk::json_value* const password = basic_auth.items.size() == 2 ? &basic_auth.items[1] : basic_auth.find("1");
+    if (password != nullptr && password->text.empty()) accepted.front() = "Basic ";
+    return accepted;
+}
+
+void settings::check_access(bool verifies_signatures) const {
+    const bool has_credentials = !authorizations().empty() || tls.ca_file || verifies_signatures;
+    if (require_credentials && !has_credentials)
+        throw sdk::bad_config(
+            "require_credentials is set, but the listener has none; give its credential option, such as bearer_token, a value");
+}
+
 void settings::warn_of_risks(sdk::host_ref log, std::string_view host, bool exposes_credentials) const {
     if (tls.accept_invalid_certs)
         log.warning("tls.accept_invalid_certs disables certificate verification, so any server can impersonate ", host);
@@ -74,6 +88,7 @@ bool equals_secret(std::string_view given, std::string_view secret) noexcept {
 bool is_authorized(std::string_view header, const std::vector<std::string>& accepted) noexcept {
     return accepted.empty() || std::ranges::any_of(accepted, [&](std::string_view expected) {
                const std::size_t space = expected.find(' ');
+               if (space + 1 == expected.size()) return false;  // an empty credential
                return equals_ignoring_case(header.substr(0, space), expected.substr(0, space)) &&
                       equals_secret(header.substr(space), expected.substr(space));
            });

@@ -17,6 +17,7 @@ struct tls_settings {
                 .by_default(false)
                 .doc("Refuses to run without TLS. A listener enables TLS with `cert_file`, and a client with the scheme of its URL."),
             option("ca_file", &self::ca_file)
+                .warns(R"([{"null":true,"sides":["consumer"],"text":"has no value, so a listener requires no client certificate"}])")
                 .doc(
                     "A PEM file with CA certificates. A listener then requires client certificates that they signed. A client verifies the "
                     "server with them instead of the system's trust store."),
@@ -38,6 +39,11 @@ struct settings {
     tls_settings tls;
     sdk::json_value basic_auth;
     std::optional<std::string> bearer_token;
+    bool require_credentials = false;
+
+    static constexpr std::string_view basic_auth_rules =
+        R"([{"empty_item":true,"sides":["consumer"],"without":["mode"],"text":"has an empty password, which matches no request"})"
+        R"(,{"empty_item":true,"with":{"mode":"listen"},"text":"has an empty password, which matches no request"}])";
 
     static constexpr auto options() {
         using sdk::option;
@@ -45,17 +51,30 @@ struct settings {
             option("tls", &settings::tls)
                 .doc("TLS settings: `required`, `ca_file`, `cert_file`, `key_file`, `cert_password` and `accept_invalid_certs`."),
             option("basic_auth", &settings::basic_auth)
+                .warns(basic_auth_rules)
                 .schema(R"("type":["array","object"],"items":{"type":"string"},"additionalProperties":{"type":"string"})")
                 .secret()
                 .doc("`[user, password]` for basic authentication. A listener requires them, and a client sends them."),
             option("bearer_token", &settings::bearer_token)
                 .not_empty()
                 .secret()
-                .doc("A token for bearer authentication. A listener requires it, and a client sends it."));
+                .doc("A token for bearer authentication. A listener requires it, and a client sends it."),
+            option("require_credentials", &settings::require_credentials)
+                .by_default(false)
+                .consumer_only()
+                .warns(R"([{"with":{"mode":"poll"},"text":"has no effect on a client"},)"
+                       R"({"with":{"mode":"sse"},"text":"has no effect on a client"},)"
+                       R"({"with":{"mode":"connect"},"text":"has no effect on a client"}])")
+                .doc("Makes it a configuration error if a listener has no credentials, for example because a deployment template has left "
+                     "a value out."));
     }
 
     // The values of the Authorization header for the configured credentials. Throws bad_config.
     std::vector<std::string> authorizations() const;
+    // The same for a listener. Credentials with an empty password become a value that no request matches.
+    std::vector<std::string> accepted_authorizations() const;
+    // For a listener, which may also verify signatures. Throws bad_config.
+    void check_access(bool verifies_signatures) const;
     // For a client that connects to `host`.
     void warn_of_risks(sdk::host_ref log, std::string_view host, bool exposes_credentials) const;
 };

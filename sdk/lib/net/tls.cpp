@@ -58,6 +58,12 @@ void server_tls::refresh() {
     if (modification_times() != loaded_) load();
 }
 
+void server_tls::set_password(const std::optional<std::string>& password) {
+    if (password == settings_.cert_password) return;
+    settings_.cert_password = password;
+    loaded_.clear();
+}
+
 std::vector<std::filesystem::file_time_type> server_tls::modification_times() const {
     std::vector<std::filesystem::file_time_type> times;
     std::error_code ignored;

@@ -24,6 +24,8 @@ public:
     SSL_CTX* context() const noexcept { return context_.get(); }
     // Reads the files again if one has changed. Throws bad_config, once for each change, and then keeps the old context.
     void refresh();
+    // Takes effect at the next refresh.
+    void set_password(const std::optional<std::string>& password);
 
 private:
     std::vector<std::filesystem::file_time_type> modification_times() const;
