@@ -59,6 +59,9 @@ destination config::where() const {
             "OTEL_EXPORTER_OTLP_PROTOCOL is grpc, but only http/protobuf is supported: set endpoint to the collector's HTTP port");
     out.ca_file = ca_file.value_or(exporter_setting("CERTIFICATE"));
     out.headers = pairs_of(headers.value_or(exporter_setting("HEADERS")), "headers");
+    for (const sdk::json_member& option : secret_files.members)
+        for (const sdk::json_value& part : option.value.items)
+            if (const sdk::json_value* const file = part.find("file")) out.secret_paths.push_back(file->text);
     out.resource = pairs_of(text_or(std::getenv("OTEL_RESOURCE_ATTRIBUTES")), "OTEL_RESOURCE_ATTRIBUTES");
     std::string& name = out.resource.try_emplace("service.name", "mqbridge").first->second;
     name = service_name.value_or(text_or(std::getenv("OTEL_SERVICE_NAME"), name));

@@ -12,12 +12,14 @@ struct destination {
     std::string url;  // empty: nowhere
     std::string ca_file;
     std::map<std::string, std::string> headers, resource;
+    std::vector<std::string> secret_paths;  // instances that follow different files need different exporters
     auto operator<=>(const destination&) const = default;
 };
 
 struct config {
     std::optional<std::string> endpoint, service_name, headers, ca_file;
     std::optional<double> sample_ratio;
+    sdk::json_value secret_files = {};  // for net::secret_watch
 
     static constexpr auto options() {
         using sdk::option;

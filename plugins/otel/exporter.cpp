@@ -33,23 +33,24 @@ void add_attribute(protozero::pbf_writer& to, protozero::pbf_tag_type field, std
     protozero::pbf_writer(pair, value).add_string(string_value, text.data(), text.size());
 }
 
-std::shared_ptr<exporter> exporter::of(const destination& where) {
+std::shared_ptr<exporter> exporter::of(const destination& where, const config& settings) {
     static std::mutex mutex;
     static std::map<destination, std::weak_ptr<exporter>> all;
     std::lock_guard lock(mutex);
     std::shared_ptr<exporter> found = all[where].lock();
-    if (!found) all[where] = found = std::make_shared<exporter>(where);
+    if (!found) all[where] = found = std::make_shared<exporter>(where, settings);
     return found;
 }
 
-exporter::exporter(destination where) : where_(std::move(where)) {
+exporter::exporter(destination where, config settings)
+    : where_(std::move(where)), settings_(std::move(settings)), secrets_(settings_.secret_files) {
     client_.reset(curl_easy_init());
-    headers_.reset(curl_slist_append(nullptr, "Content-Type: application/x-protobuf"));
-    if (!client_ || !headers_) throw sdk::retry_later("cannot initialise libcurl");
-    for (const auto& [name, text] : where_.headers) curl_slist_append(headers_.get(), (name + ": " + text).c_str());
+    if (!client_) throw sdk::retry_later("cannot initialise libcurl");
+    set_target();
     CURL* const raw = client_.get();
-    curl_easy_setopt(raw, CURLOPT_URL, where_.url.c_str());
-    curl_easy_setopt(raw, CURLOPT_HTTPHEADER, headers_.get());
+#if LIBCURL_VERSION_NUM >= 0x075700
+    curl_easy_setopt(raw, CURLOPT_CA_CACHE_TIMEOUT, 0L);  // each connection reads ca_file again
+#endif
     if (!where_.ca_file.empty()) curl_easy_setopt(raw, CURLOPT_CAINFO, where_.ca_file.c_str());
     curl_easy_setopt(raw, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(raw, CURLOPT_TIMEOUT, 10L);
@@ -60,6 +61,23 @@ exporter::exporter(destination where) : where_(std::move(where)) {
     curl_easy_setopt(
         raw, CURLOPT_XFERINFOFUNCTION,
         +[](void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t) -> int { return static_cast<exporter*>(self)->stops_; });
+}
+
+void exporter::set_target() {
+    headers_.reset(curl_slist_append(nullptr, "Content-Type: application/x-protobuf"));
+    for (const auto& [name, text] : where_.headers)
+        if (headers_) curl_slist_append(headers_.get(), (name + ": " + text).c_str());
+    curl_easy_setopt(client_.get(), CURLOPT_URL, where_.url.c_str());
+    curl_easy_setopt(client_.get(), CURLOPT_HTTPHEADER, headers_.get());
+}
+
+void exporter::refresh_secrets() {
+    const auto adopt = [this](const config& candidate) { where_ = candidate.where(); };
+    const auto warn = [this](std::string_view text) {
+        const std::lock_guard lock(mutex_);
+        trouble_.why = text;
+    };
+    if (secrets_.refresh(settings_, adopt, warn)) set_target();
 }
 
 exporter::~exporter() {
@@ -119,15 +137,17 @@ void exporter::run() {
 
 // "OTLP Specification", "Retryable Response Codes".
 exporter::refusal exporter::post(const std::string& spans) {
+    refresh_secrets();
     const std::string body = request_of(where_, spans);
     curl_easy_setopt(client_.get(), CURLOPT_POSTFIELDSIZE, static_cast<long>(body.size()));
     curl_easy_setopt(client_.get(), CURLOPT_POSTFIELDS, body.data());
     if (const CURLcode failed = curl_easy_perform(client_.get())) return {curl_easy_strerror(failed), true};
     long code = 0;
     curl_easy_getinfo(client_.get(), CURLINFO_RESPONSE_CODE, &code);
-    return code / 100 == 2
-               ? refusal{}
-               : refusal{sdk::join("the collector responded with HTTP status ", code), code == 429 || (code >= 502 && code <= 504)};
+    const bool awaits_rotation = (code == 401 || code == 403) && !where_.secret_paths.empty();
+    return code / 100 == 2 ? refusal{}
+                           : refusal{sdk::join("the collector responded with HTTP status ", code),
+                                     awaits_rotation || code == 429 || (code >= 502 && code <= 504)};
 }
 
 }  // namespace mqb::otel

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "config.hpp"
+#include "net/secret_watch.hpp"
 
 #include <curl/curl.h>
 #include <protozero/pbf_writer.hpp>
@@ -20,8 +21,8 @@ void add_attribute(protozero::pbf_writer& to, protozero::pbf_tag_type field, std
 // Threads: [any].
 class exporter {
 public:
-    static std::shared_ptr<exporter> of(const destination& where);
-    explicit exporter(destination where);
+    static std::shared_ptr<exporter> of(const destination& where, const config& settings);
+    exporter(destination where, config settings);
     ~exporter();
 
     // spans: so many fields `spans` of a ScopeSpans.
@@ -46,9 +47,13 @@ private:
         bool may_pass = false;
     };
     void run();
+    void set_target();
+    void refresh_secrets();
     refusal post(const std::string& spans);
 
-    const destination where_;
+    destination where_;
+    config settings_;
+    net::secret_watch secrets_;
     std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers_{nullptr, curl_slist_free_all};
     std::unique_ptr<CURL, void (*)(CURL*)> client_{nullptr, curl_easy_cleanup};
     std::mutex mutex_;

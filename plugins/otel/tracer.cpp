@@ -43,7 +43,7 @@ void add_text(protozero::pbf_writer& to, protozero::pbf_tag_type field, std::str
 
 tracer::tracer(const sdk::context& made, const config& with)
     : host_(made.host()), is_input_(made.side() == MQB_SIDE_CONSUMER), route_(made.route()), path_(made.path()), ratio_(with.ratio()) {
-    if (const destination where = with.where(); !where.url.empty()) to_ = exporter::of(where);
+    if (const destination where = with.where(); !where.url.empty()) to_ = exporter::of(where, with);
 }
 
 tracer::~tracer() {
