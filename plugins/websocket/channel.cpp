@@ -76,7 +76,7 @@ public:
     void flush() override {
         ++flush_count_;
         is_flushing_ = true;
-        last_ping_ = {};
+        last_ping_ = net::clock::now() - patience();
         ping_if_due(net::clock::now());
     }
 
@@ -103,6 +103,7 @@ public:
 
     void close(std::string_view why) override { end(why, false); }
     bool is_open() const noexcept override { return state_ == state::open; }
+    int peer_close_code() const noexcept override { return socket_.reason().code; }
 
 private:
     enum class state { opening, open, closing, closed };
@@ -142,7 +143,7 @@ private:
             end(sdk::join("the certificate is not trusted: ", X509_verify_cert_error_string(verdict)), true);
         else if (error == ws::error::upgrade_declined)
             end(sdk::join("the server answered the handshake with status ", status), status == 401 || status == 403);
-        else if (error == ws::error::closed)
+        else if (error == ws::error::closed || peer_close_code() != 0)
             end(sdk::join("the other side closed the connection with code ", socket_.reason().code), false);
         else
             end(error.message(), false);

@@ -64,6 +64,8 @@ public:
     virtual void shut_down() = 0;
     virtual void close(std::string_view why) = 0;
     virtual bool is_open() const noexcept = 0;
+    // The code in the other side's close frame, or 0.
+    virtual int peer_close_code() const noexcept = 0;
 
     std::uint64_t id = 0;
 };

@@ -11,7 +11,10 @@ void config::check(std::uint32_t side) const {
     if (subprotocol && !net::is_token(*subprotocol)) throw sdk::bad_config("subprotocol: expected one name without spaces or commas");
     for (const auto& [name, value] : custom_headers) net::check_custom_header(name, value);
     const std::size_t credentials = authorizations().size();
-    if (side == MQB_SIDE_CONSUMER && mode == "listen") return tls.check_server(local().has_tls_scheme);
+    if (side == MQB_SIDE_CONSUMER && mode == "listen") {
+        check_access(false);
+        return tls.check_server(local().has_tls_scheme);
+    }
     if (credentials > 1) throw sdk::bad_config("set only one of basic_auth and bearer_token");
     tls.check_client(remote().is_tls);
 }

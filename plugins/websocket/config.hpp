@@ -15,21 +15,26 @@ struct config : net::settings {
     std::string url, mode, message_id_header, execution_mode;
     std::optional<std::string> path, subprotocol;
     std::map<std::string, std::string> custom_headers;
-    std::vector<std::string> on_connect, allowed_origins;
+    std::vector<std::string> on_connect, allowed_origins, keep_names;
+    bool wait_for_pong = false;
     std::uint32_t routed_queue_capacity = 0, max_connections = 0, ping_interval_ms = 0, connect_timeout_ms = 0;
     int backlog = 0;
     std::uint64_t max_message_bytes = 0;
-    sdk::json_value secret_files = {};  // for reread_secrets
+    sdk::json_value secret_files = {};  // for net::secret_watch
 
     static constexpr auto options() {
         using sdk::option;
         constexpr std::string_view server_only = R"([{"with":{"mode":"connect"},"text":"has no effect with mode: connect"}])";
+        constexpr std::string_view listens =
+            R"([{"listens":true,"one_process":true,"sides":["consumer"],"without":["mode"],"text":"give it a port of its own"},)"
+            R"({"listens":true,"one_process":true,"sides":["consumer"],"with":{"mode":"listen"},"text":"give it a port of its own"}])";
         return sdk::options(
                    option("url", &config::url)
                        .required()
                        .not_empty()
                        .uri_driver()
                        .suggested("ws://127.0.0.1:8080/")
+                       .warns(listens)
                        .doc("For a server, its address, such as `0.0.0.0:8080`. For a client, the `ws://` or `wss://` URL to connect to."),
                    option("mode", &config::mode)
                        .by_default("listen")
@@ -67,9 +72,19 @@ struct config : net::settings {
                        .warns(server_only)
                        .doc("A handshake header that gives the id of the connection's first message. The ids of later ones are derived "
                             "from it."),
-                   option("allowed_origins", &config::allowed_origins)
+                   option("keep_names", &config::keep_names)
                        .consumer_only()
                        .warns(server_only)
+                       .doc("Handshake headers that become metadata although they look like credentials. A final `*` matches any ending."),
+                   option("wait_for_pong", &config::wait_for_pong)
+                       .by_default(true)
+                       .publisher_only()
+                       .doc("Counts messages as delivered only when the server has responded to a later ping. With `false`, writing them "
+                            "is enough."),
+                   option("allowed_origins", &config::allowed_origins)
+                       .consumer_only()
+                       .warns(R"([{"with":{"mode":"connect"},"text":"has no effect with mode: connect"},)"
+                              R"({"null":true,"text":"has no value, so every origin is allowed"}])")
                        .doc("If set, a browser may connect only from these origins, such as `https://example.com`."),
                    option("max_connections", &config::max_connections)
                        .by_default(16384)

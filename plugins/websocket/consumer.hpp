@@ -22,11 +22,20 @@ public:
     void cancel(std::uint64_t operation);
 
 private:
-    using queue = net::inbox<std::uint64_t>;  // with the id of each message's connection
+    struct receipt {
+        std::uint64_t connection;
+        std::uint64_t number;  // in the order of the queue, from 1; 0 if the message is not in unsettled_
+    };
+    using queue = net::inbox<receipt>;
+    struct unsettled_message {
+        std::uint64_t connection;
+        sdk::message_id id;
+    };
     struct sender {
         sdk::metadata_block metadata;
         std::string first_id;  // from the handshake; may be empty
         std::uint64_t count = 0;
+        std::size_t tracked = 0;  // entries of unsettled_
     };
 
     void on_joined(channel& one, const handshake& request) override;
@@ -34,12 +43,18 @@ private:
     void on_tick(net::clock::time_point now) override;
     void on_message(channel& of, frame message) override;
     std::size_t queued_bytes() const noexcept override { return queue_.bytes(); }
+    void add_header(sdk::metadata_block& metadata, std::string_view name, std::string_view value);
+    void report_departures();
+    void forget(std::uint64_t number);
     void pause(channel& one);
     void resume_paused();
     bool is_full() const noexcept;
 
     queue queue_;
     std::unordered_map<std::uint64_t, sender> senders_;
+    std::map<std::uint64_t, unsettled_message> unsettled_;  // by number; only a few of each connection, as a caller that waits has
+    std::uint64_t last_number_ = 0;
+    bool has_departures_ = false, has_warned_of_credential_ = false;
     std::deque<std::uint64_t> paused_;
     std::atomic<bool> has_paused_{false};
     bool is_stopping_ = false, has_warned_of_stop_ = false, had_message_ = true;

@@ -2,14 +2,12 @@
 
 #include "net/headers.hpp"
 
-#include <mqb/sdk/broker/secrets.hpp>
-
 namespace mqb::websocket {
 
 hub::hub(sdk::host_ref host, config with, bool with_server)
-    : log_(host), settings_(std::move(with)), is_server_(with_server), authorizations_(settings_.authorizations()),
-      acceptor_(loop_.context(),
-                {[this](net::tcp_socket socket) { accept(std::move(socket)); }, [this](std::string_view text) { warn(text); }}) {
+    : log_(host), settings_(std::move(with)), is_server_(with_server), authorizations_(settings_.accepted_authorizations()),
+      secrets_(settings_.secret_files), acceptor_(loop_.context(), {[this](net::tcp_socket socket) { accept(std::move(socket)); },
+                                                                    [this](std::string_view text) { warn(text); }}) {
     if (is_server_) {
         path_ = settings_.local().path;
 
@@ -25,6 +23,7 @@ sdk::status hub::connect(sdk::connect_call& call) {
     if (is_server_) {
         loop_.call([this] {
             static constexpr std::string_view alpn = "\x08http/1.1";
+            refresh_secrets();
             if (settings_.tls.cert_file) server_tls_.emplace(settings_.tls, &alpn);
             if (!acceptor_.is_open()) acceptor_.open(settings_.local(), settings_.backlog);
         });
@@ -41,11 +40,17 @@ sdk::status hub::connect(sdk::connect_call& call) {
 }
 
 void hub::dial() {
-    sdk::broker::reread_secrets(settings_);
+    refresh_secrets();
     is_cancelled_ = false;
-    (void)settings_.authorizations();  // a secret file may have become invalid
     const net::tls_context tls = settings_.remote().is_tls ? net::make_client_context(settings_.tls) : nullptr;
     add(net::tcp_socket(loop_.context().get_executor()), tls.get()).dial();
+}
+
+void hub::refresh_secrets() {
+    const auto check = [this](const config& candidate) { candidate.check(is_server_ ? MQB_SIDE_CONSUMER : MQB_SIDE_PUBLISHER); };
+    if (!secrets_.refresh(settings_, check, [this](std::string_view text) { warn(text); })) return;
+    authorizations_ = settings_.accepted_authorizations();
+    if (server_tls_) server_tls_->set_password(settings_.tls.cert_password);
 }
 
 void hub::cancel_connect(std::uint64_t operation) {
@@ -91,6 +96,7 @@ void hub::accept(net::tcp_socket socket) {
 }
 
 std::optional<refusal> hub::on_handshake(channel& of, const handshake& request) {
+    refresh_secrets();
     const sdk::metadata_view headers = request.headers.view();
     const std::vector<std::string>& origins = settings_.allowed_origins;
     if (!path_.empty() && request.path != path_) return refusal{404, "No route has this path", ""};
@@ -143,6 +149,7 @@ void hub::tick(net::clock::time_point now) {
     if (!is_stopped_) on_tick(now);
     if (!server_tls_ || now < next_refresh_) return;
     next_refresh_ = now + std::chrono::seconds(1);
+    refresh_secrets();
     try {
         server_tls_->refresh();
     } catch (const sdk::failure& error) { warn(sdk::join(error.what(), "; the previous certificate stays in use")); }

@@ -3,6 +3,7 @@
 
 #include "channel.hpp"
 #include "net/acceptor.hpp"
+#include "net/secret_watch.hpp"
 #include "net/tls.hpp"
 
 #include <mqb/sdk/call.hpp>
@@ -37,6 +38,7 @@ protected:
 
     // Null unless that connection is open.
     channel* find(std::uint64_t id) const;
+    bool requires_authorization() const noexcept { return !authorizations_.empty(); }
     void stop_accepting() { acceptor_.close(); }
     // The host must not be called once the endpoint is being freed.
     bool is_stopped() const noexcept { return is_stopped_; }
@@ -61,12 +63,14 @@ private:
     channel& add(net::tcp_socket socket, SSL_CTX* tls);
     void accept(net::tcp_socket socket);
     void dial();
+    void refresh_secrets();
     void tick(net::clock::time_point now);
     void warn(std::string_view text) const;
     std::vector<std::shared_ptr<channel>> connections() const;
 
     std::string path_;
     std::vector<std::string> authorizations_;
+    net::secret_watch secrets_;
     std::optional<net::server_tls> server_tls_;
     net::acceptor acceptor_;
     std::unordered_map<std::uint64_t, member> members_;

@@ -5,11 +5,11 @@ namespace mqb::websocket {
 sdk::status publisher::send(sdk::send_call& call) {
     loop_.post([this, operation = call.later()]() mutable {
         sending_ = std::move(operation);
-        next_ = 0;
+        confirmed_ = next_ = 0;
         if (sending_->flushes())
             flush();
         else
-            send_next();
+            start_group();
     });
     return sdk::status::pending;
 }
@@ -18,19 +18,24 @@ void publisher::cancel(std::uint64_t operation) {
     cancel_connect(operation);
     loop_.post([this, operation] {
         if (!sending_ || sending_.id() != operation) return;
-        if (!sending_->flushes()) ++other_writes_;
+        if (!awaits_pong_) ++other_writes_;
+        for (std::uint32_t index = confirmed_; index < end_of_written(); ++index) sending_->uncertain(index);
         end_send(sdk::status::cancelled, "the send was cancelled");
     });
 }
 
 void publisher::on_joined(channel& one, const handshake& /*request*/) {
     connection_ = one.id;
+    if (std::exchange(has_unconfirmed_, false)) log_.warn("the last messages before the reconnect may not have arrived: " + lost_because_);
     other_writes_ = settings_.on_connect.size();
 }
 
-void publisher::on_left(channel& /*one*/, std::string_view why) {
+void publisher::on_left(channel& one, std::string_view why) {
     lost_because_ = why;
-    if (sending_) end_send(sdk::status::disconnected, why);
+    if (!sending_) return;
+    if (sending_->flushes()) return fail_flush();
+    decide_broken_group(one.peer_close_code(), why);
+    end_send(sdk::status::disconnected, why);
 }
 
 void publisher::on_tick(net::clock::time_point /*now*/) {
@@ -39,35 +44,87 @@ void publisher::on_tick(net::clock::time_point /*now*/) {
 
 void publisher::on_written(channel& /*of*/) {
     if (other_writes_ > 0) return void(--other_writes_);
-    sending_->done(next_++);
+    ++next_;
     send_next();
 }
 
 // Closing a socket with unsent data could lose that data, so the last send waits until the server has read everything.
 void publisher::flush() {
+    group_end_ = 0;
+    if (!has_unconfirmed_) return sending_.complete(sdk::status::done);
     channel* const to = find(connection_);
-    if (to != nullptr && has_unconfirmed_) return to->flush();
-    sending_.complete(sdk::status::done);
+    if (to == nullptr) return fail_flush();
+    awaits_pong_ = true;
+    to->flush();
 }
 
+void publisher::fail_flush() { end_send(sdk::status::rejected, "the last messages may not have arrived: " + lost_because_); }
+
 void publisher::on_flushed(channel& /*of*/) {
-    if (sending_ && sending_->flushes()) has_unconfirmed_ = false, sending_.complete(sdk::status::done);
+    if (!std::exchange(awaits_pong_, false)) return;
+    has_unconfirmed_ = false;
+    confirm_group();
+}
+
+void publisher::start_group() {
+    if (confirmed_ == sending_->size()) return sending_.complete(sdk::status::done);
+    group_end_ = end_of_group();
+    send_next();
+}
+
+std::uint32_t publisher::end_of_group() noexcept {
+    if (suspects_ > 0 || !settings_.wait_for_pong) return confirmed_ + 1;
+    std::uint32_t end = confirmed_;
+    while (end < sending_->size() && (*sending_)[end].text().size() <= largest_confirmed_) ++end;
+    return std::max(end, confirmed_ + 1);
 }
 
 void publisher::send_next() {
-    if (next_ == sending_->size()) return sending_.complete(sdk::status::done);
     channel* const to = find(connection_);
-    if (to == nullptr) return sending_.complete(sdk::status::disconnected, lost_because_);
-    has_unconfirmed_ = true;
-    to->send(frame::of((*sending_)[next_]));
+    if (to == nullptr) {
+        for (std::uint32_t index = confirmed_; index < next_; ++index) sending_->uncertain(index);
+        end_send(sdk::status::disconnected, lost_because_);
+    } else if (next_ < group_end_) {
+        to->send(frame::of((*sending_)[next_]));
+    } else if (settings_.wait_for_pong) {
+        awaits_pong_ = true;
+        to->flush();
+    } else {
+        has_unconfirmed_ = true;
+        confirm_group();
+    }
+}
+
+void publisher::confirm_group() {
+    for (; confirmed_ < group_end_; ++confirmed_) {
+        largest_confirmed_ = std::max(largest_confirmed_, (*sending_)[confirmed_].text().size());
+        sending_->done(confirmed_);
+    }
+    if (suspects_ > 0) --suspects_;
+    breaks_in_a_row_ = 0;
+    start_group();
+}
+
+void publisher::decide_broken_group(int close_code, std::string_view why) {
+    constexpr int normal_closure = 1000, unsupported_data = 1003, invalid_payload = 1007, too_big = 1009;
+    constexpr std::uint32_t max_breaks = 3;
+    const std::uint32_t written = end_of_written() - confirmed_;
+    const bool is_alone = written == 1 && settings_.wait_for_pong;
+    const bool rejects_message = close_code == unsupported_data || close_code == invalid_payload || close_code == too_big;
+    if (is_alone && rejects_message) return sending_->refused(confirmed_, why);
+    ++breaks_in_a_row_;
+    // The route's retry lets the other messages pass one that always breaks the connection, and applies max_deliveries.
+    if (is_alone && breaks_in_a_row_ >= max_breaks) {
+        const std::string_view advice =
+            close_code == normal_closure ? "; if the server closes after each message, set wait_for_pong: false" : "";
+        return sending_->again(confirmed_, sdk::join(why, advice));
+    }
+    suspects_ = std::max(suspects_, written);
+    for (std::uint32_t index = confirmed_; index < end_of_written(); ++index) sending_->uncertain(index);
 }
 
 void publisher::end_send(sdk::status answer, std::string_view why) {
-    if (sending_->flushes()) {
-        log_.warn(sdk::join("the last messages may not have arrived: ", why));
-        return sending_.complete(sdk::status::done);
-    }
-    sending_->uncertain(next_);
+    awaits_pong_ = false;
     sending_.complete(answer, why);
 }
 

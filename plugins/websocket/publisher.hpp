@@ -8,12 +8,16 @@
 
 namespace mqb::websocket {
 
+// A send proceeds in groups: it writes the messages from `confirmed_` to `group_end_`, and then waits for the pong that shows that the
+// server has read them. confirmed_ <= next_ <= group_end_ always holds. A message forms a group alone if it is larger than any that the
+// server has read, or if the connection broke during its previous group. A close frame that rejects a message then identifies it.
+//
 // Threads: the public functions hand their work to the loop, which owns the private state.
 class publisher final : public sdk::publisher, public hub {
 public:
     publisher(const sdk::context& made, const config& with) : sdk::publisher(made), hub(made.host(), with, false) {}
     ~publisher() override { stop(); }
-    // The protocol has no confirmations.
+    // A pong does not show that the application has processed a message.
     static sdk::promises promise(const config& /*with*/) { return sdk::promises().unconfirmed().ordered(); }
 
     sdk::status send(sdk::send_call& call);
@@ -27,11 +31,23 @@ private:
     void on_written(channel& of) override;
     void on_flushed(channel& of) override;
     void flush();
+    void fail_flush();
+    // Includes the message that is being written.
+    std::uint32_t end_of_written() const noexcept { return std::min(next_ + 1, group_end_); }
+    void start_group();
+    std::uint32_t end_of_group() noexcept;
     void send_next();
+    void confirm_group();
+    void decide_broken_group(int close_code, std::string_view why);
     void end_send(sdk::status answer, std::string_view why);
 
     std::uint64_t connection_ = 0;
-    bool has_unconfirmed_ = false;
+    bool has_unconfirmed_ = false;  // without wait_for_pong: messages count as delivered, but the server may not have read them
+    bool awaits_pong_ = false;
+    std::uint32_t confirmed_ = 0, group_end_ = 0;
+    std::uint32_t suspects_ = 0;  // how many of the next messages are sent alone
+    std::uint32_t breaks_in_a_row_ = 0;
+    std::size_t largest_confirmed_ = 0;
     std::string lost_because_;
     sdk::operation<sdk::send_call> sending_;
     std::uint32_t next_ = 0;        // the message of that send that is being written
