@@ -37,7 +37,7 @@ void config::check(std::uint32_t side) const {
 
 void config::check_listener() const {
     tls.check_server(address().has_tls_scheme);
-    (void)authorizations();
+    check_access(hmac.has_value());
     if (hmac && receive_streamable)
         throw sdk::bad_config(
             "hmac cannot be used with receive_streamable, because items would be delivered before the signature is "
@@ -46,6 +46,9 @@ void config::check_listener() const {
 
 void config::check_client() const {
     if (authorizations().size() + (oauth2 ? 1 : 0) > 1) throw sdk::bad_config("set only one of basic_auth, bearer_token and oauth2");
+    for (const std::uint16_t status : reject_statuses)
+        if (std::ranges::count(retry_statuses, status) != 0)
+            throw sdk::bad_config("reject_statuses: ", status, " is also in retry_statuses; remove one of them");
     if (oauth2) checked_url("oauth2.token_url", oauth2->token_url);
     if (batch != batch_format::none && stream_response_to) throw sdk::bad_config("stream_response_to cannot be used with batch_format");
     if (batch != batch_format::none && method && (net::equals_ignoring_case(*method, "GET") || net::equals_ignoring_case(*method, "HEAD")))

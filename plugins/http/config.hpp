@@ -1,6 +1,7 @@
 // The options of the http endpoint.
 #pragma once
 
+#include "client/url_warnings.hpp"
 #include "codec/compression.hpp"
 #include "http_client/oauth2.hpp"
 #include "net/listen_address.hpp"
@@ -55,6 +56,7 @@ struct config : net::settings {
     std::optional<std::string> path, method;
     std::map<std::string, sdk::name_field> custom_headers;
     std::string message_id_header;
+    std::vector<std::string> keep_names;
     std::uint32_t request_timeout_ms = 0;
     bool pass_through_status = false, compression_enabled = false;
     std::uint64_t compression_threshold_bytes = 0;
@@ -62,7 +64,7 @@ struct config : net::settings {
     input_mode mode = input_mode::listen;
     protocols server_protocol = protocols::both;
     std::optional<hmac_settings> hmac;
-    bool fire_and_forget = false, receive_streamable = false, inline_response_fast_path = false;
+    bool fire_and_forget = false, receive_streamable = false, inline_response_fast_path = false, reconnect_after_204 = false;
     std::uint32_t internal_buffer_size = 0, concurrency_limit = 0, max_connections = 0, workers = 0;
     std::uint32_t header_read_timeout_ms = 0, idle_timeout_ms = 0, interval_ms = 0;
     std::uint64_t max_body_bytes = 0;
@@ -71,17 +73,23 @@ struct config : net::settings {
     std::optional<std::string> proxy, no_proxy;
     std::uint32_t connect_timeout_ms = 0, tcp_keepalive_ms = 0, pool_idle_timeout_ms = 0, batch_concurrency = 0;
     std::uint64_t max_response_bytes = 0;
-    std::vector<std::uint16_t> retry_statuses;
+    std::vector<std::uint16_t> retry_statuses, reject_statuses;
+    bool forward_method = false;
+    std::optional<bool> forward_credentials;
     codec::compression compression = codec::compression::none;
     batch_format batch = batch_format::none;
     bool metadata_headers = false, allow_metadata_override = false, ignore_response = false, shared = false;
     sdk::child_field stream_response_to;
-    sdk::json_value secret_files = {};  // for reread_secrets
+    sdk::json_value secret_files = {};  // for net::secret_watch
 
     static constexpr std::string_view listener_only =
         R"([{"with":{"mode":"poll"},"text":"has no effect with mode: poll"},{"with":{"mode":"sse"},"text":"has no effect with mode: sse"}])";
     static constexpr std::string_view client_only = R"([{"sides":["consumer"],"without":["mode"],"text":"has no effect on a listener"},)"
                                                     R"({"with":{"mode":"listen"},"text":"has no effect on a listener"}])";
+
+    static constexpr url_warnings url_rules{
+        R"({"listens":true,"one_process":true,"sides":["consumer"],"without":["mode"],"text":"give it a port of its own"},)"
+        R"({"listens":true,"one_process":true,"sides":["consumer"],"with":{"mode":"listen"},"text":"give it a port of its own"})"};
 
     static constexpr auto common_options() {
         using sdk::option;
@@ -92,20 +100,22 @@ struct config : net::settings {
                 .url()
                 .uri_driver()
                 .suggested("http://127.0.0.1:8080/")
-                .warns(R"([{"one_process":true,"sides":["consumer"],"without":["mode"],"text":"give it a port of its own"},)"
-                       R"({"one_process":true,"sides":["consumer"],"with":{"mode":"listen"},"text":"give it a port of its own"}])")
+                .warns(url_rules.text())
                 .doc("For a listener, its address, such as `0.0.0.0:8080`. Otherwise the URL to request, which on an output may be a "
                      "template."),
             option("path", &config::path).doc("The only path that a listener accepts, or the path to request if `url` has none."),
             option("method", &config::method)
-                .doc("The only method that a listener accepts, or the method to send. The default is POST on an output and GET on an "
-                     "input."),
+                .doc("The only method that a listener accepts, or the method to send. The default is GET on an input. An output uses the "
+                     "metadata `http_method`, or else POST."),
             option("custom_headers", &config::custom_headers)
                 .secret()
                 .doc("Headers that are added to each request or, on a listener, to each response. An output takes templates."),
             option("message_id_header", &config::message_id_header)
                 .by_default("message-id")
                 .doc("The header that carries the message id. An empty name disables it."),
+            option("keep_names", &config::keep_names)
+                .doc("Received headers and query parameters that become ordinary metadata, although they look like credentials or can "
+                     "delete or expire data. A final `*` matches any ending."),
             option("request_timeout_ms", &config::request_timeout_ms)
                 .by_default(30000)
                 .at_least(1)
@@ -148,6 +158,13 @@ struct config : net::settings {
                 .consumer_only()
                 .warns(client_only)
                 .doc("The time between two polls, or before an event stream is reopened."),
+            option("reconnect_after_204", &config::reconnect_after_204)
+                .by_default(false)
+                .consumer_only()
+                .warns(R"([{"without":["mode"],"text":"has no effect without mode: sse"},)"
+                       R"({"with":{"mode":"listen"},"text":"has no effect without mode: sse"},)"
+                       R"({"with":{"mode":"poll"},"text":"has no effect without mode: sse"}])")
+                .doc("Reopens an event stream after status 204, which otherwise ends the input."),
             option("receive_streamable", &config::receive_streamable)
                 .by_default(false)
                 .consumer_only()
@@ -258,6 +275,17 @@ struct config : net::settings {
             output_option("allow_metadata_override", &config::allow_metadata_override)
                 .by_default(false)
                 .doc("Lets the metadata `http_method`, `http_path` and `http_query` replace a configured method, path or query."),
+            output_option("forward_method", &config::forward_method)
+                .by_default(true)
+                .warns(R"([{"with":{"method":"*"},"without":["allow_metadata_override"],"text":"has no effect with method"}])")
+                .doc("Uses the metadata `http_method`, which a listener sets, if `method` is not configured."),
+            output_option("forward_credentials", &config::forward_credentials)
+                .doc("Sends the headers and query parameters that the route's listener has masked. By default only an output that forwards "
+                     "the path does so, with a warning."),
+            output_option("reject_statuses", &config::reject_statuses)
+                .at_least(300)
+                .at_most(599)
+                .doc("Statuses that always dead-letter the message, such as 403 from a server that forbids single messages."),
             output_option("ignore_response", &config::ignore_response)
                 .by_default(false)
                 .doc("Uses only the status of a response, so that it is not sent as a reply to the input."),

@@ -21,7 +21,10 @@ std::optional<item> item_splitter::next() {
             if (line->find_first_not_of(" \t\r") != std::string_view::npos) return item{std::string(*line), {}, {}};
         } else if (!line->empty()) {
             add_field(*line);
-        } else if (item complete = std::exchange(event_, {}); !complete.payload.empty()) {
+        } else {
+            item complete = std::exchange(event_, {});
+            if (complete.id) last_id_ = complete.id;
+            if (complete.payload.empty()) continue;
             complete.payload.pop_back();
             return complete;
         }

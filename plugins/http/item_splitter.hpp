@@ -31,6 +31,8 @@ public:
     std::size_t buffered() const noexcept { return buffer_.size() - begin_ + event_.payload.size(); }
     // The reconnection time that an event stream has requested.
     std::optional<std::uint32_t> retry_ms() const noexcept { return retry_ms_; }
+    // The id that the latest complete event has set, even if that event had no data.
+    const std::optional<std::string>& last_id() const noexcept { return last_id_; }
 
 private:
     std::optional<std::string_view> next_line();
@@ -44,6 +46,7 @@ private:
     bool is_first_line_ = true, follows_cr_ = false;
     item event_;  // its payload ends in a line feed until it is complete
     std::optional<std::uint32_t> retry_ms_;
+    std::optional<std::string> last_id_;
 };
 
 }  // namespace mqb::http

@@ -4,13 +4,6 @@ namespace mqb::http {
 
 namespace {
 
-constexpr std::string_view renamed_prefix = "http.header.";
-
-bool is_own_key(std::string_view key) noexcept {
-    return key.starts_with("http_") || key.starts_with("http.") || key.starts_with("tls_") ||
-           key.starts_with(sdk::broker::keys::source_prefix) || key == MQB_META_BROKEN_KEY || key == sdk::broker::keys::tombstone;
-}
-
 bool contains(sdk::metadata_view metadata, const sdk::metadata_entry& wanted) noexcept {
     for (const sdk::metadata_entry entry : metadata)
         if (entry.key() == wanted.key() && entry.value() == wanted.value()) return true;
@@ -19,44 +12,18 @@ bool contains(sdk::metadata_view metadata, const sdk::metadata_entry& wanted) no
 
 }  // namespace
 
-void add_header(sdk::metadata_block& to, std::string_view name, std::string_view value) {
-    if (is_own_key(name))
-        net::add_value(to, sdk::join(renamed_prefix, name), value);
-    else
-        net::add_value(to, name, value);
-}
-
-void add_incoming_header(sdk::metadata_block& to, std::string_view name, std::string_view value) {
-    if (net::is_credential_header(name))
-        net::add_value(to, sdk::join(sdk::broker::keys::source_prefix, "http_", name), value);
-    else
-        add_header(to, name, value);
-}
-
-sdk::metadata_block response_metadata(const http_client::response& response, bool hides_credentials) {
-    sdk::metadata_block all;
-    std::string cookies;
-    for (const sdk::metadata_entry header : response.headers.view()) {
-        if (!net::is_token(header.key()) || net::is_connection_header(header.key())) continue;
-        if (hides_credentials)
-            add_incoming_header(all, header.key(), header.value());
-        else if (header.key() == "set-cookie")
-            cookies.append(cookies.empty() ? "" : "\n").append(header.value());
-        else
-            add_header(all, header.key(), header.value());
-    }
-    if (!cookies.empty()) net::add_value(all, "set-cookie", cookies);
-    all.text(keys::status, std::to_string(response.status)).text(keys::version, response.version);
-    return all;
+bool is_own_key(std::string_view key) noexcept {
+    return key.starts_with("http_") || key.starts_with("http.") || key.starts_with("tls_") ||
+           key.starts_with(sdk::broker::keys::source_prefix) || key == MQB_META_BROKEN_KEY || key == sdk::broker::keys::tombstone;
 }
 
 void add_outgoing_headers(sdk::metadata_block& to, sdk::metadata_view metadata, sdk::metadata_view unchanged,
                           sdk::broker::omissions& left_out) {
     std::string name;
     for (const sdk::metadata_entry entry : metadata) {
-        const bool is_renamed = entry.key().starts_with(renamed_prefix);
+        const bool is_renamed = entry.key().starts_with(keys::renamed_prefix);
         if (entry.type() >= MQB_META_PRIVATE || entry.is_null() || (!is_renamed && is_own_key(entry.key()))) continue;
-        net::assign_lower_case(name, entry.key().substr(is_renamed ? renamed_prefix.size() : 0));
+        net::assign_lower_case(name, entry.key().substr(is_renamed ? keys::renamed_prefix.size() : 0));
         if (net::is_connection_header(name) || name == "content-type" || name == "content_type" || name == "accept-encoding") continue;
         if (!contains(unchanged, entry)) add_checked_header(to, name, entry, left_out);
     }

@@ -1,4 +1,4 @@
-// The rules by which headers and stream items become metadata, and metadata becomes headers.
+// The rules by which stream items become metadata, and metadata becomes headers.
 #pragma once
 
 #include "http_client/transfer.hpp"
@@ -12,15 +12,13 @@ namespace mqb::http {
 namespace keys {
 inline constexpr std::string_view method = "http_method", path = "http_path", query = "http_query", version = "http_version",
                                   status = "http_status_code", trailer_prefix = "http_trailer.", correlation_id = "correlation_id";
+inline constexpr std::string_view renamed_prefix = "http.header.";
+// Outputs do not send `mqb.src.` entries on.
+inline constexpr std::string_view credential_prefix = "mqb.src.http_", unmasked_query = "mqb.src.http_query";
 }  // namespace keys
 
-// For a header name in lower case. A name that could pass for one of the endpoint's or the host's keys gets a prefix.
-void add_header(sdk::metadata_block& to, std::string_view name, std::string_view value);
-// The same, but a credential goes under `mqb.src.`, which no output sends on.
-void add_incoming_header(sdk::metadata_block& to, std::string_view name, std::string_view value);
-
-// The status, version and headers of a response. Several Set-Cookie headers become one value with a line for each.
-sdk::metadata_block response_metadata(const http_client::response& response, bool hides_credentials);
+// True for a key of the endpoint or the host, which a header must not pass for.
+bool is_own_key(std::string_view key) noexcept;
 
 // Appends the metadata that can be sent as headers, with names in lower case, except for entries that `unchanged` has too.
 void add_outgoing_headers(sdk::metadata_block& to, sdk::metadata_view metadata, sdk::metadata_view unchanged,

@@ -184,8 +184,8 @@ class Failures(Case):
                 web.Handler.reply,
             ],
             b"2": [lambda h: h.reply(400, b"e" * 1024 + b"TAIL")],
-            b"3": [lambda h: h.reply(401)],
-            b"4": [lambda h: h.reply(301)],
+            b"3": [lambda h: h.reply(404)],
+            b"4": [lambda h: h.reply(302)],
             b"5": [cut],
         }
         stub = self.stub(lambda h: steps[h.seen.body].pop(0)(h))
@@ -198,7 +198,7 @@ class Failures(Case):
         self.assertEqual(running.ledgers()["r"]["delivered"], 2)
         self.assertEqual(
             sorted(error.split(f"{stub.url}: ")[1] for error in self.errors(running)),
-            ["status 301 (redirects are not followed)", "status 400: " + "e" * 1024, "status 401"],
+            ["status 302 (redirects are not followed)", "status 400: " + "e" * 1024, "status 404"],
         )
         self.assertNotIn("secret-path", running.text)
 

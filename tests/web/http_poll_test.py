@@ -39,6 +39,10 @@ class Polling(web.Case):
         self.assertTrue(self.received(source(stub, "poll", receive_streamable=True, max_response_bytes=1 << 20)) == lines)
         self.assertEqual(len(stub.requests), 1)
 
+    def test_a_response_that_ends_inside_its_header_is_a_transport_error(self):
+        stub = self.stub(lambda h: (h.wfile.write(b"HTTP/1.1 200 OK\r\nx: y\r\n"), setattr(h, "close_connection", True)))
+        self.assertTrue(self.host(r=route(source(stub, "poll"), None)).wait_for(stub.url + r": \w"))
+
     def test_a_url_that_has_never_worked_fails_the_route(self):
         for mode, reply, text in (
             ("poll", (404, b"gone"), "status 404: gone"),
@@ -88,6 +92,77 @@ class Events(web.Case):
         running = self.host(r=route(source(stub, "sse", request_timeout_ms=500), file("out")))
         self.until(lambda: len(self.lines()) >= 2)
         self.assertTrue(running.wait_for("delivery is not at least once: the server sends events without an id"))
+
+
+class Positions(web.Case):
+    def feed(self, *bodies):
+        steps = list(bodies)
+        return self.stub(lambda h: h.reply(200, steps.pop(0) if steps else b"", SSE))
+
+    def read(self, url, code=0):
+        running = self.host_with_files(route({"http": {"url": url, "mode": "sse"}}, file("out")), "--drain")
+        self.assertEqual(running.end(), code, running.text)
+        return running.text
+
+    def ids(self, stub):
+        return [request.headers["last-event-id"] for request in stub.requests]
+
+    def test_W07_an_id_without_data_sets_the_position(self):
+        stub = self.feed(b"id: 6\ndata: 6\n\nid: 7\n\n", b"id: 8\n\n")
+        self.read(stub.url + "/feed")
+        self.host_with_files(route(source(stub, "sse"), file("out")))
+        self.until(lambda: len(stub.requests) >= 3)
+        self.assertEqual((self.ids(stub)[:3], self.lines()), ([None, "7", "8"], ["6"]))
+
+    def test_W07_the_position_survives_a_new_token(self):
+        stub = self.feed(b"id: 1\ndata: 1\n\n")
+        for token in ("old-token", "new-token"):
+            self.read(f"{stub.url}/e?k={self.secret(token)}&access_token={token}")
+        self.assertEqual(self.ids(stub), [None, "1"])
+
+    def test_W07_status_204_ends_the_input(self):
+        stub = self.stub(lambda h: h.reply(204))
+        running = self.host(r=route(source(stub, "sse"), None))
+        self.until(lambda: running.process.poll() is not None or len(stub.requests) > 1)
+        self.assertEqual(len(stub.requests), 1)
+        self.assertEqual(running.end(), 0, running.text)
+        self.host(r=route(source(stub, "sse", reconnect_after_204=True), None))
+        self.until(lambda: len(stub.requests) > 3)
+
+    def test_W07_a_foreign_or_damaged_position_stops_the_route_until_it_is_replaced(self):
+        def checkpoint(action, *options):
+            done = self.bridge("checkpoint", action, "r", "routes.json", "--state-dir", "state", *options)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return done.stdout
+
+        stub = self.feed(b"id: 1\ndata: 1\n\n")
+        self.read(stub.url + "/a")
+        self.assertRegex(self.read(stub.url + "/b", 1), "saved for another URL.*mqbridge checkpoint reset r")
+        checkpoint("set", "--to", "event-5")
+        self.assertIn("event-5", checkpoint("show"))
+        self.read(stub.url + "/b")
+        next(self.folder.rglob("last-event-id")).write_text("")
+        self.assertRegex(self.read(stub.url + "/b", 1), "is damaged.*mqbridge checkpoint reset r")
+        checkpoint("reset")
+        self.read(stub.url + "/b")
+        self.assertEqual(self.ids(stub), [None, "event-5", None])
+
+    def test_W07_a_position_in_the_older_form_is_adopted_or_reported(self):
+        older_form = "4473c93d-b455-453e-d577-b031305fa0ea\n1\n"  # as the release wrote it for the token `one`
+        proxy = self.feed(b"id: 1\ndata: 1\n\n")
+
+        def read(token):
+            options = {"url": f"http://127.0.0.1:1/e?token={token}", "mode": "sse", "proxy": proxy.url, "no_proxy": ""}
+            running = self.host_with_files(route({"http": options}, None), "--drain")
+            self.assertEqual(running.end(), 0, running.text)
+            return running.text
+
+        read("one")
+        next(self.folder.rglob("last-event-id")).write_text(older_form)
+        self.assertIn("is not used, so events may be missed", read("two"))
+        read("one")
+        read("two")
+        self.assertEqual(self.ids(proxy), [None, None, "1", "1"])
 
 
 if __name__ == "__main__":

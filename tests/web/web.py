@@ -128,6 +128,18 @@ class Case(routes.Case):
     def listen(self, output=ECHO, **options):
         return self.until_state(self.host(r=route(self.listener(**options), output)))
 
+    def host_with_files(self, definition, *options):
+        """Expands `${file:…}`, and keeps one state directory for all hosts of the test."""
+        text = re.sub(r"\$(?!\{file:)", "$$", json.dumps({"r": definition}))
+        running = self.start("run", self.write("routes.json", text), "--state-dir", "state", *options)
+        running.state = "state"
+        return running
+
+    def secret(self, value, name="secret"):
+        """Writes or replaces a file, and returns the reference to it."""
+        self.write("next", value).replace(self.folder / name)
+        return f"${{file:{self.folder / name}}}"
+
     def connect(self):
         return self.enterContext(socket.create_connection(("127.0.0.1", self.port), bridge.PATIENCE))
 

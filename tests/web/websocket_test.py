@@ -1,6 +1,7 @@
 """The websocket endpoint against the websockets library."""
 
 import asyncio
+import contextlib
 import os
 import socket
 import threading
@@ -49,8 +50,8 @@ class Case(web.Case):
         self.wait(lambda: link.send(message))
         return self.wait(link.recv)
 
-    def serve(self, handler, **options):
-        server = self.wait(lambda: websockets.serve(handler, "127.0.0.1", self.port, max_size=None, close_timeout=1, **options))
+    def serve(self, handler, max_size=None, **options):
+        server = self.wait(lambda: websockets.serve(handler, "127.0.0.1", self.port, max_size=max_size, close_timeout=1, **options))
         self.addCleanup(self.wait, lambda: (server.close(), server.wait_closed())[1])
 
     def remote(self, **options):
@@ -77,6 +78,32 @@ class Server(Case):
         self.wait(link.wait_closed)
         self.assertEqual(link.close_code, 1001)
         self.assertIn("at most once", running.text)
+
+    def test_W04_W17_handshake_headers_neither_leak_nor_control_an_output(self):
+        for options, jwt in (({}, None), ({"keep_names": ["jwt"]}, "kept")):
+            self.write("out", "")
+            running = self.listen(envelopes(), **options)
+            link = self.dial(extra_headers={"Token": "S3cr3t", "api_key": "S3cr3t", "jwt": "kept", "Timestamp": "1"})
+            self.wait(lambda link=link: link.send("1"))
+            self.until(self.lines)
+            self.stop(running)
+            metadata = self.messages()[0]["metadata"]
+            self.assertNotIn("S3cr3t", self.lines()[0])
+            self.assertEqual([metadata.get(key) for key in ("ws_header.jwt", "ws_header.timestamp", "timestamp")], [jwt, "1", None])
+
+    def test_W05_an_empty_password_matches_no_handshake(self):
+        self.listen(basic_auth=["u", ""])
+        self.assertRaises(websockets.InvalidStatusCode, self.dial, extra_headers={"authorization": "Basic dTo="})
+
+    def test_S03_nothing_is_read_for_a_client_that_has_gone(self):
+        running = self.listen({"reader": self.append([])})
+        link = self.dial()
+        self.wait(lambda: link.send("next"))
+        self.until(lambda: self.status(running)["in_flight"] == 1)
+        self.wait(link.close)
+        self.until(lambda: self.status(running)["in_flight"] == 0)
+        self.append(["kept"])
+        self.assertEqual(self.ask(self.dial(), "next"), "kept")
 
     def test_replies_return_on_their_own_connection_in_order(self):
         self.listen(ECHO, routed_queue_capacity=5)
@@ -176,8 +203,9 @@ class Client(Case):
 
         async def handler(link):
             self.links.append(link)
-            async for message in link:
-                self.seen.append(message)
+            with contextlib.suppress(websockets.ConnectionClosedError):
+                async for message in link:
+                    self.seen.append(message)
 
         self.serve(handler, **options)
 
@@ -206,6 +234,18 @@ class Client(Case):
         self.send(["x" * 1000] * 500, self.remote())
         self.assertGreaterEqual(len(seen), 498)
         self.until(lambda: len(seen) == 500)
+
+    def test_W16_a_message_that_is_too_large_is_the_only_one_that_fails(self):
+        self.collect(max_size=32 << 10)
+        running = self.send([*numbers(5), "x" * 40000, *numbers(100, 5)], self.remote())
+        self.assertEqual(["code 1009" in letter["error"] for letter in self.dead_letters(running)], [True])
+        self.until(lambda: len(self.seen) >= 105)
+        self.assertEqual((self.seen, running.ledgers()["r"]["delivered"]), (numbers(105), 105))
+
+    def test_W16_without_pongs_a_failed_confirmation_fails_the_drain(self):
+        self.collect(max_size=100)
+        running = self.send(["1", "x" * 200], self.remote(wait_for_pong=False), code=1)
+        self.assertIn("the last messages may not have arrived", running.text)
 
     def test_the_output_waits_for_the_server_and_reconnects(self):
         running = self.host(r=route(self.append("1"), self.remote()))

@@ -1,24 +1,33 @@
 // The id of the last settled server-sent event, in the state directory.
 #pragma once
 
+#include "config.hpp"
+
+#include <mqb/sdk/checkpoint_control.hpp>
+#include <mqb/sdk/context.hpp>
+
 #include <filesystem>
-#include <string>
 
 namespace mqb::http {
 
-// The file holds a hash of the URL and the id, each on a line. An id from another URL is ignored.
+// The file has two lines: the source and the id. The source is "source " and a hash of the URL without its credentials. In the older
+// form it is a hash of the whole URL alone. Threads: one at a time. Every function throws retry_later for an I/O error.
 class event_position {
 public:
-    // Without a directory, nothing is stored.
-    event_position(std::string_view directory, std::string_view url);
+    // Without a state directory, or in another mode than `sse`, nothing is stored.
+    event_position(const sdk::context& context, const config& settings);
 
-    // Both throw retry_later.
+    // Throws sdk::unusable_checkpoint for a file that is damaged or belongs to another URL.
     std::string load() const;
     void store(std::string_view id) const;
+    sdk::checkpoint_reports handle(const sdk::checkpoint_request& request) const;
 
 private:
+    sdk::checkpoint_report inspect() const;
+
+    sdk::host_ref host_;
+    std::string route_, source_, whole_url_hash_;
     std::filesystem::path file_;
-    std::string url_hash_;
 };
 
 }  // namespace mqb::http

@@ -17,18 +17,34 @@ std::string stream_id_of(sdk::message_view request) {
 // Without one, a message is unsent.
 void keep_outcome(const sdk::send_call& /*call*/, std::uint32_t /*index*/) {}
 
+auto retry_outcome(std::string reason, std::chrono::nanoseconds delay) {
+    return [text = std::move(reason), delay](const sdk::send_call& call, std::uint32_t index) {
+        call.again(index, text, static_cast<std::uint64_t>(delay.count()));
+    };
+}
+
+auto retry_outcome(const http_client::transfer& failed) { return retry_outcome(describe_failure(failed), failed.response.retry_after); }
+
+auto refused_outcome(std::string reason) {
+    return [text = std::move(reason)](const sdk::send_call& call, std::uint32_t index) { call.refused(index, text); };
+}
+
+auto uncertain_outcome(std::string reason) {
+    return [text = std::move(reason)](const sdk::send_call& call, std::uint32_t index) { call.uncertain(index, text); };
+}
+
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with)
-    : sdk::publisher(made), session_(made.host(), with, [this](http_client::clock::time_point /*now*/) { start_requests(); }),
-      builder_(made.host(), session_.settings()),
+    : sdk::publisher(made), session_(made, with, [this](http_client::clock::time_point /*now*/) { start_requests(); }),
+      headers_(made.host(), with.keep_names), breaker_(with.batch_concurrency), has_callers_(made.input_promises(MQB_RETURNS_FAILURES)),
       stream_target_(with.stream_response_to ? made.publisher_child(with.stream_response_to.path) : nullptr) {}
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all;
     all.concurrent();
     if (with.returns_responses()) all.responds();
-    return with.batch_concurrency == 1 ? all.ordered() : all;
+    return with.batch_concurrency == 1 ? all.ordered() : all.orders_on_request();
 }
 
 sdk::status publisher::send(sdk::send_call& call) {
@@ -57,11 +73,22 @@ void publisher::cancel(std::uint64_t operation) {
 void publisher::start_requests() {
     if (std::exchange(is_starting_, true)) return;
     const std::unique_ptr<bool, void (*)(bool*)> reset(&is_starting_, [](bool* flag) { *flag = false; });
-    while (!waiting_.empty() && running_.size() < session_.settings().batch_concurrency && http_client::clock::now() >= not_before_)
-        start_request();
+    while (!waiting_.empty() && breaker_.admits(running_.size())) start_request();
+    if (has_callers_ && breaker_.is_tripped()) release_callers();
+}
+
+// A caller is told when to come back instead of waiting through a long backoff.
+void publisher::release_callers() {
+    const auto remaining = breaker_.remaining_backoff();
+    if (remaining <= std::chrono::seconds(1)) return;
+    for (const slice& messages : std::exchange(waiting_, {})) conclude(messages, retry_outcome(backoff_reason_, remaining));
 }
 
 void publisher::start_request() {
+    if (!builder_ || builder_generation_ != session_.generation()) {
+        builder_.emplace(host(), session_.current(), session_.secrets());
+        builder_generation_ = session_.generation();
+    }
     const config& with = session_.settings();
     delivery& one = running_.emplace_back(*this);
     one.place = std::prev(running_.end());
@@ -69,7 +96,7 @@ void publisher::start_request() {
     const sdk::send_call& call = *one.messages.send->call;
     bool is_built = false;
     try {
-        one.messages.end = builder_.build(call, one.messages.begin, one.messages.end, one.request, one.body);
+        one.messages.end = builder_->build(call, one.messages.begin, one.messages.end, one.request, one.body);
         is_built = true;
     } catch (const sdk::failure& error) { call.refused(one.messages.begin, error.what()); } catch (const std::exception& error) {
         call.again(one.messages.begin, error.what());
@@ -85,7 +112,14 @@ void publisher::start_request() {
     one.request.max_response_bytes = with.max_response_bytes;
     one.request.is_stream = stream_target_ != nullptr;
     one.request.keeps_headers = one.wants_response || one.request.is_stream;
+    one.number = breaker_.number_request();
     session_.start(one);
+}
+
+sdk::message_id publisher::delivery::first_id() const noexcept {
+    sdk::message_id id;
+    std::copy_n(first_message().id().data(), id.size(), id.begin());
+    return id;
 }
 
 bool publisher::delivery::on_data(std::string_view data) {
@@ -108,7 +142,7 @@ void publisher::delivery::start_relay() {
     const std::optional<item_format> format = item_format_of(net::value_of(response.headers.view(), "content-type"));
     if (!format) return;
     const std::string id = stream_id_of((*messages.send->call)[messages.begin]);
-    sdk::metadata_block metadata = stream_metadata(response_metadata(response, true).view(), id, *format);
+    sdk::metadata_block metadata = stream_metadata(owner.headers_.response_metadata(response, true).view(), id, *format);
     relay = std::make_unique<response_relay>(owner.session_, *this, *owner.stream_target_, *format, std::move(metadata),
                                              [this] { owner.finish(*this); });
     if (messages.send->is_cancelled) relay->cancel();
@@ -121,44 +155,147 @@ void publisher::finish(delivery& one) {
 }
 
 void publisher::decide(delivery& one) {
+    if (session_.was_refused_with_old_secrets(one)) return requeue(one.messages);
     const http_client::response& response = one.response;
     const bool is_accepted = response.is_success() || (response.status != 0 && session_.settings().pass_through_status);
     // A status proves that the server has the message, so a broken body matters only if it is needed.
     const bool is_whole = one.relay ? one.relay->error().empty() : response.failure == fault::none || !one.wants_response;
     if (!is_accepted || !is_whole) return decide_failure(one);
+    note_success(one);
     if (one.wants_response) answer(one);
     conclude(one.messages, [](const sdk::send_call& call, std::uint32_t index) { call.done(index); });
 }
 
-void publisher::decide_failure(delivery& one) {
-    const http_client::response& response = one.response;
-    const config& with = session_.settings();
-    const slice messages = one.messages;
-    const std::string text = one.relay ? one.relay->error() : describe_failure(one);
-    const auto delay = static_cast<std::uint64_t>(std::chrono::nanoseconds(response.retry_after).count());
-    const auto retry = [&](const sdk::send_call& call, std::uint32_t index) { call.again(index, text, delay); };
-    const auto refuse = [&](const sdk::send_call& call, std::uint32_t index) { call.refused(index, text); };
-    const auto doubt = [&](const sdk::send_call& call, std::uint32_t index) { call.uncertain(index, text); };
-    if (one.relay) return one.relay->is_final() && !messages.send->is_cancelled ? conclude(messages, refuse) : conclude(messages, doubt);
-    // The host is the same for every message, so the rest of the batch would fail in the same way.
-    if (response.failure == fault::not_connected) return withdraw(*messages.send, retry), conclude(messages, retry);
-    if (response.status == 0 || response.is_success() || with.pass_through_status)
-        return response.failure == fault::too_large ? conclude(messages, refuse) : conclude(messages, doubt);
-    if (response.status == 429) not_before_ = std::max(not_before_, http_client::clock::now() + response.retry_after);
-    if (with.is_retryable(response.status)) return conclude(messages, retry);
-    const bool blames_content = response.status == 400 || response.status == 413 || response.status == 422;
-    if (!blames_content || messages.end - messages.begin == 1) return conclude(messages, refuse);
-    if (messages.send->is_cancelled) return conclude(messages, keep_outcome);
-    // Halving a rejected batch isolates the messages that are at fault.
-    const std::uint32_t middle = messages.begin + (messages.end - messages.begin) / 2;
-    waiting_.push_front({messages.send, middle, messages.end});
-    waiting_.push_front({messages.send, messages.begin, middle});
+void publisher::decide_failure(const delivery& failed) {
+    const config& settings = session_.settings();
+    const int status = failed.response.status;
+    if (failed.relay) return decide_broken_stream(failed);
+    if (failed.response.failure == fault::not_connected) return decide_unsent(failed);
+    if (status == 0 || failed.response.is_success() || settings.pass_through_status) return decide_incomplete(failed);
+    if (std::ranges::count(settings.reject_statuses, status) != 0) return decide_rejected(failed);
+    if (status == 407) return decide_refused_login(failed);
+    if (status == 401 && !builder_->selects_credentials(failed.first_message())) return decide_refused_login(failed);
+    if (settings.is_retryable(status)) return decide_unavailable(failed);
+    if (status == 403 || status == 301 || status == 308) return decide_denied(failed);
+    decide_rejected(failed);
 }
 
-void publisher::answer(const delivery& one) const {
+void publisher::decide_broken_stream(const delivery& failed) {
+    if (failed.relay->is_final() && !failed.messages.send->is_cancelled)
+        conclude(failed.messages, refused_outcome(failed.relay->error()));
+    else
+        conclude(failed.messages, uncertain_outcome(failed.relay->error()));
+}
+
+// The host is the same for every message, so the rest of the batch would fail in the same way.
+void publisher::decide_unsent(const delivery& failed) {
+    if (failed.lacks_token()) return decide_refused_login(failed);
+    withdraw(*failed.messages.send, retry_outcome(failed));
+    conclude(failed.messages, retry_outcome(failed));
+}
+
+void publisher::decide_incomplete(const delivery& failed) {
+    if (failed.response.failure == fault::too_large) return conclude(failed.messages, refused_outcome(describe_failure(failed)));
+    if (failed.response.failure == fault::interrupted) note_failure(failed, false);
+    conclude(failed.messages, uncertain_outcome(describe_failure(failed)));
+}
+
+void publisher::decide_refused_login(const delivery& failed) {
+    if (!is_proxied(failed)) {
+        back_off(failed);
+        report_disconnected(failed);
+    }
+    return_unsent(failed);
+}
+
+// An unsent message does not count towards max_deliveries. A caller needs a failure, so that it gets a response.
+void publisher::return_unsent(const delivery& failed) const {
+    if (has_callers_) return conclude(failed.messages, retry_outcome(failed));
+    failed.messages.send->unsent_reason = describe_failure(failed);
+    conclude(failed.messages, keep_outcome);
+}
+
+// The server may forbid, or have moved, either everything or only what this message asks for.
+void publisher::decide_denied(const delivery& failed) {
+    const sdk::message_view message = failed.first_message();
+    const bool blames_message = is_proxied(failed) || builder_->selects_credentials(message) || breaker_.is_singled_out(failed.first_id());
+    if (blames_message) return conclude(failed.messages, refused_outcome(describe_failure(failed)));
+    const bool has_own_target = builder_->selects_target(message);
+    note_failure(failed, !has_own_target && !has_callers_);
+    if (has_own_target && !breaker_.is_tripped()) return conclude(failed.messages, refused_outcome(describe_failure(failed)));
+    report_disconnected(failed, "; if this status concerns single messages, add it to reject_statuses");
+    conclude(failed.messages, retry_outcome(failed));
+}
+
+void publisher::decide_unavailable(const delivery& failed) {
+    const int status = failed.response.status;
+    const bool names_delay = failed.response.retry_after.count() > 0;
+    const bool suggests_overload = status == 408 || status == 502 || status == 503 || status == 504 || status == 507;
+    const bool is_throttled = is_proxied(failed) ? status == 429 && names_delay : status == 429 || names_delay;
+    if (is_throttled)
+        back_off(failed);
+    else if (suggests_overload)
+        note_failure(failed, false);
+    if (status == 429) return return_unsent(failed);
+    conclude(failed.messages, retry_outcome(failed));
+}
+
+// Halving a rejected batch isolates the messages that are at fault.
+void publisher::decide_rejected(const delivery& failed) {
+    note_success(failed);
+    const slice& messages = failed.messages;
+    const int status = failed.response.status;
+    const bool blames_content = status == 400 || status == 413 || status == 422;
+    const std::uint32_t count = messages.end - messages.begin;
+    if (!blames_content || count == 1) return conclude(messages, refused_outcome(describe_failure(failed)));
+    const std::uint32_t middle = messages.begin + count / 2;
+    requeue({messages.send, middle, messages.end});
+    requeue({messages.send, messages.begin, middle});
+}
+
+void publisher::note_success(const delivery& finished) {
+    breaker_.on_success(finished.number, finished.first_id());
+    if (!is_disconnected_ || breaker_.is_tripped()) return;
+    is_disconnected_ = false;
+    host().connected();
+}
+
+// Unless the failure blames the server, only a series of them makes the output back off.
+void publisher::note_failure(const delivery& failed, bool blames_server) {
+    if (is_proxied(failed) || breaker_.is_singled_out(failed.first_id())) return;
+    breaker_.on_failure(failed.first_id());
+    if (blames_server || breaker_.has_long_streak() || breaker_.is_tripped()) back_off(failed);
+}
+
+void publisher::back_off(const delivery& failed) {
+    const bool was_tripped = breaker_.is_tripped();
+    breaker_.trip(failed.number, failed.response.retry_after);
+    backoff_reason_ = describe_failure(failed);
+    if (!was_tripped && breaker_.is_tripped()) host().warning("all requests back off until one succeeds: ", backoff_reason_);
+}
+
+void publisher::report_disconnected(const delivery& failed, std::string_view advice) {
+    if (is_disconnected_ || !breaker_.is_tripped()) return;
+    is_disconnected_ = true;
+    host().reconnecting(sdk::join(describe_failure(failed), advice));
+}
+
+// A caller that chooses the target of its request must not be able to suspend the output for the other callers.
+bool publisher::is_proxied(const delivery& request) const noexcept {
+    return has_callers_ && builder_->selects_target(request.first_message());
+}
+
+void publisher::requeue(const slice& messages) {
+    if (messages.send->is_cancelled)
+        conclude(messages, keep_outcome);
+    else
+        waiting_.push_front(messages);
+}
+
+void publisher::answer(const delivery& one) {
     const sdk::send_call& call = *one.messages.send->call;
     const sdk::message_view request = call[one.messages.begin];
-    sdk::metadata_block metadata = response_metadata(one.response, false);
+    sdk::metadata_block metadata = headers_.response_metadata(one.response, false);
     if (one.relay)
         net::add_value(metadata, keys::correlation_id, stream_id_of(request));
     else if (const auto id = request.metadata().get(keys::correlation_id); id && !metadata.view().get(keys::correlation_id))
@@ -198,7 +335,10 @@ void publisher::conclude(const slice& messages, const std::function<void(const s
     pending_send& send = *messages.send;
     for (std::uint32_t index = messages.begin; index < messages.end; ++index) set_outcome(*send.call, index);
     send.undecided -= messages.end - messages.begin;
-    if (send.undecided == 0) send.call.complete(send.is_cancelled ? sdk::status::cancelled : sdk::status::done);
+    if (send.undecided > 0) return;
+    if (send.is_cancelled) return send.call.complete(sdk::status::cancelled);
+    if (!send.unsent_reason.empty()) return send.call.complete(sdk::status::retry, send.unsent_reason);
+    send.call.complete(sdk::status::done);
 }
 
 }  // namespace mqb::http

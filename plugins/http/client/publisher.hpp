@@ -1,8 +1,10 @@
 // The output: it sends messages as requests, several at a time, and reports each response as an outcome.
 #pragma once
 
+#include "client/circuit_breaker.hpp"
 #include "client/request_builder.hpp"
 #include "client/response_relay.hpp"
+#include "header_reader.hpp"
 
 #include <mqb/sdk/promises.hpp>
 #include <mqb/sdk/publisher.hpp>
@@ -27,6 +29,7 @@ private:
         std::uint64_t id = 0;
         std::uint32_t undecided = 0;  // messages without an outcome
         bool is_cancelled = false;
+        std::string unsent_reason;  // if the server as a whole has refused some of the messages
     };
     // Consecutive messages of one send.
     struct slice {
@@ -39,10 +42,13 @@ private:
         bool on_data(std::string_view data) override;
         void on_result() override;
         void start_relay();
+        sdk::message_view first_message() const noexcept { return (*messages.send->call)[messages.begin]; }
+        sdk::message_id first_id() const noexcept;
 
         publisher& owner;
         slice messages;
         std::string body;
+        std::uint64_t number = 0;  // for the circuit breaker
         bool wants_response = false;
         std::unique_ptr<response_relay> relay;
         std::list<delivery>::iterator place;
@@ -52,19 +58,38 @@ private:
     void start_request();
     void finish(delivery& one);
     void decide(delivery& one);
-    void decide_failure(delivery& one);
-    void answer(const delivery& one) const;
+    void decide_failure(const delivery& failed);
+    void decide_broken_stream(const delivery& failed);
+    void decide_unsent(const delivery& failed);
+    void decide_incomplete(const delivery& failed);
+    void decide_refused_login(const delivery& failed);
+    void decide_denied(const delivery& failed);
+    void decide_unavailable(const delivery& failed);
+    void decide_rejected(const delivery& failed);
+    void return_unsent(const delivery& failed) const;
+    void note_success(const delivery& finished);
+    void note_failure(const delivery& failed, bool blames_server);
+    void back_off(const delivery& failed);
+    void report_disconnected(const delivery& failed, std::string_view advice = {});
+    bool is_proxied(const delivery& request) const noexcept;
+    void requeue(const slice& messages);
+    void release_callers();
+    void answer(const delivery& one);
     void cancel_send(std::uint64_t operation);
     void withdraw(const pending_send& send, const std::function<void(const sdk::send_call&, std::uint32_t)>& set_outcome);
     static void conclude(const slice& messages, const std::function<void(const sdk::send_call&, std::uint32_t)>& set_outcome);
 
     session session_;
-    request_builder builder_;
+    std::optional<request_builder> builder_;
+    std::uint64_t builder_generation_ = 0;  // of the session's secrets
+    header_reader headers_;
+    circuit_breaker breaker_;
+    const bool has_callers_;  // a sender waits for each message, and repeats it after a failure
     mqb_publisher* const stream_target_;
     std::deque<slice> waiting_;
     std::list<delivery> running_;
-    http_client::clock::time_point not_before_;  // after a 429 with Retry-After
-    bool is_starting_ = false;
+    std::string backoff_reason_;
+    bool is_starting_ = false, is_disconnected_ = false;
 };
 
 }  // namespace mqb::http

@@ -1,6 +1,8 @@
 #include "client/request_builder.hpp"
 
+#include "body_digest.hpp"
 #include "client/session.hpp"
+#include "net/credential_names.hpp"
 
 #include <boost/json/monotonic_resource.hpp>
 #include <boost/json/parse.hpp>
@@ -49,17 +51,18 @@ std::string_view guessed_content_type(std::string_view payload) noexcept {
 
 }  // namespace
 
-request_builder::request_builder(sdk::host_ref host, const config& with)
-    : settings_(with), method_(net::upper_case(with.method.value_or(""))), fixed_url_(configured_url(with)), url_(host, "url", with.url),
-      left_out_(host) {
+request_builder::request_builder(sdk::host_ref host, const config& with, const net::secret_watch& secrets)
+    : host_(host), settings_(with), secrets_(secrets), method_(net::upper_case(with.method.value_or(""))), fixed_url_(configured_url(with)),
+      url_(host, "url", with.url), left_out_(host) {
     net::assign_lower_case(id_header_, with.message_id_header);
     is_path_open_ = is_query_open_ = with.allow_metadata_override;
     if (const auto url = boost::urls::parse_uri(fixed_url_)) {
         is_path_open_ = is_path_open_ || (!with.path && url->encoded_path().size() <= 1);
         is_query_open_ = is_query_open_ || !url->has_query();
     }
+    forwards_credentials_ = with.forward_credentials.value_or(is_path_open_);
     for (const auto& [name, value] : with.custom_headers) {
-        custom_headers_.push_back({{}, {host, "custom_headers." + name, value}});
+        custom_headers_.push_back({{}, "/custom_headers/" + name, {host, "custom_headers." + name, value}});
         net::assign_lower_case(custom_headers_.back().name, name);
     }
 }
@@ -69,31 +72,58 @@ std::uint32_t request_builder::build(const sdk::send_call& call, std::uint32_t b
     const sdk::message_view message = call[begin];
     set_target(message, to);
     std::string_view content_type;
+    sdk::metadata_block forwarded;
     if (settings_.batch == batch_format::none) {
         end = begin + 1;
         to.body = message.text();
-        add_metadata(message, to);
+        forwarded = metadata_headers(message.metadata());
         content_type = content_type_of(message.metadata());
     } else {
         end = join_payloads(call, begin, end, to, storage);
         to.body = storage;
         content_type = settings_.batch == batch_format::ndjson ? "application/x-ndjson" : "application/json";
     }
-    if (to.method == "GET" || to.method == "HEAD") return end;
-    if (!is_custom("content-type")) to.headers.text("content-type", content_type.empty() ? guessed_content_type(to.body) : content_type);
-    const bool is_gzip = settings_.compression == codec::compression::none && settings_.compression_enabled;
-    const codec::compression coding = is_gzip ? codec::compression::gzip : settings_.compression;
-    if (coding != codec::compression::none && to.body.size() >= settings_.compression_threshold_bytes &&
-        !to.headers.view().get("content-encoding")) {
-        to.body = storage = encoder_.compress(coding, to.body);
-        to.headers.text("content-encoding", codec::name_of(coding));
+    if (to.method != "GET" && to.method != "HEAD") {
+        if (!is_custom("content-type"))
+            to.headers.text("content-type", content_type.empty() ? guessed_content_type(to.body) : content_type);
+        if (!is_custom("content-encoding") && !forwarded.view().get("content-encoding")) compress(to, storage);
     }
+    if (settings_.batch == batch_format::none) add_metadata(message, std::move(forwarded), to);
     return end;
 }
 
+void request_builder::compress(http_client::request& to, std::string& storage) {
+    const bool is_gzip = settings_.compression == codec::compression::none && settings_.compression_enabled;
+    const codec::compression coding = is_gzip ? codec::compression::gzip : settings_.compression;
+    if (coding != codec::compression::none && to.body.size() >= settings_.compression_threshold_bytes) {
+        to.body = storage = encoder_.compress(coding, to.body);
+        to.headers.text("content-encoding", codec::name_of(coding));
+    }
+}
+
+bool request_builder::selects_target(sdk::message_view message) const noexcept {
+    if (url_.is_templated()) return true;
+    if (is_path_open_ && message.metadata().get(keys::path)) return true;
+    const std::string_view method = net::value_of(message.metadata(), keys::method);
+    return is_method_open() && !method.empty() && method != "POST";
+}
+
+bool request_builder::selects_credentials(sdk::message_view message) const noexcept {
+    if (settings_.oauth2 || settings_.bearer_token || !settings_.basic_auth.is(sdk::json_kind::null)) return false;
+    const auto is_credential = [](std::string_view name) { return net::is_credential_header(name) || net::is_credential_name(name); };
+    for (const custom_header& header : custom_headers_)
+        if (is_credential(header.name)) return header.value.is_templated();
+    for (const sdk::metadata_entry entry : message.metadata())
+        if (settings_.metadata_headers && !is_own_key(entry.key()) && is_credential(entry.key())) return true;
+    return forwards_credentials_ && message.metadata().get(keys::path);
+}
+
+bool request_builder::is_method_open() const noexcept {
+    return settings_.forward_method && settings_.batch == batch_format::none && (method_.empty() || settings_.allow_metadata_override);
+}
+
 void request_builder::set_target(sdk::message_view message, http_client::request& to) {
-    const bool is_method_open = settings_.batch == batch_format::none && (method_.empty() || settings_.allow_metadata_override);
-    const std::string_view method = is_method_open ? net::value_of(message.metadata(), keys::method) : std::string_view();
+    const std::string_view method = is_method_open() ? net::value_of(message.metadata(), keys::method) : std::string_view();
     if (!method.empty() &&
         (!net::is_token(method) || net::equals_ignoring_case(method, "CONNECT") || net::equals_ignoring_case(method, "TRACE")))
         throw sdk::rejected("the metadata http_method is not a supported method: ", sdk::broker::quoted(method));
@@ -103,8 +133,9 @@ void request_builder::set_target(sdk::message_view message, http_client::request
     to.url = url_for(message);
     to.headers.clear();
     to.headers.reserve(256);
-    for (auto& [name, value] : custom_headers_) {
-        const std::string& text = value.of(message);
+    for (auto& [name, pointer, value] : custom_headers_) {
+        std::string text = value.of(message);
+        if (value.is_templated()) secrets_.update_rendered(pointer, text);
         if (!net::is_header_value(text)) throw sdk::rejected("custom_headers.", name, ": the value contains a control character");
         if (text.size() > (32U << 10)) throw sdk::rejected("custom_headers.", name, ": the value exceeds 32 KiB");
         to.headers.text(name, text);
@@ -113,9 +144,11 @@ void request_builder::set_target(sdk::message_view message, http_client::request
 
 std::string request_builder::url_for(sdk::message_view message) {
     const std::string_view path = is_path_open_ ? net::value_of(message.metadata(), keys::path) : std::string_view();
-    const std::string_view query = is_query_open_ ? net::value_of(message.metadata(), keys::query) : std::string_view();
+    const std::string query = is_query_open_ ? query_for(message.metadata()) : std::string();
     if (!url_.is_templated() && path.empty() && query.empty()) return fixed_url_;
-    const auto parsed = boost::urls::parse_uri(url_.is_templated() ? url_.of(message) : fixed_url_);
+    std::string base = url_.is_templated() ? url_.of(message) : fixed_url_;
+    if (url_.is_templated()) secrets_.update_rendered("/url", base);
+    const auto parsed = boost::urls::parse_uri(base);
     if (!parsed)
         throw sdk::rejected("url: the template does not give a valid URL; percent-encode the special characters in its fixed parts");
 
@@ -133,13 +166,48 @@ std::string request_builder::url_for(sdk::message_view message) {
     return url;
 }
 
-// A configured header wins over metadata with its name.
-void request_builder::add_metadata(sdk::message_view message, http_client::request& to) {
-    if (settings_.metadata_headers && !message.metadata().empty()) {
-        sdk::metadata_block headers;
-        add_outgoing_headers(headers, message.metadata(), {}, left_out_);
-        to.headers.append_without(headers.view(), [this](std::string_view name) { return is_custom(name); });
+// The listener's query is used only if no middleware has changed it.
+std::string request_builder::query_for(sdk::metadata_view metadata) {
+    const std::string_view query = net::value_of(metadata, keys::query);
+    const std::string_view original = forwards_credentials_ ? net::value_of(metadata, keys::unmasked_query) : std::string_view();
+    const bool is_masked = !original.empty() && query.find(net::masked_value) != std::string_view::npos;
+    if (!is_masked || net::masked_query(original) != net::masked_query(query)) return net::without_masked_parameters(query);
+    warn_of_forwarding();
+    return net::without_masked_parameters(original);
+}
+
+// A configured header wins over metadata with its name. A masked credential is restored or left out.
+sdk::metadata_block request_builder::metadata_headers(sdk::metadata_view metadata) {
+    if (!settings_.metadata_headers || metadata.empty()) return {};
+    sdk::metadata_block candidates;
+    add_outgoing_headers(candidates, metadata, {}, left_out_);
+    sdk::metadata_block headers;
+    headers.reserve(candidates.buffer().size);
+    for (const sdk::metadata_entry header : candidates.view()) {
+        if (is_custom(header.key())) continue;
+        if (header.value() != net::masked_value || !net::is_credential_name(header.key())) {
+            headers.entry(header);
+            continue;
+        }
+        const auto original = metadata.get(sdk::join(keys::credential_prefix, header.key()));
+        if (!forwards_credentials_ || !original || original->value() == net::masked_value) continue;
+        warn_of_forwarding();
+        add_checked_header(headers, header.key(), *original, left_out_);
     }
+    return headers;
+}
+
+void request_builder::warn_of_forwarding() {
+    if (settings_.forward_credentials.has_value() || has_warned_of_forwarding_) return;
+    has_warned_of_forwarding_ = true;
+    host_.warn(
+        "the output acts as a proxy and forwards a caller's credential in the query or a header; set forward_credentials to false to drop "
+        "it, or to true to accept that");
+}
+
+void request_builder::add_metadata(sdk::message_view message, sdk::metadata_block headers, http_client::request& to) {
+    drop_stale_digests(headers, to.body, left_out_);
+    to.headers.append(headers.view());
     if (id_header_.empty() || !message.has_id() || to.headers.view().get(id_header_)) return;
     std::array<char, sdk::uuid_text_size> id;
     sdk::put_uuid(id.data(), message.id().data());

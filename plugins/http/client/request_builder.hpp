@@ -4,6 +4,7 @@
 #include "config.hpp"
 #include "content_coding.hpp"
 #include "mapping.hpp"
+#include "net/secret_watch.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/send_call.hpp>
@@ -13,30 +14,44 @@ namespace mqb::http {
 // Threads: one at a time.
 class request_builder {
 public:
-    // `with` must outlive it.
-    request_builder(sdk::host_ref host, const config& with);
+    // The settings and their watch must outlive it. Create a new builder when a secret has changed.
+    request_builder(sdk::host_ref host, const config& with, const net::secret_watch& secrets);
 
     // Fills `to` from the first messages of this range, and returns the end of those it has used. The body may refer to `storage`.
     // Throws rejected if the first message cannot be sent.
     std::uint32_t build(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, http_client::request& to, std::string& storage);
 
+    // True if the message chooses the resource or the method of its request.
+    bool selects_target(sdk::message_view message) const noexcept;
+    // True if the message, and not the configuration, is the source of the request's credentials.
+    bool selects_credentials(sdk::message_view message) const noexcept;
+
 private:
     struct custom_header {
-        std::string name;  // in lower case
+        std::string name;     // in lower case
+        std::string pointer;  // of the option
         sdk::broker::destination value;
     };
 
     void set_target(sdk::message_view message, http_client::request& to);
     std::string url_for(sdk::message_view message);
-    void add_metadata(sdk::message_view message, http_client::request& to);
+    std::string query_for(sdk::metadata_view metadata);
+    void compress(http_client::request& to, std::string& storage);
+    bool is_method_open() const noexcept;
+    sdk::metadata_block metadata_headers(sdk::metadata_view metadata);
+    void add_metadata(sdk::message_view message, sdk::metadata_block headers, http_client::request& to);
+    void warn_of_forwarding();
     std::uint32_t join_payloads(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, const http_client::request& first,
                                 std::string& to);
     bool is_custom(std::string_view name) const noexcept;
 
+    const sdk::host_ref host_;
     const config& settings_;
+    const net::secret_watch& secrets_;
     const std::string method_, fixed_url_;
     std::string id_header_;
     bool is_path_open_ = false, is_query_open_ = false;
+    bool forwards_credentials_ = false, has_warned_of_forwarding_ = false;
     sdk::broker::destination url_;
     std::vector<custom_header> custom_headers_;
     sdk::broker::omissions left_out_;

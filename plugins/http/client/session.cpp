@@ -2,7 +2,6 @@
 
 #include "net/tls.hpp"
 
-#include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/utf8.hpp>
 
 #include <boost/url/parse.hpp>
@@ -32,35 +31,45 @@ http_client::client_options client_options_of(sdk::host_ref host, const config& 
 }  // namespace
 
 void authenticated_call::on_done() {
-    if (response.status != 401 || response.failure == http_client::fault::cancelled || is_repeated_ || !session_->renews_credentials(*this))
+    if (response.status != 401 || response.failure == http_client::fault::cancelled || is_repeated_ || !session_->tokens_)
         return on_result();
     is_repeated_ = true;
+    session_->tokens_->invalidate(authorization_);
     session_->authenticate(*this);
 }
 
-session::session(sdk::host_ref host, config with, std::function<void(http_client::clock::time_point)> on_tick)
-    : settings_(std::move(with)), credentials_(settings_), has_credentials_(settings_.oauth2 || !settings_.authorizations().empty()),
-      client_(client_options_of(host, settings_, std::move(on_tick))) {
-    if (credentials_.oauth2)
-        tokens_.emplace(*credentials_.oauth2, settings_.request_timeout(), std::bind_front(&session::on_token, this));
+session::session(const sdk::context& context, config with, std::function<void(http_client::clock::time_point)> on_tick)
+    : host_(context.host()), side_(context.side()), settings_(std::move(with)), current_(settings_), secrets_(settings_.secret_files),
+      has_credentials_(settings_.oauth2 || !settings_.authorizations().empty()),
+      client_(client_options_of(host_, settings_, [this, tick = std::move(on_tick)](http_client::clock::time_point now) {
+          refresh_secrets();
+          tick(now);
+      })) {
+    refresh_secrets();
+    if (current_.oauth2)
+        tokens_.emplace(*current_.oauth2, settings_.request_timeout(), std::bind_front(&session::on_token, this));
     else if (has_credentials_)
-        authorization_ = settings_.authorizations().front();
+        authorization_ = current_.authorizations().front();
     if (const auto url = boost::urls::parse_uri(settings_.url))
-        settings_.warn_of_risks(host, url->host_address(),
+        settings_.warn_of_risks(host_, url->host_address(),
                                 url->scheme_id() == boost::urls::scheme::http && (has_credentials_ || url->has_password()));
     else
-        settings_.warn_of_risks(host, "the server", false);
+        settings_.warn_of_risks(host_, "the server", false);
 }
 
 void session::open() {
-    const net::tls_settings& tls = settings_.tls;
+    if (is_open_) return;
+    const net::tls_settings& tls = current_.tls;
     if (tls.ca_file || tls.cert_file) (void)net::make_client_context(tls);  // libcurl would not say which file is wrong
     client_.open();
+    is_open_ = true;
 }
 
 void session::start(authenticated_call& call) {
     call.session_ = this;
     call.is_repeated_ = false;
+    call.lacks_token_ = false;
+    call.generation_ = generation_;
     authenticate(call);
 }
 
@@ -71,7 +80,6 @@ void session::authenticate(authenticated_call& call) {
 }
 
 void session::on_token(const std::string& authorization, const std::string& error) {
-    if (!error.empty()) (void)reread_credentials();
     for (authenticated_call* call : std::exchange(awaiting_token_, {})) {
         if (error.empty()) {
             send(*call, authorization);
@@ -79,6 +87,7 @@ void session::on_token(const std::string& authorization, const std::string& erro
             call->response = {};
             call->response.failure = http_client::fault::not_connected;
             call->response.error = error;
+            call->lacks_token_ = true;
             call->on_result();
         }
     }
@@ -94,19 +103,20 @@ void session::send(authenticated_call& call, const std::string& authorization) {
     client_.start(call);
 }
 
-bool session::renews_credentials(const authenticated_call& call) {
-    if (tokens_) return tokens_->invalidate(call.authorization_), true;
-    return has_credentials_ && (call.authorization_ != authorization_ || reread_credentials());
+// Any client error counts, because servers also respond with 400 or 404 to a wrong key in the URL.
+bool session::was_refused_with_old_secrets(const authenticated_call& call) {
+    if (call.response.status / 100 != 4 || call.response.status == 429) return false;
+    refresh_secrets();
+    return call.generation_ != generation_;
 }
 
-// True if a secret file has changed the Authorization header. A file that cannot be used leaves the old credentials in place.
-bool session::reread_credentials() {
-    try {
-        sdk::broker::reread_secrets(credentials_);
-        if (tokens_) return false;
-        const std::string current = credentials_.authorizations().front();
-        return std::exchange(authorization_, current) != current;
-    } catch (const sdk::failure&) { return false; }
+void session::refresh_secrets() {
+    const auto check = [this](const config& candidate) { candidate.check(side_); };
+    if (!secrets_.refresh(current_, check, [this](std::string_view text) { host_.warning(text); })) return;
+    ++generation_;
+    client_.set_secrets(current_.tls.cert_password, current_.proxy);
+    if (tokens_) tokens_->forget_token();
+    if (const std::vector<std::string> values = current_.authorizations(); !values.empty()) authorization_ = values.front();
 }
 
 void session::cancel(authenticated_call& call) {

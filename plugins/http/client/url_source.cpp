@@ -2,6 +2,7 @@
 
 #include "client/event_position.hpp"
 #include "client/session.hpp"
+#include "header_reader.hpp"
 #include "mapping.hpp"
 #include "net/inbox.hpp"
 
@@ -14,17 +15,19 @@ class url_source final : public source, private authenticated_call {
 public:
     url_source(const sdk::context& made, const config& with)
         : host_(made.host()), is_sse_(with.mode == input_mode::sse), drains_(made.drains()), interval_(with.interval_ms),
-          position_(is_sse_ ? made.directory() : "", configured_url(with)), queue_([this] {
+          position_(made, with), headers_(made.host(), with.keep_names), queue_([this] {
               if (is_paused_.exchange(false)) session_.post([this] { session_.resume(*this); });
           }),
-          session_(made.host(), with, [this](http_client::clock::time_point now) { tick(now); }) {
+          session_(made, with, [this](http_client::clock::time_point now) { tick(now); }) {
         request.method = net::upper_case(with.method.value_or("GET"));
-        request.url = configured_url(with);
         request.timeout = with.request_timeout();
         request.max_response_bytes = with.max_response_bytes;
         request.is_stream = is_sse_ || with.receive_streamable;
     }
-    ~url_source() override { session_.close(); }
+    ~url_source() override {
+        session_.close();
+        store_trailing_id();
+    }
 
     void connect() override {
         if (is_connected_) return;
@@ -40,16 +43,23 @@ public:
     }
 
     void settle(sdk::settle_call& call) override {
-        const auto& ids = batches::of(call)->extra;
+        const auto& receipts = batches::of(call)->extra;
         const std::string* last = nullptr;
-        for (const sdk::settle_entry entry : call)
-            if (const auto& id = ids[entry.index()]) last = &*id;
+        std::uint64_t settled = last_settled_;
+        for (const sdk::settle_entry entry : call) {
+            const event_receipt& event = receipts[entry.index()];
+            if (event.id) last = &*event.id;
+            settled = event.number;
+        }
         if (last != nullptr) position_.store(*last);
+        last_settled_ = settled;
         call.all_ok();
     }
 
     void free_batch(void* batch) override { batches::recycle(batch); }
     sdk::status control(sdk::control_call& call) override {
+        if (call.name() == sdk::checkpoint_control::name)
+            return checkpoints_.start(call, std::bind_front(&event_position::handle, &position_));
         return call.name() == "permissions" ? session_.probe(call) : sdk::status::unsupported;
     }
 
@@ -59,10 +69,31 @@ public:
     }
 
 private:
-    using queue = net::inbox<std::optional<std::string>>;  // with the id of each event that has one
+    struct event_receipt {
+        std::uint64_t number;
+        std::optional<std::string> id;  // to store when the event is settled
+    };
+    using queue = net::inbox<event_receipt>;
     using batches = queue::pool;
 
+    // An id that came without data has no message to settle. It is stored once every event is settled, so settle() cannot interfere.
+    void store_trailing_id() {
+        if (!has_trailing_id_ || last_settled_ != last_queued_) return;
+        has_trailing_id_ = false;
+        try {
+            position_.store(last_id_);
+        } catch (const sdk::failure& error) { host_.warning(error.what()); }
+    }
+
+    void follow_last_id() {
+        const std::optional<std::string>& id = splitter_->last_id();
+        if (!is_sse_ || !id || *id == last_id_) return;
+        last_id_ = *id;
+        has_trailing_id_ = true;
+    }
+
     void tick(http_client::clock::time_point now) {
+        store_trailing_id();
         if (is_requesting_) {
             // An event stream has no end, so a drain stops after a quiet second.
             if (is_sse_ && splitter_) queue_.set_exhausted(!is_paused_ && now - last_item_ >= std::chrono::seconds(1));
@@ -73,8 +104,9 @@ private:
 
     void start_request() {
         std::string name;
+        request.url = configured_url(session_.current());
         request.headers.clear();
-        for (const auto& [key, value] : session_.settings().custom_headers) {
+        for (const auto& [key, value] : session_.current().custom_headers) {
             net::assign_lower_case(name, key);
             request.headers.text(name, value);
         }
@@ -97,7 +129,7 @@ private:
         splitter_.emplace(*format, request.max_response_bytes);
         sdk::message_id id;
         sdk::make_uuid(id.data());
-        stream_metadata_ = stream_metadata(response_metadata(response, true).view(), sdk::uuid_text(id.data()), *format);
+        stream_metadata_ = stream_metadata(headers_.response_metadata(response, true).view(), sdk::uuid_text(id.data()), *format);
         item_count_ = 0;
         last_item_ = http_client::clock::now();
         report_success();
@@ -124,20 +156,24 @@ private:
     void queue_items() {
         bool is_awaited = false;
         while (std::optional<item> one = splitter_->next()) {
-            if (is_sse_ && one->id) last_id_ = *one->id;
+            follow_last_id();
+            event_receipt event{++last_queued_, std::nullopt};
+            if (std::exchange(has_trailing_id_, false)) event.id = last_id_;
             if (is_sse_ && last_id_.empty() && !std::exchange(has_warned_of_ids_, true))
                 host_.warn("delivery is not at least once: the server sends events without an id, so the stream cannot be resumed");
             sdk::metadata_block metadata = item_metadata(stream_metadata_, item_count_++, *one);
-            if (queue_.push({std::move(one->payload), std::move(metadata), std::nullopt}, std::move(one->id)) &&
+            if (queue_.push({std::move(one->payload), std::move(metadata), std::nullopt}, std::move(event)) &&
                 !std::exchange(is_awaited, true))
                 session_.post([this] { queue_.flush(); });
             last_item_ = http_client::clock::now();
         }
+        follow_last_id();
         if (const auto retry = splitter_->retry_ms(); retry && is_sse_) interval_ = std::chrono::milliseconds(std::min(*retry, 3'600'000U));
     }
 
     void on_result() override {
         is_requesting_ = false;
+        if (session_.was_refused_with_old_secrets(*this)) return start_request();
         examine();
         next_request_ = http_client::clock::now() + std::max<std::chrono::milliseconds>(interval_, response.retry_after);
         try {
@@ -147,6 +183,14 @@ private:
         queue_.flush();
         queue_.set_exhausted(true);
         if (drains_) next_request_ = http_client::clock::time_point::max();
+        if (is_sse_ && response.status == 204 && !session_.settings().reconnect_after_204) end_input();
+    }
+
+    void end_input() {
+        next_request_ = http_client::clock::time_point::max();
+        if (drains_) return;
+        host_.warning("the server has ended the event stream with status 204; set reconnect_after_204 to keep requesting it");
+        queue_.fail(sdk::failure(sdk::status::end, ""));
     }
 
     void take_result() {
@@ -164,7 +208,8 @@ private:
             splitter_->finish();
             queue_items();
         } else {
-            queue_.push({std::move(response.body), response_metadata(response, true), std::nullopt}, std::nullopt);
+            queue_.push({std::move(response.body), headers_.response_metadata(response, true), std::nullopt},
+                        {++last_queued_, std::nullopt});
         }
         remember_validators();
     }
@@ -196,16 +241,21 @@ private:
     const bool is_sse_, drains_;
     std::chrono::milliseconds interval_;
     const event_position position_;
+    header_reader headers_;
     queue queue_;
     std::atomic<bool> is_wanted_{false}, is_paused_{false};
     bool is_connected_ = false;
     bool is_requesting_ = false, has_examined_ = false, has_succeeded_ = false, is_failing_ = false, has_warned_of_ids_ = false;
     http_client::clock::time_point next_request_, last_item_;
-    std::string last_id_;  // received, but possibly not settled
+    std::string last_id_;           // received, but possibly not settled
+    bool has_trailing_id_ = false;  // no queued event carries last_id_
+    std::uint64_t last_queued_ = 0;
+    std::atomic<std::uint64_t> last_settled_{0};
     sdk::metadata_block validators_, stream_metadata_;
     std::optional<item_splitter> splitter_;
     std::uint64_t item_count_ = 0;
     session session_;
+    sdk::checkpoint_control checkpoints_;
 };
 
 }  // namespace

@@ -21,6 +21,8 @@ void exchange::on_end() {
 void exchange::tick(net::clock::time_point now) {
     if (is_finished()) return;
     if (!owner_->is_open() && !is_complete_) return finish(service::stopping());
+    if (owner_->is_route_blocked() && is_waiting_for_route())
+        return finish(unavailable("The route cannot deliver messages at the moment; the message may still be delivered"));
     if (now < deadline_) return;
     finish(is_waiting_for_route() ? text_response(504, "The route did not finish in time; the message may still be delivered")
                                   : text_response(408, "The request body arrived too slowly"));
@@ -32,7 +34,14 @@ void exchange::abandon() {
     end();
 }
 
+void exchange::on_hangup() {
+    if (has_departed_ || !is_waiting_for_route()) return;
+    has_departed_ = true;
+    owner_->add_departure(shared_from_this());
+}
+
 void exchange::settle(std::uint64_t index, outcome result) {
+    forget(index);
     if (!is_finished())
         add_outcome(index, std::move(result));
     else if (result.is_reply)
@@ -49,6 +58,7 @@ void exchange::finish(response answer) {
 
 void exchange::end() {
     to_ = nullptr;
+    on_hangup();
     release_memory();
     reserve(0);
 }

@@ -38,9 +38,14 @@ public:
     void tick(net::clock::time_point now);
     // The client has gone, or its request is malformed.
     void abandon();
+    // The client has closed at least its sending side. Its messages are still delivered, and it still gets the response.
+    void on_hangup();
 
     // From the service.
     void settle(std::uint64_t index, outcome result);
+    // The route does not have this message any more, or will never get it.
+    virtual void forget(std::uint64_t index) noexcept = 0;
+    virtual std::vector<sdk::message_id> unsettled_ids() const = 0;
     // One slice of deferred work. False if it needs another before any other exchange gets one.
     virtual bool work() = 0;
     void finish(response answer);
@@ -74,7 +79,7 @@ private:
     responder* to_;
     const std::int32_t stream_;
     std::size_t reserved_ = 0;
-    bool has_succeeded_ = false;
+    bool has_succeeded_ = false, has_departed_ = false;
 };
 
 // The body is one message.

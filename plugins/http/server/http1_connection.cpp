@@ -3,6 +3,7 @@
 #include "server/listener.hpp"
 
 #include <openssl/ssl.h>
+#include <poll.h>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/status.hpp>
@@ -82,6 +83,7 @@ public:
     void tick(net::clock::time_point now) override {
         if (!is_open_) return;
         if (exchange_) exchange_->tick(now);
+        watch_for_hangup();
         if (now < deadline_) return;
         if (parser_ && !is_answered_ && !is_writing_) return refuse(408, "The request header arrived too slowly");
         close();
@@ -126,6 +128,18 @@ private:
 
     void wait_at_most(std::chrono::milliseconds time) { deadline_ = net::clock::now() + time; }
     std::string_view input() const noexcept { return {static_cast<const char*>(input_.data().data()), input_.size()}; }
+
+    // Nothing reads the socket while a request waits for the route. The watch begins at a tick, so quick requests do not pay for it.
+    void watch_for_hangup() {
+        if (!exchange_ || is_answered_ || is_reading_ || is_watching_) return;
+        is_watching_ = true;
+        stream_->socket().async_wait(net::tcp_socket::wait_read, [self = shared_from_this()](const net::error_code& /*error*/) {
+            self->is_watching_ = false;
+            if (!self->is_open_ || !self->exchange_) return;
+            pollfd socket{self->stream_->socket().native_handle(), POLLRDHUP, 0};
+            if (::poll(&socket, 1, 0) == 1) self->exchange_->on_hangup();
+        });
+    }
 
     void choose_protocol() {
         const unsigned char* alpn = nullptr;
@@ -315,7 +329,7 @@ private:
     std::unique_ptr<response> next_response_;  // waits for "100 Continue" to be written
     net::clock::time_point deadline_ = net::clock::time_point::max();
     bool is_open_ = true, is_reading_ = false, is_writing_ = false, is_lingering_ = false, may_be_http2_ = false;
-    bool is_answered_ = false, is_last_request_ = false;
+    bool is_answered_ = false, is_last_request_ = false, is_watching_ = false;
     bool must_close_ = false;  // nothing more is parsed
 };
 

@@ -92,16 +92,18 @@ void listener::open(service& one) {
         if (acceptor_.is_open())
             check_sharing(one);
         else
-            listen(one.settings());
+            listen(one);
         one.open(loop_);
     });
 }
 
-void listener::listen(const config& with) {
-    settings_ = with;
+void listener::listen(service& first) {
+    first.access().refresh();
+    settings_ = first.settings();
+    settings_.tls.cert_password = first.access().key_password();
     tls_.reset();
-    if (with.tls.cert_file) tls_.emplace(with.tls, alpn_list(with.server_protocol));
-    acceptor_.open(with.address(), listen_backlog);
+    if (settings_.tls.cert_file) tls_.emplace(settings_.tls, alpn_list(settings_.server_protocol));
+    acceptor_.open(settings_.address(), listen_backlog);
 }
 
 void listener::check_sharing(const service& one) const {
@@ -187,8 +189,15 @@ void listener::tick(net::clock::time_point now) {
     std::erase_if(connections_, [](const auto& one) { return !one->is_open(); });
     for (const auto& one : connections_) one->tick(now);
     for (const auto& one : services()) one->tick(now);
+    if (tls_ && date_time_ != before) refresh_certificate();
+}
+
+void listener::refresh_certificate() {
+    const std::vector<std::shared_ptr<service>> routes = services();
+    const auto first_open = std::ranges::find_if(routes, &service::is_open);
+    if (first_open != routes.end()) tls_->set_password((*first_open)->access().key_password());
     try {
-        if (tls_ && date_time_ != before) tls_->refresh();
+        tls_->refresh();
     } catch (const sdk::failure& error) { warn(sdk::join(error.what(), "; the previous certificate stays in use")); }
 }
 

@@ -37,7 +37,8 @@ public:
 private:
     void add_service(const std::shared_ptr<service>& one);
     std::vector<std::shared_ptr<service>> services() const;
-    void listen(const config& with);
+    void listen(service& first);
+    void refresh_certificate();
     void check_sharing(const service& one) const;
     void accept(net::tcp_socket socket);
     void close_if_unused();

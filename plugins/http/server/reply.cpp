@@ -1,5 +1,7 @@
 #include "server/reply.hpp"
 
+#include "body_digest.hpp"
+
 namespace mqb::http {
 
 outcome reply_writer::of(const sdk::settle_entry& entry, sdk::message_view request, codec::compression accepted) {
@@ -44,6 +46,7 @@ response reply_writer::reply(sdk::message_view message, sdk::message_view reques
     } else {
         made.body = message.text();
     }
+    if (!made.body.empty()) drop_stale_digests(made.headers, made.body, left_out_);
     return made;
 }
 

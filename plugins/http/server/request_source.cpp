@@ -48,6 +48,8 @@ public:
     sdk::status control(sdk::control_call& call) override {
         if (call.name() == "input.stopping")
             listener_->stop(service_), service_->report_counts();
+        else if (call.name() == "route.state")
+            set_route_state(sdk::parse_json(call.request()));
         else if (call.name() == "lag")
             call.answer(sdk::join("{\"messages\":", service_->queue().size(), '}'));
         else
@@ -61,6 +63,17 @@ private:
         receipt of;
         outcome result;
     };
+
+    void set_route_state(const sdk::json_value& request) {
+        const auto is_true = [&](std::string_view key) {
+            const sdk::json_value* const value = request.find(key);
+            return value != nullptr && value->boolean;
+        };
+        route_state state = route_state::blocked;
+        if (is_true("finishing")) state = route_state::finishing;
+        if (is_true("accepting")) state = route_state::accepting;
+        listener_->loop().post([target = service_, state] { target->set_route_state(state); });
+    }
 
     void report_periodically() {
         constexpr std::uint64_t period_ns = 100'000'000;

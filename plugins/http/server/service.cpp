@@ -5,22 +5,20 @@
 
 #include <openssl/ssl.h>
 
+#include <unordered_set>
+
 namespace mqb::http {
 
 service::service(sdk::host_ref host, std::string route, config with)
     : host_(host), settings_(std::move(with)), route_(std::move(route)), path_(settings_.address().path),
-      authorizations_(settings_.authorizations()), method_(net::upper_case(settings_.method.value_or(""))) {
+      method_(net::upper_case(settings_.method.value_or(""))), access_(settings_, [this](std::string_view text) { warn(text); }),
+      headers_(host, settings_.keep_names) {
     net::assign_lower_case(id_header_, settings_.message_id_header);
-    if (settings_.hmac) signatures_.emplace(*settings_.hmac);
-    std::string lower;
-    for (const auto& [name, value] : settings_.custom_headers) {
-        net::assign_lower_case(lower, name);
-        custom_headers_.text(lower, value);
-    }
 }
 
 void service::open(net::event_loop& loop) {
     loop_ = &loop;
+    access_.refresh();
     is_open_ = true;
     last_request_ = net::clock::now();
 }
@@ -33,6 +31,7 @@ void service::stop() {
 void service::close() {
     is_open_ = false;
     is_closed_ = true;
+    departures_.clear();
     for (const auto& queued : queue_.take_if([](std::size_t, const receipt&) { return true; }))
         if (queued.receipt.from) queued.receipt.from->finish(stopping());
     for (const auto& one : deferred_) one->finish(stopping());
@@ -40,10 +39,44 @@ void service::close() {
 
 void service::tick(net::clock::time_point now) {
     if (is_closed_) return;
+    if (is_open_) access_.refresh();
+    is_refusing_ = route_state_ != route_state::accepting && now - last_accepting_ >= std::chrono::seconds(1);
+    report_departures();
     shed_load(now);
     // A drain ends after a second without requests.
     if (std::exchange(had_request_, false) || receiving_bytes_ > 0) last_request_ = now;
     if (is_open_) queue_.set_exhausted(now - last_request_ >= std::chrono::seconds(1));
+}
+
+void service::set_route_state(route_state state) {
+    if (route_state_ == route_state::accepting) last_accepting_ = net::clock::now();
+    if (state == route_state::accepting) is_refusing_ = false;
+    route_state_ = state;
+}
+
+void service::add_departure(std::shared_ptr<exchange> request) {
+    if (is_closed_ || settings_.fire_and_forget) return;
+    departures_.push_back(std::move(request));
+    if (departures_.size() == 1) loop_->post([self = shared_from_this()] { self->report_departures(); });
+}
+
+// The host knows only the messages that it has received, so the report for a request that stays in the queue waits.
+void service::report_departures() {
+    if (departures_.empty()) return;
+    std::unordered_set<const exchange*> queued;
+    const auto withdrawn = queue_.take_if([&](std::size_t /*position*/, const receipt& entry) {
+        if (entry.from && entry.from->is_withdrawn()) return true;
+        queued.insert(entry.from.get());
+        return false;
+    });
+    for (const auto& entry : withdrawn) entry.receipt.from->forget(entry.receipt.item.value_or(0));
+    for (std::shared_ptr<exchange>& request : std::exchange(departures_, {})) {
+        if (queued.contains(request.get())) {
+            departures_.push_back(std::move(request));
+            continue;
+        }
+        for (const sdk::message_id& id : request->unsettled_ids()) host_.sender_gone(sdk::uuid_text(id.data()));
+    }
 }
 
 void service::shed_load(net::clock::time_point now) {
@@ -51,9 +84,13 @@ void service::shed_load(net::clock::time_point now) {
     const auto longest_wait = std::min<std::chrono::milliseconds>(std::chrono::seconds(1), timeout / 2);
     const auto is_shed = [&](std::size_t position, const receipt& one) {
         const bool is_beyond_buffer = !one.item && position >= settings_.internal_buffer_size;
-        return one.from && (one.from->is_withdrawn() || (is_beyond_buffer && now - (one.deadline - timeout) >= longest_wait));
+        return one.from &&
+               (is_refusing_ || one.from->is_withdrawn() || (is_beyond_buffer && now - (one.deadline - timeout) >= longest_wait));
     };
-    for (const auto& shed : queue_.take_if(is_shed)) shed.receipt.from->finish(overloaded());
+    for (const auto& shed : queue_.take_if(is_shed)) {
+        shed.receipt.from->forget(shed.receipt.item.value_or(0));
+        shed.receipt.from->finish(is_refusing_ ? not_delivering() : overloaded());
+    }
 }
 
 void service::report_counts() {
@@ -75,12 +112,12 @@ std::shared_ptr<exchange> service::begin(const request_head& head, std::string_v
     return format ? make_streamed_request(std::move(with), head, *format) : make_whole_request(std::move(with), head);
 }
 
-std::optional<response> service::refusal(const request_head& head, bool is_stream) const {
+std::optional<response> service::refusal(const request_head& head, bool is_stream) {
     const sdk::metadata_view headers = head.headers.view();
     if (!is_open_) return stopping();
-    if (!authorizations_.empty() && !net::is_authorized(net::value_of(headers, "authorization"), authorizations_)) {
+    if (!access_.authorizes(headers)) {
         response refused = text_response(401, "The credentials are missing or wrong");
-        refused.headers.text("www-authenticate", net::challenge_for(authorizations_));
+        refused.headers.text("www-authenticate", access_.challenge());
         return refused;
     }
     if (const auto expect = headers.get("expect"); expect && !net::equals_ignoring_case(expect->value(), "100-continue"))
@@ -91,21 +128,20 @@ std::optional<response> service::refusal(const request_head& head, bool is_strea
         return refused;
     }
     if (!is_stream && head.content_length > settings_.max_body_bytes) return too_large();
+    if (is_refusing_) return not_delivering();
     if (is_overloaded()) return overloaded();
     return std::nullopt;
 }
 
-net::incoming service::message_of(const request_head& head, std::string_view path, std::string_view query) const {
+net::incoming service::message_of(const request_head& head, std::string_view path, std::string_view query) {
     net::incoming message;
     sdk::metadata_block& metadata = message.metadata;
     metadata.reserve(head.headers.buffer().size + head.target.size() + 128);
-    for (const sdk::metadata_entry header : head.headers.view()) {
-        if (header.key() == id_header_ && !header.value().empty()) message.id = sdk::id_from_text(header.value());
-        if (header.key() != "content-encoding") add_incoming_header(metadata, header.key(), header.value());
-    }
+    if (const std::string_view id = net::value_of(head.headers.view(), id_header_); !id.empty()) message.id = sdk::id_from_text(id);
+    headers_.add_request(metadata, head.headers.view(), access_.requires_authorization());
     metadata.text(keys::method, head.method);
     net::add_value(metadata, keys::path, path);
-    net::add_value(metadata, keys::query, query);
+    headers_.add_query(metadata, query);
     metadata.text(keys::version, head.version);
     if (head.tls != nullptr)
         metadata.text("tls_protocol_version", SSL_get_version(head.tls)).text("tls_cipher_suite", SSL_get_cipher_name(head.tls));
@@ -114,10 +150,10 @@ net::incoming service::message_of(const request_head& head, std::string_view pat
 
 void service::respond(responder& to, std::int32_t stream, response answer) {
     if (answer.status >= 400) count(answer.status == 504 ? requests_timed_out : requests_refused);
-    if (!custom_headers_.empty()) {
+    if (const sdk::metadata_view custom = access_.response_headers(); !custom.empty()) {
         sdk::metadata_block headers;
-        headers.append_without(answer.headers.view(), [&](std::string_view name) { return custom_headers_.view().get(name).has_value(); });
-        answer.headers = std::move(headers.append(custom_headers_.view()));
+        headers.append_without(answer.headers.view(), [&](std::string_view name) { return custom.get(name).has_value(); });
+        answer.headers = std::move(headers.append(custom));
     }
     if (const std::size_t size = answer.body.size(); size > 4096) {
         sending_bytes_ += size;

@@ -1,8 +1,9 @@
 // One route's share of a listener: it admits requests and queues their messages.
 #pragma once
 
+#include "header_reader.hpp"
+#include "server/access.hpp"
 #include "server/exchange.hpp"
-#include "server/signature.hpp"
 
 #include <atomic>
 
@@ -13,6 +14,13 @@ struct receipt {
     std::optional<std::uint64_t> item;  // its index in a streamed request
     net::clock::time_point deadline;
     codec::compression reply_coding = codec::compression::none;
+};
+
+// What the host reports in the control `route.state`.
+enum class route_state {
+    accepting,
+    finishing,  // it takes no messages, but completes those that it has
+    blocked
 };
 
 // Threads: that of the listener, except for the queue and the functions that return settings.
@@ -28,7 +36,7 @@ public:
     const std::string& path() const noexcept { return path_; }      // empty: any
     const std::string& method() const noexcept { return method_; }  // empty: any
     const std::string& id_header() const noexcept { return id_header_; }
-    const std::optional<signature_check>& signatures() const noexcept { return signatures_; }
+    access_check& access() noexcept { return access_; }
     net::inbox<receipt>& queue() noexcept { return queue_; }
 
     void open(net::event_loop& loop);
@@ -39,6 +47,9 @@ public:
     bool is_open() const noexcept { return is_open_; }
     bool is_closed() const noexcept { return is_closed_; }
     void tick(net::clock::time_point now);
+    void set_route_state(route_state state);
+    // The requests that the route has taken will not be settled soon.
+    bool is_route_blocked() const noexcept { return is_refusing_ && route_state_ == route_state::blocked; }
 
     // Null if the request has been answered.
     std::shared_ptr<exchange> begin(const request_head& head, std::string_view path, std::string_view query, responder& to,
@@ -52,6 +63,8 @@ public:
     // False if the memory budget does not allow it.
     bool change_share(std::size_t before, std::size_t after) noexcept;
     void defer(std::shared_ptr<exchange> one);
+    // Reports to the host that nobody waits for the replies to this request.
+    void add_departure(std::shared_ptr<exchange> request);
     void count(counter which) noexcept { ++counts_[which]; }
     // For the host's threads: an event from the listener's thread could arrive while the host frees the input.
     void report_counts();
@@ -61,22 +74,23 @@ public:
     static response accepted() { return text_response(202, "Message accepted for processing"); }
     static response overloaded() { return unavailable("The route is overloaded"); }
     static response stopping() { return unavailable("The route is not running"); }
+    static response not_delivering() { return unavailable("The route cannot deliver messages at the moment"); }
     static response undecodable(codec::compression coding, const std::exception& error);
     response too_large() const;
 
 private:
-    std::optional<response> refusal(const request_head& head, bool is_stream) const;
-    net::incoming message_of(const request_head& head, std::string_view path, std::string_view query) const;
+    std::optional<response> refusal(const request_head& head, bool is_stream);
+    net::incoming message_of(const request_head& head, std::string_view path, std::string_view query);
+    void report_departures();
     void run_deferred();
     void shed_load(net::clock::time_point now);
 
     const sdk::host_ref host_;
     const config settings_;
     const std::string route_, path_;
-    const std::vector<std::string> authorizations_;
     std::string method_, id_header_;
-    std::optional<signature_check> signatures_;
-    sdk::metadata_block custom_headers_;
+    access_check access_;
+    header_reader headers_;
     net::inbox<receipt> queue_;
 
     net::event_loop* loop_ = nullptr;
@@ -87,6 +101,10 @@ private:
     std::array<std::atomic<std::int64_t>, counter_count> counts_{};  // not yet reported
     bool had_request_ = false;                                       // since the last tick
     net::clock::time_point last_request_;
+    std::vector<std::shared_ptr<exchange>> departures_;  // not yet reported
+    route_state route_state_ = route_state::accepting;
+    net::clock::time_point last_accepting_;
+    bool is_refusing_ = false;  // the route has not accepted messages for a second, so this is more than a quick reconnect
 };
 
 }  // namespace mqb::http

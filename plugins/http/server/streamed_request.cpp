@@ -35,7 +35,23 @@ public:
         return true;
     }
 
+    void forget(std::uint64_t index) noexcept override {
+        if (const auto entry = unsettled_.extract(index)) unsettled_bytes_ -= entry.mapped().bytes;
+    }
+
+    std::vector<sdk::message_id> unsettled_ids() const override {
+        std::vector<sdk::message_id> ids;
+        ids.reserve(unsettled_.size());
+        for (const auto& [index, entry] : unsettled_) ids.push_back(entry.id);
+        return ids;
+    }
+
 private:
+    struct unsettled_item {
+        sdk::message_id id;
+        std::size_t bytes;
+    };
+
     void add_data(std::string_view data) override {
         unread_ += data;
         advance();
@@ -53,9 +69,6 @@ private:
                 return finish(text_response(500, "The replies exceed the limit max_body_bytes"));
             replies_.emplace(index, std::move(result.answer.body));
         }
-        const auto settled = unsettled_.find(index);
-        unsettled_bytes_ -= settled->second;
-        unsettled_.erase(settled);
         if (!std::exchange(is_deferred_, true)) owner_->defer(shared_from_this());
     }
 
@@ -108,7 +121,9 @@ private:
 
     void enqueue(item one) {
         net::incoming message{std::move(one.payload), item_metadata(message_.metadata, count_, one), std::nullopt};
-        unsettled_bytes_ += unsettled_[count_] = message.bytes();
+        sdk::make_uuid(message.id.emplace().data());
+        unsettled_[count_] = {*message.id, message.bytes()};
+        unsettled_bytes_ += message.bytes();
         owner_->enqueue(std::move(message), {shared_from_this(), count_++, deadline_, codec::compression::none});
     }
 
@@ -153,7 +168,7 @@ private:
     std::size_t left_by_decoder_ = 0;  // of unread_: too little for the decoder to proceed
     bool decoder_has_more_ = false, is_deferred_ = false, is_flushed_ = false, has_all_items_ = false;
     std::uint64_t count_ = 0, rejected_ = 0;
-    std::unordered_map<std::uint64_t, std::size_t> unsettled_;  // sizes by index
+    std::unordered_map<std::uint64_t, unsettled_item> unsettled_;  // by index
     std::map<std::uint64_t, std::string> replies_;
     std::size_t unsettled_bytes_ = 0, reply_bytes_ = 0;
 };

@@ -11,11 +11,17 @@ namespace {
 class whole_request final : public exchange {
 public:
     whole_request(setup with, const request_head& head) : exchange(std::move(with)), announced_(head.content_length.value_or(0)) {
-        if (owner_->signatures()) headers_ = head.headers;
+        if (owner_->settings().hmac) headers_ = head.headers;
         if (owner_->settings().compression_enabled) reply_coding_ = preferred_coding(net::value_of(head.headers.view(), "accept-encoding"));
     }
 
     bool work() override { return is_finished() || decompress_slice(); }
+    void forget(std::uint64_t /*index*/) noexcept override { is_unsettled_ = false; }
+
+    std::vector<sdk::message_id> unsettled_ids() const override {
+        if (!is_unsettled_) return {};
+        return {*message_.id};
+    }
 
 private:
     void add_data(std::string_view data) override {
@@ -29,9 +35,8 @@ private:
 
     void complete() override {
         restart_timeout();
-        if (const auto& signatures = owner_->signatures())
-            if (const std::string_view why = signatures->verify(headers_.view(), body_, std::chrono::system_clock::now()); !why.empty())
-                return finish(text_response(401, why));
+        if (const std::string_view why = owner_->access().verify_signature(headers_.view(), body_); !why.empty())
+            return finish(text_response(401, why));
         if (coding_ == codec::compression::none) return submit(std::move(body_));
         decoder_ = std::make_unique<body_decoder>(coding_);
         unread_ = body_;
@@ -68,6 +73,7 @@ private:
 
     void submit(std::string payload) {
         if (!owner_->is_open()) return finish(service::stopping());
+        if (!message_.id) sdk::make_uuid(message_.id.emplace().data());
         net::incoming message{std::move(payload), std::move(message_.metadata), message_.id};
         release_memory();
         reserve(0);
@@ -75,13 +81,15 @@ private:
             owner_->enqueue(std::move(message), {});
             return finish(service::accepted());
         }
+        is_unsettled_ = true;
         owner_->enqueue(std::move(message), {shared_from_this(), std::nullopt, deadline_, reply_coding_});
     }
 
     void add_outcome(std::uint64_t /*index*/, outcome result) override { finish(std::move(result.answer)); }
-    bool is_waiting_for_route() const noexcept override { return is_complete_; }
+    bool is_waiting_for_route() const noexcept override { return is_unsettled_ || !unread_.empty(); }
 
     void release_memory() noexcept override {
+        unread_ = {};
         decoder_.reset();
         std::string().swap(body_);
         std::string().swap(message_.payload);
@@ -95,6 +103,7 @@ private:
     std::string body_;
     std::unique_ptr<body_decoder> decoder_;
     std::string_view unread_;  // of body_, by the decoder
+    bool is_unsettled_ = false;
 };
 
 }  // namespace

@@ -1,0 +1,138 @@
+"""The http endpoint when its server refuses requests, its route cannot deliver, or its caller has gone."""
+
+import socket
+import threading
+import time
+
+import bridge
+import http2
+import servers
+import web
+from routes import file, numbers, route
+
+REQUEST = b"POST / HTTP/1.1\r\nconnection: close\r\ncontent-length: 1\r\n\r\nx"
+
+
+class Refusals(web.Case):
+    def outage(self, *refusal, burst=20, state=None, **options):
+        """The server refuses everything until it has seen three probes after the first requests."""
+        stored, is_over = [], threading.Event()
+
+        def script(handler):
+            if not is_over.is_set():
+                return handler.reply(*refusal)
+            stored.append(handler.seen.body.decode())
+            return handler.reply()
+
+        stub = self.stub(script)
+        source = file(self.write("in", "\n".join(numbers(200)) + "\n"))
+        began = time.monotonic()
+        running = self.host("--drain", r=route(source, {"http": {"url": stub.url} | options}))
+        self.until(lambda: len(stub.requests) >= 23)
+        time.sleep(0.3)  # an output that does not back off shows that in this time
+        self.assertLessEqual(len(stub.requests), burst + 12 + time.monotonic() - began)
+        if state:
+            self.until_state(running, state)
+        is_over.set()
+        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual((sorted(stored, key=int), self.dead_letters(running)), (numbers(200), []))
+        self.assertIn(f"status {refusal[0]}", running.text)
+
+    def test_W13_throttling_slows_the_whole_output(self):
+        self.outage(429)
+        self.outage(503, b"", ("retry-after", "1"))
+        self.outage(507, burst=40)
+
+    def test_W13_a_refused_login_blames_no_message(self):
+        for status in (401, 403, 308):
+            self.outage(status, state="reconnecting", bearer_token="t0ken")
+
+    def test_W13_refused_tokens_do_not_flood_the_issuer(self):
+        issuer = self.stub(lambda h: h.reply(200, b'{"access_token":"t%d"}' % len(issuer.requests)))
+        began = time.monotonic()
+        self.outage(401, burst=40, oauth2={"token_url": issuer.url, "client_id": "id", "client_secret": "s3cret"})
+        self.assertLessEqual(len(issuer.requests), 9 + time.monotonic() - began)
+
+    def test_W13_a_refused_login_or_throttling_uses_no_delivery_attempt(self):
+        statuses = [401, 429, 200]
+        stub = self.stub(lambda h: h.reply(statuses.pop(0)))
+        self.assertEqual(self.send("1", {"http": {"url": stub.url}}, max_deliveries=1).ledgers()["r"]["delivered"], 1)
+
+    def test_one_forbidden_message_is_one_dead_letter(self):
+        stub = self.stub(lambda h: h.reply(403 if h.seen.body == b'{"n":3}' else 200))
+        lines = [f'{{"n":{n}}}' for n in range(10)]
+        for count, options in ((10, {"batch_concurrency": 1}), (4, {"reject_statuses": [403]}), (4, {"url": stub.url + "/${payload:n}"})):
+            running = self.send(lines[:count], {"http": {"url": stub.url} | options})
+            self.assertEqual((running.ledgers()["r"]["delivered"], len(self.dead_letters(running))), (count - 1, 1))
+
+    def test_W13_a_listener_recovers_after_its_output_was_refused(self):
+        statuses = [401, 401]
+        stub = self.stub(lambda h: h.reply(statuses.pop() if statuses else 200))
+        running = self.listen({"http": {"url": stub.url + "/in", "method": "POST", "bearer_token": "t0ken"}})
+        self.assertIn(self.post().status, (500, 503))
+        self.until(lambda: self.post().status == 200)
+        self.until_state(running)
+        self.assertEqual(self.dead_letters(running), [])
+
+
+class Callers(web.Case):
+    def assert_unavailable(self):
+        for _ in range(2):
+            response = self.post(b"refused")
+            self.assertEqual((response.status, response.headers["retry-after"]), (503, "1"))
+
+    def test_N11_a_paused_route_responds_with_503(self):
+        running = self.listen(file("out"))
+        self.bridge("pause", "r", "--state-dir", running.state)
+        self.until_state(running, "paused")
+        self.assert_unavailable()
+        self.bridge("resume", "r", "--state-dir", running.state)
+        self.until(lambda: self.post(b"taken").status == 202)
+        self.assertEqual(self.lines(), ["taken"])
+
+    def test_N11_a_route_without_its_broker_responds_with_503(self):
+        server = self.enterContext(servers.Nats())
+        self.listen(server.output(self.name))
+        self.assertEqual(self.post().status, 202)
+        server.stop()
+        self.assert_unavailable()
+        server.start()
+        self.until(lambda: self.post().status == 202)
+
+    def test_a_caller_that_has_closed_its_sending_side_gets_the_response(self):
+        stub = self.stub(lambda h: (time.sleep(0.4), h.reply(200, b"late")))
+        self.listen({"http": {"url": stub.url}})
+        link = self.connect()
+        link.sendall(REQUEST)
+        link.shutdown(socket.SHUT_WR)
+        self.assertTrue(web.read_to_end(link).endswith(b"late"))
+
+    def test_S03_nothing_is_read_for_a_caller_that_has_gone(self):
+        def close_connection():
+            link = self.connect()
+            link.sendall(REQUEST)
+            return link.close
+
+        def reset_stream():
+            client = http2.Client(self.connect())
+            stream = client.send(client.begin(), b"x")
+            return lambda: (client.connection.reset_stream(stream), client.flush())
+
+        running = self.listen({"reader": self.append([])}, request_timeout_ms=600000)
+        for call in (close_connection, reset_stream):
+            leave = call()
+            self.until(lambda: self.status(running)["in_flight"] == 1)
+            leave()
+            self.until(lambda: self.status(running)["in_flight"] == 0)
+            self.append([call.__name__])
+            self.assertEqual(self.post().body.decode(), call.__name__)
+
+    def test_S03_nothing_is_read_for_a_request_that_has_timed_out(self):
+        running = self.listen({"reader": self.append([])}, request_timeout_ms=500)
+        self.assertEqual(self.post().status, 504)
+        self.until(lambda: self.status(running)["in_flight"] == 0)
+        self.assertEqual(self.status(running)["replied"], 0)
+
+
+if __name__ == "__main__":
+    bridge.main()

@@ -1,0 +1,121 @@
+"""What the caller of a listener can control, and where its credentials go."""
+
+import base64
+import contextlib
+import hashlib
+import sqlite3
+
+import bridge
+import web
+from web import envelopes, with_middlewares
+
+SECRET = "S3cr3t-value"
+CREDENTIALS = dict.fromkeys(("token", "api_key", "x-auth-key", "x-functions-key", "ocp-apim-subscription-key"), SECRET)
+
+
+class Credentials(web.Case):
+    def test_W04_a_verified_credential_is_not_stored(self):
+        running = self.listen({"http": {"url": self.stub(lambda h: h.reply(400)).url}}, bearer_token=SECRET)
+        self.assertEqual(self.post(b"the payload", {"authorization": f"Bearer {SECRET}"}).status, 422)
+        self.stop(running)
+        stored = b"".join(path.read_bytes() for path in (self.folder / running.state).glob("letters.db*"))
+        self.assertEqual((b"the payload" in stored, SECRET.encode() in stored), (True, False))
+
+    def test_W04_credentials_do_not_reach_an_output(self):
+        stub = self.stub()
+        running = self.listen({"fanout": [{"http": {"url": stub.url + "/orders"}}, envelopes()]})
+        self.post(b"1", CREDENTIALS, f"/hook?a=1&Token={SECRET}&page_token=2")
+        self.assertEqual(stub.requests[0].target, "/orders?a=1&page_token=2")
+        self.assertEqual([name for name in CREDENTIALS if name in stub.requests[0].headers], [])
+        self.assertNotIn(SECRET, self.lines()[0])
+        self.assertEqual(self.messages()[0]["metadata"]["http_query"], "a=1&Token=***&page_token=2")
+        self.assertTrue(running.wait_for("add the name to keep_names"))
+
+    def test_W04_a_proxy_keeps_its_query_and_headers_and_warns(self):
+        stub = self.stub()
+        for options, forwards, warns in (
+            ({}, True, True),
+            ({"forward_credentials": True}, True, False),
+            ({"forward_credentials": False}, False, False),
+        ):
+            running = self.listen(with_middlewares({"http": {"url": stub.url} | options}, {"metadata": {"remove": ["api_key"]}}))
+            self.post(b"1", CREDENTIALS, f"/p?token={SECRET}")
+            self.stop(running)
+            request = stub.requests.pop()
+            self.assertEqual((request.target, request.headers["token"]), (f"/p?token={SECRET}", SECRET) if forwards else ("/p", None))
+            self.assertEqual((request.headers["api_key"], "forward_credentials" in running.text), (None, warns))
+
+    def test_W05_a_blank_credential_gives_a_warning_or_an_error(self):
+        for name in ("bearer_token", "basic_auth", "hmac"):
+            done = self.check(self.listener(**{name: None}), None)
+            self.assertEqual(done.returncode, 0)
+            self.assertRegex(done.stderr, name + ": .*has no value")
+            done = self.check(self.listener(require_credentials=True, **{name: None}), None)
+            self.assertEqual((done.returncode, "the listener has none" in done.stderr), (2, True))
+        self.assertEqual(self.check(self.listener(require_credentials=True, hmac={"secret": SECRET}), None).returncode, 0)
+
+    def test_W05_an_empty_password_matches_no_request(self):
+        running = self.listen(basic_auth=["u", ""])
+        self.assertEqual([self.post(b"x", {"authorization": value}).status for value in ("Basic dTo=", "Basic ", "")], [401] * 3)
+        self.stop(running)
+        self.assertIn("has an empty password", running.text)
+
+
+class Control(web.Case):
+    def test_W03_check_warns_if_callers_choose_the_method(self):
+        stub = self.stub()
+        orders = {"url": stub.url + "/orders"}
+        for source, options, warnings in (
+            (self.listener(), orders | {"bearer_token": SECRET}, 1),
+            (self.listener(mode="listen"), orders, 1),
+            (self.listener(), {"url": stub.url, "bearer_token": SECRET}, 1),
+            (self.listener(), {"url": stub.url + "/"}, 0),
+            (self.listener(), orders | {"method": "POST"}, 0),
+            (self.listener(), orders | {"forward_method": True}, 0),
+            (self.listener(method="POST"), orders, 0),
+            ({"static": "x"}, orders, 0),
+        ):
+            done = self.check(source, {"http": options})
+            self.assertEqual((done.returncode, done.stderr.count("chooses the method")), (0, warnings), (source, options))
+        self.listen({"http": orders | {"forward_method": False}})
+        self.post(method="DELETE")
+        self.assertEqual(stub.requests[0].method, "POST")
+
+    def test_D08_a_header_deletes_a_row_only_if_the_listener_keeps_its_name(self):
+        database = self.enterContext(contextlib.closing(sqlite3.connect(self.folder / "data.db")))
+        database.executescript("CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT); INSERT INTO t (id) VALUES (1), (2)")
+        table = {"sqlx": {"url": f"sqlite://{self.folder}/data.db", "table": "t", "columns": "auto", "key": "id"}}
+        for options, rows in (({}, [1, 2, 9]), ({"keep_names": ["postgres.*"]}, [9])):
+            running = self.listen(table, **options)
+            self.assertEqual(self.post(b'{"id":1}', {"postgres.operation": "delete"}).status, 202)
+            self.assertEqual(self.post(b'{"id":9}', {"postgres.operation": "update", "postgres.old_key": '{"id":2}'}).status, 202)
+            self.stop(running)
+            self.assertEqual([row[0] for row in database.execute("SELECT id FROM t ORDER BY id")], rows)
+            database.executescript("DELETE FROM t WHERE id = 9")
+
+    def test_W17_names_that_expire_or_delete_data_get_a_prefix(self):
+        names = ("timestamp", "expiry", "amqp.expiration", "mqtt.retain", "kafka.header.postgres.operation")
+        headers = dict.fromkeys(names, "1") | {"Key": "k", "Connection": "X-Hop", "x-hop": "1"}
+        self.listen(envelopes())
+        self.post(b"1", headers)
+        stub = self.stub(lambda h: h.reply(200, b"1", *headers.items()))
+        for (message,) in (self.messages(), self.received({"http": {"url": stub.url, "mode": "poll"}}, "json")):
+            metadata = message["metadata"]
+            self.assertEqual({(metadata.get(name), metadata.get("http.header." + name)) for name in names}, {(None, "1")})
+            self.assertEqual((metadata["key"], metadata.get("x-hop")), ("k", None))
+
+    def test_W17_a_digest_is_forwarded_only_with_its_body(self):
+        body, stub = b'{"a":1}', self.stub()
+        md5, sha256 = (base64.b64encode(hashlib.new(name, body).digest()).decode() for name in ("md5", "sha256"))
+        headers = {"content-md5": md5, "content-digest": f"sha-256=:{sha256}:", "timestamp": "1"}
+        for middlewares in ([], [{"transform": {"mapping": {"b": "$.a"}}}]):
+            running = self.listen(with_middlewares({"http": {"url": stub.url}}, *middlewares))
+            self.post(body, headers)
+            self.stop(running)
+        self.assertEqual(
+            [[request.headers[name] for name in headers] for request in stub.requests], [[*headers.values()], [None, None, "1"]]
+        )
+
+
+if __name__ == "__main__":
+    bridge.main()

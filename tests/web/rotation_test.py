@@ -1,0 +1,141 @@
+"""Clients and listeners follow replaced secrets and certificates without a reload."""
+
+import base64
+import hmac
+
+import bridge
+import servers
+import web
+import websocket_test
+import websockets
+from routes import file, route
+from web import ECHO, with_middlewares
+
+
+class Clients(web.Case):
+    def guarded(self, key_of, refusal=401):
+        """A server that accepts only the key that is in the secret file."""
+        self.accepted = []
+
+        def script(handler):
+            key = (self.folder / "secret").read_text()
+            if not key_of(handler).endswith(key):
+                return handler.reply(refusal)
+            self.accepted.append(key)
+            return handler.reply(200, b"1")
+
+        return self.stub(script)
+
+    def rotate(self, output):
+        running = self.host_with_files(route(self.append(['{"n":1}']), output))
+        self.until(lambda: self.accepted)
+        self.secret("new-key")
+        self.append(['{"n":2}', '{"n":3}'])
+        self.until(lambda: (status := self.status(running))["received"] == 3 and status["in_flight"] == 0)
+        self.stop(running)
+        self.assertEqual((running.ledgers()["r"]["delivered"], self.accepted[-1]), (3, "new-key"))
+
+    def test_G03_a_custom_header(self):
+        for prefix in ("", "${payload:n}:"):
+            stub = self.guarded(lambda h: h.headers["x-api-key"])
+            self.rotate({"http": {"url": stub.url, "custom_headers": {"X-Api-Key": prefix + self.secret("old-key")}}})
+
+    def test_G03_a_key_in_the_url(self):
+        for path in ("/hooks/", "/${payload:n}?key="):
+            stub = self.guarded(lambda h: h.path, 404)
+            self.rotate({"http": {"url": stub.url + path + self.secret("old-key")}})
+
+    def test_G03_the_password_of_a_proxy(self):
+        stub = self.guarded(lambda h: base64.b64decode(h.headers["proxy-authorization"][6:]).decode(), 407)
+        proxy = stub.url.replace("//", f"//ada:{self.secret('old-key')}@")
+        self.rotate({"http": {"url": stub.url, "proxy": proxy, "no_proxy": ""}})
+
+    def test_G03_the_headers_of_a_collector(self):
+        stub = self.guarded(lambda h: h.headers["x-api-key"])
+        self.rotate(with_middlewares(file("out"), {"otel": {"endpoint": stub.url, "headers": "x-api-key=" + self.secret("old-key")}}))
+
+    def test_G03_a_polling_input(self):
+        stub = self.guarded(lambda h: h.headers["x-api-key"])
+        options = {"url": stub.url, "mode": "poll", "interval_ms": 100, "custom_headers": {"x-api-key": self.secret("old-key")}}
+        self.host_with_files(route({"http": options}, None))
+        self.until(lambda: self.accepted)
+        self.secret("new-key")
+        seen = len(stub.requests)
+        self.until(lambda: len(stub.requests) > seen + 3)
+        self.assertEqual(self.accepted[-1], "new-key")
+
+    def test_G03_a_client_certificate_despite_a_pooled_connection(self):
+        names = []
+        stub = self.stub(lambda h: (names.append(h.connection.getpeercert()["subject"][0][0][1]), h.reply()), self.server_tls())
+        tls = {"ca_file": "ca.pem", "cert_file": "client.both", "key_file": "client.both"}
+        running = self.host(r=route(self.append("12"), {"http": {"url": stub.url, "tls": tls, "batch_concurrency": 1}}))
+        self.until(lambda: self.status(running).get("delivered") == 2)
+        (self.folder / "server.both").replace(self.folder / "client.both")
+        self.append("3")
+        self.until(lambda: len(names) == 3)
+        self.assertEqual((names, stub.requests[0].port), (["client", "client", "server"], stub.requests[1].port))
+
+    def test_G03_a_certificate_authority(self):
+        stub = self.stub(tls=self.server_tls())
+        tls = self.certificates("client") | {"ca_file": "stranger.pem"}
+        running = self.host("--drain", r=route(self.append("1"), {"http": {"url": stub.url, "tls": tls}}))
+        self.assertTrue(running.wait_for("certificate"))
+        (self.folder / "ca.pem").replace(self.folder / "stranger.pem")
+        self.assertEqual((running.end(), stub.bodies()), (0, ["1"]))
+
+
+class Listeners(web.Case):
+    def test_G03_a_token_and_a_signing_secret(self):
+        def status(key):
+            return self.post(
+                b"x", {"authorization": f"Bearer {key}", "x-hub-signature-256": hmac.digest(key.encode(), b"x", "sha256").hex()}
+            ).status
+
+        reference = self.secret("")
+        for options in ({"bearer_token": reference}, {"hmac": {"secret": reference}}):
+            self.secret("old-key")
+            running = self.until_state(self.host_with_files(route(self.listener(**options), ECHO)))
+            self.assertEqual(status("old-key"), 200)
+            self.secret("new-key")
+            self.assertEqual((status("new-key"), status("old-key")), (200, 401))
+            self.secret("")
+            self.assertEqual((status(""), status("new-key")), (401, 200))
+            self.assertTrue(running.wait_for("is empty; the previous secret stays in use"))
+            self.stop(running)
+
+    def test_G03_the_password_of_a_key(self):
+        def subject():
+            with self.client_tls().wrap_socket(self.connect(), server_hostname="localhost") as link:
+                return link.getpeercert()["subject"][0][0][1]
+
+        tls = self.certificates("server") | {"cert_password": self.secret("old-password")}
+        self.until_state(self.host_with_files(route(self.listener(tls=tls), ECHO)))
+        self.assertEqual(subject(), "server")
+        (self.folder / "client.pem").replace(self.folder / "server.pem")
+        (self.folder / "locked.key").replace(self.folder / "server.key")
+        self.secret(servers.PASSWORD)
+        self.until(lambda: subject() == "client")
+
+
+class WebSockets(websocket_test.Case):
+    def test_G03_the_token_of_a_server(self):
+        self.until_state(self.host_with_files(route(self.listener(bearer_token=self.secret("old-key")), ECHO)))
+        self.secret("new-key")
+        self.assertRaises(websockets.InvalidStatusCode, self.dial, extra_headers={"authorization": "Bearer old-key"})
+        self.assertEqual(self.ask(self.dial(extra_headers={"authorization": "Bearer new-key"}), "x"), "x")
+
+    def test_G03_a_custom_header_of_a_client(self):
+        keys = []
+
+        async def handler(link):
+            keys.append(link.request_headers["x-api-key"])
+            self.secret("new-key")
+
+        self.serve(handler)
+        self.host_with_files(route(self.remote(mode="connect", custom_headers={"x-api-key": self.secret("old-key")}), None))
+        self.until(lambda: len(keys) >= 2)
+        self.assertEqual(keys[:2], ["old-key", "new-key"])
+
+
+if __name__ == "__main__":
+    bridge.main()
