@@ -1,5 +1,6 @@
 #include "queue.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 namespace mqb::sqlite {
@@ -28,14 +29,25 @@ std::unique_ptr<connection> open_queues(const queue_config& with) {
     return file;
 }
 
+// SQLite keeps using a file that has lost its name, where nobody else reads or writes.
+bool was_replaced(const connection& file) {
+    int has_moved = 0;
+    sqlite3_file_control(file.get(), "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
+    return has_moved != 0;
+}
+
 }  // namespace
 
-void queue_publisher::connect() { file_ = open_queues(config_); }
+void queue_publisher::connect() {
+    file_.reset();
+    file_ = open_queues(config_);
+}
 
 void queue_publisher::send(sdk::send_call& call) {
     constexpr std::size_t max_payload = 900'000'000;  // SQLite's limit for a row is 1 GB
     if (call.flushes()) return;
     if (!file_) throw sdk::disconnected("the queue is not open");
+    if (was_replaced(*file_)) throw sdk::disconnected(file_->name(), " was removed or replaced");
     try {
         const statement insert(*file_, "INSERT INTO mqb_messages(tree, id, metadata, is_null, payload) VALUES (?, ?, ?, ?, ?)");
         sdk::metadata_block metadata;
@@ -73,8 +85,21 @@ void queue_consumer::open() {
     flush();
 }
 
+// The next file numbers its messages independently, so it is read from its start.
+void queue_consumer::leave_replaced_file() {
+    read_ = settled_.value_or(0);
+    const auto unsettled = static_cast<std::int64_t>(lag().value_or(0));
+    if (unsettled > 0)
+        sdk::broker::report_gap(host(), sdk::join(file_->name(), " was removed or replaced with ", unsettled, " unsettled messages in it"),
+                                unsettled);
+    settled_ = 0;
+    deleted_ = 0;
+    throw sdk::disconnected(file_->name(), " was removed or replaced");
+}
+
 void queue_consumer::take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) {
     constexpr std::chrono::milliseconds poll_interval{20};
+    if (was_replaced(*file_)) leave_replaced_file();
     const statement select(*file_,
                            "SELECT number, id, metadata, is_null, payload FROM mqb_messages WHERE tree = ? AND number > ? ORDER BY number");
     for (auto rows = select(config_.tree, read_); rows && to.takes(call, rows.bytes(4).size()); rows.next()) {

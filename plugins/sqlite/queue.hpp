@@ -49,6 +49,7 @@ private:
     void give_back(const queue_receipt& of) override;
     void flush() override;
     std::optional<std::uint64_t> lag() override;
+    [[noreturn]] void leave_replaced_file();
 
     const queue_config config_;
     std::unique_ptr<connection> file_;
