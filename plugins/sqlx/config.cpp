@@ -28,13 +28,15 @@ void check_input(const config& with) {
     if (with.publication) return with.as_capture().check(MQB_SIDE_CONSUMER);
     require(!with.create_publication, "create_publication: needs publication");
     require(!with.checkpoint_store || with.cursor_id, "checkpoint_store: needs cursor_id");
-    if (with.checkpoint_store) checkpoint::check(with);
+    if (with.checkpoint_store) check_checkpoint_store(with);
 }
 
 void check_output(const config& with) {
     const bool inserts = !with.insert_query.text.empty(), looks_up = !with.lookup_query.text.empty();
     require(inserts + looks_up + with.columns.has_value() <= 1, "only one of columns, insert_query and lookup_query can be set");
     require(with.columns || !with.key, "key: needs columns: auto");
+    require(with.key || !with.version_column, "version_column: needs key");
+    require(with.table.has_tokens() || !with.schemas, "schemas: applies only to a templated table");
     require(with.columns || !with.extra_column, "extra_column: needs columns: auto");
     require(!with.auto_create_table || !(with.columns || looks_up),
             "auto_create_table: creates only a queue table; create the table for columns or lookup_query yourself");
@@ -94,7 +96,8 @@ void capture_config::check(std::uint32_t /*side*/) const {
     require(create_slot || !temporary_slot, "temporary_slot: needs create_slot");
     require(create_slot || consume != capture_mode::capture_all,
             "consume: capture_all needs create_slot, because the snapshot comes with a new slot");
-    require(!checkpoint_store || support::checkpoint_path(*checkpoint_store), "checkpoint_store: must be a path or file:///PATH");
+    require(!checkpoint_store || support::is_host_store(checkpoint_store) || support::checkpoint_path(checkpoint_store->text),
+            "checkpoint_store: must be a path, file:///PATH or a store");
     for (const std::string& name : listed_tables()) check_table_name("publication_tables", name);
 }
 
@@ -121,6 +124,7 @@ capture_config config::as_capture() const {
     out.slot_name = slot_name;
     out.create_publication = create_publication;
     out.publication_tables.emplace_back(std::string_view(table));
+    out.has_table_option = true;
     out.cursor_id = cursor_id;
     out.checkpoint_store = checkpoint_store;
     out.timestamps = timestamps;

@@ -42,8 +42,10 @@ struct capture_config : server_settings {
     capture_mode consume = capture_mode::capture_new;
     bool create_slot = true, temporary_slot = false, create_publication = false, split_key_change = false;
     std::vector<std::string> publication_tables;
-    std::optional<std::string> cursor_id, checkpoint_store;
+    std::optional<std::string> cursor_id;
+    std::optional<sdk::json_value> checkpoint_store;
     int status_interval_ms = 10'000;
+    bool has_table_option = false;  // it stands for a sqlx input, whose `table` is in `publication_tables`
 
     static constexpr auto options() {
         using sdk::option;
@@ -68,20 +70,23 @@ struct capture_config : server_settings {
                        .by_default("fail")
                        .value("fail")
                        .value("recreate")
-                       .doc("What happens if a slot that the route has used was dropped or invalidated. `recreate` accepts the gap."),
+                       .doc("What happens if a slot that the route has used was dropped or invalidated, or the server was replaced. "
+                            "`recreate` accepts the gap."),
                    option("create_publication", &self::create_publication)
                        .by_default(false)
                        .doc("Creates the publication if it does not exist."),
                    option("publication_tables", &self::publication_tables)
                        .by_default_json("[]")
                        .warns(R"([{"without":["create_publication"],"text":"has no effect without create_publication"}])")
-                       .doc("The tables of a publication that the route creates. The default is all tables."),
+                       .doc("With `create_publication`, the tables to capture. Other tables of an existing publication are skipped. The "
+                            "default is all tables."),
                    option("cursor_id", &self::cursor_id)
                        .not_empty()
-                       .doc("The name of the entries in the checkpoint file. The default is `slot_name`."),
+                       .doc("The name of the entries in `checkpoint_store`. The default is `slot_name`."),
                    option("checkpoint_store", &self::checkpoint_store)
+                       .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                        .not_empty()
-                       .doc("The file that records that the slot exists, and how much of a transaction is settled. The default is in the "
+                       .doc("The file or store that records which slot and tables the route has read, and how far. The default is in the "
                             "state directory."),
                    option("status_interval_ms", &self::status_interval_ms)
                        .by_default(10'000)
@@ -118,7 +123,10 @@ struct config : server_settings {
     sdk::name_field table;
     std::uint32_t max_destinations;
     sdk::json_value insert_query, lookup_query;
-    std::optional<std::string> select_query, cursor_column, cursor_id, checkpoint_store, columns, key, extra_column, publication;
+    std::optional<std::string> select_query, cursor_column, cursor_id, columns, key, extra_column, publication;
+    std::optional<sdk::json_value> checkpoint_store;
+    std::optional<std::string> version_column;
+    std::optional<std::vector<std::string>> schemas;
     std::string slot_name, timestamps, on_unknown_field, on_delete, on_truncate;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer;
     int polling_interval_ms, lease_seconds;
@@ -153,10 +161,11 @@ struct config : server_settings {
                 .warns(R"([{"without":["cursor_column","publication"],"text":"has no effect without cursor_column"}])")
                 .doc("The name under which the cursor is saved. Without it, each run reads the whole table."),
             option("checkpoint_store", &config::checkpoint_store)
+                .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","postgres","postgresql","mysql","mariadb"])")
                 .not_empty()
                 .consumer_only()
                 .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
-                .doc("Where the cursor is saved: a table name, `file:///PATH`, or a PostgreSQL or MariaDB URL that ends in "
+                .doc("Where the cursor is saved: a table name, `file:///PATH`, a store, or a PostgreSQL or MariaDB URL that ends in "
                      "`/DATABASE/TABLE`. The default is the table `mqb_cursors_TABLE`."),
             option("single_writer", &config::single_writer)
                 .by_default(false)
@@ -184,7 +193,7 @@ struct config : server_settings {
             option("publication", &config::publication)
                 .not_empty()
                 .consumer_only()
-                .doc("Captures the changes of this PostgreSQL publication, as `postgres_cdc` does."),
+                .doc("Captures the changes of `table` through this PostgreSQL publication, as `postgres_cdc` does."),
             option("slot_name", &config::slot_name)
                 .by_default("mq_bridge_slot")
                 .consumer_only()
@@ -206,6 +215,15 @@ struct config : server_settings {
                 .not_empty()
                 .publisher_only()
                 .doc("The comma-separated columns of a unique key. A row with the same key is updated. Requires `columns: auto`."),
+            option("version_column", &config::version_column)
+                .not_empty()
+                .publisher_only()
+                .doc("A number or time that increases with each change of a row. A message with a lower value than its row leaves the "
+                     "row unchanged. Requires `key`."),
+            option("schemas", &config::schemas)
+                .publisher_only()
+                .doc("The schemas that a templated `table` may name. A message for another one is dead-lettered. With `[]`, only names "
+                     "without a schema are allowed."),
             option("extra_column", &config::extra_column)
                 .not_empty()
                 .publisher_only()

@@ -37,7 +37,13 @@ void store::connect() {
     database_.reset();
     broker::reread_secrets(config_);
     const store_config place = config_.resolved();
-    database_ = connect_to(place, access::write, cancellation_);
+    try {
+        database_ = connect_to(place, access::write, cancellation_);
+    } catch (const sdk::failure& error) {
+        const bool was_connected = !table_.empty();
+        if (was_connected) throw sdk::retry_later(error.what());  // a login is refused for a while when its password is replaced
+        throw;
+    }
     const std::string_view bytes = database_->language == dialect::postgres
                                        ? "entry_key BYTEA PRIMARY KEY, entry_value BYTEA NOT NULL"
                                        : "entry_key VARBINARY(3000) PRIMARY KEY, entry_value LONGBLOB NOT NULL";

@@ -198,7 +198,7 @@ class Tables:
             self.write_rows([{"v": count}] * count, columns="auto")
             for place in places:
                 self.assertEqual([row["v"] for row in self.read(checkpoint_store=place)], [count] * count)
-        self.assert_fails(self.cursor("v", checkpoint_store="marks"), None, "saved for another cursor_column")
+        self.assert_fails(self.cursor("v", checkpoint_store="marks"), None, "belongs to another source")
         self.assertEqual(self.lag_while_stalled(self.cursor(cursor_id=None, single_writer=True))["messages"], 4)
 
     def test_an_outbox_without_leases_delivers_whole_rows_once(self):
@@ -349,7 +349,7 @@ class PostgreSql(Servers, Case):
                 ("output", {"insert_query": "INSERT INTO t VALUES (${gen:uuid})"}, "${gen:uuid} is not"),
                 ("output", {"url": "sqlite://f", "bulk_copy": True}, "requires PostgreSQL"),
                 ("input", {"publication": "p", "cursor_column": "id"}, "cannot be combined"),
-                ("input", {"cursor_id": "c", "checkpoint_store": "mongodb://h/d/c"}, "checkpoint_store: must be"),
+                ("input", {"cursor_id": "c", "checkpoint_store": "postgres://h/d"}, "checkpoint_store: must be"),
             ]
         )
 

@@ -25,6 +25,7 @@ void change_encoder::begin_message(std::string_view operation, const relation& t
         .text("postgres.schema", table.schema)
         .text("postgres.table", table.name)
         .text("postgres.lsn", position_text_);
+    if (!table.root_name.empty()) metadata_.text("postgres.root_schema", table.root_schema).text("postgres.root_table", table.root_name);
     identity_.assign(table.schema).append(1, '.').append(table.name).append(1, ' ').append(operation).append(position_text_);
     if (table.key.empty() || row.empty()) return;
     const std::string_view key = key_of(table, row);
@@ -62,13 +63,9 @@ void change_encoder::add_change(const replication_event& change, connection& dat
     using kind = replication_event::kind;
     if (change.what == kind::truncate) {
         for (const relation* const table : change.tables) {
+            if (!table->is_selected) continue;
             begin_message("truncate", *table, {}, change.position);
-            const std::string name = qualified_name(*table);
-            if (!database
-                     .rows(database.sql("SELECT 1 FROM pg_class WHERE relispartition AND oid = to_regclass(")
-                           << value{type::text, name} << ")")
-                     .empty())
-                metadata_.text("postgres.partition", "true");
+            if (!table->root_name.empty()) metadata_.text("postgres.partition", "true");
             push_change(change, "{}");
         }
         return;

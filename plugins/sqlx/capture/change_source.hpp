@@ -1,6 +1,7 @@
 // Change capture from PostgreSQL: an optional snapshot, and then the changes from a replication slot.
 #pragma once
 
+#include "publication_watch.hpp"
 #include "replication_stream.hpp"
 #include "slot.hpp"
 #include "snapshot.hpp"
@@ -25,34 +26,43 @@ public:
     void give_back(const receipt& of) override;
     void flush() override;
     std::optional<std::string> lag() override;
+    sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override { return records_.handle(request); }
 
 private:
     void connect();
     milliseconds fill(const sdk::receive_call& call);
     void finish_settled_snapshot();
     lsn server_position();
-    std::string partial_context() const;
+    void report_moved_slot(const replication_slot::state& slot);
+    void report_warnings();
+    bool read_stream(const sdk::receive_call& call);
     void load_partial();
     void save_partial();
 
     sdk::host_ref host_;
     capture_config config_;
+    capture_records records_;
     replication_slot slot_;
     support::interrupter database_cancellation_, replication_cancellation_;
     std::unique_ptr<postgres> database_, replication_;
     backlog backlog_;
     change_encoder encoder_{config_, backlog_};
+    std::optional<table_selection> selection_;
+    std::optional<publication_watch> publication_;
     std::optional<snapshot> snapshot_;
     std::optional<replication_stream> stream_;
     std::string timeline_, loss_;
-    lsn confirmed_ = 0;  // on that timeline; the server forgets recent confirmations when it restarts
-    std::optional<support::checkpoint_file> partial_file_;
+    lsn slot_position_ = 0;                // when it connected
+    settled_history history_;              // on that timeline
+    std::string partial_context_;          // what decides which messages a transaction has
+    std::optional<std::uint64_t> gap_at_;  // the number of the message that follows the last gap in the stream
+    std::string last_warning_;
     partial_transaction partial_, saved_partial_;
     std::optional<lsn> drain_end_;
     std::uint64_t settled_end_ = 0;
     bool must_rewind_ = false, has_created_publication_ = false, was_open_ = false;
     broker::clock::time_point next_read_;
-    broker::pace asked_, saved_;
+    broker::pace asked_, saved_, checked_;
 };
 
 }  // namespace mqb::sqlx

@@ -129,6 +129,7 @@ void pgoutput_decoder::decode_change(reader& from) {
 void pgoutput_decoder::decode_relation(reader& from) {
     const auto oid = from.number<std::uint32_t>();
     relation table{std::string(from.text()), std::string(from.text())};
+    table.oid = oid;
     table.has_full_identity = from.number<char>() == 'f';
     for (auto count = from.number<std::uint16_t>(); count > 0; --count) {
         if ((from.number<std::uint8_t>() & 1) != 0 && !table.has_full_identity) table.key.push_back(table.columns.size());

@@ -19,6 +19,10 @@ struct relation {
     std::vector<column> columns = {};
     std::vector<std::size_t> key = {};  // indexes of the columns that identify a row
     bool has_full_identity = false;     // old rows are complete; `key` is then for the caller to fill
+    std::uint32_t oid = 0;
+    // For the caller to fill.
+    std::string root_schema = {}, root_name = {};  // empty unless it is a partition
+    bool is_selected = true;
 };
 
 struct tuple_cell {

@@ -4,10 +4,10 @@
 
 namespace mqb::sqlx {
 
-replication_stream::replication_stream(const capture_config& with, postgres& replication, postgres& database, backlog& messages, lsn start,
-                                       partial_transaction resumed)
-    : config_(with), replication_(replication), database_(database), backlog_(messages), resumed_(resumed), settled_end_(messages.end()),
-      received_(start), confirmed_(start), reported_(start) {
+replication_stream::replication_stream(const capture_config& with, postgres& replication, postgres& database, table_selection& selection,
+                                       backlog& messages, lsn start, settled_history history, partial_transaction resumed)
+    : config_(with), replication_(replication), database_(database), selection_(selection), backlog_(messages), history_(history),
+      resumed_(resumed), settled_end_(messages.end()), received_(start), confirmed_(start), reported_(start) {
     replication.begin_copy(sdk::join("START_REPLICATION SLOT \"", with.slot_name, "\" LOGICAL ", lsn_text(start),
                                      " (proto_version '1', publication_names '\"", with.publication, "\"')"));
 }
@@ -45,20 +45,27 @@ void replication_stream::handle(const replication_event& event, change_encoder& 
             reach(event.position);
             break;
         case kind::relation:
+            selection_.classify(*event.tables.front());
             if (event.tables.front()->has_full_identity) use_primary_key(*event.tables.front(), database_);
             break;
-        default: encoder.add_change(event, database_);
+        default:
+            if (is_repeated_) break;
+            if (std::ranges::any_of(event.tables, [&](const relation* table) { return selection_.admits(*table); }))
+                encoder.add_change(event, database_);
     }
 }
 
 // Settled messages are skipped only in the first transaction. After an earlier one has been redelivered, they must follow it again.
 void replication_stream::begin_transaction(const replication_event& event) {
+    is_in_transaction_ = true;
+    is_repeated_ = event.commit < history_.end && event.time_us <= history_.latest_time_us;
+    if (is_repeated_) return;
+    history_ = {0, std::max(history_.latest_time_us, event.time_us)};
     const partial_transaction resumed = std::exchange(resumed_, {}).value_or(partial_transaction{});
     const std::uint64_t skipped = resumed.commit == event.commit && resumed.time_us == event.time_us ? resumed.settled : 0;
     backlog_.skip(skipped);
     if (!unconfirmed_.empty() && unconfirmed_.back().first == backlog_.end()) unconfirmed_.pop_back();
     unconfirmed_.push_back({backlog_.end(), {event.commit, event.time_us, skipped}});
-    is_in_transaction_ = true;
 }
 
 partial_transaction replication_stream::partial() const noexcept {

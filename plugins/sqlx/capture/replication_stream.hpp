@@ -3,6 +3,7 @@
 
 #include "change_encoder.hpp"
 #include "drivers/postgres.hpp"
+#include "table_selection.hpp"
 
 #include <deque>
 
@@ -16,12 +17,19 @@ struct partial_transaction {
     bool operator==(const partial_transaction&) const = default;
 };
 
+// The transactions that an earlier connection has settled, which a restarted server sends again. A restored server reuses their
+// positions for new transactions, so the commit time is needed as well.
+struct settled_history {
+    lsn end = 0;
+    std::int64_t latest_time_us = 0;
+};
+
 // Transactions are passed on as they arrive, so their size does not matter. Threads: one. Errors: as for connection.
 class replication_stream {
 public:
-    // All references must outlive it. `start` is the position before which everything is settled.
-    replication_stream(const capture_config& with, postgres& replication, postgres& database, backlog& messages, lsn start,
-                       partial_transaction resumed);
+    // All references must outlive it. `start` is the position of the slot.
+    replication_stream(const capture_config& with, postgres& replication, postgres& database, table_selection& selection, backlog& messages,
+                       lsn start, settled_history history, partial_transaction resumed);
     replication_stream(const replication_stream&) = delete;
     ~replication_stream() { replication_.end_replication(); }
 
@@ -34,7 +42,7 @@ public:
     // Asks the server how far it has read.
     void request_position() { send_status(true); }
 
-    lsn confirmed() const noexcept { return confirmed_; }
+    settled_history history() const noexcept { return {std::max(history_.end, confirmed_), history_.latest_time_us}; }
     partial_transaction partial() const noexcept;
     bool has_begun_transaction() const noexcept { return !resumed_; }
     // Every transaction that was committed before this position has been read.
@@ -48,14 +56,16 @@ private:
 
     const capture_config& config_;
     postgres &replication_, &database_;
+    table_selection& selection_;
     backlog& backlog_;
+    settled_history history_;
     pgoutput_decoder decoder_;
     std::deque<std::pair<std::uint64_t, lsn>> boundaries_;  // the position to confirm once the messages before a number are settled
     std::deque<std::pair<std::uint64_t, partial_transaction>> unconfirmed_;  // by the number of the first message
     std::optional<partial_transaction> resumed_;                             // until the first transaction
     std::uint64_t settled_end_;
     lsn received_, confirmed_, reported_;
-    bool is_in_transaction_ = false;
+    bool is_in_transaction_ = false, is_repeated_ = false;
     broker::pace status_;
     std::optional<broker::clock::time_point> unanswered_since_;
 };

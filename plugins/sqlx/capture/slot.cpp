@@ -47,12 +47,6 @@ void warn_of_tables(sdk::host_ref host, const capture_config& with, postgres& da
             host.warning("the primary key of ", row[0],
                          " is deferrable, so two rows can have the same key within a transaction, and an upsert would lose one");
     }
-    for (const std::string& name : with.create_publication ? with.listed_tables() : std::vector<std::string>{}) {
-        const std::optional<table_description> table = database.describe(name);
-        if (std::ranges::none_of(tables, [&](const auto& row) { return table && row[0] == table->sql_name; }))
-            host.warning("the existing publication ", broker::quoted(with.publication), " does not list ", broker::quoted(name),
-                         "; change it with ALTER PUBLICATION");
-    }
 }
 
 // Routes with different publications would confirm each other's changes without delivering them.
@@ -79,14 +73,8 @@ bool prepare_publication(sdk::host_ref host, const capture_config& with, postgre
     return is_missing;
 }
 
-std::optional<support::checkpoint_file> capture_record(const sdk::context& made, const capture_config& with, std::string_view kind) {
-    if (with.temporary_slot || (!with.checkpoint_store && made.directory().empty())) return {};
-    const std::string place = with.checkpoint_store.value_or(sdk::join(made.directory(), "/slots.json"));
-    return support::checkpoint_file(support::checkpoint_path(place).value_or(""), sdk::join(kind, with.cursor_id.value_or(with.slot_name)));
-}
-
-replication_slot::replication_slot(const sdk::context& made, const capture_config& with)
-    : host_(made.host()), config_(with), record_(capture_record(made, with, "postgres_cdc:")) {}
+replication_slot::replication_slot(const sdk::context& made, const capture_config& with, capture_record& record)
+    : host_(made.host()), config_(with), record_(record), route_(made.route()) {}
 
 std::optional<replication_slot::listing> replication_slot::find(postgres& database, const std::string& name) const {
     const text_rows found = database.rows(database.sql("SELECT plugin = 'pgoutput' AND database = current_database(), confirmed_flush_lsn, "
@@ -101,6 +89,21 @@ std::optional<replication_slot::listing> replication_slot::find(postgres& databa
     return listing{position.value_or(0), is_invalidated};
 }
 
+// Empty if the route has not read before, or can continue. An upgrade or the restore of a dump changes the system identifier.
+std::string replication_slot::describe_loss(const std::optional<listing>& found, const std::string& place) const {
+    std::string cause;
+    if (found && found->is_invalidated)
+        cause = "was invalidated";
+    else if (!used_in_.empty() && used_in_ != place)
+        cause = sdk::join("was last read in another or a since upgraded database (", used_in_, ", now ", place, ')');
+    else if (!used_in_.empty() && !found)
+        cause = "was dropped";
+    else
+        return {};
+    return sdk::join("the replication slot ", broker::quoted(config_.slot_name), ' ', cause,
+                     ", so the changes since its last position cannot be read");
+}
+
 replication_slot::state replication_slot::open(postgres& database, postgres& replication) {
     const std::vector<std::string> system = replication_command(replication, "IDENTIFY_SYSTEM");
     const std::string place = sdk::join(system[0], '/', system[3], '/', config_.slot_name);
@@ -112,17 +115,21 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     const std::optional<listing> finished = find(database, config_.slot_name), pending = find(database, pending_name());
     const std::optional<listing>& found = finished ? finished : pending;
     if (finished && pending) drop_slot(database, pending_name());
-    if (record_) used_in_ = record_->load().value_or("");
-    if (found ? found->is_invalidated : used_in_ == place) {
-        const std::string loss =
-            sdk::join("the replication slot ", broker::quoted(config_.slot_name), found ? " was invalidated" : " was dropped",
-                      ", so the changes since its last position cannot be read");
-        if (config_.on_slot_lost == "fail") return out.loss = loss + "; set on_slot_lost: recreate to continue with a new slot", out;
-        broker::report_gap(host_, loss);
-        if (found) drop_slot(database, finished ? config_.slot_name : pending_name());
+    used_in_ = record_.load();
+    const std::string loss = describe_loss(found, place);
+    const bool is_invalidated = found && found->is_invalidated;
+    if (!loss.empty() && config_.on_slot_lost == "fail") {
+        out.loss = sdk::join(loss, "; set on_slot_lost: recreate to continue with a new slot, or accept this once: ",
+                             is_invalidated ? "drop the slot and " : "", "run `mqbridge checkpoint reset ", route_, " ROUTE_FILE`");
+        return out;
+    }
+    if (is_invalidated) {
+        record_.save(place);  // so that the loss is still known if creating the new slot fails
+        drop_slot(database, finished ? config_.slot_name : pending_name());
     }
     if (found && !found->is_invalidated) {
         out.position = found->position;
+        out.is_resumed = used_in_ == place;
         if (config_.slot_name == "mq_bridge_slot" && used_in_ != place &&
             database.rows(database.sql("SELECT 1 FROM pg_publication")).size() > 1)
             host_.warning(
@@ -132,8 +139,8 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     } else {
         create(replication, out);
     }
-    if (record_ && used_in_ != place) record_->save(place);
-    used_in_ = place;
+    if (!loss.empty()) broker::report_gap(host_, loss);
+    record_.save(place);
     return out;
 }
 
@@ -170,9 +177,8 @@ void replication_slot::finish_snapshot(postgres& database) const {
 }
 
 void replication_slot::undo_creation(postgres& database) {
+    record_.save(used_in_);
     if (created_.empty()) return;
-    if (record_) record_->save({});
-    used_in_.clear();
     drop_slot(database, std::exchange(created_, {}));
 }
 

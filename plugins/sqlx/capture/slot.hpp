@@ -6,25 +6,23 @@
 
 #include "drivers/postgres.hpp"
 #include "pgoutput.hpp"
-#include "support/checkpoint_file.hpp"
+#include "records.hpp"
 
 namespace mqb::sqlx {
 
 // Creates the publication if the configuration says so, and returns whether it did. Throws bad_config if it is missing.
 bool prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database);
 
-// An entry of the local checkpoint file; nothing if there is no such file.
-std::optional<support::checkpoint_file> capture_record(const sdk::context& made, const capture_config& with, std::string_view kind);
-
 // Threads: one. Errors: as for connection.
 class replication_slot {
 public:
-    // `with` must outlive it.
-    replication_slot(const sdk::context& made, const capture_config& with);
+    // `with` and `record` must outlive it.
+    replication_slot(const sdk::context& made, const capture_config& with, capture_record& record);
 
     struct state {
         lsn position = 0;
         bool needs_snapshot = false;
+        bool is_resumed = false;        // the route has used this slot before
         std::string exported_snapshot;  // of a slot that was just created
         std::string timeline;           // positions of different timelines are not comparable
         std::string loss;               // not empty: the slot that the route had used is gone, and nothing was created
@@ -41,13 +39,16 @@ private:
         bool is_invalidated;
     };
     std::optional<listing> find(postgres& database, const std::string& name) const;
+    std::string describe_loss(const std::optional<listing>& found, const std::string& place) const;
     void create(postgres& replication, state& to);
     std::string pending_name() const { return config_.slot_name + "_snapshot"; }
 
     sdk::host_ref host_;
     const capture_config& config_;
-    std::optional<support::checkpoint_file> record_;  // the database in which the slot was last seen
-    std::string used_in_, created_;
+    capture_record& record_;
+    const std::string route_;
+    std::string used_in_;  // the record as the last open() found it
+    std::string created_;
     std::shared_ptr<const std::string> claim_;
 };
 

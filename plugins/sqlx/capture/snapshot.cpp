@@ -19,25 +19,28 @@ void use_primary_key(relation& table, connection& database) {
 }
 
 // A table follows those that its foreign keys refer to. Column lists and row filters exist since PostgreSQL 15.
-snapshot::snapshot(const capture_config& with, postgres& database, const std::string& exported, lsn start)
+snapshot::snapshot(const capture_config& with, postgres& database, table_selection& selection, const std::string& exported, lsn start)
     : database_(database), start_(start) {
     database.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
     if (!exported.empty()) database.execute(sdk::join("SET TRANSACTION SNAPSHOT '", exported, '\''));
     database.execute("SET LOCAL idle_in_transaction_session_timeout = 0");
     const value publication{type::text, with.publication};
     for (const auto& row : database.rows(
-             database.sql("SELECT schemaname, tablename, to_jsonb(p) ->> 'rowfilter', relkind = 'p' FROM pg_publication_tables p "
+             database.sql("SELECT schemaname, tablename, to_jsonb(p) ->> 'rowfilter', relkind = 'p', c.oid FROM pg_publication_tables p "
                           "JOIN pg_class c ON c.oid = format('%I.%I', schemaname, tablename)::regclass WHERE pubname = ")
              << publication
              << " ORDER BY (WITH RECURSIVE referenced(oid, depth) AS (SELECT c.oid, 0 UNION SELECT confrelid, depth + 1 FROM pg_constraint "
                 "JOIN referenced r ON conrelid = r.oid WHERE contype = 'f' AND confrelid <> conrelid AND depth < 20) SELECT max(depth) "
                 "FROM referenced), c.oid"))
-        add_table(row, publication);
+        add_table(row, publication, selection);
     if (is_read()) database.execute("COMMIT");
 }
 
-void snapshot::add_table(const std::vector<std::string>& listed, value publication) {
+void snapshot::add_table(const std::vector<std::string>& listed, value publication, table_selection& selection) {
     relation table{listed[0], listed[1]};
+    table.oid = broker::number_in<std::uint32_t>(listed[4]).value_or(0);
+    selection.classify(table);
+    if (!table.is_selected) return;
     std::vector<std::string> selected;
     for (const auto& row : database_.rows(
              database_.sql("SELECT attname FROM pg_publication_tables p JOIN pg_attribute ON attrelid = "

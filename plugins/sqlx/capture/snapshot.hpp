@@ -3,6 +3,7 @@
 
 #include "change_encoder.hpp"
 #include "drivers/postgres.hpp"
+#include "table_selection.hpp"
 
 #include <deque>
 
@@ -15,7 +16,7 @@ void use_primary_key(relation& table, connection& database);
 class snapshot {
 public:
     // `exported` names the snapshot of a new slot; if it is empty, the present is read. `database` must outlive it.
-    snapshot(const capture_config& with, postgres& database, const std::string& exported, lsn start);
+    snapshot(const capture_config& with, postgres& database, table_selection& selection, const std::string& exported, lsn start);
 
     bool is_read() const noexcept { return tables_.empty(); }
     // Adds rows to the backlog of `encoder`, possibly none. Ends the transaction after the last one.
@@ -26,7 +27,7 @@ private:
         relation described;
         std::string query;
     };
-    void add_table(const std::vector<std::string>& listed, value publication);
+    void add_table(const std::vector<std::string>& listed, value publication, table_selection& selection);
 
     postgres& database_;
     const lsn start_;

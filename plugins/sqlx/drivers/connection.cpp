@@ -105,6 +105,7 @@ table_description connection::create_table(std::string_view name, std::string_vi
             if (!indexed.empty() && !has_inline_index)
                 execute(sdk::join("CREATE INDEX IF NOT EXISTS ", index, " ON ", table, " (", indexed, ')'));
         });
+        created_tables.push_back(folded);
     } catch (const sql_error& failed) {
         if (failed.answer == sdk::status::disconnected || failed.answer == sdk::status::retry) throw;
         if (!describe(name)) throw sdk::bad_config("cannot create the table ", broker::quoted(name), ": ", failed.what());

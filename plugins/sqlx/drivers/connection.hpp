@@ -17,6 +17,7 @@ namespace mqb::sqlx {
 struct sql_error : sdk::failure {
     sql_error(sdk::status with, std::string_view text, bool violates_unique_key = false);
     bool is_duplicate;
+    bool is_excessive = false;  // a limit of time or size ended the work, so less work may succeed
 };
 
 // SQL text with its bound values, which are borrowed.
@@ -33,6 +34,7 @@ struct statement {
     std::string sql;
     std::vector<value> parameters;
     std::optional<std::string> copy_data;  // the rows of a PostgreSQL COPY, in its text format
+    bool has_message_values = false;       // an unknown error is then attributed to the values
 };
 
 struct table_description {
@@ -88,6 +90,7 @@ public:
     std::string upsert_clause(std::span<const std::string> key, std::span<const std::string> others) const;
 
     const dialect language;
+    std::vector<std::string> created_tables;  // by create_table
 };
 
 std::string quote(dialect language, std::string_view identifier);

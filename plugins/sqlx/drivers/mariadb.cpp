@@ -1,11 +1,11 @@
 // A MariaDB or MySQL connection on MariaDB Connector/C.
 #include "connection.hpp"
+#include "mariadb_errors.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
 #include <errmsg.h>
 #include <mysql.h>
-#include <mysqld_error.h>
 #include <unordered_map>
 
 namespace mqb::sqlx {
@@ -36,24 +36,6 @@ struct mariadb_address : broker::url {
     std::string ssl_mode = "disabled";
     std::optional<std::string> ssl_ca, socket;
 };
-
-sql_error mariadb_error(unsigned code, std::string_view state, std::string_view message) {
-    constexpr unsigned mysql_check_violated = 3819;
-    const auto is_any = [&](std::initializer_list<unsigned> codes) { return std::ranges::find(codes, code) != codes.end(); };
-    sdk::status answer = sdk::status::disconnected;
-    if (is_any({ER_LOCK_DEADLOCK, ER_LOCK_WAIT_TIMEOUT}))
-        answer = sdk::status::retry;
-    else if (state.starts_with("22") || state.starts_with("23") || state.starts_with("44") || state.starts_with("45") || state == "21000" ||
-             is_any({WARN_DATA_TRUNCATED, ER_NO_DEFAULT_FOR_FIELD, ER_TRUNCATED_WRONG_VALUE_FOR_FIELD, ER_NO_PARTITION_FOR_GIVEN_VALUE,
-                     ER_SIGNAL_EXCEPTION, ER_TOO_BIG_ROWSIZE, ER_INVALID_CHARACTER_STRING, ER_WRONG_VALUE_FOR_TYPE,
-                     ER_CANT_AGGREGATE_2COLLATIONS, ER_CANT_AGGREGATE_3COLLATIONS, ER_CANT_AGGREGATE_NCOLLATIONS, mysql_check_violated}))
-        answer = sdk::status::rejected;
-    else if ((state.starts_with("42") && !is_any({ER_TOO_MANY_USER_CONNECTIONS, ER_USER_LIMIT_REACHED})) || state.starts_with("28") ||
-             state == "21S01" || is_any({ER_NON_UPDATABLE_TABLE, ER_NON_INSERTABLE_TABLE, ER_NONUPDATEABLE_COLUMN, ER_VIEW_INVALID}) ||
-             (code == CR_SSL_CONNECTION_ERROR && broker::is_certificate_error(message)))
-        answer = sdk::status::bad_config;
-    return {answer, sdk::join(message, " (error ", code, ')'), code == ER_DUP_ENTRY};
-}
 
 type type_of_field(const MYSQL_FIELD& field) {
     constexpr unsigned binary_charset = 63;
@@ -111,7 +93,7 @@ MYSQL_BIND bind_parameter(value one, std::uint64_t& integer) {
 class mariadb final : public connection {
 public:
     mariadb(const server_settings& with, const mariadb_address& server, access need, support::interrupter& cancellation)
-        : connection(dialect::mariadb), cancellation_(cancellation) {
+        : connection(dialect::mariadb), cancellation_(cancellation), settings_(with), server_(server) {
         static const int initialized = mysql_library_init(0, nullptr, nullptr);
         if (initialized == 0) handle_.reset(mysql_init(nullptr));
         if (!handle_) throw sdk::retry_later("cannot initialize MariaDB Connector/C");
@@ -147,27 +129,29 @@ public:
         cancellation_.forget();
     }
 
+    // Enables terminate_session. The client's address tells the session from one with the same id after a restart or failover.
+    void identify_session() {
+        try {
+            session_ = rows(sql("SELECT id, host FROM information_schema.processlist WHERE id = CONNECTION_ID()"));
+        } catch (const sql_error&) {
+            execute("DO 0");  // a proxy may lack the table, but a lost connection is an error
+        }
+    }
+
+    void submit(std::span<const statement> all) override {
+        transaction([&] {
+            for (const statement& write : all) run(write, {}, true);
+        });
+    }
+
     void check_statement(const std::string& text) override { prepare(text); }
 
     void execute(const std::string& text) override {
-        cancellation_.begin_call();
+        begin_call();
         if (mysql_real_query(raw(), text.data(), text.size()) != 0) throw last_error();
     }
 
-    void query(const statement& what, const row_visitor& each) override {
-        MYSQL_STMT* const handle = prepare(what.sql);
-        if (mysql_stmt_param_count(handle) != what.parameters.size())
-            throw sql_error(sdk::status::bad_config,
-                            sdk::join("the query has ", mysql_stmt_param_count(handle), " parameters instead of ", what.parameters.size()));
-        std::vector<std::uint64_t> integers(what.parameters.size());
-        std::vector<MYSQL_BIND> bound;
-        bound.reserve(integers.size());
-        for (std::size_t i = 0; i < integers.size(); ++i) bound.push_back(bind_parameter(what.parameters[i], integers[i]));
-        if ((!bound.empty() && mysql_stmt_bind_param(handle, bound.data()) != 0) || mysql_stmt_execute(handle) != 0) throw error_of(handle);
-        do {  // CALL returns several results
-            if (mysql_stmt_field_count(handle) > 0) fetch(handle, each);
-        } while (mysql_stmt_more_results(handle) != 0 && (mysql_stmt_next_result(handle) <= 0 ? true : throw error_of(handle)));
-    }
+    void query(const statement& what, const row_visitor& each) override { run(what, each, what.has_message_values); }
 
     std::optional<table_description> describe(std::string_view name) override {
         const std::size_t dot = name.find('.');
@@ -203,9 +187,64 @@ public:
 private:
     MYSQL* raw() const noexcept { return handle_.get(); }
     void set(mysql_option option, const void* setting) const { mysql_options(raw(), option, setting); }
-    sql_error last_error() const { return mariadb_error(mysql_errno(raw()), mysql_sqlstate(raw()), mysql_error(raw())); }
-    static sql_error error_of(MYSQL_STMT* handle) {
-        return mariadb_error(mysql_stmt_errno(handle), mysql_stmt_sqlstate(handle), mysql_stmt_error(handle));
+    void begin_call() {
+        cancellation_.begin_call();
+        call_began_ = broker::clock::now();
+    }
+
+    sql_error last_error() const {
+        if (has_timed_out(mysql_errno(raw()))) return timed_out();
+        return mariadb_error(mysql_errno(raw()), mysql_sqlstate(raw()), mysql_error(raw()), false);
+    }
+    sql_error error_of(MYSQL_STMT* handle, bool has_message_values = false) const {
+        if (has_timed_out(mysql_stmt_errno(handle))) return timed_out();
+        return mariadb_error(mysql_stmt_errno(handle), mysql_stmt_sqlstate(handle), mysql_stmt_error(handle), has_message_values);
+    }
+
+    // The library reports a timeout as a lost connection.
+    bool has_timed_out(unsigned code) const {
+        const bool is_lost = code == CR_SERVER_LOST || code == CR_SERVER_GONE_ERROR || code == CR_SSL_CONNECTION_ERROR;
+        return is_lost && call_began_ && broker::clock::now() - *call_began_ >= std::chrono::milliseconds(settings_.query_timeout_ms);
+    }
+    sql_error timed_out() const {
+        terminate_session();
+        sql_error error(sdk::status::disconnected,
+                        sdk::join("the server did not respond within query_timeout_ms (", settings_.query_timeout_ms, ')'));
+        error.is_excessive = true;
+        return error;
+    }
+
+    // The server would otherwise keep running the statement, and keep its locks.
+    void terminate_session() const {
+        if (session_.empty()) return;
+        try {
+            server_settings settings = settings_;
+            settings.query_timeout_ms = settings.connect_timeout_ms;
+            support::interrupter cancellation;
+            mariadb terminator(settings, server_, access::read, cancellation);
+            statement session = sql("SELECT id FROM information_schema.processlist WHERE id = ");
+            session << value{type::integer, session_[0].at(0)} << " AND host = " << value{type::text, session_[0].at(1)};
+            for (const auto& row : terminator.rows(session)) terminator.execute("KILL " + row[0]);
+        } catch (const sdk::failure&) {
+            // The server is out of reach, and the caller reports the timeout.
+        }
+    }
+
+    void run(const statement& what, const row_visitor& each, bool has_message_values) {
+        MYSQL_STMT* const handle = prepare(what.sql);
+        if (mysql_stmt_param_count(handle) != what.parameters.size())
+            throw sql_error(sdk::status::bad_config,
+                            sdk::join("the query has ", mysql_stmt_param_count(handle), " parameters instead of ", what.parameters.size()));
+        std::vector<std::uint64_t> integers(what.parameters.size());
+        std::vector<MYSQL_BIND> bound;
+        bound.reserve(integers.size());
+        for (std::size_t i = 0; i < integers.size(); ++i) bound.push_back(bind_parameter(what.parameters[i], integers[i]));
+        if ((!bound.empty() && mysql_stmt_bind_param(handle, bound.data()) != 0) || mysql_stmt_execute(handle) != 0)
+            throw error_of(handle, has_message_values);
+        do {  // CALL returns several results
+            if (mysql_stmt_field_count(handle) > 0) fetch(handle, each);
+        } while (mysql_stmt_more_results(handle) != 0 &&
+                 (mysql_stmt_next_result(handle) <= 0 ? true : throw error_of(handle, has_message_values)));
     }
 
     void configure_tls(const broker::tls_settings& tls, const mariadb_address& server) const {
@@ -220,7 +259,7 @@ private:
     }
 
     MYSQL_STMT* prepare(const std::string& text) {
-        cancellation_.begin_call();
+        begin_call();
         if (const auto known = prepared_.find(text); known != prepared_.end()) return known->second.get();
         if (prepared_.size() >= max_cached_statements) prepared_.clear();
         broker::owned<MYSQL_STMT, mysql_stmt_close> handle(mysql_stmt_init(raw()));
@@ -230,7 +269,7 @@ private:
     }
 
     // The library converts every value to text. A buffer grows when a value does not fit.
-    static void fetch(MYSQL_STMT* handle, const row_visitor& each) {
+    void fetch(MYSQL_STMT* handle, const row_visitor& each) const {
         struct cell {
             std::string buffer = std::string(512, '\0');
             unsigned long size = 0;
@@ -275,6 +314,10 @@ private:
     }
 
     support::interrupter& cancellation_;
+    const server_settings settings_;
+    const mariadb_address server_;
+    text_rows session_;  // one row with the id and the client's address, if they are known
+    std::optional<broker::clock::time_point> call_began_;
     broker::owned<MYSQL, mysql_close> handle_;
     std::unordered_map<std::string, broker::owned<MYSQL_STMT, mysql_stmt_close>> prepared_;
     std::size_t max_packet_ = 16 << 20;
@@ -286,7 +329,9 @@ void check_mariadb_url(const std::string& url) { static_cast<void>(mariadb_addre
 
 std::unique_ptr<connection> connect_mariadb(const server_settings& with, const std::string& url, access need,
                                             support::interrupter& cancellation) {
-    return std::make_unique<mariadb>(with, mariadb_address(url), need, cancellation);
+    auto database = std::make_unique<mariadb>(with, mariadb_address(url), need, cancellation);
+    database->identify_session();
+    return database;
 }
 
 }  // namespace mqb::sqlx

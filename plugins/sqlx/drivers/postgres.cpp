@@ -14,7 +14,9 @@ sdk::status class_of_sqlstate(std::string_view code, std::string_view message) {
         return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return code.starts_with(prefix); });
     };
     if (has_prefix({"40", "55P03"})) return sdk::status::retry;
-    if (has_prefix({"21", "22", "23", "27", "2F", "38", "39", "44", "54", "P0"})) return sdk::status::rejected;
+    // An exhausted sequence and exhausted transaction ids concern every row.
+    if (code == "2200H" || (code == "54000" && message.starts_with("database is not accepting"))) return sdk::status::disconnected;
+    if (has_prefix({"20", "21", "22", "23", "27", "2F", "38", "39", "44", "54", "P0"})) return sdk::status::rejected;
     if (code == "42501" && message.starts_with("new row violates")) return sdk::status::rejected;  // row-level security
     if (code == "0A000" && message.starts_with("cached plan")) return sdk::status::disconnected;   // the table was altered
     if (has_prefix({"0A", "28", "3D", "3F", "42", "55000"})) return sdk::status::bad_config;
@@ -28,6 +30,11 @@ bool needs_operator(std::string_view error) {
                                         "does not support SSL", "private key", "must be superuser", "permission denied"})
         if (error.find(text) != std::string_view::npos) return true;
     return broker::is_certificate_error(error);
+}
+
+std::string_view error_field(const PGresult* error, int field) {
+    const char* const text = PQresultErrorField(error, field);
+    return text != nullptr ? text : "";
 }
 
 std::uint32_t oid_in(const std::string& text) { return broker::number_in<std::uint32_t>(text).value_or(0); }
@@ -46,7 +53,8 @@ void check_postgres_url(const std::string& url) {
 }
 
 postgres::postgres(const server_settings& with, const std::string& url, role as, support::interrupter& cancellation)
-    : connection(dialect::postgres), cancellation_(cancellation), timeout_(with.query_timeout_ms) {
+    : connection(dialect::postgres), cancellation_(cancellation),
+      timeout_(as == role::terminator ? with.connect_timeout_ms : with.query_timeout_ms), settings_(with), url_(url) {
     std::vector<const char*> keywords, settings;
     const auto set = [&](const char* keyword, const char* setting) { keywords.push_back(keyword), settings.push_back(setting); };
     const auto set_if = [&](const char* keyword, const std::optional<std::string>& setting) {
@@ -75,14 +83,29 @@ postgres::postgres(const server_settings& with, const std::string& url, role as,
         const std::string_view error = PQerrorMessage(raw());
         throw sql_error(needs_operator(error) ? sdk::status::bad_config : sdk::status::disconnected, error);
     }
-    PQsetNoticeProcessor(
-        raw(), [](void*, const char*) {}, nullptr);
+    PQsetNoticeReceiver(raw(), receive_notice, this);
     require(PQsetnonblocking(raw(), 1) == 0 ? 1 : 0);
     cancellation_.watch(PQsocket(raw()));
     simple_query(
         "SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET extra_float_digits = 3; SET bytea_output = 'hex'; "
-        "SET default_transaction_isolation = 'read committed'",
-        {});
+        "SET default_transaction_isolation = 'read committed'; SELECT pg_backend_pid(), now()",
+        [&](columns, values row) {
+            if (as == role::terminator) return;
+            process_id_ = row[0].data;
+            connected_at_ = row[1].data;
+        });
+}
+
+void postgres::receive_notice(void* self, const PGresult* notice) noexcept {
+    constexpr std::size_t max_kept = 16;
+    std::vector<warning>& warnings = static_cast<postgres*>(self)->warnings_;
+    if (error_field(notice, PG_DIAG_SEVERITY_NONLOCALIZED) != "WARNING" || warnings.size() >= max_kept) return;
+    warnings.push_back({std::string(error_field(notice, PG_DIAG_SQLSTATE)), std::string(error_field(notice, PG_DIAG_MESSAGE_PRIMARY))});
+}
+
+void postgres::require_alive() {
+    pollfd socket = watched();
+    if (::poll(&socket, 1, 0) > 0) require(PQconsumeInput(raw()));
 }
 
 void postgres::require(int sent) const {
@@ -90,10 +113,7 @@ void postgres::require(int sent) const {
 }
 
 sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const {
-    const auto field = [&](int which) {
-        const char* const text = PQresultErrorField(failed, which);
-        return std::string_view(text != nullptr ? text : "");
-    };
+    const auto field = [&](int which) { return error_field(failed, which); };
     const std::string_view code = field(PG_DIAG_SQLSTATE), message = field(PG_DIAG_MESSAGE_PRIMARY), detail = field(PG_DIAG_MESSAGE_DETAIL);
     if (code.empty()) return {sdk::status::disconnected, PQerrorMessage(raw())};
     // Once a statement is parsed, these come from the input functions of types such as tsvector and geometry.
@@ -101,11 +121,31 @@ sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const
     const sdk::status answer = PQstatus(raw()) != CONNECTION_OK ? sdk::status::disconnected
                                : is_bad_value                   ? sdk::status::rejected
                                                                 : class_of_sqlstate(code, message);
-    return {answer, sdk::join(message, " (SQLSTATE ", code, ')', detail.empty() ? "" : ": ", detail), code == "23505"};
+    sql_error error(answer, sdk::join(message, " (SQLSTATE ", code, ')', detail.empty() ? "" : ": ", detail), code == "23505");
+    error.is_excessive = code == "57014" || code == "25P04";  // statement_timeout and transaction_timeout
+    return error;
 }
 
 sql_error postgres::timed_out() const {
-    return {sdk::status::disconnected, sdk::join("the server did not respond within query_timeout_ms (", timeout_.count(), ')')};
+    terminate_session();
+    sql_error error(sdk::status::disconnected, sdk::join("the server did not respond within query_timeout_ms (", timeout_.count(), ')'));
+    error.is_excessive = true;
+    return error;
+}
+
+// The server notices a closed socket only after the statement. PQcancel has no timeout, so a second connection ends the session.
+// The conditions exclude another session that has got the same process id after a restart or failover.
+void postgres::terminate_session() const {
+    if (process_id_.empty()) return;
+    try {
+        support::interrupter cancellation;
+        postgres terminator(settings_, url_, role::terminator, cancellation);
+        terminator.query(sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user "
+                             "AND application_name = current_setting('application_name') AND pid = ")
+                         << value{type::integer, process_id_} << " AND backend_start <= " << value{type::text, connected_at_});
+    } catch (const sdk::failure&) {
+        // The server is out of reach, and the caller reports the timeout.
+    }
 }
 
 void postgres::wait(short events) {
@@ -223,7 +263,9 @@ void postgres::send_copy(const statement& what) {
     require(PQputCopyEnd(raw(), nullptr));
 }
 
-// The statements of a pipeline form one transaction. COPY cannot be part of a pipeline.
+// The statements of a pipeline form one transaction, which its Sync commits. That is sent only after the last result. Otherwise a
+// transaction that waits for a lock would outlive a crashed bridge, and could overwrite the newer rows of its successor.
+// COPY cannot be part of a pipeline.
 void postgres::submit(std::span<const statement> all) {
     if (std::ranges::none_of(all, [](const statement& one) { return one.copy_data.has_value(); })) {
         limit_prepared();
@@ -231,7 +273,8 @@ void postgres::submit(std::span<const statement> all) {
         for (const statement& one : all) plans.push_back(&prepare_for(one));
         require(PQenterPipelineMode(raw()));
         for (std::size_t i = 0; i < all.size(); ++i) send(all[i], *plans[i]);
-        require(PQpipelineSync(raw()));
+        require(PQsendFlushRequest(raw()));
+        awaited_results_ = all.size();
     } else if (all.size() == 1) {
         send_copy(all.front());
     } else {
@@ -247,6 +290,14 @@ void postgres::submit(std::span<const statement> all) {
     last_progress_ = broker::clock::now();
 }
 
+// After an error, the server skips the remaining statements, and the Sync rolls back.
+void postgres::count_pipeline_result() {
+    awaited_results_ = first_error_ ? 0 : awaited_results_ - 1;
+    if (awaited_results_ > 0) return;
+    require(PQpipelineSync(raw()));
+    flush();
+}
+
 bool postgres::finish(bool waits) {
     if (is_submitted_) require(PQconsumeInput(raw()));
     while (is_submitted_) {
@@ -259,6 +310,7 @@ bool postgres::finish(bool waits) {
         if (one && PQresultStatus(one.get()) == PGRES_FATAL_ERROR && !first_error_) first_error_ = error_of(one.get(), true);
         if (first_error_ && first_error_->answer == sdk::status::disconnected) break;
         require(PQstatus(raw()) == CONNECTION_OK ? 1 : 0);
+        if (one && awaited_results_ > 0) count_pipeline_result();
         if (one && PQresultStatus(one.get()) == PGRES_PIPELINE_SYNC) require(PQexitPipelineMode(raw()));
         is_submitted_ = PQpipelineStatus(raw()) != PQ_PIPELINE_OFF || (one && PQresultStatus(one.get()) != PGRES_PIPELINE_SYNC);
     }

@@ -10,7 +10,7 @@ namespace mqb::sqlx {
 
 class postgres final : public connection {
 public:
-    enum class role { reader, writer, replication };
+    enum class role { reader, writer, replication, terminator };  // a terminator ends the session of another connection
     postgres(const server_settings& with, const std::string& url, role as, support::interrupter& cancellation);
     ~postgres() override { cancellation_.forget(); }
 
@@ -21,6 +21,15 @@ public:
     void submit(std::span<const statement> all) override;
     bool finish(bool waits) override;
     pollfd watched() const noexcept override { return {PQsocket(raw()), POLLIN, 0}; }
+
+    // Throws if the server has closed this idle connection. Does not wait.
+    void require_alive();
+
+    struct warning {
+        std::string sqlstate, text;
+    };
+    // The server's warnings since the last call. Only the first few are kept.
+    std::vector<warning> take_warnings() { return std::exchange(warnings_, {}); }
 
     // Without preparing it, as replication commands and FETCH require.
     void simple_query(const std::string& text, const row_visitor& each);
@@ -44,6 +53,9 @@ private:
     void require(int sent) const;
     sql_error error_of(const PGresult* failed, bool has_only_values = false) const;
     sql_error timed_out() const;
+    void terminate_session() const;
+    static void receive_notice(void* self, const PGresult* notice) noexcept;
+    void count_pipeline_result();
     void wait(short events);
     void flush();
     result next_result();
@@ -57,10 +69,15 @@ private:
 
     support::interrupter& cancellation_;
     const std::chrono::milliseconds timeout_;
+    const server_settings settings_;
+    const std::string url_;
+    std::string process_id_, connected_at_;  // of the session; empty for a terminator
+    std::vector<warning> warnings_;
     broker::owned<PGconn, PQfinish> handle_;
     std::unordered_map<std::string, prepared> prepared_;
     std::uint64_t statements_ = 0;
     bool is_submitted_ = false;
+    std::size_t awaited_results_ = 0;  // of the pipeline, before it is committed
     broker::clock::time_point last_progress_;
     std::optional<sql_error> first_error_;  // of the submitted transaction
     broker::owned<char, PQfreemem> copy_message_;

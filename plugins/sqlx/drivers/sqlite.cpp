@@ -73,10 +73,12 @@ public:
 
     void execute(const std::string& text) override {
         if (text == "ROLLBACK" && sqlite3_get_autocommit(handle_.get()) != 0) return;  // some errors roll back by themselves
+        require_same_file();
         check(sqlite3_exec(handle_.get(), text.c_str(), nullptr, nullptr, nullptr));
     }
 
     void query(const statement& what, const row_visitor& each) override {
+        if (sqlite3_get_autocommit(handle_.get()) != 0) require_same_file();
         const broker::owned<sqlite3_stmt, sqlite3_reset> running(prepare(what.sql));
         sqlite3_stmt* const handle = running.get();
         if (std::cmp_not_equal(sqlite3_bind_parameter_count(handle), what.parameters.size()))
@@ -117,6 +119,13 @@ public:
     }
 
 private:
+    // SQLite keeps using a file that has lost its name, where nobody else reads or writes.
+    void require_same_file() const {
+        int has_moved = 0;
+        sqlite3_file_control(handle_.get(), "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
+        if (has_moved != 0) throw sql_error(sdk::status::disconnected, sdk::join('\'', name_, "' was removed or replaced"));
+    }
+
     // While a statement runs, SQLITE_ERROR comes from a function that rejects its argument, unless the schema has changed.
     void check(int code, bool is_running = false) const {
         if (code == SQLITE_OK || code == SQLITE_ROW) return;

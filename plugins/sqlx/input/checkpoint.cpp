@@ -20,7 +20,122 @@ owned_value decode_cell(std::string_view text) {
         owned_value cell({kind, text.substr(tag.size())});
         if (kind != type::binary || cell.data.empty() || broker::decode_base64(text.substr(tag.size()), cell.data)) return cell;
     }
-    throw sdk::bad_config("the saved cursor ", broker::quoted(text), " is not valid; remove it to start again");
+    throw sdk::bad_config(broker::quoted(text), " is not a cursor such as int:42 or text:2026-01-31");
+}
+
+bool is_integer_text(std::string_view text) { return broker::number_in<std::int64_t>(text) || broker::number_in<std::uint64_t>(text); }
+
+void validate_position(const std::string& position) {
+    for (const owned_value& cell : decode_position(position))
+        if (cell.view().kind == type::integer && !is_integer_text(cell.data))
+            throw sdk::bad_config(broker::quoted(cell.data), " is not an integer");
+}
+
+struct cursor_table_address {
+    std::string url, table;  // no URL: in the source database
+};
+
+// Nothing if the checkpoint is in a file or in a store of the host.
+std::optional<cursor_table_address> cursor_table_of(const config& settings) {
+    if (!settings.checkpoint_store) return cursor_table_address{{}, derived_table_name("mqb_cursors_" + settings.table)};
+    const std::string& text = settings.checkpoint_store->text;
+    if (support::is_host_store(settings.checkpoint_store) || support::checkpoint_path_unless_name(text)) return {};
+    cursor_table_address address;
+    if (text.find("://") == std::string::npos)
+        address.table = text.substr(text.starts_with('/') ? 1 : 0);
+    else if (text.starts_with("postgres") || text.starts_with("mysql:") || text.starts_with("mariadb:"))
+        std::tie(address.url, address.table) = split_table_url(text);
+    if (!is_table_name(address.table) || (address.url.empty() && address.table == settings.table))
+        throw sdk::bad_config(
+            "checkpoint_store: must be the name of another table, file:///PATH, a store, or a postgres:// or mysql:// URL that "
+            "ends in /DATABASE/TABLE");
+    return address;
+}
+
+// One row of a table of cursors.
+class cursor_row final : public support::checkpoint_storage {
+public:
+    // Uses `source` unless there is `other_database`. With access::read, a missing table is not created.
+    cursor_row(connection& source, std::unique_ptr<connection> other_database, std::string table, std::string key, access need)
+        : other_database_(std::move(other_database)), database_(other_database_ ? *other_database_ : source), table_(std::move(table)),
+          key_(std::move(key)) {
+        if (need == access::read && !database_.describe(table_)) return;
+        try {
+            sql_name_ = database_.create_table(table_, "cursor_id VARCHAR(255) PRIMARY KEY, saved_position TEXT NOT NULL").sql_name;
+        } catch (const sdk::failure& error) {
+            if (error.answer != sdk::status::bad_config) throw;
+            throw sdk::bad_config(error.what(), "; to save the cursor elsewhere, set checkpoint_store, for example to file:///PATH");
+        }
+        if (other_database_) std::ranges::copy(other_database_->created_tables, std::back_inserter(source.created_tables));
+    }
+
+    // Losing the last update of a route in a crash of the server only causes redeliveries.
+    void commit_asynchronously() const {
+        if (database_.language == dialect::postgres) database_.execute("SET synchronous_commit = off");
+    }
+
+    std::string location() const override { return "the table " + table_; }
+
+    std::optional<std::string> load() const override {
+        std::optional<std::string> saved;
+        if (!sql_name_.empty()) database_.query(on_row("SELECT saved_position"), [&](columns, values row) { saved = row[0].data; });
+        return saved;
+    }
+
+    void save(const std::optional<std::string>& text) const override {
+        if (!text) return database_.query(on_row("DELETE"));
+        const std::string key[] = {"cursor_id"}, others[] = {"saved_position"};
+        statement upsert = database_.sql(sdk::join("INSERT INTO ", sql_name_, " (cursor_id, saved_position) VALUES ("));
+        upsert << value{type::text, key_} << "," << value{type::text, *text} << ")" << database_.upsert_clause(key, others);
+        database_.query(upsert);
+    }
+
+private:
+    statement on_row(std::string_view verb) const {
+        statement query = database_.sql(sdk::join(verb, " FROM ", sql_name_, " WHERE cursor_id = "));
+        query << value{type::text, key_};
+        return query;
+    }
+
+    std::unique_ptr<connection> other_database_;
+    connection& database_;
+    std::string table_, key_;
+    std::string sql_name_;  // empty if the table does not exist
+};
+
+std::unique_ptr<connection> connect_to_cursor_database(const config& settings, const std::string& url, support::interrupter& cancellation) {
+    if (url.empty()) return nullptr;
+    server_settings server;
+    server.url = url;
+    server.connect_timeout_ms = settings.connect_timeout_ms;
+    server.query_timeout_ms = settings.query_timeout_ms;
+    server.check_server();
+    return connect_to(server, access::write, cancellation);
+}
+
+// The name of the database is the same after a failover, an upgrade or a move, unlike the server's address and identifier.
+std::string database_identity(connection& database) {
+    const char* query = "SELECT DATABASE()";
+    if (database.language == dialect::postgres) query = "SELECT current_database()::text";
+    if (database.language == dialect::sqlite) query = "SELECT file FROM pragma_database_list WHERE name = 'main'";
+    const std::filesystem::path name = database.rows(database.sql(query)).at(0).at(0);
+    return "database " + name.filename().string();
+}
+
+// `command` is not set for a route.
+support::checkpoint cursor_checkpoint(const support::checkpoint_context& context, const config& settings, connection& source,
+                                      support::interrupter& cancellation, std::optional<sdk::checkpoint_action> command) {
+    const std::string key = sdk::join(settings.table, ':', settings.cursor_id.value_or(""));
+    support::checkpoint_source origin{sdk::join("sqlx:", settings.table, ':', settings.cursor_column.value_or(""))};
+    // A checkpoint in the source database is copied and restored together with the rows.
+    if (!is_checkpoint_in_source(settings)) origin.identity = database_identity(source);
+    const std::optional<cursor_table_address> address = cursor_table_of(settings);
+    if (!address) return {context, key, context.storage(settings.checkpoint_store, key), origin, validate_position};
+    const access need = command == sdk::checkpoint_action::show ? access::read : access::write;
+    auto row =
+        std::make_unique<cursor_row>(source, connect_to_cursor_database(settings, address->url, cancellation), address->table, key, need);
+    if (!command) row->commit_asynchronously();
+    return {context, key, std::move(row), origin, validate_position};
 }
 
 }  // namespace
@@ -42,80 +157,25 @@ std::vector<owned_value> decode_position(std::string_view text) {
     return cells;
 }
 
-checkpoint::place checkpoint::place_of(const config& with) {
-    if (!with.checkpoint_store) return {{}, {}, derived_table_name("mqb_cursors_" + with.table)};
-    const std::string& text = *with.checkpoint_store;
-    place out;
-    if (const auto path = support::checkpoint_path(text)) {
-        if (text.starts_with("file:") || text.find('/', 1) != std::string::npos || text.ends_with(".json")) return {*path, {}, {}};
-        out.table = text.substr(text.starts_with('/') ? 1 : 0);
-    } else if (text.starts_with("postgres") || text.starts_with("mysql:") || text.starts_with("mariadb:")) {
-        std::tie(out.url, out.table) = split_table_url(text);
-    }
-    if (!is_table_name(out.table) || (out.url.empty() && out.table == with.table))
-        throw sdk::bad_config(
-            "checkpoint_store: must be the name of another table, file:///PATH, or a postgres:// or mysql:// URL that "
-            "ends in /DATABASE/TABLE");
-    return out;
+void check_checkpoint_store(const config& settings) { static_cast<void>(cursor_table_of(settings)); }
+
+bool is_checkpoint_in_source(const config& settings) {
+    const std::optional<cursor_table_address> address = cursor_table_of(settings);
+    return settings.cursor_id && address && address->url.empty();
 }
 
-bool checkpoint::is_in_source(const config& with) {
-    const place where = place_of(with);
-    return with.cursor_id && where.file.empty() && where.url.empty();
+support::checkpoint open_checkpoint(const support::checkpoint_context& context, const config& settings, connection& source,
+                                    support::interrupter& cancellation) {
+    return cursor_checkpoint(context, settings, source, cancellation, std::nullopt);
 }
 
-checkpoint::checkpoint(const config& with, connection& source, support::interrupter& cancellation)
-    : key_(sdk::join(with.table, ':', with.cursor_id.value_or(""))),
-      source_name_(sdk::join("sqlx:", with.table, ':', with.cursor_column.value_or(""))), database_(&source) {
-    const place where = place_of(with);
-    if (!where.file.empty()) {
-        file_.emplace(where.file, key_);
-        return;
-    }
-    if (!where.url.empty()) {
-        server_settings other;
-        other.url = where.url;
-        other.connect_timeout_ms = with.connect_timeout_ms;
-        other.query_timeout_ms = with.query_timeout_ms;
-        other.check_server();
-        own_ = connect_to(other, access::write, cancellation);
-        database_ = own_.get();
-    }
-    try {
-        table_ = database_->create_table(where.table, "cursor_id VARCHAR(255) PRIMARY KEY, saved_position TEXT NOT NULL").sql_name;
-    } catch (const sdk::failure& failed) {
-        if (failed.answer != sdk::status::bad_config) throw;
-        throw sdk::bad_config(failed.what(), "; to save the cursor elsewhere, set checkpoint_store, for example to file:///PATH");
-    }
-    // Losing the last update in a crash of the server only causes redeliveries.
-    if (database_->language == dialect::postgres) database_->execute("SET synchronous_commit = off");
-}
-
-std::string checkpoint::load() const {
-    std::optional<std::string> saved;
-    if (file_)
-        saved = file_->load();
-    else
-        database_->query(database_->sql(sdk::join("SELECT saved_position FROM ", table_, " WHERE cursor_id = ")) << value{type::text, key_},
-                         [&](columns, values row) { saved = row[0].data; });
-    if (!saved || !saved->starts_with('{')) return saved.value_or("");
-    try {
-        const sdk::json_value record = sdk::parse_json(*saved);
-        const sdk::json_value *const source = record.find("source"), *const position = record.find("value");
-        if (source != nullptr && position != nullptr && source->text == source_name_) return position->text;
-    } catch (const sdk::json_error&) { return *saved; }  // decode_position reports it
-    throw sdk::bad_config("cursor_id: the cursor ", broker::quoted(key_), " was saved for another cursor_column; choose another cursor_id");
-}
-
-void checkpoint::save(const std::string& position) const {
-    std::string record = R"({"mqb_checkpoint":1,"source":)";
-    append_json_string(record, source_name_);
-    append_json_string(record += R"(,"value":)", position);
-    record += '}';
-    if (file_) return file_->save(record);
-    const std::string key[] = {"cursor_id"}, others[] = {"saved_position"};
-    database_->query(database_->sql(sdk::join("INSERT INTO ", table_, " (cursor_id, saved_position) VALUES ("))
-                     << value{type::text, key_} << "," << value{type::text, record} << ")" << database_->upsert_clause(key, others));
+sdk::checkpoint_reports handle_cursor_checkpoint(const support::checkpoint_context& context, const config& settings,
+                                                 sdk::checkpoint_request request) {
+    if (!settings.cursor_id) return {};
+    if (is_integer_text(request.position)) request.position.insert(0, "int:");
+    support::interrupter cancellation;
+    const auto source = connect_to(settings, is_checkpoint_in_source(settings) ? access::write : access::read, cancellation);
+    return {cursor_checkpoint(context, settings, *source, cancellation, request.action).handle(request)};
 }
 
 }  // namespace mqb::sqlx

@@ -1,8 +1,8 @@
-// Where a cursor is saved: a table of the source database or of another one, or a file.
+// Where a cursor is saved: a table of the source database or of another one, a file, or a store of the host.
 #pragma once
 
 #include "drivers/connection.hpp"
-#include "support/checkpoint_file.hpp"
+#include "support/checkpoint.hpp"
 
 namespace mqb::sqlx {
 
@@ -11,31 +11,16 @@ std::string encode_position(values cells);
 // Throws bad_config.
 std::vector<owned_value> decode_position(std::string_view text);
 
-// Threads: one. Errors: as for connection.
-class checkpoint {
-public:
-    // Throws bad_config.
-    static void check(const config& with) { static_cast<void>(place_of(with)); }
-    static bool is_in_source(const config& with);
+// Throws bad_config.
+void check_checkpoint_store(const config& settings);
+bool is_checkpoint_in_source(const config& settings);
 
-    // Requires `cursor_id`. `source` and `cancellation` must outlive it.
-    checkpoint(const config& with, connection& source, support::interrupter& cancellation);
+// Requires `cursor_id`. `source` and `cancellation` must outlive the result. Errors: as for connection.
+support::checkpoint open_checkpoint(const support::checkpoint_context& context, const config& settings, connection& source,
+                                    support::interrupter& cancellation);
 
-    // Empty if none is saved.
-    std::string load() const;
-    void save(const std::string& position) const;
-
-private:
-    struct place {
-        std::string file, url, table;
-    };
-    static place place_of(const config& with);
-
-    const std::string key_, source_name_;
-    std::optional<support::checkpoint_file> file_;
-    std::unique_ptr<connection> own_;
-    connection* database_;
-    std::string table_;
-};
+// Serves `mqbridge checkpoint` on a connection of its own.
+sdk::checkpoint_reports handle_cursor_checkpoint(const support::checkpoint_context& context, const config& settings,
+                                                 sdk::checkpoint_request request);
 
 }  // namespace mqb::sqlx

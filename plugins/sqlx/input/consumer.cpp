@@ -24,7 +24,10 @@ consumer::consumer(const sdk::context& made, const capture_config& with)
 sdk::promises consumer::promise(const config& with) {
     if (with.publication) return promise(with.as_capture());
     sdk::promises all;
-    if (!with.cursor_column) return all.acknowledges(sdk::settles::message).keeps_position().stable_identity();
+    if (!with.cursor_column) {
+        all.acknowledges(sdk::settles::message).keeps_position().stable_identity().redelivers_late();
+        return queue_source::can_keep_order(with) ? all.orders_on_request() : all;
+    }
     all.acknowledges(sdk::settles::prefix).stable_identity();
     if (with.cursor_id) all.keeps_position();
     return dialect_of(with.url) == dialect::mariadb && !with.single_writer ? all.clear(MQB_ACKNOWLEDGES) : all;
@@ -49,8 +52,15 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     }
 }
 
+void consumer::try_permissions() {
+    for (const std::string& name : source_->created_tables()) report_created(sdk::join("the table '", name, '\''));
+    source_->try_permissions();
+}
+
 // The base class can report a lag only in messages.
 sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == sdk::checkpoint_control::name)
+        return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return source_->handle_checkpoint(request); });
     if (call.name() != "lag") return broker::consumer<receipt>::control(call);
     return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
         std::optional<std::string> response;

@@ -24,7 +24,7 @@ private:
     void interrupt() noexcept override { source_->interrupt(); }
     void serve() override { source_->serve(); }
     pollfd watched() override { return is_asked() ? source_->watched() : pollfd{-1, 0, 0}; }
-    void try_permissions() override { source_->try_permissions(); }
+    void try_permissions() override;
     void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override { return source_->is_drained(); }
     bool is_finite() const noexcept override { return source_->is_finite(); }
@@ -34,6 +34,7 @@ private:
     void flush() override { source_->flush(); }
 
     std::unique_ptr<source> source_;
+    sdk::checkpoint_control checkpoints_;
 };
 
 }  // namespace mqb::sqlx

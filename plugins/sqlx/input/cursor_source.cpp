@@ -6,13 +6,13 @@
 namespace mqb::sqlx {
 
 cursor_source::cursor_source(const sdk::context& made, const config& with)
-    : host_(made.host()), config_(with), guarantee_(made), polls_(with), encoder_(with.timestamps == "rfc3339") {
+    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with), encoder_(with.timestamps == "rfc3339") {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
 void cursor_source::open() {
     broker::reread_secrets(config_);
-    database_ = connect_to(config_, checkpoint::is_in_source(config_) ? access::write : access::read, cancellation_);
+    database_ = connect_to(config_, is_checkpoint_in_source(config_) ? access::write : access::read, cancellation_);
     const table_description table = database_->require_table(config_.table);
     const column* const cursor = table.find(config_.cursor_column.value_or(""));
     if (cursor == nullptr)
@@ -21,16 +21,54 @@ void cursor_source::open() {
     table_ = table.sql_name;
     choose_order(table, *cursor);
     barrier_.emplace(host_, config_, *database_, table, *cursor, guarantee_);
-    if (config_.cursor_id) checkpoint_.emplace(config_, *database_, checkpoint_cancellation_);
-    if (!has_loaded_) {
-        if (checkpoint_) settled_ = saved_ = checkpoint_->load();
-        report_null_rows();
-    }
+    if (config_.cursor_id) checkpoint_ = open_checkpoint(context_, config_, *database_, checkpoint_cancellation_);
+    // After a failover, the server may lack the last rows and assign their numbers again. Its own copy of the cursor fits its rows.
+    if (checkpoint_ && (!has_loaded_ || is_checkpoint_in_source(config_))) settled_ = saved_ = checkpoint_->load().value_or("");
+    if (!has_loaded_) report_null_rows();
+    has_loaded_ = true;
     rewind();
-    if (!std::exchange(has_loaded_, true)) report_cursor_ahead();
+    is_watched_ = cursor->kind == type::integer && is_order_unique_ && order_.size() == 1;
+    if (is_watched_) {
+        watch_.open(*database_, table_, order_.front());
+        if (watch_.was_replaced()) follow_replaced_table();
+        watch_.save();
+    }
+    report_cursor_ahead();
+}
+
+// The rows below the cursor may be restored ones that were delivered, so it goes back only to the highest of them.
+void cursor_source::follow_replaced_table() {
+    if (read_.empty()) return watch_.forget();
+    const std::string& cursor = order_.front();
+    const std::string old_number = read_.front().data;
+    const std::optional<owned_value> highest =
+        first_value(database_->sql(sdk::join("SELECT ", cursor, " FROM ", table_, " WHERE ", cursor, " <= "))
+                    << read_.front().view() << " ORDER BY " << cursor << " DESC LIMIT 1");
+    broker::report_gap(host_, sdk::join("the table ", table_,
+                                        " appears to have been emptied, recreated or restored, so rows may be missing; the cursor was at ",
+                                        old_number, " and continues ", highest ? "after " + highest->data : "at the start",
+                                        ". `mqbridge checkpoint reset` makes the route read all rows again"));
+    settled_ = highest ? encode_position(std::array{highest->view()}) : "";
+    rewind();
+    flush();
+    watch_.forget();
+}
+
+// Reconnecting disowns the rows in flight, whose positions belong to the old table.
+void cursor_source::require_same_table() {
+    if (is_watched_ && watch_.was_replaced()) throw sdk::disconnected("the table ", table_, " has changed");
+}
+
+sdk::checkpoint_reports cursor_source::handle_checkpoint(const sdk::checkpoint_request& request) const {
+    sdk::checkpoint_reports reports = handle_cursor_checkpoint(context_, config_, request);
+    if (request.action != sdk::checkpoint_action::show) watch_.remove_saved();
+    return reports;
 }
 
 void cursor_source::close() noexcept {
+    try {
+        watch_.save();
+    } catch (const std::exception& error) { host_.warning(error.what()); }
     barrier_.reset();
     checkpoint_.reset();
     database_.reset();
@@ -67,10 +105,13 @@ void cursor_source::report_null_rows() {
 void cursor_source::report_cursor_ahead() {
     if (read_.empty()) return;
     const std::string rows = "SELECT 1 FROM " + table_;
-    if (database_->rows(database_->sql(rows) << " WHERE " << order_.front() << " >= " << read_.front().view() << " LIMIT 1").empty() &&
-        !database_->rows(database_->sql(rows) << " LIMIT 1").empty())
+    const bool was_ahead = is_ahead_;
+    is_ahead_ =
+        database_->rows(database_->sql(rows) << " WHERE " << order_.front() << " >= " << read_.front().view() << " LIMIT 1").empty() &&
+        !database_->rows(database_->sql(rows) << " LIMIT 1").empty();
+    if (is_ahead_ && !was_ahead)
         host_.warn(sdk::join("the saved cursor ", broker::quoted(printable(read_.front().view())), " is beyond all rows of ", table_,
-                             "; if the table was recreated, choose another cursor_id, or its rows are not read"));
+                             "; if the table was recreated, run `mqbridge checkpoint reset`, or its rows are not read"));
 }
 
 void cursor_source::rewind() {
@@ -106,12 +147,19 @@ milliseconds cursor_source::take(sdk::batch& to, std::vector<receipt>& receipts,
 milliseconds cursor_source::fill(bool drains) {
     constexpr milliseconds barrier_poll{20};
     is_caught_up_ = false;
+    const bool is_polling = horizon_ || polls_.remaining() == milliseconds{};
+    if (is_watched_ && is_polling && checked_.is_due(std::chrono::seconds(1))) {
+        require_same_table();
+        watch_.save();
+        report_cursor_ahead();
+    }
     if (!horizon_) {
         if (!drains && polls_.remaining() > milliseconds{}) return polls_.remaining();
         horizon_ = first_value(unread_rows("t." + order_.front()) << " ORDER BY t." << order_.front() << " DESC LIMIT 1");
         is_caught_up_ = !horizon_;
         horizon_ ? polls_.found_rows() : polls_.found_nothing();
         if (!horizon_) return polls_.remaining();
+        require_same_table();
         barrier_.value().begin();
     }
     if (!barrier_.value().is_passed()) return barrier_poll;

@@ -3,6 +3,7 @@
 
 #include "backlog.hpp"
 #include "checkpoint.hpp"
+#include "table_watch.hpp"
 #include "writer_barrier.hpp"
 
 namespace mqb::sqlx {
@@ -23,11 +24,15 @@ public:
     void give_back(const receipt& of) override;
     void flush() override;
     std::optional<std::string> lag() override;
+    std::span<const std::string> created_tables() const override { return database_->created_tables; }
+    sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override;
 
 private:
     void choose_order(const table_description& table, const column& cursor);
     void report_null_rows();
     void report_cursor_ahead();
+    void follow_replaced_table();
+    void require_same_table();
     void rewind();
     statement unread_rows(std::string_view selected) const;
     std::optional<owned_value> first_value(const statement& query);
@@ -40,7 +45,11 @@ private:
     broker::guarantee guarantee_;
     support::interrupter cancellation_, checkpoint_cancellation_;
     std::unique_ptr<connection> database_;
-    std::optional<checkpoint> checkpoint_;
+    const support::checkpoint_context context_;
+    std::optional<support::checkpoint> checkpoint_;
+    table_watch watch_{context_, config_};
+    bool is_watched_ = false, is_ahead_ = false;
+    broker::pace checked_;
     std::optional<writer_barrier> barrier_;
     std::string table_;
     std::vector<std::string> order_;  // the cursor column, then those that break ties; quoted

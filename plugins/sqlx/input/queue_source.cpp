@@ -8,7 +8,8 @@
 namespace mqb::sqlx {
 
 queue_source::queue_source(const sdk::context& made, const config& with)
-    : config_(with), guarantee_(made), polls_(with), encoder_(with.timestamps == "rfc3339") {
+    : config_(with), guarantee_(made), keeps_order_(made.requires_order() && can_keep_order(with)), polls_(with),
+      encoder_(with.timestamps == "rfc3339") {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     if (!with.delete_after_read && !with.select_query)
         made.host().warning("each row of ", broker::quoted(with.table), " is delivered again every ", with.lease_seconds,
@@ -54,8 +55,17 @@ std::string queue_source::time_from_now(int seconds) const {
 
 statement queue_source::available_rows(std::string_view selected) const {
     statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_));
-    if (has_leases_) query << " WHERE locked_until IS NULL OR locked_until < " << time_from_now(0);
+    if (has_leases_) query << " WHERE (locked_until IS NULL OR locked_until < " << time_from_now(0) << ")";
     return query;
+}
+
+// The rows that a crashed input has leased must come before later ones. The leases of this input precede them, and are skipped.
+void queue_source::find_pending_row() {
+    const std::string own_leases = std::to_string(held_.size());
+    statement query = database_->sql(sdk::join("SELECT id FROM ", table_, " WHERE locked_until >= ", time_from_now(0)));
+    // Sorting by an expression keeps the planner from scanning the whole table along its primary key.
+    query << " ORDER BY COALESCE(id, id) LIMIT 1 OFFSET " << value{type::integer, own_leases};
+    database_->query(query, [&](columns, values row) { pending_id_.emplace(row.front()); });
 }
 
 // Without leases, or with a query that ignores them, the rows in flight are fetched again and skipped.
@@ -71,7 +81,9 @@ statement queue_source::fetch(std::size_t rows) {
     const bool locks = has_leases_ && database_->language != dialect::sqlite;
     // Rows that stay in the table must not keep the new ones waiting.
     const std::string_view order = config_.delete_after_read ? " ORDER BY id" : " ORDER BY locked_until IS NOT NULL, id";
-    return std::move(available_rows("*") << order << " LIMIT " << limit << (locks ? " FOR UPDATE SKIP LOCKED" : ""));
+    statement query = available_rows("*");
+    if (pending_id_) query << " AND id < " << pending_id_->view();
+    return std::move(query << order << " LIMIT " << limit << (locks ? " FOR UPDATE SKIP LOCKED" : ""));
 }
 
 // False: the batch is full.
@@ -103,6 +115,8 @@ milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, 
     if (polls_.remaining() > milliseconds{}) return polls_.remaining();
     claimed_.clear();
     const auto claim = [&] {
+        pending_id_.reset();
+        if (keeps_order_ && has_leases_) find_pending_row();
         bool has_room = true;
         database_->query(fetch(std::min<std::size_t>(page_.rows(), call.max_messages())),
                          [&](columns names, values row) { has_room = has_room && add_row(names, row, to, call); });

@@ -14,6 +14,8 @@ class queue_source final : public source {
 public:
     queue_source(const sdk::context& made, const config& with);
 
+    static bool can_keep_order(const config& with) noexcept { return with.delete_after_read && !with.select_query; }
+
     void open() override;
     void close() noexcept override { database_.reset(); }
     void interrupt() noexcept override { cancellation_.interrupt(); }
@@ -25,10 +27,12 @@ public:
     void give_back(const receipt& of) override { release(of, returned_); }
     void flush() override;
     std::optional<std::string> lag() override;
+    std::span<const std::string> created_tables() const override { return database_->created_tables; }
 
 private:
     std::string time_from_now(int seconds) const;
     statement available_rows(std::string_view selected) const;
+    void find_pending_row();
     statement fetch(std::size_t rows);
     bool add_row(columns names, values row, sdk::batch& to, const sdk::receive_call& call);
     void change(std::string_view start, const std::vector<owned_value>& ids);
@@ -41,6 +45,8 @@ private:
     std::unique_ptr<connection> database_;
     std::string table_, limit_;
     bool has_leases_ = false;
+    const bool keeps_order_;
+    std::optional<owned_value> pending_id_;      // of the first row that another input has leased
     std::map<std::uint64_t, owned_value> held_;  // the ids of unsettled rows, by receipt
     std::set<std::string, std::less<>> held_ids_;
     std::vector<owned_value> claimed_, acknowledged_, returned_;

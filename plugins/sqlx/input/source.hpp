@@ -4,6 +4,7 @@
 #include "drivers/connection.hpp"
 
 #include <mqb/sdk/batch.hpp>
+#include <mqb/sdk/checkpoint_control.hpp>
 
 #include <bit>
 
@@ -37,6 +38,10 @@ public:
     virtual void flush() = 0;
     // The JSON response to the control `lag`.
     virtual std::optional<std::string> lag() = 0;
+    // By the last open().
+    virtual std::span<const std::string> created_tables() const { return {}; }
+    // Serves `mqbridge checkpoint`, on a source that is never opened.
+    virtual sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& /*request*/) const { return {}; }
 };
 
 // The pause between polls that find nothing.

@@ -4,6 +4,16 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+bool is_system_schema(dialect language, std::string_view schema) {
+    if (schema == "information_schema") return true;
+    if (language == dialect::postgres) return schema.starts_with("pg_");
+    return schema == "mysql" || schema == "sys" || schema == "performance_schema";
+}
+
+}  // namespace
+
 publisher::publisher(const sdk::context& made, const config& with) : ordered_publisher(made, with), config_(with) {
     config_.warn_of_server_risks(host());
     if (config_.insert_query.text.empty() && config_.lookup_query.text.empty()) return;
@@ -46,18 +56,34 @@ std::shared_ptr<table_mapper> publisher::make_mapper(const std::string& table_na
     });
 }
 
+// A token that is the whole template can also supply the schema.
+void publisher::check_table_name(const std::string& name) {
+    const std::size_t dot = name.find('.');
+    const std::string folded = lower_case(name.substr(dot + 1));
+    if (!is_table_name(name) || folded.starts_with("mqb_") || folded.starts_with("pg_") || folded.starts_with("sqlite_"))
+        table_.reject("is not a valid table name, or is reserved");
+    if (dot == std::string::npos) return;
+    const std::string schema = name.substr(0, dot);
+    if (is_system_schema(database_->language, lower_case(schema))) table_.reject("is in a system schema");
+    if (config_.schemas) {
+        if (std::ranges::count(*config_.schemas, schema) == 0) table_.reject("is in a schema that the option `schemas` does not list");
+    } else if (!std::exchange(has_warned_of_schema_, true)) {
+        host().warn(sdk::join("the template of `table` gave ", broker::quoted(name),
+                              ", which names a schema; set `schemas` to those that messages may write to"));
+    }
+}
+
 table_mapper& publisher::mapper_for(sdk::message_view message) {
     if (fixed_mapper_) return *fixed_mapper_;
     const std::string& name = table_.of(message);
-    const std::string folded = lower_case(name.substr(name.find('.') + 1));
-    if (!is_table_name(name) || folded.starts_with("mqb_") || folded.starts_with("pg_") || folded.starts_with("sqlite_"))
-        table_.reject("is not a valid table name, or is reserved");
+    check_table_name(name);
     const std::shared_ptr<table_mapper>& mapper = mappers_.get(name, [&] { return make_mapper(name); });
     used_mappers_.insert(mapper);
     return *mapper;
 }
 
 void publisher::try_permissions() {
+    for (const std::string& name : database_->created_tables) report_created(sdk::join("the table '", name, '\''));
     if (query_) {
         database_->check_statement(query_->sql());
     } else if (fixed_mapper_) {
@@ -77,7 +103,7 @@ values publisher::bind(sdk::message_view message) {
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     require_no_gap();
     if (!config_.lookup_query.text.empty()) return turn_.is_due(tick) ? (hurry(), false) : (look_up(number, message), true);
-    if (next_->is_full()) return false;
+    if (next_->is_full() || next_->rows().size() >= limit_.rows()) return false;
     if (query_) return next_->add(number, query_shape_, bind(message)), true;
     const std::size_t rows_before = next_->rows().size();
     try {
@@ -95,6 +121,7 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
     statement lookup = database_->sql(query_shape_->head);
     const values bound = bind(message);
     lookup.parameters.assign(bound.begin(), bound.end());
+    lookup.has_message_values = true;
     std::string_view first;
     database_->query(lookup, [&](columns names, values row) {
         if (first.empty()) first = encoder_.encode(names, row);
@@ -111,6 +138,7 @@ void publisher::flush() {
     if (statements.empty()) return used_mappers_.clear();
     running_ = std::exchange(next_, std::make_unique<bulk>(database_->language));
     hurry();
+    limit_.begin();
     try {
         database_->submit(statements);
     } catch (const sql_error& error) { return recover(error); }
@@ -122,6 +150,7 @@ void publisher::finish_running(bool waits) {
     try {
         if (!database_->finish(waits)) return;
     } catch (const sql_error& error) { return recover(error); }
+    limit_.committed(running_->rows().size());
     confirm(running_->rows());
     running_.reset();
 }
@@ -129,6 +158,7 @@ void publisher::finish_running(bool waits) {
 // Rows that were mapped to an outdated definition of the table are not at fault. Reconnecting maps them again.
 void publisher::recover(const sql_error& error) {
     const std::unique_ptr<bulk> failed = std::move(running_);
+    if (error.is_excessive) limit_.timed_out(failed->rows().size());
     if (error.answer == sdk::status::disconnected) throw sql_error(error);
     const auto has_changed = [&](const std::shared_ptr<table_mapper>& mapper) {
         try {
@@ -157,10 +187,14 @@ void publisher::isolate(const bulk& all, std::span<const bulk::row> failed, cons
 }
 
 void publisher::write(const bulk& all, std::span<const bulk::row> some, int attempts) {
+    limit_.begin();
     try {
         database_->submit(all.statements_for(some));
         database_->finish(true);
-    } catch (const sql_error& error) { return isolate(all, some, error, attempts); }
+    } catch (const sql_error& error) {
+        if (error.is_excessive) limit_.timed_out(some.size());
+        return isolate(all, some, error, attempts);
+    }
     confirm(some);
 }
 

@@ -1,6 +1,7 @@
 // Writes the messages that are waiting as one transaction, or responds to each with the result of a query.
 #pragma once
 
+#include "batch_limit.hpp"
 #include "query_template.hpp"
 #include "support/ordered_publisher.hpp"
 #include "table_mapper.hpp"
@@ -26,6 +27,7 @@ private:
 
     std::shared_ptr<table_mapper> make_mapper(const std::string& table_name);
     table_mapper& mapper_for(sdk::message_view message);
+    void check_table_name(const std::string& name);
     values bind(sdk::message_view message);
     void look_up(broker::ticket number, sdk::message_view message);
     void finish_running(bool waits);
@@ -44,6 +46,8 @@ private:
     std::shared_ptr<table_mapper> fixed_mapper_;
     std::set<std::shared_ptr<table_mapper>> used_mappers_;  // of a template, since the connection was last idle
     std::unique_ptr<bulk> next_, running_;
+    batch_limit limit_;
+    bool has_warned_of_schema_ = false;
     row_encoder encoder_{config_.timestamps == "rfc3339"};
     broker::pace turn_;
 };

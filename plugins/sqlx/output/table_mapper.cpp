@@ -1,5 +1,7 @@
 #include "table_mapper.hpp"
 
+#include "drivers/mariadb_errors.hpp"
+
 #include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/broker/url.hpp>
 
@@ -79,6 +81,10 @@ void table_mapper::adopt(table_description table) {
         names.push_back(table_.columns[key_.emplace_back(index_of(", which key names", name))].name);
     if (std::ranges::none_of(table_.unique_keys, [&](const auto& unique) { return std::ranges::is_permutation(unique, names); }))
         throw sdk::bad_config("key: the table ", table_.sql_name, " has no primary key or unique index on exactly (", joined(names), ')');
+    if (!config_.version_column) return;
+    version_ = index_of(", which version_column names", *config_.version_column);
+    if (std::ranges::count(key_, *version_) != 0 || version_ == extra_ || table_.columns[*version_].is_generated)
+        throw sdk::bad_config("version_column: must not be a column of the key, a generated column or extra_column");
 }
 
 // Fields usually come in the order of the columns.
@@ -145,7 +151,7 @@ void table_mapper::assign(std::span<const json_field> fields, bool only_key) {
     for (std::size_t i = 0; i < fields.size(); ++i) {
         const column* const target = column_for(fields[i].name, i);
         const std::size_t at = target != nullptr ? static_cast<std::size_t>(target - table_.columns.data()) : SIZE_MAX;
-        if (only_key && std::ranges::find(key_, at) == key_.end()) continue;
+        if (only_key && at != version_ && std::ranges::find(key_, at) == key_.end()) continue;
         if (target != nullptr && at != extra_) {
             if (target->is_generated) continue;
             cells_[at] = convert(fields[i], *target, scratch_[at]);
@@ -171,43 +177,111 @@ void table_mapper::assign(std::span<const json_field> fields, bool only_key) {
         throw sdk::rejected("no field of the message matches a column of the table ", table_.sql_name);
 }
 
-bool table_mapper::map(std::uint64_t ticket, sdk::message_view message, bulk& to) {
-    if (payload_) {
-        is_present_.assign(table_.columns.size(), '\0');
-        is_present_[*payload_] = 1;
-        cells_[*payload_] =
-            message.is_null() ? value{} : value{table_.columns[*payload_].kind == type::binary ? type::binary : type::text, message.text()};
-        return add_row(ticket, action::insert, to), true;
-    }
-    const std::string_view operation = metadata_text(message, "postgres.operation");
-    if (operation == "truncate") {
-        if (config_.on_truncate == "reject") throw sdk::rejected("the source table was truncated; set on_truncate to delete or ignore");
-        if (config_.on_truncate == "delete" && !metadata_text(message, "postgres.partition").empty() && !config_.table.has_tokens() &&
-            lower_case(metadata_text(message, "postgres.table")) != lower_case(config_.table.substr(config_.table.find('.') + 1)))
-            throw sdk::rejected("a partition of the source table was truncated, and its rows cannot be told from the others");
-        is_present_.assign(table_.columns.size(), '\0');
-        return config_.on_truncate == "delete" && (add_row(ticket, action::remove_all, to), true);
-    }
-    if (key_.empty() && (operation == "update" || operation == "delete") && !std::exchange(has_warned_of_changes_, true))
-        host_.warn("captured updates and deletes are inserted as new rows; set `key` to apply them");
-    const bool applies_change = !key_.empty() && !operation.empty(), removes = applies_change && operation == "delete";
-    if (removes && config_.on_delete == "ignore") return false;
+// A delete needs no version, because a captured one usually has only the key.
+void table_mapper::assign_payload(sdk::message_view message, bool only_key) {
     const std::span<const json_field> fields = read_object(message.text());
     notice_new_columns(fields);
-    assign(fields, removes);
-    const std::string_view old_key = applies_change && !removes ? metadata_text(message, "postgres.old_key") : "";
+    assign(fields, only_key);
+    if (version_ && !only_key) require_version();
+}
+
+void table_mapper::require_version() const {
+    const column& version = table_.columns[*version_];
+    if (!has_version()) throw sdk::rejected("the message has no value for the version column ", broker::quoted(version.name));
+    if (version.kind == type::text && is_json_number(cells_[*version_].data))
+        throw sdk::rejected("the version column ", broker::quoted(version.name),
+                            " is text, in which 9 sorts after 10; give it a numeric type");
+}
+
+bool table_mapper::map(std::uint64_t ticket, sdk::message_view message, bulk& to) {
+    if (payload_) {
+        map_payload(ticket, message, to);
+        return true;
+    }
+    const std::string_view operation = metadata_text(message, "postgres.operation");
+    if (operation == "truncate") return map_truncate(ticket, message, to);
+
+    if (operation.empty() || key_.empty()) {
+        const bool needs_key = operation == "update" || operation == "delete";
+        if (needs_key && !std::exchange(has_warned_of_changes_, true))
+            host_.warn("captured updates and deletes are inserted as new rows; set `key` to apply them");
+        assign_payload(message, false);
+        add_row(ticket, action::insert, to);
+        return true;
+    }
+
+    notice_source_table(message);
+    if (operation != "delete") {
+        map_new_row(ticket, message, to);
+        return true;
+    }
+    if (config_.on_delete == "ignore") return false;
+    assign_payload(message, true);
+    add_row(ticket, action::remove, to);
+    return true;
+}
+
+void table_mapper::map_payload(std::uint64_t ticket, sdk::message_view message, bulk& to) {
+    const type kind = table_.columns[*payload_].kind == type::binary ? type::binary : type::text;
+    is_present_.assign(table_.columns.size(), '\0');
+    is_present_[*payload_] = 1;
+    cells_[*payload_] = message.is_null() ? value{} : value{kind, message.text()};
+    add_row(ticket, action::insert, to);
+}
+
+bool table_mapper::map_truncate(std::uint64_t ticket, sdk::message_view message, bulk& to) {
+    if (config_.on_truncate == "reject") throw sdk::rejected("the source table was truncated; set on_truncate to delete or ignore");
+    if (config_.on_truncate == "ignore") return false;
+    if (!metadata_text(message, "postgres.partition").empty()) {
+        std::string name = lower_case(table_.sql_name.substr(table_.sql_name.find('.') + 1));
+        std::erase_if(name, [](char c) { return c == '"' || c == '`'; });
+        const std::string partition = lower_case(metadata_text(message, "postgres.table"));
+        // A template may add a prefix or suffix to the name of the partition.
+        const bool mirrors_partition = config_.table.has_tokens() ? name.find(partition) != std::string::npos : name == partition;
+        if (!mirrors_partition)
+            throw sdk::rejected("a partition of the source table was truncated, and its rows cannot be told from the others");
+    }
+    notice_source_table(message);
+    is_present_.assign(table_.columns.size(), '\0');
+    add_row(ticket, action::remove_all, to);
+    return true;
+}
+
+// For a captured insert or update.
+void table_mapper::map_new_row(std::uint64_t ticket, sdk::message_view message, bulk& to) {
+    const std::string_view old_key = metadata_text(message, "postgres.old_key");
     if (!old_key.empty() && config_.on_delete == "delete") {
-        if (const std::span<const json_field> old_fields = read_object(old_key); names_key(old_fields)) {
+        const std::span<const json_field> old_fields = read_object(old_key);
+        if (names_key(old_fields)) {
             assign(old_fields, true);
             add_row(ticket, action::remove, to);
         }
-        assign(read_object(message.text()), false);
     }
+    assign_payload(message, false);
     // An INSERT that lacks a NOT NULL column fails even if it would end as an update.
-    const bool is_partial = applies_change && !metadata_text(message, "postgres.unchanged").empty();
-    if (is_partial && std::cmp_equal(std::ranges::count(is_present_, '\1'), key_.size())) return true;  // nothing to set
-    add_row(ticket, removes ? action::remove : is_partial ? action::update : action::insert, to);
-    return true;
+    const bool is_complete = metadata_text(message, "postgres.unchanged").empty();
+    const bool has_more_than_key = std::cmp_greater(std::ranges::count(is_present_, '\1'), key_.size());
+    if (is_complete)
+        add_row(ticket, action::insert, to);
+    else if (has_more_than_key)
+        add_row(ticket, action::update, to);
+}
+
+// The partitions of one table count as one source.
+void table_mapper::notice_source_table(sdk::message_view message) {
+    if (has_warned_of_sources_) return;
+    const std::string_view root = metadata_text(message, "postgres.root_table");
+    const std::string_view table = root.empty() ? metadata_text(message, "postgres.table") : root;
+    const std::string_view schema = metadata_text(message, root.empty() ? "postgres.schema" : "postgres.root_schema");
+    if (source_table_.empty()) {
+        source_schema_ = schema;
+        source_table_ = table;
+    }
+    if (table.empty() || (table == source_table_ && schema == source_schema_)) return;
+    has_warned_of_sources_ = true;
+    host_.warn(sdk::join("changes of both ", source_schema_, '.', source_table_, " and ", schema, '.', table, " are applied to the table ",
+                         table_.sql_name,
+                         ", where they can overwrite or delete each other's rows; capture one table, or use a template in `table`"));
 }
 
 // The old key of a captured update identifies a row only if it has all columns of this table's key.
@@ -219,6 +293,7 @@ bool table_mapper::names_key(std::span<const json_field> fields) const {
 
 void table_mapper::add_row(std::uint64_t ticket, action what, bulk& to) {
     constexpr std::size_t max_shapes = 256;
+    if (version_ && !has_version()) is_present_[*version_] = 0;
     signature_.assign(1, static_cast<char>(what)).append(is_present_);
     auto shape = shapes_.find(signature_);
     if (shape == shapes_.end()) {
@@ -227,25 +302,37 @@ void table_mapper::add_row(std::uint64_t ticket, action what, bulk& to) {
     }
     ordered_.clear();
     std::size_t bytes = 0, key_hash = 0;
-    for (std::size_t at = 0; at < is_present_.size(); ++at)
-        if (is_present_[at] != 0 && (what == action::insert || std::ranges::find(key_, at) == key_.end()))
-            bytes += ordered_.emplace_back(cells_[at]).data.size();
+    for (std::size_t at = 0; at < is_present_.size(); ++at) {
+        const bool is_written = what == action::insert || (what == action::update && std::ranges::find(key_, at) == key_.end());
+        if (is_present_[at] != 0 && is_written) bytes += ordered_.emplace_back(cells_[at]).data.size();
+    }
     if (bytes > database_.max_statement_bytes())
         throw sdk::rejected("the row has ", bytes, " bytes, and the server accepts ", database_.max_statement_bytes());
     for (const std::size_t at : key_) {
         if (what == action::insert) key_hash = (key_hash * 31 + std::hash<std::string_view>{}(cells_[at].data)) | 1;
         if (what == action::update || what == action::remove) ordered_.push_back(cells_[at]);
     }
+    if (what != action::insert && has_version()) ordered_.push_back(cells_[*version_]);
     to.add(ticket, shape->second, ordered_, key_hash);
 }
 
-// MariaDB also updates a row that collides on another unique index. Setting its primary key to NULL turns that into an error.
-std::string table_mapper::key_guard(std::span<const std::string> key) const {
-    const auto is_primary = [&](std::size_t at) { return std::ranges::count(table_.primary_key, table_.columns[at].name) != 0; };
-    std::string guard;
-    if (database_.language != dialect::mariadb || table_.unique_keys.size() < 2 || !std::ranges::all_of(key_, is_primary)) return guard;
-    for (const std::string& name : key) guard += sdk::join(", ", name, " = IF(", name, " = VALUES(", name, "), ", name, ", NULL)");
-    return guard;
+// An equal version is applied, because two changes can share a timestamp.
+std::string table_mapper::upsert_clause(std::span<const std::string> key, std::span<const std::string> others) const {
+    const dialect language = database_.language;
+    const std::string version = version_ ? quote(language, table_.columns[*version_].name) : "";
+    if (language != dialect::mariadb) {
+        if (!version_) return database_.upsert_clause(key, others);
+        const std::string stored = language == dialect::postgres ? sdk::join(table_.sql_name, '.', version) : version;
+        return sdk::join(database_.upsert_clause(key, others), " WHERE ", stored, " IS NULL OR ", stored, " <= excluded.", version);
+    }
+    // MariaDB would also update a row that collides on another unique index. Assigning the version does not change the condition.
+    std::string clause = " ON DUPLICATE KEY UPDATE " + same_key_assertion(key);
+    for (const std::string& name : others) {
+        std::string assigned = sdk::join("VALUES(", name, ')');
+        if (version_) assigned = sdk::join("IF(", version, " > VALUES(", version, "), ", name, ", ", assigned, ')');
+        clause += sdk::join(", ", name, " = ", assigned);
+    }
+    return clause;
 }
 
 row_shape table_mapper::make_shape(action what) const {
@@ -262,7 +349,7 @@ row_shape table_mapper::make_shape(action what) const {
         if (config_.bulk_copy && key.empty()) return {row_shape::form::copy, sdk::join("COPY ", target, " FROM STDIN")};
         return {row_shape::form::multi,
                 sdk::join("INSERT INTO ", target, language == dialect::postgres ? " OVERRIDING SYSTEM VALUE" : "", " VALUES "),
-                key.empty() ? "" : database_.upsert_clause(key, others) + key_guard(key)};
+                key.empty() ? "" : upsert_clause(key, others)};
     }
     statement text = database_.sql(what == action::update ? "UPDATE " : "DELETE FROM ");
     text << table_.sql_name;
@@ -270,6 +357,10 @@ row_shape table_mapper::make_shape(action what) const {
         text << (i == 0 ? " SET " : ", ") << others[i] << " = " << value{};
     for (std::size_t i = 0; i < key.size() && what != action::remove_all; ++i)
         text << (i == 0 ? " WHERE " : " AND ") << key[i] << " = " << value{};
+    if (has_version()) {
+        const std::string version = quote(language, table_.columns[*version_].name);
+        text << " AND (" << version << " IS NULL OR " << version << " <= " << value{} << ")";
+    }
     return {row_shape::form::single, text.sql};
 }
 

@@ -35,8 +35,15 @@ private:
     bool names_key(std::span<const json_field> fields) const;
     void drop_field(std::string_view name);
     value convert(const json_field& field, const column& to, std::string& scratch) const;
+    void map_payload(std::uint64_t ticket, sdk::message_view message, bulk& to);
+    bool map_truncate(std::uint64_t ticket, sdk::message_view message, bulk& to);
+    void map_new_row(std::uint64_t ticket, sdk::message_view message, bulk& to);
+    void assign_payload(sdk::message_view message, bool only_key);
+    void notice_source_table(sdk::message_view message);
+    bool has_version() const { return version_ && is_present_[*version_] != 0 && !cells_[*version_].is_null(); }
+    void require_version() const;
     void add_row(std::uint64_t ticket, action what, bulk& to);
-    std::string key_guard(std::span<const std::string> key) const;
+    std::string upsert_clause(std::span<const std::string> key, std::span<const std::string> others) const;
     row_shape make_shape(action what) const;
 
     sdk::host_ref host_;
@@ -45,11 +52,12 @@ private:
     std::function<table_description()> describe_;
     table_description table_;
     std::vector<std::size_t> key_;  // indexes of columns
-    std::optional<std::size_t> extra_, payload_;
+    std::optional<std::size_t> extra_, payload_, version_;
     std::map<std::string, std::shared_ptr<const row_shape>, std::less<>> shapes_;  // by action and `is_present_`
     std::set<std::string, std::less<>> unknown_names_;
     broker::pace described_;
-    bool has_warned_ = false, has_warned_of_changes_ = false;
+    bool has_warned_ = false, has_warned_of_changes_ = false, has_warned_of_sources_ = false;
+    std::string source_schema_, source_table_;  // of the first captured change
 
     // The current row, by column.
     std::string is_present_;

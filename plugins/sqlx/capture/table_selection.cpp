@@ -1,0 +1,88 @@
+#include "table_selection.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+
+namespace mqb::sqlx {
+
+table_selection::table_selection(sdk::host_ref host, const capture_config& settings, connection& database)
+    : host_(host), settings_(settings), database_(database) {
+    if (!settings.create_publication && !settings.has_table_option) return;
+    std::vector<std::string> names;
+    for (const std::string& name : settings.listed_tables()) names.push_back(quote_table(dialect::postgres, name));
+    if (names.empty()) return;
+    listed_ = joined(names, ",");
+
+    const std::set<std::string> published = published_oids();
+    std::vector<std::string> unpublished = names;
+    for (const auto& row : add_listed_tables())
+        if (published.contains(row[1])) std::erase(unpublished, row[0]);
+    has_others_ = !std::ranges::includes(oids_, published);
+    if (unpublished.empty()) return;
+    const std::string problem = sdk::join("the existing publication ", broker::quoted(settings.publication), " does not list ",
+                                          joined(unpublished), "; change it with ALTER PUBLICATION");
+    if (unpublished.size() == names.size())
+        throw sdk::bad_config(problem, ", or capture all of its tables with postgres_cdc and no publication_tables");
+    host.warning(problem);
+}
+
+std::set<std::string> table_selection::published_oids() {
+    statement query =
+        database_.sql("SELECT format('%I.%I', schemaname, tablename)::regclass::oid FROM pg_publication_tables WHERE pubname = ");
+    std::set<std::string> oids;
+    for (const auto& row : database_.rows(query << value{type::text, settings_.publication})) oids.insert(row[0]);
+    return oids;
+}
+
+// Returns a row for each listed table and each of its descendants, which begins with the listed name and the OID.
+text_rows table_selection::add_listed_tables() {
+    statement query = database_.sql(
+        "WITH RECURSIVE family(listed, member) AS (SELECT n, coalesce(to_regclass(n), to_regclass(lower(n)))::oid "
+        "FROM unnest(string_to_array(");
+    query << value{type::text, listed_}
+          << ", ',')) n UNION SELECT listed, inhrelid FROM pg_inherits JOIN family ON inhparent = member) "
+             "SELECT listed, member, nspname, relname, member IS NULL OR relkind = 'p' OR relhassubclass FROM family "
+             "LEFT JOIN pg_class c ON c.oid = member LEFT JOIN pg_namespace s ON s.oid = relnamespace";
+    text_rows family = database_.rows(query);
+    for (const auto& row : family) {
+        oids_.insert(row[1]);
+        names_.emplace(row[2], row[3]);
+        if (row[4] == "true") may_have_lost_tables_ = true;
+    }
+    return family;
+}
+
+void table_selection::classify(relation& table) {
+    const std::string oid = std::to_string(table.oid);
+    statement query = database_.sql(
+        "SELECT nspname, root.relname FROM pg_class c LEFT JOIN pg_class root ON c.relispartition AND root.oid = pg_partition_root(c.oid) "
+        "LEFT JOIN pg_namespace s ON s.oid = root.relnamespace WHERE c.oid = ");
+    const text_rows found = database_.rows(query << value{type::integer, oid});
+    const bool exists = !found.empty();
+    if (exists) {
+        table.root_schema = found[0][0];
+        table.root_name = found[0][1];
+    }
+    const auto matches = [&] { return has_name(table) || oids_.contains(oid); };
+    if (!matches()) add_listed_tables();
+    table.is_selected = matches();
+    if (table.is_selected || !may_have_lost_tables_) return;
+    // The catalog shows neither the parent of a dropped or detached partition, nor the former members of the publication.
+    if (!exists && !has_others_)
+        table.is_selected = true;
+    else if (!exists || !published_oids().contains(oid))
+        undecidable_.insert(table.oid);
+}
+
+bool table_selection::admits(const relation& table) {
+    if (table.is_selected) return true;
+    if (undecidable_.erase(table.oid) != 0)
+        broker::report_gap(
+            host_, sdk::join("the changes of the table ", table.schema, '.', table.name, " are skipped, although it may have been part of ",
+                             listed_, " before it was dropped or left the publication"));
+    else if (!std::exchange(has_warned_, true))
+        host_.warn(sdk::join("the changes of ", table.schema, '.', table.name, " and of any other table in the publication ",
+                             broker::quoted(settings_.publication), " are skipped, because the route names only ", listed_));
+    return false;
+}
+
+}  // namespace mqb::sqlx
