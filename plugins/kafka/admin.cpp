@@ -31,6 +31,23 @@ void create(const client& of, const std::string& topic, int partitions, int time
             fail_topic(topic, error, rd_kafka_topic_result_error_string(result));
 }
 
+// Empty: the cluster does not tell.
+std::string topic_setting(const client& of, const std::string& topic, std::string_view name, int timeout_ms) {
+    rd_kafka_ConfigResource_t* wanted = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str());
+    const queue answers = of.new_queue();
+    rd_kafka_DescribeConfigs(of.get(), &wanted, 1, nullptr, answers.get());
+    rd_kafka_ConfigResource_destroy(wanted);
+    const event answer(rd_kafka_queue_poll(answers.get(), timeout_ms));
+    if (!answer || rd_kafka_event_error(answer.get())) return {};
+    std::size_t count = 0;
+    const auto* const* resources = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
+    if (count == 0) return {};
+    const auto* const* entries = rd_kafka_ConfigResource_configs(resources[0], &count);
+    for (const auto* entry : std::span(entries, count))
+        if (rd_kafka_ConfigEntry_name(entry) == name && rd_kafka_ConfigEntry_value(entry)) return rd_kafka_ConfigEntry_value(entry);
+    return {};
+}
+
 }  // namespace
 
 int count_partitions(const client& of, const std::string& topic, int timeout_ms) {
@@ -44,9 +61,10 @@ int count_partitions(const client& of, const std::string& topic, int timeout_ms)
     return found->topics->partition_cnt;
 }
 
-int require_topic(const client& of, const std::string& topic, const config& with, int partitions) {
+required_topic require_topic(const client& of, const std::string& topic, const config& with, int partitions) {
     int count = count_partitions(of, topic, with.connect_timeout_ms);
-    if (count == 0 && with.create_topic) {
+    const bool creates = count == 0 && with.create_topic;
+    if (creates) {
         create(of, topic, partitions, with.connect_timeout_ms);
         // The brokers hear of it a moment after the controller has answered.
         for (broker::pace waited; count == 0 && !waited.is_due(std::chrono::milliseconds(with.connect_timeout_ms));) {
@@ -55,24 +73,15 @@ int require_topic(const client& of, const std::string& topic, const config& with
         }
     }
     if (count == 0) throw sdk::retry_later("topic \"", topic, "\" does not exist");
-    return count;
+    return {count, creates};
 }
 
 std::optional<int> size_limit(const client& of, const std::string& topic, int timeout_ms) {
-    rd_kafka_ConfigResource_t* wanted = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str());
-    const queue answers = of.new_queue();
-    rd_kafka_DescribeConfigs(of.get(), &wanted, 1, nullptr, answers.get());
-    rd_kafka_ConfigResource_destroy(wanted);
-    const event answer(rd_kafka_queue_poll(answers.get(), timeout_ms));
-    if (!answer || rd_kafka_event_error(answer.get())) return {};
-    std::size_t count = 0;
-    const auto* const* resources = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
-    if (count == 0) return {};
-    const auto* const* entries = rd_kafka_ConfigResource_configs(resources[0], &count);
-    for (const auto* entry : std::span(entries, count))
-        if (rd_kafka_ConfigEntry_name(entry) == std::string_view("max.message.bytes") && rd_kafka_ConfigEntry_value(entry))
-            return broker::number_in<int>(rd_kafka_ConfigEntry_value(entry));
-    return {};
+    return broker::number_in<int>(topic_setting(of, topic, "max.message.bytes", timeout_ms));
+}
+
+bool is_compacted(const client& of, const std::string& topic, int timeout_ms) {
+    return topic_setting(of, topic, "cleanup.policy", timeout_ms).find("compact") != std::string::npos;
 }
 
 partition_list committed_offsets(const client& of, const rd_kafka_topic_partition_list_t& partitions, int timeout_ms) {

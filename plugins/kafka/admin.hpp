@@ -8,7 +8,13 @@ namespace mqb::kafka {
 // 0: there is no such topic. Throws: bad_config where it may not be seen, else retry_later.
 int count_partitions(const client& of, const std::string& topic, int timeout_ms);
 // The same of one that has to be there, and is created if `with` says so.
-int require_topic(const client& of, const std::string& topic, const config& with, int partitions);
+struct required_topic {
+    int partitions = 0;
+    bool was_created = false;
+};
+required_topic require_topic(const client& of, const std::string& topic, const config& with, int partitions);
+// False also if the cluster does not tell.
+bool is_compacted(const client& of, const std::string& topic, int timeout_ms);
 // max.message.bytes; none: the cluster does not tell.
 std::optional<int> size_limit(const client& of, const std::string& topic, int timeout_ms);
 

@@ -62,6 +62,13 @@ partition_list assignment::uncommitted() const {
     return list;
 }
 
+partition_list assignment::with_group_offset() const {
+    partition_list list;
+    for (const partition& entry : all_)
+        if (entry.has_group_offset()) append(list, entry, RD_KAFKA_OFFSET_INVALID);
+    return list;
+}
+
 void assignment::set_committed(const rd_kafka_topic_partition_list_t& all) {
     for (const auto& name : elements(all))
         if (partition* one = name.err ? nullptr : named(name)) one->committed = name.offset;

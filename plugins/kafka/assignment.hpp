@@ -19,7 +19,13 @@ struct partition {
     bool is_rewound = false;       // it is to be read again from `settled`
 
     // Behind the markers too, so that no tool shows a lag for them (C014).
-    std::int64_t position() const noexcept { return settled == given && !is_rewound ? std::max(settled, end) : settled; }
+    std::int64_t position() const noexcept { return settled == given && !is_rewound && end >= 0 ? end : settled; }
+    // Where reading continues. It can decrease, when the log is replaced or truncated.
+    std::int64_t expected() const noexcept {
+        if (end >= 0) return end;
+        return given >= 0 ? given : resumed_at;
+    }
+    bool has_group_offset() const noexcept { return committed >= 0 || resumed_at >= 0; }
 };
 
 // Threads: one. Pointers are valid until the next add or remove.
@@ -41,7 +47,11 @@ public:
         return find([&](const partition& one) { return one.number == record.partition && one.handle.get() == record.rkt; });
     }
 
+    partition* named(const rd_kafka_topic_partition_t& name) noexcept;
+    const std::vector<partition>& all() const noexcept { return all_; }
+
     // Null: none.
+    partition_list with_group_offset() const;
     partition_list take_rewound();
     partition_list uncommitted() const;
     void set_resumed_at(const rd_kafka_topic_partition_list_t& committed);
@@ -57,7 +67,6 @@ private:
         if (last_ >= all_.size() || !is_it(all_[last_])) last_ = static_cast<std::size_t>(std::ranges::find_if(all_, is_it) - all_.begin());
         return last_ < all_.size() ? &all_[last_] : nullptr;
     }
-    partition* named(const rd_kafka_topic_partition_t& name) noexcept;
 
     std::vector<partition> all_;
     std::size_t last_ = 0;

@@ -1,5 +1,8 @@
 #include "client.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
+#include <filesystem>
 #include <future>
 
 namespace mqb::kafka {
@@ -75,6 +78,18 @@ properties all_properties(const config& with, rd_kafka_type_t type, const proper
     return all;
 }
 
+std::size_t hash_of_credentials(const config& settings, rd_kafka_type_t type) {
+    std::string text;
+    for (const auto& property : all_properties(settings, type, {})) {
+        if (!is_about_access(property)) continue;
+        text += property[1] + '\n';
+        std::error_code ignored;
+        if (property[0].ends_with(".location"))
+            text += std::to_string(std::filesystem::last_write_time(property[1], ignored).time_since_epoch().count());
+    }
+    return std::hash<std::string>()(text);
+}
+
 }  // namespace
 
 std::string set_property(const configuration& in, const std::string& name, const std::string& value) {
@@ -89,7 +104,7 @@ void require(rd_kafka_error_t* error) {
 }
 
 client::client(sdk::host_ref host, const config& with, rd_kafka_type_t type, const properties& ours, const broker::doorbell& bell)
-    : host_(host), config_(with), bell_(bell) {
+    : host_(host), config_(with), bell_(bell), credentials_hash_(hash_of_credentials(with, type)) {
     with.check_files();
     configuration made(rd_kafka_conf_new());
     for (const auto& pair : all_properties(with, type, ours))
@@ -185,8 +200,20 @@ event client::next_event() {
     return nullptr;
 }
 
+void client::require_current_credentials() const {
+    config current = config_;
+    try {
+        broker::reread_secrets(current);
+    } catch (const sdk::failure&) {
+        return;  // a new client could not log in either
+    }
+    if (hash_of_credentials(current, rd_kafka_type(get())) != credentials_hash_)
+        throw sdk::disconnected("a connection has failed, and a secret or certificate has been replaced; reconnecting with the new one");
+}
+
 // A connection has failed. Whether all have, and when one works again, the client does not tell reliably.
 void client::probe() {
+    require_current_credentials();  // an older connection may still answer while new ones are refused
     is_doubted_ = !is_answered(400);
     // A new client reads passwords and certificates again.
     if (std::exchange(was_denied_, false) && is_doubted_) throw sdk::disconnected(last_error_);
@@ -197,6 +224,7 @@ void client::probe() {
 
 void client::note(rd_kafka_event_t* error) {
     const std::string text = rd_kafka_event_error_string(error);
+    if (rd_kafka_event_error_is_fatal(error) && defers_fatal_errors_) return;
     if (rd_kafka_event_error_is_fatal(error)) throw sdk::disconnected(text);
     switch (rd_kafka_event_error(error)) {
         case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:

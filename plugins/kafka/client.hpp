@@ -38,11 +38,18 @@ public:
 
     // Waits for a broker. Throws why there is none: bad_config for credentials and certificates.
     void reach();
+    // Instead of reach(), for settings that have worked in another client: a refused login is then retried.
+    void assume_reached() noexcept { is_reached_ = true; }
+    // next_event() does not throw for a fatal error, so that the delivery reports behind it can be read.
+    void defer_fatal_errors() noexcept { defers_fatal_errors_ = true; }
+    // Throws disconnected if a secret or a certificate has been replaced since the client was created.
+    void require_current_credentials() const;
     // The next one that is no error of the client; null: none now. Throws what the client does not recover from.
     event next_event();
     // The client mends these by itself; the host shows them until recovered().
     void set_trouble(std::string_view cause);
     void recovered();
+    bool is_in_trouble() const noexcept { return is_in_trouble_; }
     // The instance is being freed: the host takes no more events.
     void mute() noexcept { is_muted_ = true; }
     // The handle is never destroyed. Nothing but the destructor follows.
@@ -61,6 +68,8 @@ private:
     const broker::doorbell& bell_;
     broker::owned<rd_kafka_t, rd_kafka_destroy> handle_;
     queue events_;
+    std::size_t credentials_hash_;
+    bool defers_fatal_errors_ = false;
     std::string last_error_;
     bool is_reached_ = false, is_doubted_ = false, is_down_ = false, is_in_trouble_ = false, was_denied_ = false, is_muted_ = false;
     broker::pace probe_;

@@ -2,7 +2,6 @@
 
 #include "admin.hpp"
 
-#include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
 
@@ -10,7 +9,7 @@ namespace mqb::kafka {
 
 consumer::consumer(const sdk::context& made, config with)
     : broker::consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
-      names_source_(config_.source_metadata || sdk::environment_asks_for_source()) {
+      names_source_(config_.source_metadata || sdk::environment_asks_for_source()), gaps_(made, config_.group_id.value_or("")) {
     config_.warn_of_risks(host(), config_.url, false);
     if (made.transaction() != 0)
         transaction_.emplace(made, config_);
@@ -79,7 +78,7 @@ void consumer::close() noexcept {
     replies_.reset();
     client_.reset();
     assigned_at_.reset();
-    is_committing_ = has_joined_ = was_assigned_ = false;
+    is_committing_ = has_joined_ = was_assigned_ = has_lost_offsets_ = has_reply_error_ = false;
     replies_in_flight_.clear();
     settled_count_ = committing_count_ = committed_count_ = 0;
 }
@@ -93,7 +92,9 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     }
     if (transaction_ ? !transaction_->admits_records() : is_at_commit_limit()) return;
     queued_ = std::max(queued_, rd_kafka_queue_length(records_.get()));
+    if (!fetched_.empty() || fetch()) require_same_topics();
     for (; !fetched_.empty() || fetch(); fetched_.pop_front()) {
+        if (transaction_ && !transaction_->admits_records()) break;
         const rd_kafka_message_t& next = *fetched_.front();
         partition* const of = partitions_.of_record(next);
         if (!of || of->is_revoked) continue;
@@ -105,6 +106,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         if (!to.takes(call, next.len) || must_commit_start(*of, next.offset)) break;
         add(next, *of, to);
         receipts.push_back({of->lane, next.offset});
+        if (transaction_) transaction_->record_given(*arrival_.id);
     }
     if (const std::size_t left = rd_kafka_queue_length(records_.get()); 4 * left < 3 * queued_) client_->wake_fetchers(), queued_ = left;
     if (!transaction_) return;
@@ -151,18 +153,17 @@ void consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to
     of.end = -1;
 }
 
-// Offsets are also skipped by compaction and transaction markers. It is a gap only if the log now begins after the expected offset.
 void consumer::note_gap(const partition& of, std::int64_t next_offset) {
-    const std::int64_t expected = std::max({of.given, of.end, of.resumed_at});
-    if (expected < 0 || next_offset <= expected) return;
+    const std::int64_t expected = of.expected();
+    if (expected < 0 || next_offset == expected) return;
+    if (next_offset < expected) {
+        offsets_trusted_until_ = {};
+        require_same_topics();
+    }
     std::int64_t low = -1, high = -1;
     rd_kafka_get_watermark_offsets(client_->get(), of.topic.c_str(), of.number, &low, &high);
-    const std::int64_t missed = std::min(low, next_offset) - expected;
-    if (low <= expected) return;
-    broker::report_gap(host(),
-                       sdk::join("topic \"", of.topic, "\", partition ", of.number, ": the broker deleted ", missed,
-                                 " records from offset ", expected, " on before they were read"),
-                       missed);
+    const bool resets_to_end = low > expected && client_->property("auto.offset.reset") == "largest";
+    gaps_.note_jump(of, expected, next_offset, low, resets_to_end);
 }
 
 void consumer::note_error(const rd_kafka_message_t& error, partition& of) {

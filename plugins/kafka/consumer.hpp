@@ -2,6 +2,7 @@
 #pragma once
 
 #include "assignment.hpp"
+#include "gap_tracker.hpp"
 #include "record.hpp"
 #include "transaction_cycle.hpp"
 
@@ -53,6 +54,9 @@ private:
     void position(rd_kafka_topic_partition_list_t& assigned);
     void apply(rd_kafka_event_t* change);
     void end_revocation();
+    bool verify_group_offsets();
+    void require_same_topics();
+    void note_commit(broker::clock::time_point started);
     void start_commit();
     void await_commit(int timeout_ms);
     void commit_now();
@@ -68,6 +72,10 @@ private:
     std::deque<broker::owned<rd_kafka_message_t, rd_kafka_message_destroy>> fetched_;  // out of records_, and not given
     assignment partitions_;
     std::optional<transaction_cycle> transaction_;  // with exactly_once it commits the offsets
+    gap_tracker gaps_;
+    broker::clock::time_point offsets_trusted_until_, commit_started_;
+    bool has_lost_offsets_ = false;  // this connection's positions belong to a deleted topic, and must not be committed
+    bool has_reply_error_ = false;
     broker::arrival arrival_;
     broker::omissions left_out_{host()};
     record_writer writer_{host(), config_};

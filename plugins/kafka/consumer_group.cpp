@@ -11,11 +11,15 @@ namespace {
 constexpr std::chrono::milliseconds commit_period{20};
 constexpr std::chrono::seconds revocation_time{5};  // for what is in flight, while the whole group waits
 constexpr int parting_ms = 2000;                    // for each step of giving partitions up
+// After a commit or a check, a topic is assumed not to be deleted, recreated and refilled within this time.
+constexpr std::chrono::milliseconds offset_trust_period{250};
 
 }  // namespace
 
 void consumer::serve() {
     bell_->reset();
+    if (has_lost_offsets_) require_same_topics();
+    if (std::exchange(has_reply_error_, false)) replies_->require_current_credentials();
     // The offsets are read only after the transaction of a predecessor has ended.
     const bool is_ready = !transaction_ || !is_asked() || transaction_->start();
     if (!is_ready) hurry(std::chrono::milliseconds(10));
@@ -34,7 +38,8 @@ void consumer::serve() {
 // A route that has nothing left to do commits at once, so the interval adds no latency at low load.
 void consumer::serve_transaction() {
     const bool is_idle = !transaction_->has_batches() && fetched_.empty() && rd_kafka_queue_length(records_.get()) == 0;
-    transaction_->advance(partitions_, is_idle || revocation_);
+    if (!transaction_->has_batches() && !transaction_->is_committed(partitions_)) require_same_topics();
+    if (transaction_->advance(partitions_, is_idle || revocation_)) note_commit(broker::clock::now());
     if (transaction_->can_proceed()) hurry();
     if (revocation_ && transaction_->is_committed(partitions_)) end_revocation();
 }
@@ -46,7 +51,7 @@ void consumer::finish_transaction() {
         const auto is_open = [this] { return !why_closed() && !transaction_->is_committed(partitions_); };
         for (broker::pace waited; is_open(); std::this_thread::sleep_for(std::chrono::milliseconds(1))) {
             if (waited.is_due(std::chrono::milliseconds(parting_ms))) throw sdk::disconnected("the brokers did not answer");
-            transaction_->advance(partitions_, true);
+            if (transaction_->advance(partitions_, true)) note_commit(broker::clock::now());
         }
     } catch (const std::exception& failed) {
         host().warning("the last transaction may not be committed, in which case its records are redelivered: ", failed.what());
@@ -123,11 +128,54 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
         return;  // librdkafka fetches them itself; only a gap would go unreported
     }
     if (committed) partitions_.set_resumed_at(*committed);
-    for (int i = 0; config_.start && i < assigned.cnt; ++i) {
-        rd_kafka_topic_partition_t& one = assigned.elems[i];
-        if (!committed || rd_kafka_topic_partition_list_find(committed.get(), one.topic, one.partition)->offset < 0)
-            set_start(*client_, one, config_.start_position(), config_.connect_timeout_ms);
+    for (rd_kafka_topic_partition_t& entry : std::span(assigned.elems, static_cast<std::size_t>(assigned.cnt))) {
+        const partition& source = *partitions_.named(entry);
+        if (source.has_group_offset()) {
+            gaps_.note_group_offset(source);
+            continue;
+        }
+        if (committed) gaps_.note_no_group_offset(source);
+        if (gaps_.was_recreated(source.topic))
+            entry.offset = RD_KAFKA_OFFSET_BEGINNING;
+        else if (config_.start)
+            set_start(*client_, entry, config_.start_position(), config_.connect_timeout_ms);
     }
+    offsets_trusted_until_ = broker::clock::now() + offset_trust_period;
+}
+
+// librdkafka continues at its old offset in a topic that was recreated and refilled, and a commit would erase the evidence. So after any
+// pause in committing, this checks that the group still has its offsets. False: it has lost some.
+bool consumer::verify_group_offsets() {
+    if (has_lost_offsets_) return false;
+    const bool is_commit_pending = is_committing_ || (transaction_ && transaction_->has_sent_offsets());
+    if (is_commit_pending || broker::clock::now() < offsets_trusted_until_) return true;
+    const partition_list known = partitions_.with_group_offset();
+    if (!known) return true;
+    partition_list stored;
+    try {
+        stored = committed_offsets(*client_, *known, parting_ms);
+    } catch (const sdk::failure&) {
+        offsets_trusted_until_ = broker::clock::now() + std::chrono::seconds(5);  // reading continues without a coordinator
+        return true;
+    }
+    offsets_trusted_until_ = broker::clock::now() + offset_trust_period;
+    for (const auto& entry : std::span(stored->elems, static_cast<std::size_t>(stored->cnt))) {
+        if (entry.offset >= 0) continue;
+        has_lost_offsets_ = true;
+        // While closing, the host takes no counts. The next assignment reports the gap then.
+        if (!is_stopping() && !why_closed()) gaps_.note_no_group_offset(*partitions_.named(entry));
+    }
+    return !has_lost_offsets_;
+}
+
+void consumer::require_same_topics() {
+    if (!verify_group_offsets()) throw sdk::disconnected("a topic was deleted; reconnecting to read its replacement from the beginning");
+}
+
+void consumer::note_commit(broker::clock::time_point started) {
+    offsets_trusted_until_ = started + offset_trust_period;
+    for (const partition& source : partitions_.all())
+        if (source.has_group_offset()) gaps_.note_group_offset(source);
 }
 
 void consumer::apply(rd_kafka_event_t* change) {
@@ -162,6 +210,8 @@ void consumer::start_commit() {
     if (!next_commit_) committed_count_ = settled_count_;
     // No question is committed before its reply has arrived, or has failed for good.
     if (!replies_in_flight_.empty() && *replies_in_flight_.begin() <= last_reply_of_commit_) return;
+    if (next_commit_ && !verify_group_offsets()) return;
+    commit_started_ = broker::clock::now();
     if (const partition_list offsets = std::move(next_commit_))
         is_committing_ = !rd_kafka_commit_queue(client_->get(), offsets.get(), commits_.get(), nullptr, nullptr);
 }
@@ -176,6 +226,7 @@ void consumer::await_commit(int timeout_ms) {
                           "an offset commit failed: ", rd_kafka_err2str(error));
     committed_count_ = committing_count_;
     if (const auto* offsets = rd_kafka_event_topic_partition_list(answer.get())) partitions_.set_committed(*offsets);
+    note_commit(commit_started_);
 }
 
 void consumer::commit_now() {
@@ -183,7 +234,7 @@ void consumer::commit_now() {
     next_commit_.reset();
     await_commit(parting_ms);
     if (!is_committing_ && await_replies(parting_ms)) start_commit(), await_commit(parting_ms);
-    if (config_.group_id && partitions_.uncommitted())
+    if (config_.group_id && !has_lost_offsets_ && partitions_.uncommitted())
         host().warning("the last offsets were not committed: records after the previous commit will be redelivered");
 }
 
@@ -191,6 +242,7 @@ bool consumer::await_replies(int timeout_ms) {
     while (replies_) {
         const event reports(rd_kafka_queue_poll(replies_->events(), replies_in_flight_.empty() ? 0 : timeout_ms));
         if (!reports) break;
+        if (rd_kafka_event_type(reports.get()) == RD_KAFKA_EVENT_ERROR) has_reply_error_ = true;
         while (const rd_kafka_message_t* one = rd_kafka_event_message_next(reports.get())) {
             replies_in_flight_.erase(reinterpret_cast<std::uint64_t>(one->_private));
             if (one->err)

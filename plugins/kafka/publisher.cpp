@@ -28,25 +28,56 @@ publisher::publisher(const sdk::context& made, config with)
     if (made.transaction() != 0 && promise(config_).has(MQB_EXACTLY_ONCE)) transaction_ = transaction::of_route(made.transaction());
     config_.warn_of_risks(host(), config_.url, false);
     if (acks_of(config_) == "0") host().warning("producer_options: acks=0 makes the route at most once");
+    if (transaction_) return;
+    order_on_request(made, promise(config_));
+    if (is_order_required()) pipeline_ = ordered_pipeline();
+    const std::string obstacle = order_obstacle(config_);
+    if (!obstacle.empty() && made.requires_order())
+        host().warning("with ", obstacle, ", the route keeps order by waiting for each message, which is much slower");
 }
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
     if (waits_for_all(with) && !with.request_reply) all.exactly_once();
+    if (order_obstacle(with).empty()) all.orders_on_request();
     return acks_of(with) == "0" && !with.request_reply ? all.unconfirmed() : all;
 }
 
 void publisher::open_producer() {
-    const properties ours{{"enable.idempotence", waits_for_all(config_) ? "true" : "false"},
-                          {"compression.type", compresses_ ? "lz4" : "none"},
-                          {"partitioner", (config_.partitioner == "crc32" ? "consistent" : config_.partitioner) + "_random"},
-                          {"linger.ms", "5"},
-                          {"allow.auto.create.topics", "false"},
-                          {"queue.buffering.max.kbytes", std::to_string(std::max(16 << 10, size_limit_ >> 9))},
-                          {"message.max.bytes", std::to_string(std::clamp(size_limit_, 1000, 1'000'000'000))}};
+    properties ours{{"enable.idempotence", waits_for_all(config_) ? "true" : "false"},
+                    {"compression.type", compresses_ ? "lz4" : "none"},
+                    {"partitioner", (config_.partitioner == "crc32" ? "consistent" : config_.partitioner) + "_random"},
+                    {"linger.ms", "5"},
+                    {"allow.auto.create.topics", "false"},
+                    {"queue.buffering.max.kbytes", std::to_string(std::max(16 << 10, size_limit_ >> 9))},
+                    {"message.max.bytes", std::to_string(std::clamp(size_limit_, 1000, 1'000'000'000))}};
+    if (pipeline_) {
+        ours.push_back({"message.timeout.ms", "0"});
+        ours.push_back({"enable.gapless.guarantee", pipeline_->is_isolating() ? "false" : "true"});
+    }
+    fixed_topic_.handle.reset();
     topics_.clear();
+    gate_.reset();
     lookups_ = 0;
     producer_.emplace(host(), config_, RD_KAFKA_PRODUCER, ours, *bell_).reach();
+    if (pipeline_) producer_->defer_fatal_errors();
+    if (!topic_names_.is_templated()) fixed_topic_.handle.reset(rd_kafka_topic_new(producer_->get(), topic_name_.c_str(), nullptr));
+}
+
+// While connected, with nothing in flight. A refused login must not stop a route that has been running.
+void publisher::replace_producer() try {
+    producer_->recovered();
+    broker::reread_secrets(config_);
+    open_producer();
+    // Otherwise librdkafka looks the topic up only at its next scan, which takes up to a second.
+    if (!topic_names_.is_templated()) fixed_topic_.partitions = ensure_topic(topic_name_, config_.partitions);
+} catch (const sdk::failure& failed) { throw sdk::disconnected(failed.what()); }
+
+int publisher::ensure_topic(const std::string& name, int partitions) {
+    const required_topic result = require_topic(*producer_, name, config_, partitions);
+    if (result.was_created) host().info("created the topic \"", name, "\" with ", result.partitions, " partitions");
+    if (result.was_created) report_created(sdk::join("the topic '", name, "'"));
+    return result.partitions;
 }
 
 void publisher::open() {
@@ -54,20 +85,19 @@ void publisher::open() {
     if (acks_of(config_) == "1")
         guarantee_.weakened("with acks=1 in producer_options, a record is lost if its leader fails before replicating it");
     bell_.emplace();
+    if (pipeline_) pipeline_ = ordered_pipeline();
     open_producer();
     if (!topic_names_.is_templated()) {
-        fixed_topic_.partitions = require_topic(*producer_, topic_name_, config_, config_.partitions);
+        fixed_topic_.partitions = ensure_topic(topic_name_, config_.partitions);
         if (broker::number_in<int>(config_.partition) >= fixed_topic_.partitions)
             throw sdk::bad_config("partition: the topic \"", topic_name_, "\" has only ", fixed_topic_.partitions, " partitions");
         // A client that knows the limit refuses what is too large, and makes no batch that is.
         const int limit = size_limit(*producer_, topic_name_, config_.connect_timeout_ms).value_or(size_limit_);
         if (std::exchange(size_limit_, limit) != limit) open_producer();
-        fixed_topic_.handle.reset(rd_kafka_topic_new(producer_->get(), topic_name_.c_str(), nullptr));
     }
     if (config_.request_reply) open_answers();
-    if (!transaction_) return;
     partitioner_ = producer_->property("partitioner");
-    transaction_->add_output(path_, config_, producer_->cluster_id(), size_limit_);
+    if (transaction_) transaction_->add_output(path_, config_, producer_->cluster_id(), size_limit_);
 }
 
 // Null: the message has to wait for the next turn.
@@ -79,15 +109,15 @@ publisher::topic* publisher::templated_topic(const std::string& name) {
     // librdkafka keeps every topic that it was asked about until the producer is destroyed.
     if (lookups_ >= 2 * std::uint64_t{config_.max_destinations}) {
         if (in_flight_ != 0) return nullptr;
-        open_producer();
+        replace_producer();
     }
     return &topics_.get(name, [&] { return open_topic(name); });
 }
 
 publisher::topic publisher::open_topic(const std::string& name) try {
     ++lookups_;
-    const int count = config_.create_topic ? require_topic(*producer_, name, config_, config_.partitions)
-                                           : count_partitions(*producer_, name, config_.connect_timeout_ms);
+    const int count =
+        config_.create_topic ? ensure_topic(name, config_.partitions) : count_partitions(*producer_, name, config_.connect_timeout_ms);
     if (count == 0) topic_names_.reject("does not exist, and create_topic is false");
     return {topic_handle(rd_kafka_topic_new(producer_->get(), name.c_str(), nullptr)), count};
 } catch (const sdk::failure& failed) {
@@ -109,7 +139,7 @@ std::int32_t publisher::partition_of(sdk::message_view message, topic& in) {
 
 // From the ends as they are before the first question leaves.
 void publisher::open_answers() {
-    const int count = require_topic(*producer_, reply_topic_, config_, 1);
+    const int count = ensure_topic(reply_topic_, 1);
     answers_.emplace(host(), config_, RD_KAFKA_CONSUMER, properties{{"group.id", "mqbridge-" + name()}}, *bell_).reach();
     const partition_list ends(rd_kafka_topic_partition_list_new(count));
     for (int i = 0; i < count; ++i) {
@@ -132,6 +162,7 @@ void publisher::close() noexcept {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
+    if (pipeline_) return pipeline_->admits_new_records() && publish_in_order(number, message);
     const auto suspect = suspects_.find(sdk::view(message.id()));
     if (in_flight_ != 0 && (has_suspect_in_flight_ || suspect != suspects_.end())) return false;
     topic* const to = topic_names_.is_templated() ? templated_topic(topic_names_.of(message)) : &fixed_topic_;
@@ -152,15 +183,112 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
 }
 
 // The commit waits for the broker's confirmation, so the message is done as soon as the transaction has it.
-bool publisher::publish_in_transaction(broker::ticket number, sdk::message_view message, const topic& to, std::int32_t partition) {
+bool publisher::publish_in_transaction(broker::ticket number, sdk::message_view message, topic& to, std::int32_t partition) {
     const std::size_t size = message.payload().size();
     if (std::cmp_greater(size, size_limit_)) throw sdk::rejected(why(to.handle.get(), RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, size));
-    if (!transaction_->produce(writer_, {rd_kafka_topic_name(to.handle.get()), partitioner_, partition}, message)) {
+    if (!transaction_->produce(writer_, {rd_kafka_topic_name(to.handle.get()), partitioner_, partition}, message,
+                               lacks_required_key(message, to))) {
         hurry(std::chrono::milliseconds(1));
         return false;
     }
     confirmed(number);
     return true;
+}
+
+// Each refusal by the broker costs an abort, so the usual one is predicted after it has happened once. Not all brokers have this rule.
+bool publisher::lacks_required_key(sdk::message_view message, topic& target) {
+    if (!transaction_->has_refused_keyless_record() || writer_.key_of(message).data() != nullptr) return false;
+    if (broker::clock::now() >= target.policy_expires) {
+        target.is_compacted = is_compacted(*producer_, rd_kafka_topic_name(target.handle.get()), config_.connect_timeout_ms);
+        target.policy_expires = broker::clock::now() + std::chrono::seconds(target.is_compacted ? 1 : 60);
+    }
+    return target.is_compacted;
+}
+
+bool publisher::is_refusal(rd_kafka_resp_err_t error) const noexcept {
+    return is_fault_of_a_record(error) || (error == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED && topic_names_.is_templated());
+}
+
+bool publisher::publish_in_order(broker::ticket number, sdk::message_view message) {
+    if (pipeline_->is_isolating() && in_flight_ != 0) return false;
+    if (pipeline_->can_end_isolation(number)) {
+        pipeline_->end_isolation();
+        replace_producer();
+    }
+    topic* const target = topic_names_.is_templated() ? templated_topic(topic_names_.of(message)) : &fixed_topic_;
+    if (!target) return false;
+    std::int32_t partition = partition_of(message, *target);
+    if (!pass_gate(message, *target, partition)) return false;
+    const rd_kafka_resp_err_t error = writer_.produce(*producer_, target->handle.get(), message, nullptr, number, partition);
+    if (!error) {
+        ++in_flight_;
+        return true;
+    }
+    if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL && in_flight_ != 0) return false;
+    const std::string text = why(target->handle.get(), error, message.payload().size());
+    if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL || is_refusal(error)) throw sdk::rejected(text);
+    if (error != RD_KAFKA_RESP_ERR__FATAL) pipeline_->start_draining(text);  // serve_in_order has the reason of a fatal error
+    hurry();
+    return false;
+}
+
+// The gate must know the partition, so this sets it where librdkafka would choose at random.
+bool publisher::pass_gate(sdk::message_view message, const topic& target, std::int32_t& partition) {
+    partition_gate::topic& gate = gate_.of(rd_kafka_topic_name(target.handle.get()), target.partitions);
+    if (gate.is_open()) return true;
+    std::optional<std::int32_t> expected = partition;
+    if (partition == RD_KAFKA_PARTITION_UA) expected = partition_of_key(partitioner_, writer_.key_of(message), gate.size());
+    if (!expected) {
+        keyless_partition_ = (keyless_partition_ + 1) % gate.size();
+        partition = keyless_partition_;
+    }
+    return gate.admit(expected.value_or(partition)) || in_flight_ == 0;  // an admitted record may have been refused locally
+}
+
+void publisher::report_in_order(const rd_kafka_message_t& record) {
+    const auto number = reinterpret_cast<broker::ticket>(record._private);
+    if (!record.err && !is_only_inferred(record) && !pipeline_->follows_failure(record)) {
+        gate_.of(rd_kafka_topic_name(record.rkt), record.partition + 1).confirm(record.partition);
+        producer_->recovered();
+        confirmed(number);
+        return;
+    }
+    const std::string text = record.err ? why(record.rkt, record.err, record.len) : "the broker did not confirm a record";
+    check_compression(record.err, text);
+    if (pipeline_->is_isolating() && is_refusal(record.err)) {
+        pipeline_->note_lone_refusal(number);
+        refused(number, text);
+        return;
+    }
+    pipeline_->start_draining(text);
+    pipeline_->note_failure(record, is_refusal(record.err));
+}
+
+void publisher::serve_in_order() {
+    gate_.expire();
+    char cause[512];
+    if (rd_kafka_fatal_error(producer_->get(), cause, sizeof cause)) pipeline_->start_draining(cause);
+    if (pipeline_->is_draining()) {
+        rd_kafka_purge(producer_->get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
+        if (!pipeline_->finish_draining(in_flight_ == 0)) return;
+        replace_producer();
+    }
+    while (const auto number = pipeline_->next_failed()) {
+        try {
+            if (!publish_in_order(*number, message_of(*number).value())) return;
+        } catch (const sdk::failure& failed) {
+            if (failed.answer != sdk::status::rejected) throw;
+            refused(*number, failed.what());
+        }
+        pipeline_->note_resent(*number);
+    }
+}
+
+// librdkafka retries silently, for example while a partition has too few replicas.
+void publisher::report_stall() {
+    if (in_flight_ == 0) last_report_.restart();
+    if (!last_report_.is_due(std::chrono::seconds(30)) || producer_->is_in_trouble()) return;
+    producer_->set_trouble("the brokers have confirmed no record for 30 s; check the topic's leaders, in-sync replicas and quotas");
 }
 
 void publisher::serve() {
@@ -169,8 +297,11 @@ void publisher::serve() {
     while (const event reports = producer_->next_event()) {
         const bool was_alone = rd_kafka_event_message_count(reports.get()) == 1;
         while (const rd_kafka_message_t* record = rd_kafka_event_message_next(reports.get())) report(*record, was_alone);
+        last_report_.restart();
     }
     in_flight_before_turn_ = in_flight_;
+    report_stall();
+    if (pipeline_) serve_in_order();
     if (!answers_) return;
     while (const event fetched = answers_->next_event())
         if (const rd_kafka_message_t* record = rd_kafka_event_message_next(fetched.get())) take_answer(*record);
@@ -182,31 +313,42 @@ void publisher::flush() {
     const auto now = broker::clock::now();
     if (in_flight_ > loaded) loaded_until_ = now + std::chrono::milliseconds(20);
     const auto is_set = [this](const char* name) { return value_of(config_.producer_options, name).has_value(); };
-    if (in_flight_ > in_flight_before_turn_ && now >= loaded_until_ && !is_set("linger.ms") && !is_set("queue.buffering.max.ms"))
-        rd_kafka_flush(producer_->get(), 1);
+    const bool lingers = now < loaded_until_ || is_set("linger.ms") || is_set("queue.buffering.max.ms");
+    const bool sends_singly = pipeline_ && pipeline_->is_isolating();
+    if (in_flight_ > in_flight_before_turn_ && (!lingers || sends_singly)) rd_kafka_flush(producer_->get(), 1);
 }
 
 void publisher::report(const rd_kafka_message_t& record, bool was_alone) {
     const auto number = reinterpret_cast<broker::ticket>(record._private);
     --in_flight_;
+    if (pipeline_) return report_in_order(record);
     if (is_only_inferred(record) && acks_of(config_) != "0")
         return uncertain(number, sdk::join("topic \"", rd_kafka_topic_name(record.rkt), "\": the broker did not confirm the record"));
     if (!record.err) return producer_->recovered(), confirmed(number);
     const std::string text = why(record.rkt, record.err, record.len);
-    if (record.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)
-        return topic_names_.is_templated() ? refused(number, text) : put_off(number, text);
-    if (record.err == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT || record.err == RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE) {
-        const bool is_chosen =
-            value_of(config_.producer_options, "compression.type") || value_of(config_.producer_options, "compression.codec");
-        if (!is_chosen && std::exchange(compresses_, false)) throw sdk::disconnected(text, "; reconnecting without compression");
-        throw sdk::bad_config(text, is_chosen ? "; try another compression.type in producer_options" : "");
+    if (record.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
+        if (!topic_names_.is_templated()) throw sdk::disconnected(text);
+        return refused(number, text);
     }
+    check_compression(record.err, text);
+    // An outage does not count as a failed attempt of the message, unless the user has set a time limit for it.
+    const bool has_time_limit =
+        value_of(config_.producer_options, "message.timeout.ms") || value_of(config_.producer_options, "delivery.timeout.ms");
+    if (record.err == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT && !has_time_limit) throw sdk::disconnected(text);
     if (!is_fault_of_a_record(record.err))
         return rd_kafka_message_status(&record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED ? put_off(number, text) : uncertain(number, text);
     if (was_alone) return refused(number, text);
     if (suspects_.size() >= most_suspects) suspects_.clear();
     if (const auto message = message_of(number)) suspects_.emplace(sdk::view(message->id()));
     put_off(number, sdk::join("topic \"", rd_kafka_topic_name(record.rkt), "\": its batch was refused: ", rd_kafka_err2str(record.err)));
+}
+
+void publisher::check_compression(rd_kafka_resp_err_t error, const std::string& text) {
+    if (error != RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT && error != RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE) return;
+    const bool is_chosen =
+        value_of(config_.producer_options, "compression.type") || value_of(config_.producer_options, "compression.codec");
+    if (!is_chosen && std::exchange(compresses_, false)) throw sdk::disconnected(text, "; reconnecting without compression");
+    throw sdk::bad_config(text, is_chosen ? "; try another compression.type in producer_options" : "");
 }
 
 void publisher::take_answer(const rd_kafka_message_t& record) {

@@ -1,6 +1,8 @@
 // publisher: writes records to topics; a delivery report is the outcome of its message.
 #pragma once
 
+#include "ordered_pipeline.hpp"
+#include "partition_gate.hpp"
 #include "record.hpp"
 #include "transaction.hpp"
 
@@ -27,14 +29,26 @@ private:
         topic_handle handle;
         int partitions = 0;
         broker::pace counted = {};
+        bool is_compacted = false;
+        broker::clock::time_point policy_expires = {};
     };
 
     void open_producer();
+    void replace_producer();
+    int ensure_topic(const std::string& name, int partitions);
     void open_answers();
     topic* templated_topic(const std::string& name);
     topic open_topic(const std::string& name);
     std::int32_t partition_of(sdk::message_view message, topic& in);
-    bool publish_in_transaction(broker::ticket number, sdk::message_view message, const topic& to, std::int32_t partition);
+    bool publish_in_transaction(broker::ticket number, sdk::message_view message, topic& to, std::int32_t partition);
+    bool lacks_required_key(sdk::message_view message, topic& target);
+    bool publish_in_order(broker::ticket number, sdk::message_view message);
+    bool pass_gate(sdk::message_view message, const topic& target, std::int32_t& partition);
+    void serve_in_order();
+    void report_in_order(const rd_kafka_message_t& record);
+    [[nodiscard]] bool is_refusal(rd_kafka_resp_err_t error) const noexcept;
+    void check_compression(rd_kafka_resp_err_t error, const std::string& text);
+    void report_stall();
     void report(const rd_kafka_message_t& record, bool was_alone);
     void take_answer(const rd_kafka_message_t& record);
     std::string why(const rd_kafka_topic_t* of, rd_kafka_resp_err_t error, std::size_t size) const;
@@ -62,6 +76,11 @@ private:
     // The broker refuses a whole batch for one record. Those of it, by their ids, go alone when they come again (C010).
     std::multiset<std::string, std::less<>> suspects_;
     bool has_suspect_in_flight_ = false;
+    broker::pace last_report_;
+
+    std::optional<ordered_pipeline> pipeline_;  // set if the route relies on this output for order
+    partition_gate gate_;
+    std::int32_t keyless_partition_ = 0;
 };
 
 }  // namespace mqb::kafka

@@ -56,6 +56,11 @@ std::string_view record_writer::key_of(sdk::message_view message, std::optional<
     return broker::bytes_form(*key, key_);
 }
 
+std::string_view record_writer::key_of(sdk::message_view message) {
+    const auto form = message.metadata().get(key_form);
+    return key_of(message, message.metadata().get(keys::key), form ? form->value() : std::string_view());
+}
+
 rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message,
                                            const broker::addressing* address, std::uint64_t mark, std::int32_t partition) {
     broker::owned<rd_kafka_headers_t, rd_kafka_headers_destroy> headers;

@@ -23,6 +23,8 @@ public:
     // Copies the message into the client. `mark` comes back with its delivery report. `address` may be null.
     rd_kafka_resp_err_t produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message, const broker::addressing* address,
                                 std::uint64_t mark, std::int32_t partition = RD_KAFKA_PARTITION_UA);
+    // The key that produce() writes, valid until the next call. Null data: the record has none.
+    std::string_view key_of(sdk::message_view message);
 
 private:
     std::string_view key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form);

@@ -1,5 +1,7 @@
 #include "transaction.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 namespace mqb::kafka {
 
 namespace {
@@ -8,9 +10,7 @@ constexpr std::size_t max_suspects = 100'000;
 constexpr int abort_timeout_ms = 1000;
 constexpr std::hash<std::string_view> hash;
 
-std::uint64_t fingerprint(sdk::message_view message, std::string_view topic) noexcept {
-    return hash(sdk::view(message.id())) * 31 + hash(topic);
-}
+std::uint64_t fingerprint(std::string_view message_id, std::string_view topic) noexcept { return hash(message_id) * 31 + hash(topic); }
 
 }  // namespace
 
@@ -48,6 +48,7 @@ void transaction::open(sdk::host_ref host, const config& input, const std::strin
     has_input_ = true;
     require_cluster(cluster);
     producer_settings_ = outermost_ ? outermost_->settings : input;
+    broker::reread_secrets(producer_settings_);
     const properties ours{{"transactional.id", id},
                           {"transaction.timeout.ms", std::to_string(timeout)},
                           {"socket.timeout.ms", std::to_string(std::min<std::int64_t>(timeout, 20'000))},
@@ -58,7 +59,7 @@ void transaction::open(sdk::host_ref host, const config& input, const std::strin
                           {"queue.buffering.max.kbytes", std::to_string(std::max(16 << 10, largest_limit_ >> 9))},
                           {"batch.size", std::to_string(smallest_limit_)},
                           {"message.max.bytes", std::to_string(std::min(largest_limit_, 1'000'000'000))}};
-    producer_.emplace(host, producer_settings_, RD_KAFKA_PRODUCER, ours, bell);
+    producer_.emplace(host, producer_settings_, RD_KAFKA_PRODUCER, ours, bell).assume_reached();
 }
 
 void transaction::close() noexcept {
@@ -88,6 +89,7 @@ void transaction::begin() {
     require(rd_kafka_begin_transaction(producer()));
     const std::lock_guard lock(mutex_);
     is_open_ = true;
+    has_rejection_ = false;
 }
 
 rd_kafka_topic_t* transaction::topic_of(const destination& to) {
@@ -100,8 +102,8 @@ rd_kafka_topic_t* transaction::topic_of(const destination& to) {
     return (topics_[name] = std::move(handle)).get();
 }
 
-bool transaction::produce(record_writer& writer, const destination& to, sdk::message_view message) {
-    const std::uint64_t mark = fingerprint(message, to.topic);
+bool transaction::produce(record_writer& writer, const destination& to, sdk::message_view message, bool lacks_required_key) {
+    const std::uint64_t mark = fingerprint(sdk::view(message.id()), to.topic);
     const std::lock_guard lock(mutex_);
     if (!has_input_) throw sdk::bad_config("exactly_once needs a kafka input in the same route");
     if (!is_open_ || failure_) return true;
@@ -113,9 +115,12 @@ bool transaction::produce(record_writer& writer, const destination& to, sdk::mes
         suspects_used_.restart();
         // Another record may have the same id. But a payload may also differ in each delivery, as an encrypted one does.
         const suspect& known = found->second;
-        if (known.lone_failures >= 3 || (known.lone_failures > 0 && known.payload_hash == hash(message.text())))
+        if (known.lone_failures >= 3 || (known.lone_failures > 0 && known.payload_hash == hash(message.text()))) {
+            has_rejection_ = true;
             throw sdk::rejected(known.reason);
+        }
     }
+    if (lacks_required_key) throw sdk::rejected("topic \"", to.topic, "\" is compacted and refuses a record without a key");
     const rd_kafka_resp_err_t error = writer.produce(*producer_, topic_of(to), message, nullptr, mark, to.partition);
     if (!error) {
         has_suspect_in_flight_ = is_suspect;
@@ -148,6 +153,8 @@ void transaction::note_failure(const rd_kafka_message_t& record, bool was_alone)
         failure_ = sdk::bad_config(text, "; set another compression.type in producer_options of the output");
     if (!failure_ || is_fault_of_a_record(record.err)) failure_ = sdk::disconnected("the transaction is aborted: ", text);
     if (!is_fault_of_a_record(record.err)) return;
+    if (record.err == RD_KAFKA_RESP_ERR_INVALID_RECORD && !record.key) has_refused_keyless_record_ = true;
+    if (was_alone) refusing_topics_.insert(rd_kafka_topic_name(record.rkt));
     if (suspects_.size() >= max_suspects) suspects_.clear();
     suspects_used_.restart();
     suspect& one = suspects_[reinterpret_cast<std::uint64_t>(record._private)];
@@ -158,7 +165,16 @@ void transaction::note_failure(const rd_kafka_message_t& record, bool was_alone)
 bool transaction::has_suspects() {
     const std::lock_guard lock(mutex_);
     if (!suspects_.empty() && suspects_used_.is_due(std::chrono::minutes(2))) suspects_.clear();
+    if (suspects_.empty()) refusing_topics_.clear();
     return !suspects_.empty();
+}
+
+bool transaction::is_refused(std::string_view message_id) {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(refusing_topics_, [&](const std::string& topic) {
+        const auto entry = suspects_.find(fingerprint(message_id, topic));
+        return entry != suspects_.end() && entry->second.lone_failures > 0;
+    });
 }
 
 bool transaction::serve() {

@@ -5,11 +5,12 @@
 
 #include <map>
 #include <mutex>
+#include <set>
 #include <unordered_map>
 
 namespace mqb::kafka {
 
-// Threads: outputs call add_output and produce on their own threads. Everything else belongs to the thread of the input.
+// Threads: outputs call the three functions from add_output on their own threads. The rest belongs to the input's.
 class transaction {
 public:
     struct destination {
@@ -25,7 +26,8 @@ public:
     void add_output(const std::string& path, const config& with, const std::string& cluster, int size_limit);
     // False: call again soon. Throws rejected for a record that the broker does not accept.
     // After an abort the record is dropped: the input redelivers it, and begins no transaction before all old messages are settled.
-    bool produce(record_writer& writer, const destination& to, sdk::message_view message);
+    bool produce(record_writer& writer, const destination& to, sdk::message_view message, bool lacks_required_key);
+    [[nodiscard]] bool has_refused_keyless_record() const noexcept { return has_refused_keyless_record_; }
 
     // Creates the producer with the settings of the outermost output, or else those of the input.
     void open(sdk::host_ref host, const config& input, const std::string& cluster, const std::string& id, const broker::doorbell& bell);
@@ -40,6 +42,10 @@ public:
     bool serve();
     void committed();
     [[nodiscard]] bool has_suspects();
+    // The broker has refused a record with this id, so produce() will reject it.
+    [[nodiscard]] bool is_refused(std::string_view message_id);
+    // The open transaction has rejected such a record, and an abort would repeat its dead letter.
+    [[nodiscard]] bool has_rejection() const noexcept { return has_rejection_; }
     // librdkafka keeps every topic until its producer is destroyed.
     [[nodiscard]] bool has_too_many_topics();
 
@@ -63,6 +69,8 @@ private:
     config producer_settings_;  // outlives the producer
     std::optional<client> producer_;
 
+    std::atomic<bool> has_refused_keyless_record_{false}, has_rejection_{false};
+
     std::mutex mutex_;  // guards the rest, and an output's use of producer_
     std::optional<output> outermost_;
     std::string cluster_;
@@ -74,6 +82,7 @@ private:
     // The broker refuses a whole batch for one record, which aborts the transaction. When the records of that batch are redelivered they
     // are sent one by one. The one that fails alone aborts once more, and is then rejected with the reason that is kept here.
     std::unordered_map<std::uint64_t, suspect> suspects_;
+    std::set<std::string> refusing_topics_;
     broker::pace suspects_used_;
     std::vector<std::uint64_t> suspects_in_transaction_;
     bool has_suspect_in_flight_ = false;

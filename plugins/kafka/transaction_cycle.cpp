@@ -74,6 +74,8 @@ void transaction_cycle::mute() noexcept {
 void transaction_cycle::close() noexcept {
     transaction_->close();
     if (began_ && !is_muted_) host_.count("transactions_aborted", 1);
+    const bool was_slow = began_ && broker::clock::now() - *began_ > config_.transaction_timeout() * 3 / 4;
+    size_.note_abort(was_slow || transaction_->has_rejection());
     stage_ = stage::closed;
     began_.reset();
     offsets_.reset();
@@ -84,8 +86,7 @@ bool transaction_cycle::start() {
     if (batches_ != 0) return false;
     if (!initialising_since_) initialising_since_ = broker::clock::now();
     if (is_complete(rd_kafka_init_transactions(transaction_->producer(), step_ms))) {
-        transaction_->begin();
-        stage_ = stage::collecting;
+        begin();
         return true;
     }
     transaction_->serve();
@@ -110,6 +111,18 @@ void transaction_cycle::check_member(bool has_partitions) {
     member_ = now;
 }
 
+void transaction_cycle::begin() {
+    transaction_->begin();
+    has_suspects_ = transaction_->has_suspects();
+    stage_ = stage::collecting;
+}
+
+// A transaction ends with a refused record, so that the search for the next one cannot abort it and repeat its dead letter.
+void transaction_cycle::record_given(const sdk::message_id& id) {
+    size_.add_record();
+    if (size_.is_full() || (has_suspects_ && transaction_->is_refused(sdk::view(sdk::byte_view(id))))) stop_collecting();
+}
+
 void transaction_cycle::batch_given() {
     ++batches_;
     if (transaction_->has_suspects()) stop_collecting();  // they are sent one by one, which must fit in the timeout
@@ -126,15 +139,16 @@ void transaction_cycle::send_offsets() {
         fail(error);
 }
 
-void transaction_cycle::advance(assignment& partitions, bool is_due) {
+bool transaction_cycle::advance(assignment& partitions, bool is_due) {
     const bool is_confirmed = transaction_->serve() && stage_ == stage::confirming;
-    if (stage_ == stage::initialising || is_committed(partitions)) return;
+    if (stage_ == stage::initialising || is_committed(partitions)) return false;
     if (!began_) began_ = broker::clock::now();
     const auto age = broker::clock::now() - *began_;
     if (age > config_.transaction_timeout())
         throw sdk::disconnected(
             "the transaction is aborted: ", batches_ != 0 ? "the route did not finish its messages" : "the brokers did not confirm it",
-            " within transaction_timeout_ms", batches_ != 0 ? "; raise that, or lower batch_size and send_window" : "");
+            " within transaction_timeout_ms",
+            batches_ != 0 ? "; raise that if this continues. The next transaction takes fewer records" : "");
     if (stage_ == stage::collecting && (is_due || age >= config_.transaction_interval())) stage_ = stage::settling;
     if (stage_ == stage::settling && batches_ == 0) {
         offsets_ = partitions.uncommitted();
@@ -142,17 +156,19 @@ void transaction_cycle::advance(assignment& partitions, bool is_due) {
         stage_ = transaction_->serve() ? stage::committing : stage::confirming;
     }
     if (is_confirmed) stage_ = stage::committing;
-    if (stage_ != stage::committing || !is_complete(rd_kafka_commit_transaction(transaction_->producer(), step_ms))) return;
+    if (stage_ != stage::committing || !is_complete(rd_kafka_commit_transaction(transaction_->producer(), step_ms))) return false;
     transaction_->committed();
+    size_.note_commit(age, config_.transaction_timeout());
     if (offsets_) partitions.set_committed(*offsets_);
     began_.reset();
     if (!is_muted_) host_.count("transactions_committed", 1);
     if (transaction_->has_too_many_topics()) {
         transaction_->close();
-        return open_producer();
+        open_producer();
+    } else {
+        begin();
     }
-    transaction_->begin();
-    stage_ = stage::collecting;
+    return true;
 }
 
 }  // namespace mqb::kafka

@@ -7,6 +7,7 @@
 
 #include "assignment.hpp"
 #include "transaction.hpp"
+#include "transaction_size.hpp"
 
 #include <filesystem>
 
@@ -26,15 +27,18 @@ public:
     bool start();
     // Call before an assignment is added.
     void check_member(bool has_partitions);
+    void record_given(const sdk::message_id& id);
     void batch_given();
     void stop_collecting() noexcept { stage_ = stage::settling; }
     void batch_freed() noexcept { --batches_; }
     // Commits if the interval is over, or early if `is_due`. Waits for a bounded time; call again until is_committed().
-    void advance(assignment& partitions, bool is_due);
+    // True: this call has committed.
+    bool advance(assignment& partitions, bool is_due);
 
     [[nodiscard]] bool admits_records() const noexcept { return stage_ == stage::collecting; }
     [[nodiscard]] bool has_batches() const noexcept { return batches_ != 0; }
     [[nodiscard]] bool is_committed(const assignment& partitions) const { return !began_ && !partitions.uncommitted(); }
+    [[nodiscard]] bool has_sent_offsets() const noexcept { return stage_ == stage::confirming || stage_ == stage::committing; }
     // The next step needs no event from the route or the brokers.
     [[nodiscard]] bool can_proceed() const noexcept { return stage_ == stage::committing; }
 
@@ -44,6 +48,7 @@ private:
     const std::string& transactional_id();
     [[nodiscard]] std::string member_id() const;
     void open_producer();
+    void begin();
     void send_offsets();
 
     const sdk::host_ref host_;
@@ -56,6 +61,8 @@ private:
     stage stage_ = stage::closed;
     std::optional<broker::clock::time_point> began_, initialising_since_;
     partition_list offsets_;
+    transaction_size size_;
+    bool has_suspects_ = false;  // when the transaction began
     bool is_muted_ = false;
     std::uint64_t batches_ = 0;  // that the route holds, including those of earlier connections
 };
