@@ -104,7 +104,7 @@ class Tables(Faults):
 class Servers(Tables):
     def assert_slow_rows_are_written_once(self, **options):
         self.sql("CREATE TABLE {t} (id INT)", *self.slow_trigger)
-        running = self.send((json.dumps({"id": n}) for n in range(128)), self.table(**options), reconnect_interval_ms=50)
+        running = self.send((json.dumps({"id": n}) for n in range(128)), self.table(**options), reconnect_interval_ms=50, max_deliveries=1)
         self.assertEqual((self.rows(), self.errors(running)), ([(n,) for n in range(128)], []))
 
     def test_D09_a_slow_batch_is_retried_in_parts(self):
@@ -147,7 +147,7 @@ class PostgreSql(Servers, Case):
 
     def test_an_exhausted_sequence_blames_no_message(self):
         self.sql("CREATE TABLE {t} (id INT GENERATED ALWAYS AS IDENTITY (MAXVALUE 2), v INT)")
-        running = self.host("--drain", r=route(self.append(['{"v":1}'] * 3), self.table(), reconnect_interval_ms=50))
+        running = self.host("--drain", r=route(self.append(['{"v":1}'] * 3), self.table(), reconnect_interval_ms=50, max_deliveries=1))
         self.assertTrue(running.wait_for("reached maximum value"))
         self.sql("ALTER TABLE {t} ALTER id SET MAXVALUE 1000")
         self.assertEqual((running.end(), len(self.rows()), self.errors(running)), (0, 3, []))
@@ -214,7 +214,9 @@ class MariaDb(Servers, Case):
         self.sql(
             "CREATE TABLE {t} (id INT)", f"CREATE TRIGGER {{t}} BEFORE INSERT ON {{t}} FOR EACH ROW IF NEW.id = 2 THEN {signal}; END IF"
         )
-        return self.host("--drain", r=route(self.append(['{"id":1}', '{"id":2}', '{"id":3}']), self.table(), reconnect_interval_ms=50))
+        return self.host(
+            "--drain", r=route(self.append(['{"id":1}', '{"id":2}', '{"id":3}']), self.table(), reconnect_interval_ms=50, max_deliveries=1)
+        )
 
     def test_D10_an_emoji_in_a_three_byte_column_fails_alone(self):
         self.sql("CREATE TABLE {t} (v VARCHAR(9) CHARACTER SET utf8mb3)")
