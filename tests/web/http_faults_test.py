@@ -58,6 +58,10 @@ class Refusals(web.Case):
         stub = self.stub(lambda h: h.reply(statuses.pop(0)))
         self.assertEqual(self.send("1", {"http": {"url": stub.url}}, max_deliveries=1).ledgers()["r"]["delivered"], 1)
 
+    def test_request_forwards_a_refused_login_as_an_error(self):
+        self.send("1", {"request": {"to": {"http": {"url": self.stub(lambda h: h.reply(401)).url}}, "forward_to": web.envelopes()}})
+        self.assertIn("status 401", self.messages()[0]["metadata"]["mqb.request.error"])
+
     def test_one_forbidden_message_is_one_dead_letter(self):
         stub = self.stub(lambda h: h.reply(403 if h.seen.body == b'{"n":3}' else 200))
         lines = [f'{{"n":{n}}}' for n in range(10)]

@@ -192,7 +192,9 @@ class Overload(web.Case):
         self.assertEqual(self.post(b"later").status, 200)
         self.stop(running)
         self.assertEqual(self.backend.bodies(), ["gone", "later"])
-        self.assertEqual(self.counts(running), {"requests_timed_out": 2, "requests_refused": 1, "late_replies": 1})
+        self.assertEqual(
+            self.counts(running), {"requests_timed_out": 2, "requests_refused": 1, "late_replies": 1, "replies_undeliverable": 1}
+        )
 
     def test_bodies_in_progress_share_a_memory_budget(self):
         self.listen(None, max_body_bytes=40 * MIB)

@@ -208,9 +208,9 @@ void publisher::decide_refused_login(const delivery& failed) {
     return_unsent(failed);
 }
 
-// An unsent message does not count towards max_deliveries. A caller needs a failure, so that it gets a response.
+// An unsent message does not count towards max_deliveries. A component that waits for the response needs the failure instead.
 void publisher::return_unsent(const delivery& failed) const {
-    if (has_callers_) return conclude(failed.messages, retry_outcome(failed));
+    if (has_callers_ || failed.wants_response) return conclude(failed.messages, retry_outcome(failed));
     failed.messages.send->unsent_reason = describe_failure(failed);
     conclude(failed.messages, keep_outcome);
 }
