@@ -64,6 +64,7 @@ registry_client::registry_client(config with)
 
 sdk::json_value registry_client::call(const std::string& path, const std::string& body) {
     if (is_stopped_) throw sdk::retry_later("the route is stopping");
+    const std::optional<std::string> old_key_password = config_.tls.cert_password;
     try {
         sdk::broker::reread_secrets(config_);
     } catch (const sdk::failure&) {
@@ -71,6 +72,7 @@ sdk::json_value registry_client::call(const std::string& path, const std::string
     }
     if (config_.bearer_token && config_.bearer_token->find_first_of("\r\n") != std::string::npos)
         throw sdk::retry_later("bearer_token: must not contain a line break");
+    if (config_.tls.cert_password != old_key_password) http_.set_secrets(config_.tls.cert_password, {});
     http_client::request request;
     request.url = config_.url.substr(0, config_.url.find_last_not_of('/') + 1) + path;
     request.timeout = std::chrono::milliseconds(config_.request_timeout_ms);

@@ -158,7 +158,8 @@ class Faults(exactly_once.Case):
         self.produce(numbers(count))
         slow = self.target(out) | {"middlewares": [{"limiter": {"messages_per_second": 100}}]}
         running = self.host(r=route(self.source(**options), slow, **ONCE, **({} if LONG else {"batch_size": 10})))
-        self.until(lambda: running.wait_a_moment() and self.committed() > 0)
+        for offset in range(0, count, 1000):
+            self.until(lambda offset=offset: running.wait_a_moment() and self.committed() > offset)
         self.assert_committed(count, {out: numbers(count)})
 
     def test_N12_check_reports_the_topic_that_it_creates(self):

@@ -78,6 +78,9 @@ mqb_add_fuzz(associations LIBS mqb::sdk SOURCES associations.cpp ../../plugins/a
     ../../plugins/association/standard_mapping.cpp)
 mqb_add_fuzz(aws_profile SOURCES aws_profile.cpp ../../sdk/lib/aws/profile.cpp)
 mqb_add_fuzz(items SOURCES items.cpp ../../plugins/http/item_splitter.cpp LIBS mqb::sdk)
+if(TARGET mqb_net)
+    mqb_add_fuzz(query_masks SOURCES query_masks.cpp LIBS mqb::net)
+endif()
 mqb_add_fuzz(broker_options SOURCES broker_options.cpp LIBS mqb::sdk)
 
 get_property(programs GLOBAL PROPERTY MQB_FUZZERS)
