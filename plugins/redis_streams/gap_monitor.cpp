@@ -65,6 +65,7 @@ bool gap_monitor::knows_group() {
         deficit_ = record_.number("deficit");
         vanished_ = static_cast<std::size_t>(record_.number("vanished"));
     }
+    has_checked_ = false;
     report_deleted(vanished_);
     note_vanished(0);
     return knows_group_;
@@ -130,12 +131,16 @@ void gap_monitor::compare(connection& server, bool reports) {
         reports = false;
     }
     if (now.has_counters) {
-        const std::optional<std::int64_t> expected = reports ? expected_index(now) : std::nullopt;
+        std::optional<std::int64_t> expected = reports ? expected_index(now) : std::nullopt;
+        const std::int64_t max_missed = now.removed() - index_.value_or(0);
         index_ = now.exact_index();
         if (!index_) index_ = std::max(expected, now.entries_read);
-        const bool may_be_trimmed = now.is_at_start() && now.removed() > 0 && now.newest_deleted != now.position;
-        if (expected && index_ > expected)
-            report_trimmed(now, *index_ - *expected);
+        // Inside the stream, the group has passed all that was trimmed, whatever its counter says.
+        const bool is_counter_stale = !has_checked_ && !now.exact_index() && index_ && *index_ < now.removed();
+        if (is_counter_stale) index_ = expected = now.removed();
+        const bool may_be_trimmed = now.is_at_start() && max_missed > 0 && now.newest_deleted != now.position;
+        if (expected && index_ > expected && max_missed > 0)
+            report_trimmed(now, std::min(*index_ - *expected, max_missed));
         else if (!expected && reports && may_be_trimmed)
             report_trimmed(now, std::nullopt);
         correct_counter(server, now);
@@ -174,10 +179,10 @@ std::optional<std::int64_t> gap_monitor::expected_index(const snapshot& now) con
     }
     if (now.position == entry_id{} && !knows_group_) return now.entries_read.value_or(0);
     if (now.position < last_read_) return now.exact_index();  // an operator has rewound the group
-    // A counter that is behind at the first check shows a gap that an earlier run has passed.
+    // A counter that is behind at connect shows a restart of the server, or a gap that an earlier run has passed.
     if (!has_checked_ && now.is_at_end()) return now.added;
-    if (now.entries_read) return *now.entries_read + deficit_;
-    return {};
+    if (!now.entries_read) return {};
+    return std::max(*now.entries_read + deficit_, index_.value_or(0) + entries_read_);
 }
 
 void gap_monitor::report_trimmed(const snapshot& now, std::optional<std::int64_t> missed) {

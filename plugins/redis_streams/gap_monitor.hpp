@@ -11,8 +11,8 @@ namespace mqb::redis_streams {
 // the group is at either end of the stream. A gap is the amount by which it exceeds the entries that the group is known to have read.
 //
 // Those are counted here while this input is the only reader. Otherwise they come from the group's `entries-read`, which is null
-// for a new group and stays behind after a trim in Redis 7.0. The monitor corrects it, so that no other run reports the gap again.
-// Threads: one. Errors: as for connection.
+// for a new group and in Redis 7.0 stays behind after a trim or a restart. The monitor corrects it, so that no other run reports
+// the gap again. Threads: one. Errors: as for connection.
 class gap_monitor {
 public:
     gap_monitor(const sdk::context& context, const config& options, std::string group);

@@ -77,6 +77,17 @@ class Redis(broker_faults.Case):
         source, _ = self.prepare()
         self.assertEqual(self.drain_again(source), (numbers(10, 90), {}))
 
+    def test_D05_a_restart_of_the_server_is_no_gap(self):
+        self.create_group()
+        for _ in range(3):
+            self.add(numbers(40), maxlen=50)
+            self.assertEqual(self.drain_again(self.source()), (numbers(40), {}))
+        self.server.stop("kill")
+        self.server.start()
+        self.add(numbers(5), maxlen=50)
+        self.assertEqual(self.counts(self.drain(self.source(), None)), {})
+        self.assertEqual(self.drain_again(self.source()), ([], {}))
+
     def test_N01_trimming_overtakes_a_waiting_reader(self):
         running = self.resume(self.source(block_ms=500))
         self.until(lambda: self.client.info("clients")["blocked_clients"] == 1)
