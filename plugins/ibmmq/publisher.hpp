@@ -11,8 +11,16 @@ namespace mqb::ibmmq {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), exits_(made, config_) {}
+        : broker::publisher(made, with), config_(with.in_route(made)), exits_(made, config_) {
+        order_on_request(made, promise(with));
+    }
     ~publisher() override { stop(); }
+
+    // Puts are synchronous, and a failure either holds up the later ones or backs out the unit of work. A request can time out alone.
+    static sdk::promises promise(const config& options) {
+        sdk::promises promised = broker::publisher::promise(options);
+        return options.request_reply ? promised : promised.orders_on_request();
+    }
 
 private:
     void open() override;

@@ -19,7 +19,8 @@ pams::address publisher::target_of(sdk::message_view message) {
     }
 }
 
-// A fixed target that is full holds up the route, in order. With a template, only that message is retried.
+// A fixed target that is full holds up the route, in order. With a template, only that message is retried, unless the route
+// requires order.
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (has_timed_out_) return hurry(), false;
     const wire_message made = wire_message_of(message, config_, left_out_);
@@ -29,10 +30,15 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const bool is_reply = role && (role->value().ends_with("reply") || role->value() == "returned");
     try {
         has_timed_out_ = !connection_->put(target_of(message), made, is_reply);
-        !has_timed_out_ ? confirmed(number) : uncertain(number, "pams_put_msg timed out; raise timeout_ms if the bus is slow");
+        constexpr std::string_view timed_out = "pams_put_msg timed out; raise timeout_ms if the bus is slow";
+        if (has_timed_out_ && is_order_required()) throw sdk::disconnected(timed_out);
+        if (has_timed_out_)
+            uncertain(number, timed_out);
+        else
+            confirmed(number);
     } catch (const sdk::failure& why) {
         if (why.answer != sdk::status::retry) throw;
-        if (names_.is_templated()) {
+        if (names_.is_templated() && !is_order_required()) {
             has_timed_out_ = true;  // it may have been a locate that timed out
             return put_off(number, why.what()), true;
         }

@@ -9,8 +9,12 @@ namespace mqb::messageq {
 
 class publisher final : public broker::publisher {
 public:
-    publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with) {}
+    publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with) {
+        order_on_request(made, promise(with));
+    }
     ~publisher() override { stop(); }
+
+    static sdk::promises promise(const config& options) { return broker::publisher::promise(options).orders_on_request(); }
 
 private:
     void open() override;

@@ -74,6 +74,15 @@ class Delivery(contract.Queues, Case):
             self.assertEqual([one[0] for one in calls if one[0] == "MQCMIT" or one[::2] == (verb, 2)], [word for n in (10, 10, 5) for word in [verb] * n + ["MQCMIT"]])
             self.assertEqual((len({one[1] for one in calls}), [one[0] for one in calls[-2:]]), (1, ["MQBACK", "MQDISC"]))
 
+    def test_an_ordered_route_commits_whole_batches_and_keeps_its_order_across_failures(self):
+        self.sql("UPDATE manager SET logs = 1")
+        self.inject("MQPUT", 2053, skip=30)
+        self.inject("MQCMIT", 2009, skip=3)
+        target = {"fanout": [self.target], "middlewares": [{"retry": {}}]}
+        self.send(numbers(200), target, batch_size=20, require=["ordered"])
+        self.assertLess(self.sql("SELECT count(*) FROM calls WHERE verb = 'MQCMIT'")[0][0], 20)
+        self.assertEqual([self.program.get(self.name)["data"].decode() for _ in range(200)], numbers(200))
+
     def test_a_unit_of_work_that_is_too_large_is_cut(self):
         self.sql("UPDATE manager SET max_uncommitted = 7")
         back = self.server.input("BACK")

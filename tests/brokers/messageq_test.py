@@ -174,6 +174,12 @@ class Delivery(Case):
         self.send(["a"], self.endpoint)
         self.assertEqual((self.received(self.endpoint), self.sql("SELECT sum(times) FROM faults")), (["a"], [(0,)]))
 
+    def test_order_by_keeps_the_order_across_failed_puts(self):
+        for status in (-14, 11, 19, -280):
+            self.sql("INSERT INTO faults (call, status) VALUES ('pams_put_msg', ?)", status)
+        self.assertNotIn("not ordered", self.send(numbers(50), self.endpoint, order_by="${lane}", batch_size=10).text)
+        self.assertEqual(self.received(self.endpoint), numbers(50))
+
     def test_an_unreachable_target_leaves_the_input_attached(self):
         self.put("a")
         self.sql("INSERT INTO faults (call, status) VALUES ('pams_put_msg', -206)")
