@@ -15,6 +15,15 @@ bool any_outcome(const send_call& c, Test test) noexcept {
         if (test(c.outcomes[i])) return true;
     return false;
 }
+
+template <class Send>
+bool is_in_flight(const call_pool<Send>& sends, const departed_senders::message_id& id) {
+    return sends.any([&id](const Send& send) {
+        for (std::uint32_t i = 0; send.in_flight && i < send.messages.count; ++i)
+            if (send.messages[i].id == id) return true;
+        return false;
+    });
+}
 }  // namespace
 
 reconnecting_publisher::reconnecting_publisher(std::unique_ptr<publisher> leaf, mailbox& box, timers& clock, std::uint64_t longest_pause_ns,
@@ -31,12 +40,7 @@ void reconnecting_publisher::forward_departures(departed_senders& departed) {
 }
 
 void reconnecting_publisher::on_departure(const departed_senders::message_id& id) {
-    const auto is_sending_it = [&id](const send_op& op) {
-        for (std::uint32_t i = 0; op.in_flight && i < op.messages.count; ++i)
-            if (op.messages[i].id == id) return true;
-        return false;
-    };
-    if (ops_.any(is_sending_it)) notify_leaf(id);
+    if (is_in_flight(ops_, id)) notify_leaf(id);
 }
 
 void reconnecting_publisher::notify_leaf(const departed_senders::message_id& id) {
@@ -105,8 +109,11 @@ status reconnecting_publisher::send(send_call& c) {
 status reconnecting_publisher::start(send_op& op) {
     begin_call();
     if (departed_ && !departed_->empty()) {
-        for (std::uint32_t i = 0; i < op.messages.count; ++i)
-            if (departed_->contains(op.messages[i].id)) notify_leaf(op.messages[i].id);
+        for (std::uint32_t i = 0; i < op.messages.count; ++i) {
+            const auto& id = op.messages[i].id;
+            // If the id is in flight already, this message is the sender's next attempt.
+            if (departed_->contains(id) && !is_in_flight(ops_, id)) notify_leaf(id);
+        }
         if (!is_up()) return status::disconnected;
     }
     const status answer = leaf().send(op);

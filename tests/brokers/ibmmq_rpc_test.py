@@ -3,6 +3,7 @@
 import base64
 import concurrent.futures
 import contextlib
+import http.client
 import json
 import os
 import struct
@@ -92,6 +93,35 @@ class Case(routes.Case):
             while True:
                 got.append(self.program.get(queue)["data"])
         return got
+
+
+class DepartedCallers(Case):
+    def hang_up(self, operation, **keys):
+        """Starts a long wait, disconnects, and waits until the route has settled the request."""
+        before = self.status(self.running)["received"]
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port)) as caller:
+            caller.request("POST", "/orders", json.dumps({"operation": operation, "wait_ms": 600_000} | keys))
+            self.until(lambda: self.status(self.running)["received"] > before)
+        self.until(lambda: self.status(self.running)["in_flight"] == 0)
+
+    def test_S03_receive_and_call_take_nothing_for_a_caller_that_has_gone(self):
+        self.serve(max_wait_ms=600_000)
+        self.hang_up("receive")
+        self.hang_up("call", parameters="question")
+        question = self.program.get("OUT")
+        self.program.put("IN", b"reply", format=b"MQSTR", correlation=question["correlation"])
+        self.assertEqual(self.ok("receive")["parameters"], "reply")
+        self.stop(self.running)
+        self.assertEqual(self.counts(self.running)["rpc_abandoned"], 2)
+        self.assertEqual([self.running.ledgers()["r"][name] for name in ("discarded", "delivered", "replied")], [1, 1, 1])
+
+    def test_S03_a_conversation_whose_receive_was_abandoned_cannot_be_committed(self):
+        self.serve(max_wait_ms=600_000)
+        conversation = self.open()
+        self.ok("send", parameters="uncommitted", **conversation)
+        self.hang_up("receive", **conversation)
+        self.assert_error(self.rpc("commit", **conversation), 410, "conversation_ended", "had gone")
+        self.assertEqual(self.visible("OUT"), [])
 
 
 class Calls(Case):

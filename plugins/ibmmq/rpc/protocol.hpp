@@ -3,6 +3,9 @@
 
 #include "config.hpp"
 
+#include <atomic>
+#include <memory>
+
 namespace mqb::ibmmq::rpc {
 
 enum class operation : std::uint8_t { open, send, receive, call, commit, backout };
@@ -13,6 +16,8 @@ struct request {
     std::string body;                               // of the message to put
     std::optional<std::string> correlation_id, id;  // id: repeated in the response
     broker::clock::time_point deadline;             // of the wait for a message
+    // Ends the wait for a message. A put is still made.
+    std::shared_ptr<std::atomic<bool>> is_caller_gone = std::make_shared<std::atomic<bool>>(false);
 };
 
 // Throws rejected. `out` has the id even then, if the request is JSON.
@@ -40,6 +45,9 @@ public:
     std::string body() const { return members_ + '}'; }
     int http_status() const noexcept { return http_status_; }
     const std::string& error() const noexcept { return error_; }  // empty on success
+
+    std::string consumed_id;    // of the message whose get this call has committed
+    bool is_abandoned = false;  // the caller had gone, so no message was taken
 
 private:
     std::string members_, error_;

@@ -22,7 +22,33 @@ sdk::status server::send(sdk::send_call& call) {
         call, [this](sdk::operation<sdk::send_call>& taken) { why_closed() != nullptr ? taken.complete(*why_closed()) : accept(taken); });
 }
 
+sdk::status server::control(sdk::control_call& call) {
+    if (call.name() != "sender.gone") return endpoint::control(call);
+    const sdk::json_value notice = sdk::parse_json(call.request());
+    const sdk::json_value* const id = notice.find("id");
+    if (id == nullptr) return sdk::status::rejected;
+    return hand_over(call, [this, request_uuid = id->text](sdk::operation<sdk::control_call>& taken) {
+        note_departure(request_uuid);
+        taken.complete(sdk::status::done);
+    });
+}
+
+void server::note_departure(const std::string& request_uuid) {
+    for (const auto& [number, open] : sends_)
+        for (const pending_get& get : open.gets)
+            if (get.request_uuid == request_uuid && !*get.is_caller_gone) return abandon_get(get);
+    departed_.insert(request_uuid);
+}
+
+// A commit of the conversation would remove a message that its caller has never seen.
+void server::abandon_get(const pending_get& get) {
+    *get.is_caller_gone = true;
+    end_conversation(get.conversation,
+                     {errors::conversation_ended, "the conversation was backed out, because the caller of a receive had gone"});
+}
+
 void server::accept(sdk::operation<sdk::send_call>& taken) {
+    std::set<std::string> departed = std::exchange(departed_, {});
     const std::uint64_t number = ++next_number_;
     const sdk::send_call call = *taken;
     const std::uint32_t size = call.size();
@@ -38,6 +64,10 @@ void server::accept(sdk::operation<sdk::send_call>& taken) {
                 throw sdk::rejected(
                     "only send works without a reply address: set reply_to, or replies_on_connection if the input needs none");
             if (!next.call.conversation.empty()) one.conversations.push_back(next.call.conversation);
+            if (next.call.what == operation::receive || next.call.what == operation::call) {
+                one.gets.push_back({sdk::uuid_text(call[i].id().data()), next.call.conversation, next.call.is_caller_gone});
+                if (departed.erase(one.gets.back().request_uuid) != 0) abandon_get(one.gets.back());
+            }
             refusal = dispatch(next);
         } catch (const sdk::failure& why) {
             refusal.emplace(why.answer == sdk::status::rejected ? errors::bad_request : errors::unavailable, why.what());
@@ -150,17 +180,23 @@ void server::respond(const job& done, const answer& result) {
     sdk::metadata_block metadata;
     metadata.text(keys::content_type, "application/json");
     if (question.metadata().get("http_method")) metadata.text("http_status_code", sdk::join(result.http_status()));
+    if (!result.consumed_id.empty()) metadata.text("mqb.reader.message_id", result.consumed_id);
     mqb_message response{};
     std::ranges::copy(question.id(), response.id);
     response.payload = sdk::borrowed(body);
     response.metadata = metadata.buffer();
     if (!result.error().empty()) host().count("rpc_errors", 1);
-    if ((has_caller(call, done.index) && call.answer(done.index, response)) || result.error().empty())
+    if (result.is_abandoned) {
+        host().count("rpc_abandoned", 1);
         call.done(done.index);
-    else if (result.http_status() == errors::unavailable.http_status)
+        if (done.call.what == operation::receive) call.outcome(done.index).number = MQB_DISCARDED;
+    } else if ((has_caller(call, done.index) && call.answer(done.index, response)) || result.error().empty()) {
+        call.done(done.index);
+    } else if (result.http_status() == errors::unavailable.http_status) {
         call.uncertain(done.index, result.error());
-    else
+    } else {
         call.refused(done.index, result.error());
+    }
     if (--found->second.unanswered != 0) return;
     found->second.call.complete(sdk::status::done);
     sends_.erase(found);
@@ -192,6 +228,7 @@ void server::fail_all(const sdk::failure& why) noexcept {
 
 void server::close() noexcept {
     waiting_.clear();
+    departed_.clear();
     conversations_.clear();
     slots_.clear();
 }

@@ -6,6 +6,8 @@
 #include <mqb/sdk/promises.hpp>
 #include <mqb/sdk/publisher.hpp>
 
+#include <set>
+
 namespace mqb::ibmmq::rpc {
 
 // Threads: the members belong to the thread of the base class. Workers post their results to it.
@@ -18,13 +20,21 @@ public:
 
     static sdk::promises promise(const config& /*with*/) { return sdk::promises().responds().concurrent(); }
     sdk::status send(sdk::send_call& call);
+    sdk::status control(sdk::control_call& call);
 
 private:
+    // A `receive` or a `call` of an open send.
+    struct pending_get {
+        std::string request_uuid;
+        std::string conversation;
+        std::shared_ptr<std::atomic<bool>> is_caller_gone;
+    };
     struct open_send {
         sdk::operation<sdk::send_call> call;
         std::uint32_t unanswered;
         std::shared_ptr<std::atomic<bool>> is_cancelled = std::make_shared<std::atomic<bool>>(false);
         std::vector<std::string> conversations = {};
+        std::vector<pending_get> gets = {};
     };
     struct slot {
         std::unique_ptr<worker> runner;
@@ -46,6 +56,8 @@ private:
     void fail_all(const sdk::failure& why) noexcept override;
 
     void accept(sdk::operation<sdk::send_call>& taken);
+    void note_departure(const std::string& request_uuid);
+    void abandon_get(const pending_get& get);
     bool has_caller(const sdk::send_call& call, std::uint32_t index) const;
     std::optional<answer> dispatch(job& next);
     std::uint64_t add_worker(const std::string& conversation);
@@ -63,6 +75,7 @@ private:
     std::map<std::uint64_t, slot> slots_;
     std::map<std::string, std::uint64_t> conversations_;  // the open ones, with their slots
     std::deque<ended_conversation> ended_;                // the most recent ones
+    std::set<std::string> departed_;                      // requests of the next send whose callers have gone
     std::deque<job> waiting_;                             // for a pooled worker
 };
 

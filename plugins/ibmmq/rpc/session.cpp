@@ -21,6 +21,12 @@ MQMD with_correlation_id(const request& call) {
     return descriptor;
 }
 
+answer abandoned() {
+    answer result("abandoned");
+    result.is_abandoned = true;
+    return result;
+}
+
 }  // namespace
 
 void session::connect() {
@@ -96,6 +102,7 @@ MQMD session::put(const request& call) {
 
 std::optional<answer> session::get(const request& call, const MQMD& match, const std::atomic<bool>& is_cancelled) {
     for (;;) {
+        if (*call.is_caller_gone) return abandoned();
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(call.deadline - broker::clock::now());
         MQGMO options{.Options = MQGMO_SYNCPOINT | MQGMO_WAIT,
                       .WaitInterval = static_cast<MQLONG>(std::clamp(left, {}, wait_slice).count()),
@@ -110,7 +117,13 @@ std::optional<answer> session::get(const request& call, const MQMD& match, const
         if (got.reason == MQRC_NO_MSG_AVAILABLE) return {};
         require_success(got, "MQGET queue " + config_.input_queue.value_or(""));
         answer result = describe(message, options, got);
-        if (call.conversation.empty()) commit();
+        if (!call.conversation.empty()) return result;  // if its caller has gone, the server backs the conversation out
+        if (*call.is_caller_gone) {
+            connection_->back_out();
+            return abandoned();
+        }
+        commit();
+        result.consumed_id = id_text(message.descriptor.MsgId);
         return result;
     }
 }

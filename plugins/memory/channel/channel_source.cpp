@@ -79,7 +79,7 @@ void channel_source::use(std::shared_ptr<channel> from) {
 }
 
 sdk::status channel_source::receive(sdk::receive_call& call) {
-    if (!reader_.with) reader_.with = idle_ ? std::exchange(idle_, idle_->next) : new delivery;
+    if (!reader_.with) reader_.with = idle_ ? std::exchange(idle_, idle_->next) : new delivery(host_);
     reader_.max_messages = call.max_messages();
     reader_.max_bytes = call.max_bytes();
     reader_.drains = call.drains();

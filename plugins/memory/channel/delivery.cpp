@@ -1,5 +1,7 @@
 #include "delivery.hpp"
 
+#include <mqb/sdk/uuid.hpp>
+
 namespace mqb::memory {
 
 void delivery::add(const run& one) {
@@ -16,6 +18,8 @@ void delivery::begin() {
     unsettled_ = count_;
     settled_.assign(count_, false);
     array_.clear();
+    for (const run& part : runs_)
+        if (part.of->told) part.of->told->watch(*this, part.of->told_index(part.from), part.count);
     if (runs_.size() == 1) return;
     array_.reserve(std::size_t{count_} * element_size());
     for (const run& one : runs_) {
@@ -25,9 +29,14 @@ void delivery::begin() {
 }
 
 void delivery::end() noexcept {
-    for (const run& one : runs_) one.of->release();
+    for (const run& part : runs_) {
+        if (part.of->told) part.of->told->unwatch(*this);
+        part.of->release();
+    }
     clear();
 }
+
+void delivery::sender_gone(const std::uint8_t* message_id) const { host_.sender_gone(sdk::uuid_text(message_id)); }
 
 void delivery::clear() noexcept {
     runs_.clear();

@@ -3,6 +3,8 @@
 
 #include "parcel.hpp"
 
+#include <mqb/sdk/host.hpp>
+
 #include <vector>
 
 namespace mqb::memory {
@@ -17,8 +19,10 @@ struct run {
 };
 
 // Threads: filled under the lock of the channel, then only the consumer's calls, one at a time. Used again by its consumer.
-class delivery {
+class delivery final : private departure_listener {
 public:
+    explicit delivery(const sdk::host_ref& host) : host_(host) {}
+
     void clear() noexcept;
     void add(const run& one);
     void begin();         // after the last add, with no lock held
@@ -41,6 +45,9 @@ public:
     delivery* next = nullptr;
 
 private:
+    void sender_gone(const std::uint8_t* message_id) const override;
+
+    const sdk::host_ref host_;
     std::vector<run> runs_;
     std::vector<std::uint8_t> array_;  // of copied elements, where there is more than one run
     std::vector<bool> settled_;

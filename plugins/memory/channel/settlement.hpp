@@ -10,6 +10,16 @@ namespace mqb::memory {
 // What became of an answer. late: its send had ended; repeated: there was one before; unwanted: its sender takes none.
 enum class answer_fate { taken, late, repeated, unwanted };
 
+// The reading side of some requests of one send.
+class departure_listener {
+public:
+    // Any thread. `message_id` has 16 bytes.
+    virtual void sender_gone(const std::uint8_t* message_id) const = 0;
+
+protected:
+    ~departure_listener() = default;
+};
+
 // Threads: the calls of the consumer that settles, one at a time for each message. Counted by the parcels that name it.
 class settlement {
 public:
@@ -24,6 +34,9 @@ public:
     virtual void all_acknowledged(std::uint32_t first, std::uint32_t count) {
         for (std::uint32_t i = 0; i < count; ++i) acknowledged(first + i);
     }
+    // Until unwatch, the listener learns of each of these requests for whose response the sender stops waiting.
+    virtual void watch(const departure_listener& /*listener*/, std::uint32_t /*first*/, std::uint32_t /*count*/) {}
+    virtual void unwatch(const departure_listener& /*listener*/) noexcept {}
     // Before acknowledged: the reader has made a dead letter of it.
     virtual void buried(std::uint32_t) {}
     // The answer to a message, before acknowledged; `asked`: the message as it was read. Borrowed.

@@ -2,6 +2,8 @@
 
 #include <mqb/sdk/metadata_writer.hpp>
 
+#include <algorithm>
+
 namespace mqb::memory {
 
 namespace {
@@ -23,6 +25,7 @@ sdk::metadata_block correlated(const mqb_buffer& answer, const mqb_buffer& quest
 
 ticket::ticket(sdk::send_call& call, bool asks, std::uint32_t copies)
     : id_(call.id()), asks_(asks), host_(call.owner()->host()), left_(call.size(), copies), is_answered_(call.size()), open_(call.size()) {
+    if (asks_) listeners_.resize(call.size());
     call_ = call.later();
 }
 
@@ -65,6 +68,18 @@ void ticket::all_acknowledged(std::uint32_t first, std::uint32_t count) {
     finish(sdk::status::done);
 }
 
+void ticket::watch(const departure_listener& listener, std::uint32_t first, std::uint32_t count) {
+    if (!asks_) return;
+    std::lock_guard lock(mutex_);
+    std::fill_n(listeners_.begin() + first, count, &listener);
+}
+
+void ticket::unwatch(const departure_listener& listener) noexcept {
+    if (!asks_) return;
+    std::lock_guard lock(mutex_);
+    std::ranges::replace(listeners_, &listener, nullptr);
+}
+
 // A message is safe among the dead letters of its reader; a question has failed there.
 void ticket::buried(std::uint32_t index) {
     std::lock_guard lock(mutex_);
@@ -95,6 +110,7 @@ void ticket::end(const std::vector<bool>& unread, std::string_view text) {
         is_over_ = true;
         for (std::uint32_t i = 0; i < left_.size(); ++i) {
             if (left_[i] == 0) continue;
+            if (asks_ && listeners_[i] && !is_answered_[i]) listeners_[i]->sender_gone((*call_)[i].id().data());
             if (!unread[i])
                 call_->uncertain(i, text);
             else if (!text.empty())

@@ -27,6 +27,8 @@ public:
 
     void acknowledged(std::uint32_t index) override { all_acknowledged(index, 1); }
     void all_acknowledged(std::uint32_t first, std::uint32_t count) override;
+    void watch(const departure_listener& listener, std::uint32_t first, std::uint32_t count) override;
+    void unwatch(const departure_listener& listener) noexcept override;
     void buried(std::uint32_t index) override;
     answer_fate answered(std::uint32_t index, const mqb_message& asked, const mqb_message& reply) override;
     void end(const std::vector<bool>& unread, std::string_view text) override;
@@ -42,6 +44,7 @@ private:
     sdk::host_ref host_;
     std::vector<std::uint32_t> left_;  // of each message: settlements to come
     std::vector<bool> is_answered_;
+    std::vector<const departure_listener*> listeners_;  // of each message, if the send asks; null: it is with no reader
     std::uint32_t open_;
     bool is_over_ = false;
     bool has_timer_ = false;

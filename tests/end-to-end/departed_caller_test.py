@@ -1,0 +1,88 @@
+"""A caller that has gone takes no message from a reader, and its own message is still delivered."""
+
+import http.client
+
+import bridge
+import routes
+import servers
+from routes import file, route
+
+
+class Http(routes.Case):
+    def serve(self, output, **options):
+        self.port = servers.free_port()
+        self.running = self.until_state(self.host(r=route({"http": {"url": f"127.0.0.1:{self.port}"}}, output, **options)))
+        self.requests = 0
+
+    def until_counted(self, counter, count):
+        self.until(lambda: self.status(self.running)[counter] == count)
+
+    def request(self):
+        caller = http.client.HTTPConnection("127.0.0.1", self.port, timeout=bridge.PATIENCE)
+        self.addCleanup(caller.close)
+        caller.request("POST", "/", b"request")
+        self.requests += 1
+        self.until_counted("received", self.requests)
+        return caller
+
+    def assert_only_waiting_callers_get_messages(self):
+        reading, queued, waiting = self.request(), self.request(), self.request()
+        queued.close()
+        reading.close()
+        self.until_counted("discarded", 2)
+        self.append(["first", "second"])
+        self.assertEqual(waiting.getresponse().read(), b"first")
+        self.assertEqual(self.request().getresponse().read(), b"second")
+        self.stop(self.running)
+
+    def test_S03_a_reader_reads_nothing_for_callers_that_have_gone(self):
+        self.serve({"reader": self.append([])})
+        self.assert_only_waiting_callers_get_messages()
+
+    def test_S03_so_does_a_nested_reader_behind_workers(self):
+        self.serve({"fanout": [{"reader": self.append([])}], "middlewares": [{"retry": {}}]}, concurrency=2)
+        self.assert_only_waiting_callers_get_messages()
+
+    def test_S03_a_caller_can_go_before_its_request_is_sent(self):
+        self.serve({"reader": self.append([])}, send_window=1)
+        waiting = self.request()
+        self.request().close()
+        waiting.close()
+        self.until_counted("discarded", 2)
+        self.append(["first"])
+        self.assertEqual(self.request().getresponse().read(), b"first")
+
+    def test_S03_other_outputs_get_the_request_and_a_message_already_read_is_dead_lettered(self):
+        stocked, empty = {"reader": self.append(["precious"])}, {"reader": self.append([], "empty")}
+        self.serve({"fanout": [stocked, empty, self.scripted({"delay_ms": 500})]})
+        caller = self.request()
+        position = self.folder / "in.g.offset"
+        self.until(lambda: position.exists() and int(position.read_text()) > 0)
+        caller.close()
+        self.until_counted("dead_lettered", 1)
+        self.stop(self.running)
+        (letter,) = self.dead_letters(self.running)
+        self.assertEqual(letter["endpoint"], "reply")
+        self.assertIn("precious", self.bridge("dlq", "show", str(letter["id"]), "--state-dir", self.running.state).stdout)
+        self.assertEqual(self.counts(self.running)["replies_undeliverable"], 1)
+        self.assertIn("answered 1", "".join(self.lines("script.log")))
+
+
+class Memory(routes.Case):
+    def test_S03_a_request_that_has_timed_out_takes_no_message(self):
+        def asking(name, timeout_ms):
+            pulls = {"memory": {"topic": "pulls", "request_reply": True, "request_timeout_ms": timeout_ms}}
+            return route(self.append([], name), {"request": {"to": pulls, "forward_to": file(name + ".out")}}, max_deliveries=1)
+
+        pull = route({"memory": {"topic": "pulls"}}, {"reader": self.append([])})
+        running = self.until_state(self.host(r=pull, hasty=asking("hasty", 1000), patient=asking("patient", 600_000)))
+        self.append(["request"], "hasty")
+        self.until(lambda: self.status(running)["discarded"] == 1)
+        self.append(["first"])
+        self.append(["request"], "patient")
+        self.until(lambda: self.lines("patient.out"))
+        self.assertEqual(self.lines("patient.out"), ["first"])
+
+
+if __name__ == "__main__":
+    bridge.main()
