@@ -194,13 +194,14 @@ text_view reason_of(std::uint64_t what) noexcept {
 }
 }  // namespace
 
-// A send completes as a whole, so the ready keys are spread over the free sends: a slow key then holds up fewer others.
+// A send completes as a whole, so a few ready keys are spread over the free sends, where a slow one holds up no other. Many go together.
 flight* running_route::next_by_key(const route_slot& slot) {
     const std::size_t ready = keyed_->ready(slot.number);
     if (ready == 0) return nullptr;
     const std::size_t free_sends = window_ - slot.busy;
+    const std::size_t limit = ready > window_ ? ready : (ready + free_sends - 1) / free_sends;
     flight& part = take_flight();
-    const keyed_queue::batch& source = keyed_->take(slot.number, (ready + free_sends - 1) / free_sends, part.index);
+    const keyed_queue::batch& source = keyed_->take(slot.number, limit, part.index);
     part.batch = source.handle;
     part.messages = source.messages;
     part.sequence = source.sequence;

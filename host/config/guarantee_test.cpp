@@ -93,6 +93,34 @@ TEST_CASE("what an inner link lacks and an outer one mends is not held against e
           "at least once (output.c does not detect duplicates), not ordered (output.c does not preserve order)");
 }
 
+TEST_CASE("N02: late redelivery removes the order from the guarantee, and the route still starts") {
+    const chain_promises input{made("input.a", promises::acknowledges | promises::redelivers_late),
+                               made("input.b", promises::acknowledges)};
+    const guarantee late = guarantee_of(input, {made("output.a", promises::ordered | promises::ordered_retry)}, {});
+    CHECK(late.text().ends_with("not ordered (input.a may redeliver messages behind later ones after a crash)"));
+    CHECK(shortfall("ordered", late).empty());
+    CHECK_FALSE(shortfall("ordered", guarantee_of(input, {made("output.a", 0)}, {})).empty());
+}
+
+TEST_CASE("W05: a secret without a value warns, also in a block, and a limit is a note") {
+    const auto against = read_schema(R"({"properties": {
+        "token": {"x-mqb-secret": true}, "name": {},
+        "signature": {"properties": {"secret": {"x-mqb-secret": true}}},
+        "size": {"x-mqb-size": true, "default": 1073741824, "x-mqb-warnings": [{"limit": true, "above": 0, "text": "keeps {}"}]}}})");
+    REQUIRE(against.has_value());
+    const auto remarks = [&](const std::string& options) {
+        findings found;
+        const node_ptr root = read_document("a.yaml", options, found);
+        warn_of_options(*root, **against, {{}, "", 1}, {}, found);
+        lines out = limit_notes(*root, **against, 1);
+        for (const finding& warning : found.sorted()) out.push_back(warning.path);
+        return out;
+    };
+    CHECK(remarks("{token: t, name: null}") == lines{"keeps 1 GiB"});
+    CHECK(remarks("{token: null, signature: null, size: 0}") == lines{"token", "signature"});
+    CHECK(remarks("{signature: {secret: null}, size: 5 MiB}") == lines{"keeps 5 MiB", "signature.secret"});
+}
+
 TEST_CASE("U31: the schema names the option that makes an endpoint at most once") {
     const auto against = read_schema(R"({"properties": {
         "group": {"x-mqb-warnings": [{"unset": true, "loss": true, "sides": ["consumer"]}]},

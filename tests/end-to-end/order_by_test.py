@@ -15,12 +15,12 @@ r:
   batch_size: 64
   order_by: "${payload:key}"
   input: {file: {path: in.jsonl, format: raw}}
-  output: {scripted: {script: answers.json, log: out.log}}
+  output: {scripted: {script: answers.json, log: out.log, ordered: %s}}
 """
 
 
 class OrderBy(bridge.Case):
-    def run_route(self, answers):
+    def run_route(self, answers, ordered=True):
         """What was sent, in order, and the most messages under way at a time."""
         rng = random.Random(7)
         count = collections.Counter()
@@ -30,7 +30,7 @@ class OrderBy(bridge.Case):
                 file.write(json.dumps({"key": key, "n": count[key]}) + "\n")
                 count[key] += 1
         self.write("answers.json", json.dumps(answers))
-        self.write("routes.yaml", ROUTE)
+        self.write("routes.yaml", ROUTE % json.dumps(ordered))
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         self.assert_delivered(running.ledgers()["r"], MESSAGES)
@@ -72,6 +72,16 @@ class OrderBy(bridge.Case):
         # While it waits to be sent again nothing more of its key is begun: only what was on the way already comes before it.
         self.assertGreater(len(between), MESSAGES // 200)
         self.assertLess(sum(between) / len(between), 6)
+
+    def test_W18_an_output_without_order_gets_no_message_before_the_retry_of_its_predecessor(self):
+        answers = [{"delay_ms": 1, "answer": "again" if i % 200 == 0 else "done"} for i in range(MESSAGES)]
+        count, sent, lines = self.run_route(answers, ordered=False)
+        per_key = collections.defaultdict(list)
+        for message in sent:
+            per_key[message["key"]].append(message["n"])
+        for key, numbers in per_key.items():
+            self.assertEqual((numbers, len(set(numbers))), (sorted(numbers), count[key]))
+        self.assertLess(sum(1 for words in lines if words[0] == "answered"), MESSAGES // 2, "keys share sends")
 
 
 if __name__ == "__main__":

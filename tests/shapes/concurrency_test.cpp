@@ -108,7 +108,7 @@ TEST_CASE("order_by: what fails for now is sent again, and nothing is missing or
 }
 
 TEST_CASE(
-    "require ordered, with a publisher that does not keep the order of what is sent again: one message at a time, failed ones in their "
+    "require ordered, with a publisher that does not keep the order of what is sent again: one message per lane, failed ones in their "
     "place") {
     for (answers how : all_answers)
         for (std::uint32_t nth = 1; nth < 60; nth += 7) {
@@ -125,7 +125,7 @@ TEST_CASE(
             CHECK(end.state == core::route_state::completed);
             CHECK(compare(r->from, r->to).out_of_order == 0);
             CHECK(compare(r->from, r->to).missing == 0);
-            CHECK(sends >= messages + 3);
+            CHECK(sends < messages);  // lanes share sends
         }
 }
 
@@ -138,6 +138,8 @@ TEST_CASE("a route with workers that is stopped at any moment loses nothing") {
             for (int k = 0; k < 20; ++k) {
                 auto& r = *rigs.emplace_back(make(from, sink_named("idempotent", how), ++seed, 4, k % 2 == 0));
                 r.definition.drain = k % 3 == 0;
+                r.definition.keep_order = k % 5 < 2;
+                if (k % 5 == 1) r.definition.order_by = partition_of;
                 r.stop_at = 1 + std::minstd_rand{static_cast<std::uint32_t>(seed)}() % 80;
             }
             run_all(sample_of(rigs));

@@ -6,6 +6,7 @@ namespace mqb::scripted::plugin {
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises out = sdk::promises().concurrent();
+    if (with.ordered) out.ordered();
     return with.responds ? out.responds() : out;
 }
 
