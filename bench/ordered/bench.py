@@ -54,7 +54,11 @@ WORKS = {
     "mongodb": Work("servers.MongoDb", 50_000),
     "ibmmq": Work("servers.QueueManager", 20_000),
 }
-ROUTES: dict[str, Config] = {"unordered": {}, "ordered": {"require": ["ordered"]}, "by key": {"require": ["ordered"], "order_by": KEY}}
+ROUTES: dict[str, Config] = {
+    "unordered": {},
+    "ordered": {"require": ["ordered"]},
+    "by key": {"require": ["ordered"], "order_by": KEY, "concurrency": 4},
+}
 
 
 def drain(program: pathlib.Path, server: Server, work: Work, route_options: Config) -> Run:
