@@ -1,4 +1,4 @@
-# Installing: the program, and two CMake packages. mqbridge-sdk is for plugin authors (mqb::plugin_api, mqb::sdk, mqb_add_plugin());
+# Installing: the program, and two CMake packages. mqbridge-sdk is for plugin authors (mqb::plugin_api, mqb::sdk, mqb::support, mqb_add_plugin());
 # mqbridge is for applications that embed routes (mqb::embedding, mqb::core, mqb::loading, mqb::state). mqb_add_plugin installs each plugin.
 include_guard(GLOBAL)
 include(CMakePackageConfigHelpers)
@@ -56,7 +56,9 @@ endif()
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" "${PROJECT_SOURCE_DIR}/packaging/THIRD-PARTY-NOTICES" DESTINATION "${CMAKE_INSTALL_DOCDIR}")
 
 if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
-    mqb_export(mqbridge-sdk mqb_plugin_api mqb_sdk)
+    mqb_export(mqbridge-sdk mqb_plugin_api mqb_sdk mqb_support)
+    install(DIRECTORY "${PROJECT_SOURCE_DIR}/sdk/lib/support"
+        DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/mqb/lib" COMPONENT development FILES_MATCHING PATTERN "*.hpp")
     install(DIRECTORY "${PROJECT_SOURCE_DIR}/plugin-api/include/" "${PROJECT_SOURCE_DIR}/sdk/include/"
         DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT development FILES_MATCHING PATTERN "*.h" PATTERN "*.hpp")
     install(DIRECTORY "${PROJECT_SOURCE_DIR}/sdk/cmake/" DESTINATION "${mqb_cmake_dir}/mqbridge-sdk" COMPONENT development USE_SOURCE_PERMISSIONS)
