@@ -3,17 +3,19 @@
 #include "host/config/uri_text.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace mqb::config {
 
 namespace {
 
-void put_field(node& into, const std::string& name, std::string text) {
+void put_field(node& into, const std::string& name, std::string text, std::vector<file_span> files = {}) {
     node value;
     value.what = shape::scalar;
     value.at = into.at;
     value.is_secret = into.is_secret;
     value.text = std::move(text);
+    value.files = std::move(files);
     into.entries.push_back({name, into.at, std::make_shared<const node>(std::move(value))});
 }
 
@@ -23,7 +25,10 @@ core::result<void> put_url(node& into, const std::string& url, const schema& aga
         return at == against.properties.end() ? std::string{} : at->name;
     };
     const std::string whole = field_for("driver"), path = field_for("path");
-    if (!whole.empty()) return put_field(into, whole, url), core::result<void>{};
+    if (!whole.empty()) {
+        put_field(into, whole, url, std::exchange(into.files, {}));
+        return {};
+    }
     const auto parts = host::split_uri(url.find("://") == url.npos ? "path://" + url : url);
     if (!parts) return parts.error();
     if (!parts->middlewares.empty()) return core::failure{core::status::bad_config, "write \"|\" as %7C in a store URL"};
