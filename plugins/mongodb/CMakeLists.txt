@@ -9,5 +9,9 @@ find_package(PkgConfig QUIET)
 pkg_check_modules(mongodb_client QUIET IMPORTED_TARGET libmongoc-1.0)
 mqb_plugin_needs(mongodb mongodb_client_FOUND "libmongoc 1.x (Debian: libmongoc-dev)")
 
-mqb_add_plugin(mongodb LIBS PkgConfig::mongodb_client simdjson::simdjson
-    SOURCES capture.cpp checkpoint.cpp client.cpp config.cpp consumer.cpp extended_json.cpp joint_query.cpp parsed_json.cpp plugin.cpp pool.cpp publisher.cpp queue.cpp store.cpp stored_form.cpp)
+if(NOT TARGET mqb::support)
+    mqb_add_room(sdk/lib/support)
+endif()
+
+mqb_add_plugin(mongodb LIBS mqb::support PkgConfig::mongodb_client simdjson::simdjson
+    SOURCES capture.cpp checkpoint.cpp client.cpp config.cpp consumer.cpp extended_json.cpp joint_query.cpp parsed_json.cpp plugin.cpp pool.cpp publisher.cpp queue.cpp store.cpp stored_form.cpp upsert.cpp)

@@ -56,12 +56,12 @@ void capture::read_collation() try {
 }
 
 // A stream that is asked for no event tells where it begins. The cursor times out where it cannot be killed.
-document capture::position_now() const {
-    const document opened = client_->read({{"aggregate", config_.collection},
-                                           {"pipeline", document::array({document{{"$changeStream", document()}}})},
-                                           {"cursor", document{{"batchSize", 0}}}});
+document capture::position_now(const client& server) const {
+    const document opened = server.read({{"aggregate", config_.collection},
+                                         {"pipeline", document::array({document{{"$changeStream", document()}}})},
+                                         {"cursor", document{{"batchSize", 0}}}});
     try {
-        client_->read({{"killCursors", config_.collection}, {"cursors", document::array({opened["cursor.id"]})}});
+        server.read({{"killCursors", config_.collection}, {"cursors", document::array({opened["cursor.id"]})}});
     } catch (const server_error&) {}
     if (!opened["cursor.postBatchResumeToken"].exists()) throw sdk::bad_config("capturing changes needs MongoDB 4.2");
     return {{"token", opened["cursor.postBatchResumeToken"]}};
@@ -73,17 +73,23 @@ void capture::open(const client& with) {
     if (const document about = with.read({{"isMaster", 1}}); follows && !about["setName"].exists() && about["msg"].bytes() != "isdbgrid")
         throw sdk::bad_config("capturing changes needs a replica set: set consume: snapshot or consume: delete");
     if (follows && !filter_.is_empty()) read_collation();
-    if (config_.cursor_id) store_.emplace(config_, with);
-    if (settled_.is_empty() && store_) settled_ = store_->load();
+    if (config_.cursor_id) store_ = open_checkpoint(context_, config_, with);
+    if (settled_.is_empty() && store_) settled_ = decode_position(store_->load().value_or("{}"));
     if (settled_.is_empty()) {
-        if (follows) settled_ = position_now();
+        if (follows) settled_ = position_now(with);
         if (config_.reading() != mode::capture_new) settled_.add("index", 0);
         is_saved_ = config_.reading() != mode::capture_new;  // a snapshot that has not begun may as well begin later
     }
-    if (settled_["token"].exists() != follows)
-        throw sdk::bad_config("cursor_id: the stored position belongs to another consume mode: use another cursor_id");
     rewind();
     flush();
+}
+
+sdk::checkpoint_reports capture::handle_checkpoint(sdk::checkpoint_request request) {
+    if (!config_.cursor_id) return {};
+    const client server(pool::of(config_.url, config_, false), config_.database);
+    server.reach();
+    if (request.position == "now") request.position = encode_position(position_now(server));
+    return {open_checkpoint(context_, config_, server).handle(request)};
 }
 
 void capture::rewind() noexcept {
@@ -185,11 +191,10 @@ void capture::describe(std::string_view operation, value id) {
 
 void capture::lose_history(const server_error& why) {
     if (config_.on_history_lost == lost_history::fail)
-        throw sdk::bad_config("the changes of ", config_.name(),
-                              " since the stored position are lost: use another cursor_id to start over, or set ",
-                              "on_history_lost: start_from_now; ", why.what());
+        throw sdk::bad_config("the changes of ", config_.name(), " since the stored position are lost: run `mqbridge checkpoint reset ",
+                              context_.route, " ROUTE_FILE` to start over, or set ", "on_history_lost: start_from_now; ", why.what());
     changes_.reset();
-    read_ = position_now();
+    read_ = position_now(*client_);
     broker::report_gap(
         host_, sdk::join("there is a gap in the changes of ", config_.name(), "; capturing continues from the current time: ", why.what()));
     settle_gap();
@@ -228,7 +233,7 @@ void capture::give_back(receipt of) {
 }
 
 void capture::flush() {
-    if (store_ && !is_saved_) store_->save(settled_);
+    if (store_ && !is_saved_) store_->save(encode_position(settled_));
     is_saved_ = true;
 }
 

@@ -16,7 +16,7 @@ document filter_of_changes(value filter);
 
 class capture final : public source {
 public:
-    capture(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
+    capture(const sdk::context& context, const config& with) : host_(context.host()), config_(with), context_(context) {}
 
     void open(const client& with) override;
     void close() noexcept override { rewind(), store_.reset(); }
@@ -27,13 +27,14 @@ public:
     void record(receipt of) override;
     void give_back(receipt of) override;
     void flush() override;
+    sdk::checkpoint_reports handle_checkpoint(sdk::checkpoint_request request) override;
 
 private:
     using stream = broker::owned<mongoc_change_stream_t, mongoc_change_stream_destroy>;
 
     stream watch(value token) const;
     void read_collation();
-    document position_now() const;
+    document position_now(const client& server) const;
     void rewind() noexcept;
     bool read_next();
     bool read_document();
@@ -44,10 +45,11 @@ private:
 
     const sdk::host_ref host_;
     const config& config_;
+    const support::checkpoint_context context_;
     const document filter_ = filter_of(config_);
     document collation_;  // {collation}, or empty
     const client* client_ = nullptr;
-    std::optional<checkpoint> store_;
+    std::optional<support::checkpoint> store_;
     std::optional<cursor> snapshot_;
     stream changes_;
     document_reader reader_{host_, config_};

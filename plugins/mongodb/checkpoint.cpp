@@ -2,75 +2,128 @@
 
 #include "extended_json.hpp"
 
-#include <sys/file.h>
-#include <fstream>
+#include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/broker/values.hpp>
 
 namespace mqb::mongodb {
 
-checkpoint::place checkpoint::place_of(const config& with) {
-    const std::string text = with.checkpoint_store.value_or("mqb_cursors_" + with.collection);
-    if (text.starts_with("file://")) return {{}, text.substr(7)};
-    place out;
+namespace {
+
+constexpr std::string_view bson_prefix = "bson:";
+
+// Nothing if the checkpoint is in a file or in a store of the host.
+std::optional<collection_url> cursor_collection_of(const config& settings) {
+    const support::checkpoint_option& option = settings.checkpoint_store;
+    if (support::is_host_store(option)) return {};
+    const std::string text = option ? option->text : "mqb_cursors_" + settings.collection;
+    const bool is_name_with_colon = text.starts_with("file:") && text.find('/') == text.npos && !text.ends_with(".json");
+    if (option && !is_name_with_colon && support::checkpoint_path_unless_name(text)) return {};
+    collection_url address;
     if (text.find("://") != text.npos) {
         try {
-            if (text.starts_with("mongodb")) out = {collection_url::read(text), {}};
-        } catch (const sdk::failure& why) { throw sdk::bad_config("checkpoint_store: ", why.what()); }
-        if (out.collection.empty())
-            throw sdk::bad_config("checkpoint_store: must be a collection name, file:///path or mongodb://host/database/collection");
-    } else if (with.checkpoint_store && (text.find('/', 1) != text.npos || text.ends_with(".json"))) {
-        return {{}, text};
+            if (text.starts_with("mongodb")) address = collection_url::read(text);
+        } catch (const sdk::failure& error) { throw sdk::bad_config("checkpoint_store: ", error.what()); }
+        if (address.collection.empty())
+            throw sdk::bad_config(
+                "checkpoint_store: must be a collection name, file:///path, a store or mongodb://host/database/collection");
     } else {
-        out.collection = text.substr(text.starts_with('/'));
+        address.collection = text.substr(text.starts_with('/'));
     }
-    if (with.cursor_id && (!is_collection_name(out.collection) || (out.url.empty() && out.collection == with.collection)))
-        throw sdk::bad_config("checkpoint_store: \"", out.collection, "\" is not a valid collection name, or is the collection being read");
-    return out;
+    const bool is_source = address.url.empty() && address.collection == settings.collection;
+    if (settings.cursor_id && (!is_collection_name(address.collection) || is_source))
+        throw sdk::bad_config("checkpoint_store: \"", address.collection,
+                              "\" is not a valid collection name, or is the collection being read");
+    return address;
 }
 
-checkpoint::checkpoint(const config& with, const client& of_source)
-    : place_(place_of(with)), key_(with.name() + ':' + *with.cursor_id), client_(&of_source) {
-    broker::settings none;
-    none.connect_timeout_ms = with.connect_timeout_ms;
-    if (!place_.url.empty()) client_ = &own_.emplace(pool::of(place_.url, none, false), place_.database);
+// The document {_id, position, source, identity}. The last two may be missing.
+class cursor_document final : public support::checkpoint_storage {
+public:
+    cursor_document(const config& settings, const collection_url& address, std::string key, const client& source)
+        : collection_(address.collection), key_(std::move(key)), client_(&source) {
+        if (address.url.empty()) return;
+        broker::settings connection;
+        connection.connect_timeout_ms = settings.connect_timeout_ms;
+        client_ = &other_deployment_.emplace(pool::of(address.url, connection, false), address.database);
+        client_->reach();
+    }
+
+    std::string location() const override { return "the collection " + collection_; }
+
+    std::optional<std::string> load() const override {
+        const document stored = document::copy_of(client_->find(collection_, {{"_id", key_}}).next());
+        if (stored.is_empty()) return {};
+        if (!stored["position"].is(BSON_TYPE_DOCUMENT)) throw support::damaged_checkpoint("its field \"position\" is not a document");
+        const support::checkpoint_source source{std::string(stored["source"].bytes()), std::string(stored["identity"].bytes())};
+        return support::checkpoint_record{source, encode_position(document::copy_of(stored["position"]))}.text();
+    }
+
+    void save(const std::optional<std::string>& text) const override {
+        const document selector{{"_id", key_}};
+        if (!text) return client_->delete_all(collection_, selector);
+        const auto record = support::checkpoint_record::parse(*text);
+        const document stored{
+            {"position", decode_position(record.position)}, {"source", record.source.name}, {"identity", record.source.identity}};
+        const document update{{"q", selector}, {"u", stored}, {"upsert", true}};
+        client_->write({{"update", collection_}, {"updates", document::array({update})}});
+    }
+
+private:
+    const std::string collection_, key_;
+    std::optional<client> other_deployment_;
+    const client* client_;
+};
+
+// Compatible services have tokens of other forms, in which `_data` is not a string.
+bool is_resume_token(value token) {
+    if (!token["_data"].is(BSON_TYPE_UTF8)) return token["_data"].exists();
+    const std::string_view hex = token["_data"].bytes();
+    return !hex.empty() && hex.find_first_not_of("0123456789ABCDEFabcdef") == hex.npos;
 }
 
-document checkpoint::load() const {
-    if (place_.file.empty()) return document::copy_of(client_->find(place_.collection, {{"_id", key_}}).next()["position"]);
-    document found;
-    value(read_file()).each([&](std::string_view key, value position) {
-        if (key == key_) found = document::copy_of(position);
-    });
-    return found;
+void validate_position(const document& position, bool follows_changes) {
+    const value token = position["token"], index = position["index"];
+    if (!token.exists() && !index.exists()) throw sdk::rejected(R"(it has neither "token" nor "index")");
+    if (token.exists() != follows_changes) throw sdk::rejected("it belongs to another consume mode");
+    if (token.exists() && !is_resume_token(token)) throw sdk::rejected("\"token\" is not a resume token");
+    if (index.exists() && !index.is(BSON_TYPE_INT32) && !index.is(BSON_TYPE_INT64)) throw sdk::rejected("\"index\" is not an integer");
 }
 
-void checkpoint::save(const document& position) const {
-    if (!place_.file.empty()) return write_file(position);
-    const document one{{"q", document{{"_id", key_}}}, {"u", document{{"position", position}}}, {"upsert", true}};
-    client_->write({{"update", place_.collection}, {"updates", document::array({one})}});
+}  // namespace
+
+std::string encode_position(const document& position) {
+    try {
+        std::string json = json_of(position);
+        if (!position["after"].exists() || decode_position(json) == position) return json;
+    } catch (const sdk::failure&) {}
+    std::string text(bson_prefix);
+    sdk::append_base64(text, value(position.get()).bytes());
+    return text;
 }
 
-document checkpoint::read_file() const try {
-    std::ifstream file(place_.file);
-    if (!file && errno == ENOENT) return {};
-    if (!file) throw sdk::rejected(std::generic_category().message(errno));
-    return document::copy_of(parsed_json(std::string(std::istreambuf_iterator(file), {})).object());
-} catch (const std::exception& why) { throw sdk::bad_config("checkpoint_store: '", place_.file, "': ", why.what()); }
+document decode_position(std::string_view text) {
+    if (!text.starts_with(bson_prefix)) return document::copy_of(parsed_json(text).object());
+    std::string bytes;
+    bson_t raw;
+    if (!broker::decode_base64(text.substr(bson_prefix.size()), bytes) ||
+        !bson_init_static(&raw, sdk::bytes_of(bytes).data(), bytes.size()))
+        throw sdk::rejected("it is not BSON in base64");
+    return document::copy_of(value(&raw));
+}
 
-// Several cursors, of several processes, may have one file.
-void checkpoint::write_file(const document& position) const {
-    const auto require = [&](bool has_worked) {
-        if (!has_worked)
-            throw sdk::disconnected("checkpoint_store: cannot write '", place_.file, "': ", std::generic_category().message(errno));
+void check_checkpoint_store(const config& settings) { static_cast<void>(cursor_collection_of(settings)); }
+
+support::checkpoint open_checkpoint(const support::checkpoint_context& context, const config& settings, const client& source) {
+    const std::string key = settings.name() + ':' + *settings.cursor_id;
+    support::checkpoint_source origin{"mongodb:" + settings.name()};
+    const document server = source.read({{"isMaster", 1}});
+    if (server["setName"].exists()) origin.identity = sdk::join("replica set ", server["setName"].bytes());
+    const auto validate = [follows_changes = settings.reading() != mode::snapshot](const std::string& text) {
+        validate_position(decode_position(text), follows_changes);
     };
-    const broker::owned<FILE, std::fclose> lock(std::fopen((place_.file + ".lock").c_str(), "ae"));
-    require(lock && ::flock(::fileno(lock.get()), LOCK_EX) == 0);
-    document all{{key_, position}};
-    value(read_file()).each([&](std::string_view key, value other) { all.add(key, key == key_ ? value() : other); });
-    const std::string fresh = place_.file + ".new";
-    const broker::owned<FILE, std::fclose> file(std::fopen(fresh.c_str(), "we"));
-    require(file && std::fputs(json_of(all).c_str(), file.get()) >= 0 && std::fflush(file.get()) == 0 &&
-            ::fdatasync(::fileno(file.get())) == 0);
-    require(std::rename(fresh.c_str(), place_.file.c_str()) == 0);
+    const std::optional<collection_url> address = cursor_collection_of(settings);
+    if (!address) return {context, key, context.storage(settings.checkpoint_store, key), origin, validate};
+    return {context, key, std::make_unique<cursor_document>(settings, *address, key, source), origin, validate};
 }
 
 }  // namespace mqb::mongodb

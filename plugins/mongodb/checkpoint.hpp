@@ -1,32 +1,19 @@
-// checkpoint: where the position of a capture is kept between runs: in a collection, of this or another deployment, or in a file.
+// The position of a capture as a checkpoint: in a collection of this or another deployment, in a file, or in a store of the host.
 #pragma once
 
 #include "client.hpp"
+#include "support/checkpoint.hpp"
 
 namespace mqb::mongodb {
 
-// Threads: one. Errors: as of client; bad_config for a file that is none of ours.
-class checkpoint {
-public:
-    static void check(const config& with) { place_of(with); }
-    checkpoint(const config& with, const client& of_source);
+// Extended JSON, or "bson:" and base64 for a position whose _id would not survive that.
+std::string encode_position(const document& position);
+// Throws rejected.
+document decode_position(std::string_view text);
 
-    // Empty: there is none.
-    document load() const;
-    void save(const document& position) const;
-
-private:
-    struct place : collection_url {
-        std::string file;
-    };
-    static place place_of(const config& with);
-    document read_file() const;
-    void write_file(const document& position) const;
-
-    const place place_;
-    const std::string key_;
-    std::optional<client> own_;
-    const client* client_;
-};
+// Throws bad_config.
+void check_checkpoint_store(const config& settings);
+// Requires `cursor_id`. `source` must outlive the result. Errors: as of client.
+support::checkpoint open_checkpoint(const support::checkpoint_context& context, const config& settings, const client& source);
 
 }  // namespace mqb::mongodb

@@ -8,7 +8,14 @@ namespace mqb::mongodb {
 
 namespace {
 
-sdk::status class_of(int code) {
+// The second text is what an open connection gets after its user has been dropped.
+bool is_login_error(std::string_view text) {
+    return text.find("Authentication failed") != text.npos || text.find("requires authentication") != text.npos;
+}
+
+// A refused login counts as a lost connection, because connecting again rereads the secrets. Only reach() reports it as final.
+sdk::status class_of(int code, std::string_view text) {
+    if ((code == codes::unauthorized || code == codes::authentication_failed) && is_login_error(text)) return sdk::status::disconnected;
     // The categories Network, NotPrimary, Shutdown, Interruption, ExceededTimeLimit, StaleShardVersion, WriteConcern and CursorInvalidated;
     // internal errors, conflicts, and what a server without room or under load says (16500: Cosmos DB throttles).
     constexpr int passing[] = {1,    6,    7,     8,     24,    43,    46,    50,    63,    64,    82,    83,   89,  90,  91,
@@ -37,7 +44,7 @@ std::string connect_error_in(std::string_view text) {
 }  // namespace
 
 server_error::server_error(int number, std::string_view text)
-    : failure(class_of(number), sdk::join("error ", number, ": ", text.substr(0, 500))), code(number) {}
+    : failure(class_of(number, text), sdk::join("error ", number, ": ", text.substr(0, 500))), code(number) {}
 
 void fail(const bson_error_t& error) {
     const std::string_view text = error.message;
@@ -45,8 +52,7 @@ void fail(const bson_error_t& error) {
     if (error.domain == MONGOC_ERROR_BSON) throw sdk::rejected(text);
     if (error.domain == MONGOC_ERROR_SERVER_SELECTION && text.find("certificate") == text.npos)
         throw sdk::disconnected("no primary: ", text, connect_error_in(text));
-    const bool is_final = error.domain == MONGOC_ERROR_SERVER_SELECTION || text.starts_with("Authentication failed") ||
-                          (error.domain == MONGOC_ERROR_PROTOCOL && error.code == MONGOC_ERROR_PROTOCOL_BAD_WIRE_VERSION);
+    const bool is_final = error.domain == MONGOC_ERROR_PROTOCOL && error.code == MONGOC_ERROR_PROTOCOL_BAD_WIRE_VERSION;
     throw sdk::failure(is_final ? sdk::status::bad_config : sdk::status::disconnected, std::string(text));
 }
 
@@ -62,8 +68,21 @@ client::client(std::shared_ptr<pool> from, std::string database)
     if (!handle_) throw sdk::disconnected("all maxPoolSize connections have been busy for waitQueueTimeoutMS");
 }
 
-void client::reach() const try { read({{"ping", 1}}); } catch (const sdk::failure& why) {
-    throw sdk::failure(why.answer, sdk::join(pool_->servers(), ": ", why.what()));
+void client::reach() const try {
+    read({{"ping", 1}});
+    require_login();
+} catch (const sdk::failure& why) {
+    const std::string_view text = why.what();
+    const bool is_refused = is_login_error(text) || text.find("certificate") != text.npos;
+    if (is_refused) pool_->retire();
+    throw sdk::failure(is_refused ? sdk::status::bad_config : why.answer, sdk::join(pool_->servers(), ": ", text));
+}
+
+// Unlike ping, this command needs a login if the server has users. It needs no privilege.
+void client::require_login() const try {
+    read({{"listCollections", 1}, {"filter", document{{"name", "mqb_none"}}}, {"nameOnly", true}, {"authorizedCollections", true}});
+} catch (const server_error& error) {
+    if (is_login_error(error.what())) throw;
 }
 
 client::collection_handle client::collection(const std::string& name) const {

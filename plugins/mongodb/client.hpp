@@ -8,8 +8,8 @@ namespace mqb::mongodb {
 
 // error_codes.yml of the server.
 namespace codes {
-inline constexpr int unauthorized = 13, namespace_exists = 48, invalid_resume_token = 260, change_stream_fatal = 280, history_lost = 286,
-                     duplicate_key = 11000;
+inline constexpr int unauthorized = 13, authentication_failed = 18, namespace_exists = 48, invalid_resume_token = 260,
+                     change_stream_fatal = 280, history_lost = 286, duplicate_key = 11000;
 }
 
 // disconnected: it may pass. bad_config: it needs an operator. rejected: the server will never take this document or query.
@@ -57,6 +57,8 @@ public:
     void require_actions(const std::string& in, std::initializer_list<std::string_view> actions) const;
 
 private:
+    void require_login() const;
+
     const std::shared_ptr<pool> pool_;
     const std::string database_;
     mongoc_client_t* const handle_;

@@ -24,11 +24,13 @@ void config::check(std::uint32_t side) const {
         const document filter = filter_of(*this);
         if (reading() == mode::capture_new || reading() == mode::capture_all) (void)filter_of_changes(filter);
         if (checkpoint_store && !cursor_id) throw sdk::bad_config("checkpoint_store: needs cursor_id");
-        checkpoint::check(*this);
+        check_checkpoint_store(*this);
     }
     if (is_set(find) + is_set(aggregate_query) + request_reply + report_outcome > 1)
         throw sdk::bad_config("only one of find, aggregate_query, request_reply and report_outcome can be set");
     if (is_set(update) && !is_set(find)) throw sdk::bad_config("update: needs find");
+    if (version_field && !is_set(update)) throw sdk::bad_config("version_field: needs update, because an insert never replaces a document");
+    if (version_field && version_field->starts_with('$')) throw sdk::bad_config("version_field: must be the name of a field, without $");
     if (request_reply && is_set(id_field))
         throw sdk::bad_config("id_field: cannot be combined with request_reply, which stores each attempt as a separate document");
 }

@@ -1,6 +1,8 @@
 // config: what a route file may say about a mongodb endpoint.
 #pragma once
 
+#include "support/checkpoint.hpp"
+
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/context.hpp>
@@ -19,7 +21,8 @@ struct config : broker::settings {
     std::string url, database;
     sdk::name_field collection;
     std::uint32_t max_destinations;
-    std::optional<std::string> receive_query, cursor_id, checkpoint_store, meta_collection, update_batch_field;
+    std::optional<std::string> receive_query, cursor_id, meta_collection, update_batch_field, version_field;
+    support::checkpoint_option checkpoint_store;
     std::optional<mode> consume;
     form format;
     json_style extended_json;
@@ -103,10 +106,12 @@ struct config : broker::settings {
                        .consumer_only()
                        .doc("The name under which a snapshot or capture stores its position."),
                    option("checkpoint_store", &config::checkpoint_store)
+                       .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","mongodb","mongodb+srv"])")
                        .not_empty()
                        .consumer_only()
                        .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
-                       .doc("Where the position is stored. The default is the collection `mqb_cursors_COLLECTION`."),
+                       .doc("Where the position is stored: a collection, `file:///PATH` or a store. The default is the collection "
+                            "`mqb_cursors_COLLECTION`."),
                    option("on_history_lost", &config::on_history_lost)
                        .by_default("fail")
                        .value("fail", lost_history::fail)
@@ -132,10 +137,13 @@ struct config : broker::settings {
                        .at_least(0)
                        .at_most(INT32_MAX)
                        .publisher_only()
+                       .warns(R"([{"above":0,"limit":true,"text":"the server removes documents after {} s, read or not"}])")
                        .doc("Creates a TTL index that removes documents this long after `created_at`."),
                    option("capped_size_bytes", &config::capped_size_bytes)
                        .at_least(1)
                        .publisher_only()
+                       .warns(
+                           R"([{"above":0,"limit":true,"text":"beyond {} bytes, the server removes the oldest documents, read or not"}])")
                        .doc("Creates a missing collection as a capped collection of this size."),
                    option("find", &config::find)
                        .schema(json_template)
@@ -149,6 +157,10 @@ struct config : broker::settings {
                        .schema(json_template)
                        .publisher_only()
                        .doc("An update template. The output upserts the match of `find` and responds with it."),
+                   option("version_field", &config::version_field)
+                       .not_empty()
+                       .publisher_only()
+                       .doc("A field that `update` sets. The update is skipped if the stored document has the same or a higher value."),
                    option("reply_polling_ms", &config::reply_polling_ms)
                        .by_default(50)
                        .at_least(1)

@@ -9,18 +9,24 @@ namespace mqb::mongodb {
 
 consumer::consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made), config_(with.in_route(made)) {
     if (config_.reading() == mode::queue)
-        source_ = std::make_unique<queue>(host(), config_);
+        source_ = std::make_unique<queue>(made, config_);
     else
-        source_ = std::make_unique<capture>(host(), config_);
+        source_ = std::make_unique<capture>(made, config_);
 }
 
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.stable_identity().takes(MQB_REPLY).takes(MQB_REPLY_MORE);
-    if (with.reading() == mode::queue) return all.acknowledges(sdk::settles::message).keeps_position();
+    if (with.reading() == mode::queue)
+        return all.acknowledges(sdk::settles::message).keeps_position().redelivers_late().orders_on_request();
     all.acknowledges(sdk::settles::prefix);
     if (with.reading() == mode::snapshot) all.finite();
     return with.cursor_id ? all.keeps_position() : with.reading() == mode::capture_new ? all.clear(MQB_ACKNOWLEDGES) : all;
+}
+
+sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() != sdk::checkpoint_control::name) return broker::consumer<receipt>::control(call);
+    return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return source_->handle_checkpoint(request); });
 }
 
 // Its cursors hold the client for good, which would starve a pool that is shared.

@@ -14,6 +14,8 @@ public:
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
 
+    sdk::status control(sdk::control_call& call);
+
 private:
     void open() override;
     void close() noexcept override { source_->close(), replies_.clear(), recorded_.clear(), client_.reset(); }
@@ -39,6 +41,7 @@ private:
     document replies_ = document::array();  // for that one
     broker::pace gathered_;
     std::vector<receipt> recorded_;  // since the last flush
+    sdk::checkpoint_control checkpoints_;
 };
 
 }  // namespace mqb::mongodb

@@ -92,7 +92,7 @@ std::shared_ptr<pool> pool::of(const std::string& url, const broker::settings& w
     std::lock_guard lock(mutex);
     std::erase_if(all, [](const auto& one) { return one.second.expired(); });
     std::shared_ptr<pool> found = all[key].lock();
-    if (!found) all[key] = found = std::make_shared<pool>(url, with);
+    if (!found || found->is_retired_) all[key] = found = std::make_shared<pool>(url, with);
     return found;
 }
 

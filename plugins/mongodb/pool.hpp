@@ -26,10 +26,13 @@ public:
     pool(const std::string& url, const broker::settings& with);
     mongoc_client_pool_t* get() const noexcept { return handle_.get(); }
     const std::string& servers() const noexcept { return servers_; }
+    // Its connections may have lost their login, so of() does not share it any more.
+    void retire() noexcept { is_retired_ = true; }
 
 private:
     void set_tls(mongoc_uri_t* in, const broker::tls_settings& tls);
 
+    std::atomic<bool> is_retired_ = false;
     std::string servers_;
     broker::owned<FILE, std::fclose> certificate_;  // with its key, in memory: the library takes them only in one file
     broker::owned<mongoc_client_pool_t, mongoc_client_pool_destroy> handle_;

@@ -1,5 +1,7 @@
 #include "publisher.hpp"
 
+#include "upsert.hpp"
+
 #include <mqb/sdk/broker/secrets.hpp>
 
 namespace mqb::mongodb {
@@ -23,10 +25,13 @@ sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
     if (config::is_set(with.id_field) && with.ignores_duplicates() && !with.looks_up()) all.idempotent();
     if (config::is_set(with.find) && !config::is_set(with.update)) all.idempotent();  // a pipeline may write
+    if (with.version_field) all.idempotent();
+    if (!with.request_reply && (!with.looks_up() || config::is_set(with.update))) all.orders_on_request();
     return with.looks_up() || with.report_outcome ? all.responds() : all;
 }
 
 void publisher::open() {
+    begin_connection();
     broker::reread_secrets(config_);
     pool_ = pool::of(config_.url, config_, config_.shared);
     server().reach();
@@ -75,35 +80,59 @@ void publisher::end_turn() noexcept {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
+    if (keeps_order_) require_no_gap();
     if (config_.looks_up() ? turn_.is_due(tick) || questions_.is_full() : bytes_ >= bulk_bytes || bulks_.size() >= max_bulks)
         return hurry(), false;
     if (config_.looks_up()) return look_up(number, message), true;
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {replies_, correlation_of(number)};
-    const sdk::byte_view bytes = sdk::bytes_of(writer_.of(message, address ? &*address : nullptr).bytes());
-    bson_t stored;
-    bson_init_static(&stored, bytes.data(), bytes.size());
+    const value stored = writer_.of(message, address ? &*address : nullptr);
     const std::string& collection = collection_of(message);
-    bulk& to = bulks_[collection];
-    if (!to.operation)
-        to.operation.reset(
-            mongoc_collection_create_bulk_operation_with_opts(server().collection(collection).get(), document{{"ordered", false}}.get()));
-    static const document as_it_is{{"validate", false}};  // the server knows better what it takes
-    if (bson_error_t error; !mongoc_bulk_operation_insert_with_opts(to.operation.get(), &stored, as_it_is.get(), &error)) fail(error);
-    to.tickets.push_back(number);
-    bytes_ += bytes.size();
+    if (keeps_order_ && !bulks_.empty() && !bulks_.contains(collection)) {
+        hurry();
+        return false;
+    }
+    add_to(bulks_[collection], collection, number, stored);
+    bytes_ += stored.bytes().size();
     return true;
 }
 
+void publisher::add_to(bulk& documents, const std::string& collection, broker::ticket number, value stored) {
+    if (!documents.operation) {
+        const document options{{"ordered", keeps_order_}};
+        documents.operation.reset(mongoc_collection_create_bulk_operation_with_opts(server().collection(collection).get(), options.get()));
+    }
+    const sdk::byte_view bytes = sdk::bytes_of(stored.bytes());
+    bson_t raw;
+    bson_init_static(&raw, bytes.data(), bytes.size());
+    static const document as_it_is{{"validate", false}};  // the server knows better what it takes
+    if (bson_error_t error; !mongoc_bulk_operation_insert_with_opts(documents.operation.get(), &raw, as_it_is.get(), &error)) fail(error);
+    documents.tickets.push_back(number);
+}
+
 void publisher::flush() {
-    for (const auto& [collection, documents] : bulks_)
-        if (!documents.tickets.empty()) write_bulk(collection, documents);
+    for (const auto& [collection, documents] : bulks_) {
+        if (documents.tickets.empty()) continue;
+        const std::size_t decided = write_bulk(collection, documents);
+        write_remainder(collection, std::span(documents.tickets).subspan(decided));
+    }
     if (!questions_.is_empty()) ask_jointly();
     end_turn();
 }
 
+// Continues an ordered bulk behind a refused or duplicate document. Duplicates come in runs, so the bulks grow from a small size.
+void publisher::write_remainder(const std::string& collection, std::span<const broker::ticket> tickets) {
+    for (std::size_t decided = 1; !tickets.empty(); tickets = tickets.subspan(decided)) {
+        require_no_gap();
+        bulk documents;
+        for (const broker::ticket number : tickets.first(std::min(8 * decided, tickets.size())))
+            add_to(documents, collection, number, writer_.of(*message_of(number), nullptr));
+        decided = write_bulk(collection, documents);
+    }
+}
+
 // Without the write concern not even a duplicate is sure to stay.
-void publisher::write_bulk(const std::string& collection, const bulk& documents) {
+std::size_t publisher::write_bulk(const std::string& collection, const bulk& documents) {
     const std::vector<broker::ticket>& tickets = documents.tickets;
     reply_room room;
     bson_error_t error{};
@@ -112,21 +141,31 @@ void publisher::write_bulk(const std::string& collection, const bulk& documents)
     if (const value concern = answer["writeConcernErrors.0"]; concern.exists()) throw server_error(concern);
     std::map<std::size_t, value> errors;
     answer["writeErrors"].each([&](std::string_view, value one) { errors.emplace(one["index"].number(), one); });
-    if (answer["nInserted"].number() + std::ssize(errors) != std::ssize(tickets)) {
-        if (!collections_.is_templated() || error.domain != MONGOC_ERROR_SERVER || error.code != codes::unauthorized) fail(error);
+    const std::size_t attempted = keeps_order_ && !errors.empty() ? std::min(errors.begin()->first + 1, tickets.size()) : tickets.size();
+    if (std::cmp_not_equal(answer["nInserted"].number() + std::ssize(errors), attempted)) {
+        const bool lacks_privilege = error.domain == MONGOC_ERROR_SERVER && error.code == codes::unauthorized &&
+                                     server_error(codes::unauthorized, error.message).answer == sdk::status::bad_config;
+        if (!collections_.is_templated() || !lacks_privilege) fail(error);
         for (const broker::ticket number : tickets) refused(number, error.message);
-        return;
+        return tickets.size();
     }
-    for (std::size_t i = 0; i < tickets.size(); ++i)
-        errors.contains(i) ? take_error(collection, tickets[i], errors[i]) : written(tickets[i], true);
+    for (std::size_t i = 0; i < attempted; ++i)
+        if (!errors.contains(i)) written(tickets[i], true);
+    for (const auto& [index, said] : errors) take_error(collection, tickets.at(index), said);
+    return attempted;
 }
 
+// A server that throttles or is full reports that for single documents too. The whole output backs off then.
 void publisher::take_error(const std::string& collection, broker::ticket number, value said) {
     const server_error error(said);
+    if (error.answer == sdk::status::disconnected) {
+        if (keeps_order_) throw error;
+        return back_off(number, error.what());
+    }
     if (error.answer == sdk::status::bad_config && !collections_.is_templated()) throw error;
     if (error.code == codes::duplicate_key && config_.ignores_duplicates() && exists(collection, number, said))
         return written(number, false);
-    error.answer != sdk::status::disconnected ? refused(number, error.what()) : put_off(number, error.what());
+    refused(number, error.what());
 }
 
 // The server names only one index that is violated. Where nobody has said what a duplicate is, another payload under that id is none.
@@ -160,9 +199,9 @@ void publisher::respond(broker::ticket number, std::string_view key, std::string
     responded(number, metadata.view(), payload, as);
 }
 
-void publisher::answer_with(broker::ticket number, value found) try {
+void publisher::answer_with(broker::ticket number, value found, std::uint64_t as) try {
     respond(number, "mongodb.found", found.has_members() ? "true" : "false",
-            found.has_members() ? json_of(found, config_.extended_json) : "");
+            found.has_members() ? json_of(found, config_.extended_json) : "", as);
 } catch (const sdk::failure& why) { refused(number, why.what()); }
 
 void publisher::ask_jointly() try {
@@ -186,8 +225,8 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
     if (!config::is_set(config_.update) && !collections_.is_templated() && questions_.add(number, filter)) return;
     if (!config::is_set(config_.update)) return answer(server().look_up(collection, filter, {{"limit", 1}}).next());
     const parsed_json change = rendered(host(), "update", config_.update, message);
-    answer(server().write(
-        {{"findAndModify", collection}, {"query", filter}, {"update", change.get()}, {"upsert", true}, {"new", true}})["value"]);
+    const upsert_result result = upsert(server(), collection, filter, change.get(), config_.version_field);
+    answer_with(number, result.stored, result.is_applied ? MQB_DELIVERED : MQB_DUPLICATE);
 }
 
 void publisher::serve() {

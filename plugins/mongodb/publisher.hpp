@@ -1,16 +1,17 @@
-// publisher: inserts what its sends have as one unordered bulk per collection, with an outcome for each document; or answers each message by a query.
+// publisher: inserts what its sends have as one bulk per collection, with an outcome for each document; or answers each message by a query.
 #pragma once
 
 #include "joint_query.hpp"
 #include "stored_form.hpp"
-
-#include <mqb/sdk/broker/publisher.hpp>
+#include "support/ordered_publisher.hpp"
 
 namespace mqb::mongodb {
 
-class publisher final : public broker::publisher {
+// If the route asks for order, a turn has one bulk, which the server ends at its first error.
+class publisher final : public support::ordered_publisher {
 public:
-    publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with.in_route(made)) {}
+    publisher(const sdk::context& made, const config& with)
+        : ordered_publisher(made, with), config_(with.in_route(made)), keeps_order_(made.requires_ordered_retry()) {}
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -32,17 +33,21 @@ private:
     void end_turn() noexcept;
     void prepare_collection(const std::string& name);
     const std::string& collection_of(sdk::message_view message);
-    void write_bulk(const std::string& collection, const bulk& documents);
+    void add_to(bulk& documents, const std::string& collection, broker::ticket number, value stored);
+    void write_remainder(const std::string& collection, std::span<const broker::ticket> tickets);
+    // Returns how many of the documents have their outcome.
+    std::size_t write_bulk(const std::string& collection, const bulk& documents);
     void take_error(const std::string& collection, broker::ticket number, value said);
     bool exists(const std::string& collection, broker::ticket number, value error);
     void written(broker::ticket number, bool is_new);
     void look_up(broker::ticket number, sdk::message_view message);
-    void answer_with(broker::ticket number, value found);
+    void answer_with(broker::ticket number, value found, std::uint64_t as = MQB_DELIVERED);
     void ask_jointly();
     void respond(broker::ticket number, std::string_view key, std::string_view text, std::optional<std::string_view> payload,
                  std::uint64_t as = MQB_DELIVERED);
 
     config config_;
+    const bool keeps_order_;
     broker::destination collections_{host(), "collection", config_.collection};
     broker::destination_cache<bool> prepared_{config_.max_destinations};
     const std::string replies_ = config_.collection + "_replies";

@@ -47,12 +47,31 @@ void queue::serve() {
     in_commands(held_, [&](const document& ids) { client_->update_all(config_.collection, ours_among(ids), lease()); });
 }
 
+document queue::candidates() const {
+    if (!keeps_order_) return free_ones();
+    const document claimed{{"claim_token", document{{"$type", "string"}}}};
+    return std::move(not_ours().add("$or", document::array({claimed, free_ones()})));
+}
+
+bool queue::must_wait_for(value candidate) {
+    if (!keeps_order_ || candidate["locked_until"].number() < now()) return false;
+    if (!std::exchange(has_reported_wait_, true))
+        host_.info("to keep the order, the input waits for documents that an earlier run or another input has claimed; the claim ends in ",
+                   candidate["locked_until"].number() - now() + 1, " s (lease_seconds)");
+    return true;
+}
+
 void queue::claim(std::uint32_t count) {
     claimed_.clear();
-    cursor found = client_->find(
-        config_.collection, free_ones(),
-        {{"sort", order_}, {"projection", document{{"_id", 1}}}, {"limit", std::int64_t{count}}, {"batchSize", std::int64_t{count} + 1}});
-    for (value one; claimed_.get()->len < most_id_bytes && (one = found.next()).exists();) claimed_.push(one["_id"]);
+    const document fields{{"_id", 1}, {"locked_until", 1}};
+    cursor found =
+        client_->find(config_.collection, candidates(),
+                      {{"sort", order_}, {"projection", fields}, {"limit", std::int64_t{count}}, {"batchSize", std::int64_t{count} + 1}});
+    while (claimed_.get()->len < most_id_bytes) {
+        const value candidate = found.next();
+        if (!candidate.exists() || must_wait_for(candidate)) break;
+        claimed_.push(candidate["_id"]);
+    }
     try {
         if (!claimed_.is_empty()) client_->update_all(config_.collection, free_ones().add("_id", document{{"$in", claimed_}}), lease());
     } catch (const server_error& failed) {

@@ -5,9 +5,10 @@
 
 namespace mqb::mongodb {
 
+// If the route asks for order, no document is claimed behind one that another connection has claimed, such as that of a crashed host.
 class queue final : public source {
 public:
-    queue(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
+    queue(const sdk::context& context, const config& with) : host_(context.host()), config_(with), keeps_order_(context.requires_order()) {}
 
     void open(const client& with) override;
     void close() noexcept override { unflushed_.merge(held_), settled_.clear(), returned_.clear(); }
@@ -29,10 +30,14 @@ private:
     document lease() const { return {{"$set", document{{"locked_until", now() + config_.lease_seconds}, {"claim_token", token_}}}}; }
     value let_go(receipt of) { return unflushed_.insert(held_.extract(of)).position->second["_id"]; }
     void release(const document& ids);
+    document candidates() const;
+    bool must_wait_for(value candidate);
     void claim(std::uint32_t count);
 
     const sdk::host_ref host_;
     const config& config_;
+    const bool keeps_order_;
+    bool has_reported_wait_ = false;
     const document filter_ = filter_of(config_), order_{{"insert_order", 1}, {"_id", 1}};
     std::string token_;  // of this connection
     const client* client_ = nullptr;

@@ -27,6 +27,8 @@ public:
     virtual void give_back(receipt of) = 0;
     virtual void flush() = 0;
     virtual std::optional<std::uint64_t> lag() { return {}; }
+    // For `mqbridge checkpoint`, instead of open().
+    virtual sdk::checkpoint_reports handle_checkpoint(sdk::checkpoint_request /*request*/) { return {}; }
 };
 
 // That of receive_query. Throws bad_config.

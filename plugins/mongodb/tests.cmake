@@ -5,3 +5,5 @@ mqb_add_python_test(chaos.mongodb chaos/brokers_test.py -k mongodb PLUGINS mongo
 mqb_add_python_test(clusters.mongodb chaos/clusters_test.py -k test_mongodb PLUGINS mongodb CONFIGURATIONS clusters)
 mqb_add_python_test(e2e.mongodb_store stateful/mongodb_store_test.py PLUGINS mongodb)
 mqb_add_python_test(e2e.old_data_mongodb old-data/old_data_test.py MongoDb PLUGINS mongodb)
+mqb_add_python_test(e2e.mongodb_faults brokers/mongodb_faults_test.py PLUGINS mongodb)
+mqb_add_python_test(e2e.checkpoint_mongodb brokers/checkpoint_test.py MongoDb PLUGINS mongodb)

@@ -268,7 +268,8 @@ class MongoDb(contract.Contract, routes.Case):
     def test_bad_input(self):
         self.assert_refused([("input", {"url": "http://a"}, "not a valid connection string"), ("output", {"url": "mongodb://a/?w=0"}, "w=0"), ("input", {"url": "mongodb://a/?tsl=true"}, "does not know"),
                              ("input", {"receive_query": "{a"}, "receive_query: it is not valid Extended JSON"), ("output", {"collection": "a$"}, "is not a valid collection name"),
-                             ("input", {"cursor_id": "c", "checkpoint_store": "s3://a/b/c"}, "checkpoint_store: must be"), ("output", {"update": "{}"}, "needs find")])
+                             ("input", {"cursor_id": "c", "checkpoint_store": "s3://a/b/c"}, 'no plugin offers the store "s3"'),
+                             ("input", {"cursor_id": "c", "checkpoint_store": "mongodb://a/b"}, "checkpoint_store: must be"), ("output", {"update": "{}"}, "needs find")])
         self.assertIn("unknown operator", self.drain(self.server.input(self.name, receive_query='{"a": {"$no": 1}}'), None, code=1).text)
 
 
