@@ -8,6 +8,8 @@
 
 #include <mqb/sdk/source_metadata.hpp>
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 #include "listing.hpp"
 
 namespace mqb::dir_spool {
@@ -40,6 +42,9 @@ void consumer::connect() {
         claim_.release();
         backlog_.clear();
         listed_until_.clear();
+        if (number_of_spool_ > 0)
+            sdk::broker::report_gap(host(),
+                                    sdk::join("spool '", config_.path, "' was replaced; chunks left in the previous one are not read"));
         ++number_of_spool_;
     }
     failed_.reset();
@@ -113,10 +118,11 @@ bool consumer::add(const sdk::receive_call& call, sdk::open_batch<given>& batch,
     const open_chunk chunk = reader_.open(payload);
     if (chunk.error == ENOENT) {
         // Somebody took it away since it was listed.
-        host().count("chunks_vanished", 1);
+        report_vanished(payload);
         backlog_.skip();
         return true;
     }
+    is_in_gap_ = false;
     if (chunk.error != 0) throw unreadable(payload, chunk.error);
     const std::uint64_t size = std::min(chunk.size, config_.max_record_bytes);
     if (!batch->takes(call, size)) return false;
@@ -148,6 +154,16 @@ bool consumer::add(const sdk::receive_call& call, sdk::open_batch<given>& batch,
     batch->extra.chunks.push_back({payload, chunk.made_id, is_whole, false, false});
     message.delivery_count(backlog_.give(chunk.made_id));
     return true;
+}
+
+// Without an exclusive claim, a competing input may have taken the chunk.
+void consumer::report_vanished(const std::string& payload) {
+    host().count("chunks_vanished", 1);
+    if (config_.drain_on_read && config_.claim != claim_mode::exclusive) return;
+    host().count("messages_missed", 1);
+    if (!std::exchange(is_in_gap_, true))
+        sdk::broker::report_gap(
+            host(), sdk::join("spool '", config_.path, "': chunks were removed before they were read, starting with ", payload));
 }
 
 void consumer::wait(std::chrono::milliseconds slice) {

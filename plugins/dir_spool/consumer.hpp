@@ -57,6 +57,7 @@ private:
     bool is_new(std::string_view payload);
     void fill(sdk::receive_call& call, sdk::open_batch<given>& batch);
     bool add(const sdk::receive_call& call, sdk::open_batch<given>& batch, const std::string& payload);
+    void report_vanished(const std::string& payload);
     void wait(std::chrono::milliseconds slice);
     int remove(const given_chunk& chunk);
     void sync_after(const sdk::settle_call& call, const std::vector<std::string>& directories);
@@ -75,6 +76,7 @@ private:
     clock::time_point next_look_{};
     std::string listed_until_;  // where nothing is deleted and there was more than fits into a listing: the next one goes on behind it
     std::optional<sdk::failure> failed_;  // to be told when what was read before it has been given
+    bool is_in_gap_ = false;              // the last listed chunk had vanished
     bool warned_of_directories_ = false;
 
     std::mutex mutex_;

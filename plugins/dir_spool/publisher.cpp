@@ -146,6 +146,7 @@ sdk::status publisher::fail(const sdk::send_call& call, const progress& until) {
     if (until.error == ENOENT && !spool_.is_in_place())
         return call.fail(sdk::status::disconnected, sdk::join("spool '", config_.path, "' was removed"));
     call.again(until.written, why);
+    if (until.error == ENOSPC || until.error == EDQUOT) call.unsent(until.written);  // a full disk is no attempt of this message
     const bool may_pass = until.error == ENOSPC || until.error == EDQUOT || until.error == EFBIG || until.error == EMFILE ||
                           until.error == ENFILE || until.error == EEXIST;
     return call.fail(may_pass ? sdk::status::retry : sdk::status::disconnected, why);

@@ -99,6 +99,20 @@ class DiskFull(bridge.Case):
         self.enlarge_and_end(running)
         self.assert_whole(may_repeat=True)
 
+    def test_a_full_disk_is_no_delivery_attempt(self):
+        with open(self.folder / "in.txt", "r+") as file:
+            file.truncate(100 * len(line(0)))
+        for output in ("file: {path: small/out.txt}", "dir_spool: {path: small/spool}"):
+            ballast = self.small / "ballast"
+            space = os.statvfs(self.small)
+            ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - 40_000))
+            self.write("routes.yaml", "flow: {max_deliveries: 1, input: {file: {path: in.txt, format: raw}}, output: {%s}}" % output)
+            running = self.start("run", "--drain", "routes.yaml")
+            self.assertTrue(running.wait_for("No space left on device"))
+            ballast.unlink()
+            self.assertEqual(running.end(), 0, running.text)
+            self.assert_delivered(running.ledgers()["flow"], 100)
+
     def test_C068_disk_full_while_writing(self):
         self.full_then_room("format: raw")
 

@@ -112,15 +112,7 @@ place_table::~place_table() {
     if (journal_ >= 0) ::close(journal_);
 }
 
-std::string place_table::open() {
-    if (journal_ >= 0) return {};
-    const int error = lock_.take();
-    if (error == EWOULDBLOCK)
-        throw sdk::bad_config("'", path_, "' already has a reader: a group allows one reader; use another `group_id`");
-    std::string note;
-    if (error != 0) note = sdk::join("'", lock_.path(), "' cannot be locked: ", reason(error));
-    journal_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0666);
-    if (journal_ < 0) throw unwritten(path_, errno);
+std::uint64_t place_table::load() {
     std::ifstream from(path_, std::ios::binary);
     const std::string text{std::istreambuf_iterator<char>(from), {}};
     std::uint64_t damaged = 0;
@@ -137,6 +129,19 @@ std::string place_table::open() {
             places_[one->first] = one->second;
         at = end + 1;
     }
+    return damaged;
+}
+
+std::string place_table::open() {
+    if (journal_ >= 0) return {};
+    const int error = lock_.take();
+    if (error == EWOULDBLOCK)
+        throw sdk::bad_config("'", path_, "' already has a reader: a group allows one reader; use another `group_id`");
+    std::string note;
+    if (error != 0) note = sdk::join("'", lock_.path(), "' cannot be locked: ", reason(error));
+    journal_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0666);
+    if (journal_ < 0) throw unwritten(path_, errno);
+    const std::uint64_t damaged = load();
     try {
         write_anew();  // whether it can be is known before anything is read
     } catch (...) {

@@ -42,6 +42,8 @@ public:
 
     // Keeps other readers of the group away and reads what is there. Not empty: what is damaged.
     std::string open();
+    // Instead of open(): only reads the journal. Returns the number of damaged lines.
+    std::uint64_t load();
     // Of this file, if it still has what was read of it. `is_other`: it is known, and is not what was read.
     std::optional<saved_place> place_of(const input_file& file, bool& is_other) const;
     // Of these paths, in order, one whose file is gone may name a copy of it: place_of() then finds its place by the path, too.

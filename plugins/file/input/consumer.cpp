@@ -4,6 +4,7 @@
 
 #include <mqb/sdk/source_metadata.hpp>
 
+#include "checkpoint/position_command.hpp"
 #include "file_start.hpp"
 #include "line_counter.hpp"
 #include "small_file.hpp"
@@ -378,6 +379,9 @@ void consumer::free_batch(void* raw) {
 
 // "lag": the bytes behind what was given out. Only a file has an end to count to.
 sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == sdk::checkpoint_control::name)
+        return checkpoints_.start(call,
+                                  [this](const sdk::checkpoint_request& request) { return handle_position_request(config_, request); });
     if (call.name() != "lag" || !files_->is_open() || !input().has_end()) return sdk::status::unsupported;
     // Of a packed file: what was read of it.
     const std::uint64_t passed = rewinds_ ? files_->current().settled : packed_ ? input().position() : reached();

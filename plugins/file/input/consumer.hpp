@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <mqb/sdk/batch_pool.hpp>
+#include <mqb/sdk/checkpoint_control.hpp>
 #include <mqb/sdk/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
 
@@ -114,6 +115,7 @@ private:
     bool ended_ = false;                            // END was reached: it stays so
     broken_record broken_;
     std::optional<sdk::failure> postponed_;  // to be told when what was read before it has been given
+    sdk::checkpoint_control checkpoints_;
 };
 
 }  // namespace mqb::file

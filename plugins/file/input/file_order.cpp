@@ -8,11 +8,14 @@
 
 namespace mqb::file {
 
-std::unique_ptr<file_order> make_file_order(const config& chosen, sdk::host_ref host, bool drains) {
+bool reads_pattern(const config& chosen) {
     struct stat is {};
     // A file may have such a name.
-    if (is_pattern(chosen.path) && (::stat(chosen.path.c_str(), &is) != 0 || S_ISDIR(is.st_mode)))
-        return std::make_unique<matched_files>(chosen, host, drains);
+    return is_pattern(chosen.path) && (::stat(chosen.path.c_str(), &is) != 0 || S_ISDIR(is.st_mode));
+}
+
+std::unique_ptr<file_order> make_file_order(const config& chosen, sdk::host_ref host, bool drains) {
+    if (reads_pattern(chosen)) return std::make_unique<matched_files>(chosen, host, drains);
     return std::make_unique<followed_path>(chosen, host, drains);
 }
 

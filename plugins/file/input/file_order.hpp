@@ -52,4 +52,7 @@ public:
 // The configuration outlives it.
 std::unique_ptr<file_order> make_file_order(const config& chosen, sdk::host_ref host, bool drains);
 
+// Whether the path stands for several files.
+bool reads_pattern(const config& chosen);
+
 }  // namespace mqb::file

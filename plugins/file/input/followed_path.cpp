@@ -59,10 +59,10 @@ followed_path::sight followed_path::look(std::uint64_t unread) {
         if (follow_copy(unread)) return sight::moved;
         const std::uint64_t size = read.size();
         if (!is_known)
-            warn("was truncated",
-                 size < read.position() ? sdk::join(": ", read.position(), " bytes were read and it has ", size)
-                                        : std::string(" and written again"),
-                 "; data appended since the last poll may be lost. It is read from its beginning");
+            report_gap("was truncated",
+                       size < read.position() ? sdk::join(": ", read.position(), " bytes were read and it has ", size)
+                                              : std::string(" and written again"),
+                       "; data appended since the last poll may be lost. It is read from its beginning");
         add_at_path();
         return reading_ + 1 < files_.size() ? sight::ended : sight::nothing;
     }
@@ -97,7 +97,8 @@ void followed_path::watch_late(const input_file& left) {
 
 void followed_path::warn_of_late_bytes() {
     if (!late_ || late_->size() <= late_->position()) return;
-    warn("was rotated; ", late_->size() - late_->position(), " bytes appended after the input switched to the next file will not be read");
+    report_gap("was rotated; ", late_->size() - late_->position(),
+               " bytes appended after the input switched to the next file will not be read");
     late_.reset();
 }
 
@@ -177,8 +178,8 @@ void followed_path::add_at_path() {
 }
 
 void followed_path::warn_of_gap(const input_file& read) const {
-    warn("was replaced by another file. ", read.is_removed() ? "The previous file was removed" : "Not all rotated files were found",
-         ": if it was rotated more than once since the last poll, the files in between were not read");
+    report_gap("was replaced by another file. ", read.is_removed() ? "The previous file was removed" : "Not all rotated files were found",
+               ": if it was rotated more than once since the last poll, the files in between were not read");
 }
 
 // A file that is cut in place may have been copied and cut again before it was first looked at.
@@ -366,7 +367,10 @@ void followed_path::open_saved() {
     }
     // After a kill in the middle of a cut the position is still that in the file before.
     if (const bool is_mine = last && last->inode == first->bytes.inode(); config_.remove && !missing && !is_mine) start = {0, {}, false};
-    if (!start.note.empty()) host_.warning("file source '", config_.path, "': ", start.note);
+    if (start.is_other)
+        sdk::broker::report_gap(host_, sdk::join("file source '", config_.path, "': ", start.note));
+    else if (!start.note.empty())
+        host_.warning("file source '", config_.path, "': ", start.note);
     if ((missing || start.is_other) && last && open_after(*last)) return;
     if (missing) {
         begin_without_file();

@@ -11,6 +11,8 @@
 
 #include <mqb/sdk/host.hpp>
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 #include "checkpoint/group_position.hpp"
 #include "file_order.hpp"
 #include "rotation.hpp"
@@ -75,6 +77,10 @@ private:
     template <class... Parts>
     void warn(const Parts&... parts) const {
         host_.warning("file source '", config_.path, "' ", parts...);
+    }
+    template <class... Parts>
+    void report_gap(const Parts&... parts) const {
+        sdk::broker::report_gap(host_, sdk::join("file source '", config_.path, "' ", parts...));
     }
 
     const config& config_;

@@ -5,6 +5,8 @@
 
 #include <sys/stat.h>
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 #include "file_look.hpp"
 #include "path_pattern.hpp"
 #include "small_file.hpp"
@@ -110,8 +112,10 @@ void matched_files::list() {
         one.changed = is->changed;
         const bool is_as_read = is->size == one.read_size && one.changed == one.read_changed;
         const bool is_done = is_as_read || (is_packed_ && one.read_size > 0);
-        if (!is_done && !is_ahead(identity) && is->size > 0 && path <= complete_until) next_.push_back(identity);
+        one.is_waiting = !is_done && !is_ahead(identity) && is->size > 0;
+        if (one.is_waiting && path <= complete_until) next_.push_back(identity);
     }
+    report_vanished();
     std::vector<file_identity> there;
     std::erase_if(all_, [&](const auto& one) { return !one.second.is_there && !is_in_files(one.first); });
     for (const auto& [identity, one] : all_) there.push_back(identity);
@@ -121,6 +125,19 @@ void matched_files::list() {
             return at == all_.end() || is_another(at->second.born, place.born) ? std::string() : at->second.path;
         });
     if (table_ && table_->size() > 2 * there.size() + places_to_spare) table_->keep_only(there);
+}
+
+void matched_files::report_vanished() {
+    std::size_t count = 0;
+    std::string example;
+    for (auto& [identity, entry] : all_) {
+        if (entry.is_there || !std::exchange(entry.is_waiting, false)) continue;
+        example = entry.path;
+        ++count;
+    }
+    if (count == 0) return;
+    sdk::broker::report_gap(host_, sdk::join("file source '", config_.path, "': files were removed before the input reached them: ", count,
+                                             ", such as '", example, "'"));
 }
 
 void matched_files::pass_over(const std::string& path, std::string_view why) {
@@ -153,6 +170,7 @@ matched_files::file matched_files::open_next() {
         return nullptr;
     }
     if (identity_of(bytes) != identity || is_another(one.born, bytes.born())) return nullptr;
+    one.is_waiting = false;
     const bool is_there = one.is_new ? find_start(one, bytes) : is_in(one.print, bytes);
     // The file may be cut at any time: its mark is taken before it is seen, once more, to be the one of which the place is.
     bytes.go_to(one.print.place);
@@ -162,7 +180,7 @@ matched_files::file matched_files::open_next() {
     opened->is_first_of_path = is_new_path(one.path) && one.is_new;
     one.is_new = false;
     if (!is_read) {
-        host_.warning("file source '", one.path, "' was truncated or replaced: it is read from its beginning");
+        sdk::broker::report_gap(host_, sdk::join("file source '", one.path, "' was truncated or replaced: it is read from its beginning"));
         one.print = {};
         next_.push_front(identity);
         return nullptr;
@@ -224,8 +242,9 @@ matched_files::sight matched_files::look(std::uint64_t unread) {
 }
 
 void matched_files::set_lost(read_file& cut) {
-    host_.warning("file source '", cut.bytes.path(), "' was truncated; data appended since the last poll may be ",
-                  "lost. It is read from its beginning");
+    sdk::broker::report_gap(host_,
+                            sdk::join("file source '", cut.bytes.path(), "' was truncated; data appended since the last poll may be ",
+                                      "lost. It is read from its beginning"));
     cut.lost = true;
     if (const auto at = all_.find(identity_of(cut.bytes)); at != all_.end()) at->second.print = {}, at->second.read_size = 0;
 }

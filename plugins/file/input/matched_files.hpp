@@ -39,12 +39,14 @@ private:
         std::uint64_t read_size = 0;                 // and its size then
         std::int64_t changed = 0, read_changed = 0;  // its last change, now and then
         bool is_new = true;                          // it was not opened yet
+        bool is_waiting = false;                     // it was listed with data to read, and has not been opened since
         bool is_there = false;
         std::uint64_t first_size = 0;  // at the first list
         std::uint64_t born = 0;
     };
 
     void list();
+    void report_vanished();
     // Says so, once for each path.
     void pass_over(const std::string& path, std::string_view why);
     void begin_at_ends();

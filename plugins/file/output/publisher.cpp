@@ -11,6 +11,7 @@
 #include "input/file_start.hpp"
 #include "input/json_intake.hpp"
 #include "small_file.hpp"
+#include "write_failure.hpp"
 
 namespace mqb::file {
 namespace {
@@ -397,7 +398,7 @@ std::string publisher::unsynced_text(int error) const {
 sdk::status publisher::fail_sync(const sdk::send_call& call, std::uint32_t first, int error) {
     const std::string why = sdk::join("cannot synchronise file target '", config_.path, "': ", std::generic_category().message(error));
     if (output_.take_back())
-        call.again(first, why + "; the batch was rolled back");
+        mark_unwritten(call, first, error, why + "; the batch was rolled back");
     else
         call.uncertain(first, why + "; the batch is in the file");
     return call.fail(sdk::status::disconnected, why);
@@ -421,7 +422,7 @@ sdk::status publisher::fail(const sdk::send_call& call, std::uint32_t first, int
         if (next < call.size()) call.uncertain(next, why + "; a part of the record may be in the file");
         mend_ = !packer_;
     } else {
-        call.again(first, why + "; the batch was rolled back");
+        mark_unwritten(call, first, error, why + "; the batch was rolled back");
     }
     if (has_no_reader) return call.fail(sdk::status::bad_config, why);
     const bool is_wait = error == ENOSPC || error == EDQUOT || error == EFBIG || error == EINTR || error == EAGAIN;

@@ -157,7 +157,7 @@ void target::take_back(group& g, const std::string& why) {
     g.texts.clear();
     g.refused_why.clear();
     for (std::size_t i = 0; i < g.outcomes.size(); ++i) {
-        g.outcomes[i].result = MQB_AGAIN;
+        g.outcomes[i].result = MQB_UNSENT;  // another file has failed
         g.texts.emplace_back(static_cast<std::uint32_t>(i), why + "; the writes to other files were rolled back");
     }
 }

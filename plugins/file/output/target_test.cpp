@@ -110,7 +110,7 @@ TEST_CASE("a folder that cannot be made for now refuses nothing, and is made lat
     disk.fail_new_folders(ENOSPC);
     CHECK(p.send({"de:1", "a/b:1", "!"}) == MQB_RETRY);
     CHECK(p.why == "the directory '" + (dir / "a") + "' of file target '" + (dir / "a/b") + "' cannot be created: No space left on device");
-    CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT, MQB_UNSENT});
+    CHECK(p.outcomes == results{MQB_UNSENT, MQB_UNSENT, MQB_UNSENT});
     CHECK(content_of(dir / "de").empty());
     disk.fail_new_folders(0);
     disk.fail_folders(EIO);
@@ -130,7 +130,7 @@ TEST_CASE("a folder that was moved away while its file is open is made again") {
     CHECK(p.send({"a/b:1", "c:1"}) == MQB_OK);
     std::filesystem::rename(dir / "a", dir / "old");
     CHECK(p.send({"c:2", "a/b:2"}) == MQB_RETRY);
-    CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT});
+    CHECK(p.outcomes == results{MQB_UNSENT, MQB_UNSENT});
     CHECK(p.send({"c:2", "a/b:2"}) == MQB_OK);
     CHECK(content_of(dir / "old/b") == "a/b:1\n");
     CHECK(content_of(dir / "a/b") == "a/b:2\n");
@@ -173,7 +173,7 @@ TEST_CASE("a batch that one file has no room for is taken back from all of them,
         const file_size_limit full(100000);
         CHECK(p.send({"a:1", "!", large, "a:2", "c:1", "b:1"}) == MQB_RETRY);
         CHECK(p.why.starts_with("cannot write to file target '" + (dir / "big") + "': "));
-        CHECK(p.outcomes == results{MQB_AGAIN, MQB_UNSENT, MQB_AGAIN, MQB_AGAIN, MQB_UNSENT, MQB_UNSENT});
+        CHECK(p.outcomes == results{MQB_UNSENT, MQB_UNSENT, MQB_AGAIN, MQB_UNSENT, MQB_UNSENT, MQB_UNSENT});
         CHECK(p.texts[0].ends_with("the writes to other files were rolled back"));
     }
     CHECK(content_of(dir / "a") == "a:0\n");

@@ -1,0 +1,2 @@
+mqb_add_python_test(e2e.checkpoint_file brokers/checkpoint_test.py File PLUGINS file)
+mqb_add_python_test(e2e.file_gaps brokers/local_gaps_test.py File PLUGINS file)

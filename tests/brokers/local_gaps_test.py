@@ -1,0 +1,38 @@
+"""The file and dir_spool inputs count each gap once."""
+
+import bridge
+from routes import Case, file, route
+
+
+class Gaps(Case):
+    def counts_after_retention(self, source):
+        """Removes two listed files while the route is blocked on a pipe that nobody reads."""
+        (self.folder / "d").mkdir()
+        paths = [self.write(f"d/{n:02}.bin", "x" * 200_000 + "\n") for n in range(40)]
+        running = self.host("--drain", r=route(source, file("-"), batch_size=1, max_in_flight_bytes=1 << 20))
+        self.assertTrue(running.wait_until(lambda: running.output_size))
+        for path in paths[37:39]:
+            path.unlink()
+        self.assertEqual((running.end(), running.ledgers()["r"]["delivered"]), (0, 38), running.text)
+        return self.counts(running)
+
+
+class File(Gaps):
+    def test_files_that_are_removed_before_they_are_read(self):
+        self.assertEqual(self.counts_after_retention(file("d/*")), {"source_gaps": 1})
+
+    def test_a_file_that_is_replaced_between_runs(self):
+        for text, counts in (("a\nb\n", {}), ("c\n", {"source_gaps": 1}), ("c\nd\n", {})):
+            source = file(self.write("in", text), mode="group_subscribe", group_id="g")
+            self.assertEqual(self.counts(self.drain(source, file("out"))), counts)
+        self.assertEqual(self.lines(), list("abcd"))
+
+
+class Spool(Gaps):
+    def test_chunks_that_are_removed_before_they_are_read(self):
+        counts = self.counts_after_retention({"dir_spool": {"path": "d"}})
+        self.assertEqual(counts, {"source_gaps": 1, "messages_missed": 2, "chunks_vanished": 2})
+
+
+if __name__ == "__main__":
+    bridge.main()
