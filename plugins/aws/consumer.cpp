@@ -7,13 +7,24 @@ namespace mqb::aws {
 
 using namespace std::chrono_literals;
 
-consumer::consumer(const sdk::context& made, const config& with) : broker::consumer<std::uint64_t>(made), config_(with) {
+consumer::consumer(const sdk::context& made, const config& with)
+    : broker::consumer<std::uint64_t>(made), config_(with), identity_(made, with.destination()) {
+    state_.drains = made.drains();
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the service", false);
 }
 
-sdk::promises consumer::promise(const config& /*with*/) {
-    return sdk::promises().acknowledges(sdk::settles::message).takes(MQB_NACK).keeps_position().stable_identity();
+// A FIFO queue withholds a message group while one of its messages is in flight. A standard queue keeps no order.
+sdk::promises consumer::promise(const config& with) {
+    sdk::promises promises;
+    promises.acknowledges(sdk::settles::message).takes(MQB_NACK).keeps_position().stable_identity();
+    if (!with.destination().ends_with(".fifo")) promises.redelivers_late();
+    return promises;
+}
+
+sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() != sdk::checkpoint_control::name) return broker::consumer<std::uint64_t>::control(call);
+    return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return identity_.handle(request); });
 }
 
 // Each receive states the timeout, so the assumed one holds even if the queue's own cannot be read.
@@ -21,7 +32,8 @@ void consumer::open() {
     broker::reread_secrets(config_);
     service_ = connect_service(host(), config_, state_);
     queue_url_ = config_.queue_url ? *config_.queue_url : url_of_queue(*service_, config_.queue);
-    const json::value attributes = queue_attributes(*service_, queue_url_, {"VisibilityTimeout"});
+    const json::value attributes = queue_attributes(*service_, queue_url_, {"VisibilityTimeout", "CreatedTimestamp"});
+    identity_.compare(std::string(text_in(attributes, "CreatedTimestamp")));
     visibility_ = std::chrono::seconds(std::max(broker::number_in<int>(text_in(attributes, "VisibilityTimeout")).value_or(30), 2));
 }
 

@@ -1,6 +1,7 @@
 // Receives from an SQS queue, and keeps each message invisible until it is settled.
 #pragma once
 
+#include "queue_identity.hpp"
 #include "sqs.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -16,6 +17,8 @@ public:
     consumer(const sdk::context& made, const config& with);
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
+
+    sdk::status control(sdk::control_call& call);
 
 private:
     void open() override;
@@ -46,6 +49,7 @@ private:
     void report_failed_entry(std::string_view action, std::string_view code);
 
     config config_;
+    queue_identity identity_;
     endpoint_state state_;
     std::unique_ptr<service> service_;
     std::string queue_url_;
@@ -61,6 +65,7 @@ private:
     broker::pace extended_;
     broker::arrival head_;
     broker::omissions left_out_{host()};
+    sdk::checkpoint_control checkpoints_;
 };
 
 }  // namespace mqb::aws

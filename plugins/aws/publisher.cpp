@@ -18,9 +18,16 @@ bool is_missing_destination(const sdk::failure& failed) {
            error->code.ends_with("DoesNotExist") || error->code.ends_with("NonExistentQueue");
 }
 
+// Status 500 may be caused by one message, so it counts as an attempt of the messages in that request.
+bool is_overloaded(const sdk::failure& failed) {
+    const auto* const error = dynamic_cast<const service_error*>(&failed);
+    return error != nullptr && error->answer == sdk::status::retry && (error->http_status != 500 || is_throttling(error->code));
+}
+
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with) {
+    state_.drains = made.drains();
     with.warn_of_risks(host(), "the service", false);
     if (with.deduplication_id && !destination_.is_templated() && !is_fifo(with.destination()))
         host().warning("deduplication_id has no effect, because the destination is not FIFO");
@@ -110,7 +117,9 @@ void publisher::finish(std::list<batch>::iterator done) {
         const bool is_rejected = failed.answer == sdk::status::rejected || (destination_.is_templated() && is_missing_destination(failed));
         if (!is_rejected && failed.answer != sdk::status::retry) failure_ = failed;
         for (entry& one : done->entries) {
-            if (failed.answer == sdk::status::retry)
+            if (is_overloaded(failed))
+                throttle(one.ticket, failed.what());
+            else if (failed.answer == sdk::status::retry)
                 put_off(one.ticket, failed.what());
             else if (is_rejected && done->entries.size() == 1)
                 refused(one.ticket, failed.what());
@@ -118,6 +127,16 @@ void publisher::finish(std::list<batch>::iterator done) {
                 batches_.insert(done, batch{done->address, {std::move(one)}, 0, true});
         }
     }
+}
+
+// The batches that have not started wait too, so that they neither add load nor overtake this message.
+void publisher::throttle(broker::ticket number, std::string_view reason) {
+    back_off(number, reason);
+    for (const batch& waiting : batches_) {
+        if (waiting.call) continue;
+        for (const entry& message : waiting.entries) resend(message.ticket);
+    }
+    std::erase_if(batches_, [](const batch& waiting) { return !waiting.call; });
 }
 
 void publisher::take_results(const batch& done, const std::vector<entry_result>& results) {
@@ -131,8 +150,12 @@ void publisher::take_results(const batch& done, const std::vector<entry_result>&
         } else {
             std::string reason;
             sdk::append_as_utf8(sdk::join(result->code, ": ", result->message).substr(0, 400), reason);
-            const bool blames_message = result->is_sender_fault && class_of_error(400, result->code) == sdk::status::rejected;
-            blames_message ? refused(number, reason) : put_off(number, reason);
+            if (is_throttling(result->code))
+                throttle(number, reason);
+            else if (result->is_sender_fault && class_of_entry_error(result->code) == sdk::status::rejected)
+                refused(number, reason);
+            else
+                put_off(number, reason);
         }
     }
 }

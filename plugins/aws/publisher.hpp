@@ -36,6 +36,7 @@ private:
     std::string resolve(const std::string& name);
     const std::string& address_of(sdk::message_view message);
     void finish(std::list<batch>::iterator done);
+    void throttle(broker::ticket number, std::string_view reason);
     void take_results(const batch& done, const std::vector<entry_result>& results);
 
     config config_;

@@ -18,10 +18,14 @@ std::string region_in_address(const config& with) {
 
 std::unique_ptr<service> connect_service(sdk::host_ref host, const config& with, endpoint_state& state) {
     const std::string name = with.is_sns() ? "sns" : "sqs", region = region_of(with, region_in_address(with));
-    std::optional<std::string> endpoint = with.endpoint_url ? with.endpoint_url : endpoint_from_environment(name);
-    if (!endpoint && with.queue_url) endpoint = with.queue_url->substr(0, with.queue_url->find("://") + 3) + authority_of(*with.queue_url);
+    const endpoint_resolver endpoints(with.profile);
+    std::optional<std::string> endpoint = with.endpoint_url ? with.endpoint_url : endpoints.custom_url(name);
+    // The URL of a queue at AWS names the ordinary endpoint.
+    const bool needs_variant = endpoints.has_variant() && !region_in_address(with).empty();
+    if (!endpoint && with.queue_url && !needs_variant)
+        endpoint = with.queue_url->substr(0, with.queue_url->find("://") + 3) + authority_of(*with.queue_url);
     if (!endpoint && region.empty()) throw sdk::bad_config("the AWS region is unknown; set region or AWS_REGION");
-    auto made = std::make_unique<service>(host, with, name, endpoint.value_or(public_endpoint(name, region)),
+    auto made = std::make_unique<service>(host, with, name, endpoint.value_or("https://" + endpoints.public_host(name, region)),
                                           region.empty() ? "us-east-1" : region, state);
     made->require_credentials();
     return made;

@@ -13,4 +13,4 @@ target_link_libraries(file_formats PUBLIC file_parts)
 
 mqb_add_plugin(object_store LIBS file_formats mqb::aws ZLIB::ZLIB CONFORMANCE conformance.json SOURCES
     bucket.cpp config.cpp consumer.cpp local_bucket.cpp object_feed.cpp object_reader.cpp object_writer.cpp plugin.cpp progress.cpp
-    publisher.cpp s3_bucket.cpp written_ranges.cpp)
+    publisher.cpp s3_bucket.cpp saved_position.cpp written_ranges.cpp)

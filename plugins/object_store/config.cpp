@@ -2,7 +2,6 @@
 
 #include "../file/output/rolling_period.hpp"
 #include "bucket.hpp"
-#include "support/checkpoint_file.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
@@ -13,13 +12,14 @@ namespace {
 void check_checkpoint(const config& with) {
     if (!with.checkpoint_store) return;
     if (!with.cursor_id) throw sdk::bad_config("checkpoint_store: needs cursor_id");
+    if (support::is_host_store(with.checkpoint_store)) return;
     const location source("url", with.url);
     bool is_inside = false;
-    if (const auto path = support::checkpoint_path(*with.checkpoint_store)) {
+    if (const auto path = support::checkpoint_path(with.checkpoint_store->text)) {
         const auto normal = [](const std::string& text) { return std::filesystem::absolute(text).lexically_normal().string(); };
         is_inside = source.bucket.empty() && normal(*path).starts_with(normal(source.prefix + '/'));
     } else {
-        const location place("checkpoint_store", *with.checkpoint_store);
+        const location place("checkpoint_store", with.checkpoint_store->text);
         is_inside = place.bucket == source.bucket && place.prefix.starts_with(source.prefix);
     }
     if (is_inside) throw sdk::bad_config("checkpoint_store: must be outside url, or the input would read it");

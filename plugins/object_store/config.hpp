@@ -3,6 +3,7 @@
 
 #include "../file/config.hpp"
 #include "aws/settings.hpp"
+#include "support/checkpoint.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 
@@ -43,7 +44,8 @@ struct config : aws::settings {
     std::optional<file::text_encoding> encoding;
     std::optional<file::encryption_config> encryption;
     std::optional<rolling_config> rolling;
-    std::optional<std::string> delimiter, extension, cursor_id, checkpoint_store;
+    std::optional<std::string> delimiter, extension, cursor_id;
+    support::checkpoint_option checkpoint_store;
     std::optional<std::uint64_t> max_object_bytes, fsync_interval_ms;
     std::optional<bool> idempotency;
     std::uint64_t max_record_bytes, part_bytes;
@@ -102,11 +104,12 @@ struct config : aws::settings {
                 .consumer_only()
                 .doc("The name under which the position is saved. Without it, each run reads all objects."),
             option("checkpoint_store", &config::checkpoint_store)
+                .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","s3","s3a","local-store"])")
                 .not_empty()
                 .consumer_only()
                 .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
-                .doc("Where the position is saved: `file:///PATH`, or an `s3://BUCKET/PREFIX` outside `url`. The default is the state "
-                     "directory."),
+                .doc("Where the position is saved: `file:///PATH`, a store, or an `s3://BUCKET/PREFIX` outside `url`. The default is the "
+                     "state directory."),
             option("polling_interval_ms", &config::polling_interval_ms)
                 .by_default(1000)
                 .at_least(1)

@@ -7,7 +7,8 @@
 namespace mqb::object_store {
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : broker::consumer<std::uint64_t>(made), config_(with), formats_(with.as_file()), state_directory_(made.directory()) {
+    : broker::consumer<std::uint64_t>(made), config_(with), formats_(with.as_file()), context_(made) {
+    state_.drains = made.drains();
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the object store", false);
     for (const std::string& text : formats_.warnings(MQB_SIDE_CONSUMER)) host().warning(text);
@@ -27,7 +28,7 @@ void consumer::open() {
         bucket_->check_reachable();
     else if (std::error_code unknown; !has_loaded_ && !std::filesystem::is_directory(where.prefix, unknown))
         host().warning("the directory '", where.prefix, "' does not exist yet");
-    if (config_.cursor_id) position_.emplace(host(), config_, state_directory_, state_);
+    if (config_.cursor_id) position_ = open_checkpoint(host(), context_, config_, state_);
     if (!has_loaded_) {
         // The store's clock may be this much behind without refusing a signature.
         const auto store_time = aws::wall_clock::now() + state_.clock_offset - std::chrono::minutes(15);
@@ -178,11 +179,16 @@ void consumer::save_if_due() {
     if (began < next_save_) return hurry(std::chrono::ceil<std::chrono::milliseconds>(next_save_ - began));
     position_->save(settled_.serialize());
     is_dirty_ = false;
+    if (context_.store != nullptr) return;  // close() cannot use a store of the host, so nothing may be deferred
     next_save_ = began + std::min<broker::clock::duration>(10 * (broker::clock::now() - began), std::chrono::seconds(2));
 }
 
 // The base class can report a lag only in messages.
 sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == sdk::checkpoint_control::name && config_.cursor_id)
+        return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) {
+            return sdk::checkpoint_reports{handle_by_key(open_checkpoint(host(), context_, config_, state_), request)};
+        });
     if (call.name() != "lag") return broker::consumer<std::uint64_t>::control(call);
     return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
         if (why_closed() != nullptr) return taken.complete(*why_closed());

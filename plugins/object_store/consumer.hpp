@@ -50,10 +50,10 @@ private:
 
     config config_;
     const file::config formats_;
-    const std::string state_directory_;
+    const support::checkpoint_context context_;
     aws::endpoint_state state_;
     std::unique_ptr<bucket> bucket_;
-    std::optional<saved_position> position_;
+    std::optional<support::checkpoint> position_;
     std::optional<object_feed> feed_;
     std::optional<object_reader> reader_;
     std::optional<std::string> damage_;        // of the current object, to report in a batch of its own
@@ -63,6 +63,7 @@ private:
     std::uint64_t next_receipt_ = 0, first_current_ = 0, settled_end_ = 0, lane_ = 0;
     bool has_loaded_ = false, is_dirty_ = false;
     broker::clock::time_point next_save_;
+    sdk::checkpoint_control checkpoints_;
 };
 
 }  // namespace mqb::object_store

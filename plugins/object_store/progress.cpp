@@ -13,6 +13,14 @@ std::uint64_t progress::fingerprint(const object_info& object) noexcept {
     return hash;
 }
 
+progress progress::up_to(std::string key, std::int64_t now_ms) {
+    progress position;
+    position.last_key_ = std::move(key);
+    position.horizon_ms_ = now_ms;
+    position.known_objects_ = INT64_MAX;  // not known before the next survey, which must not report a gap
+    return position;
+}
+
 bool progress::has_read(const object_info& object) const noexcept {
     return object.modified_ms > horizon_ms_ ? recent_.contains(fingerprint(object)) : object.key <= last_key_;
 }
@@ -41,9 +49,7 @@ std::string progress::serialize() const {
 }
 
 progress progress::parse(const std::string& saved) {
-    const auto invalid = [] {
-        return sdk::bad_config("cursor_id: the saved position is not valid; choose another cursor_id to start again");
-    };
+    const auto invalid = [] { return sdk::bad_config("it is not a position that this input has saved"); };
     progress out;
     sdk::json_value record;
     try {
@@ -54,8 +60,6 @@ progress progress::parse(const std::string& saved) {
         if (found == nullptr) throw invalid();
         return found->text;
     };
-    if (record.find("mqb_checkpoint") != nullptr)
-        throw sdk::bad_config("cursor_id: the position was saved by mq-bridge; choose another cursor_id");
     const auto horizon = broker::number_in<std::int64_t>(text("horizon_ms"));
     std::istringstream partial(text("partial")), recent(text("recent"));
     const std::string key = text("last_key");

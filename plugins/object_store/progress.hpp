@@ -16,6 +16,8 @@ public:
     static constexpr std::int64_t margin_ms = 300'000;
 
     explicit progress(std::int64_t now_ms = 0) noexcept : horizon_ms_(now_ms - margin_ms) {}
+    // The objects that exist now count as read, up to and including this key.
+    static progress up_to(std::string key, std::int64_t now_ms);
     // Throws bad_config.
     static progress parse(const std::string& saved);
     std::string serialize() const;

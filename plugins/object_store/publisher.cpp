@@ -9,16 +9,19 @@ namespace mqb::object_store {
 
 // Held messages count against the route's max_in_flight_bytes. Half of it leaves room for the next object while one is written.
 publisher::publisher(const sdk::context& made, const config& with)
-    : broker::publisher(made, with), config_(with), route_tag_(aws::sha256_hex(made.route()).substr(0, 8)),
+    : ordered_publisher(made, with), config_(with), keeps_order_(made.requires_ordered_retry()),
+      route_tag_(aws::sha256_hex(made.route()).substr(0, 8)),
       max_age_(file::duration_of(with.rolling ? with.rolling->every : "").value_or(std::chrono::milliseconds{})),
       max_bytes_(with.rolling ? with.rolling->max_bytes : 16 << 20),
       max_held_bytes_(made.byte_budget() == 0 ? UINT64_MAX : made.byte_budget() / 2), writer_(made.host(), with),
       uses_positions_(with.names_by_position() || (with.name_by == "auto" && !with.idempotency)) {
+    state_.drains = made.drains();
     with.warn_of_risks(host(), "the object store", false);
 }
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
+    if (!with.key_prefix.has_tokens()) all.orders_on_request();  // a lane then has one open object at a time
     return with.names_by_position() ? all.idempotent() : all;
 }
 
@@ -37,6 +40,7 @@ void publisher::complete_flushes() noexcept {
 }
 
 void publisher::open() {
+    begin_connection();
     broker::reread_secrets(config_);
     bucket_ = open_bucket(host(), config_, location("url", config_.url), state_);
     bucket_->check_reachable();
@@ -113,6 +117,7 @@ bool publisher::is_stored(const file::source_position& at, sdk::message_view mes
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     constexpr std::size_t max_open_objects = 256, bytes_per_message = 128;
+    if (keeps_order_) require_no_gap();
     set_prefix(message);
     const std::optional<file::source_position> at = position_of(message);
     if (at && is_stored(*at, message)) {

@@ -3,13 +3,14 @@
 
 #include "../file/output/source_position.hpp"
 #include "object_writer.hpp"
+#include "support/ordered_publisher.hpp"
 #include "written_ranges.hpp"
 
 #include <mqb/sdk/broker/publisher.hpp>
 
 namespace mqb::object_store {
 
-class publisher final : public broker::publisher {
+class publisher final : public support::ordered_publisher {
 public:
     publisher(const sdk::context& made, const config& with);
     ~publisher() override { stop(); }
@@ -44,6 +45,7 @@ private:
     void complete_flushes() noexcept;
 
     config config_;
+    const bool keeps_order_;
     const std::string route_tag_;  // keeps routes apart that read logs of the same name
     const std::chrono::milliseconds max_age_;
     const std::uint64_t max_bytes_, max_held_bytes_;

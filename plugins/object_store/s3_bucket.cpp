@@ -68,8 +68,8 @@ public:
                 if (error.code == "NoSuchKey" || error.http_status == 412)
                     throw object_changed(error.http_status == 412 ? "was replaced" : "was deleted");
                 // An archived object, or one with a customer's key, is a problem of that object alone.
-                throw sdk::failure(error.code == "InvalidObjectState" ? sdk::status::rejected : error.answer,
-                                   sdk::join(url_of(key), ": ", error.what()));
+                const bool is_about_object = error.code == "InvalidObjectState" || error.code == "InvalidRequest";
+                throw sdk::failure(is_about_object ? sdk::status::rejected : error.answer, sdk::join(url_of(key), ": ", error.what()));
             }
         };
     }
@@ -203,9 +203,11 @@ private:
 std::unique_ptr<bucket> open_s3_bucket(sdk::host_ref host, const config& with, const location& where, aws::endpoint_state& state) {
     std::string region = aws::region_of(with);
     if (region.empty()) region = "us-east-1";
-    const std::optional<std::string> custom = with.endpoint_url ? with.endpoint_url : aws::endpoint_from_environment("s3");
+    const aws::endpoint_resolver endpoints(with.profile);
+    const std::optional<std::string> custom = with.endpoint_url ? with.endpoint_url : endpoints.custom_url("s3");
     const bool is_in_host = !custom && where.bucket.find_first_of("._ABCDEFGHIJKLMNOPQRSTUVWXYZ") == std::string::npos;
-    const std::string endpoint = custom.value_or(aws::public_endpoint(is_in_host ? where.bucket + ".s3" : "s3", region));
+    const std::string endpoint =
+        custom.value_or(sdk::join("https://", is_in_host ? where.bucket + '.' : "", endpoints.public_host("s3", region)));
     return std::make_unique<s3_bucket>(host, with, where, endpoint, is_in_host ? "" : '/' + where.bucket, region, state);
 }
 

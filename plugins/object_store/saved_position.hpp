@@ -1,38 +1,15 @@
-// Where an input keeps its progress between runs: a file, or an object.
+// The progress of an input as a checkpoint: in a file, in an object, or in a store of the host.
 #pragma once
 
-#include "aws/signature.hpp"
 #include "bucket.hpp"
-#include "support/checkpoint_file.hpp"
 
 namespace mqb::object_store {
 
-// Threads: one. Errors: as for bucket.
-class saved_position {
-public:
-    // Requires `cursor_id`. `with` and `state` must outlive it.
-    saved_position(sdk::host_ref host, const config& with, const std::string& state_directory, aws::endpoint_state& state)
-        : name_(sdk::join(with.url, ':', with.cursor_id.value_or(""))) {
-        if (!with.checkpoint_store && state_directory.empty())
-            throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
-        const std::string place = with.checkpoint_store.value_or(state_directory + "/positions.json");
-        if (const auto path = support::checkpoint_path(place))
-            file_.emplace(*path, name_);
-        else
-            bucket_ = open_bucket(host, with, location("checkpoint_store", place), state);
-    }
+// Requires `cursor_id`. `settings` and `state` must outlive the result. Errors: as for bucket.
+support::checkpoint open_checkpoint(sdk::host_ref host, const support::checkpoint_context& context, const config& settings,
+                                    aws::endpoint_state& state);
 
-    std::optional<std::string> load() const { return file_ ? file_->load() : bucket_->get(key()); }
-    void save(std::string text) const {
-        file_ ? file_->save(text) : bucket_->put(key(), std::make_shared<const std::string>(std::move(text)));
-    }
-
-private:
-    std::string key() const { return sdk::join("cursor-", aws::sha256_hex(name_).substr(0, 32), ".json"); }
-
-    const std::string name_;
-    std::optional<support::checkpoint_file> file_;
-    std::unique_ptr<bucket> bucket_;
-};
+// Serves `mqbridge checkpoint`, for which the position is the last key that was read.
+sdk::checkpoint_report handle_by_key(const support::checkpoint& checkpoint, sdk::checkpoint_request request);
 
 }  // namespace mqb::object_store

@@ -1,7 +1,8 @@
 #include "credentials.hpp"
 
-#include "profile.hpp"
+#include "endpoints.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
 
 #include <arpa/inet.h>
@@ -69,17 +70,17 @@ bool is_allowed_container_url(std::string_view url) {
             host == "[fd00:ec2::23]");
 }
 
+struct rereadable_settings : settings {
+    static constexpr auto options() { return service_options(); }
+};
+
+credentials from_options(const settings& options) {
+    rereadable_settings current{options};
+    sdk::broker::reread_secrets(current);
+    return {current.access_key.value_or(""), current.secret_key.value_or(""), current.session_token.value_or("")};
+}
+
 }  // namespace
-
-std::optional<std::string> endpoint_from_environment(std::string_view service) {
-    std::string name = sdk::join("AWS_ENDPOINT_URL_", service);
-    std::ranges::transform(name, name.begin(), [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; });
-    return environment({name.c_str(), service == "s3" ? "AWS_ENDPOINT" : name.c_str(), "AWS_ENDPOINT_URL"});
-}
-
-std::string public_endpoint(std::string_view service, std::string_view region) {
-    return sdk::join("https://", service, '.', region, region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com");
-}
 
 std::string authority_of(std::string_view url) {
     const std::size_t scheme = url.find("://");
@@ -113,8 +114,18 @@ const credentials& credential_provider::current(wall_clock::time_point now) {
     }
 }
 
+bool credential_provider::has_replaced(const credentials& used, wall_clock::time_point now) {
+    if (!current_) return true;
+    if (!current_->expiry) {
+        renewal_ = now;
+        current(now);
+    }
+    return current_->access_key != used.access_key || current_->secret_key != used.secret_key ||
+           current_->session_token != used.session_token;
+}
+
 credentials credential_provider::find(wall_clock::time_point now) {
-    if (settings_.access_key) return {*settings_.access_key, settings_.secret_key.value_or(""), settings_.session_token.value_or("")};
+    if (settings_.access_key) return from_options(settings_);
     if (!settings_.profile) {
         const auto key = environment({"AWS_ACCESS_KEY_ID"}), secret = environment({"AWS_SECRET_ACCESS_KEY"});
         if (key.has_value() != secret.has_value())
@@ -168,7 +179,9 @@ credentials credential_provider::from_web_identity(const std::string& role, cons
 
 credentials credential_provider::assume_role(parameters call, const credentials* caller, wall_clock::time_point now) {
     call["Version"] = "2011-06-15";
-    const std::string endpoint = endpoint_from_environment("sts").value_or(public_endpoint("sts", region_)), body = encode_form(call);
+    const endpoint_resolver endpoints(settings_.profile);
+    const std::string endpoint = endpoints.custom_url("sts").value_or("https://" + endpoints.public_host("sts", region_));
+    const std::string body = encode_form(call);
     parameters headers{{"host", authority_of(endpoint)}, {"content-type", "application/x-www-form-urlencoded"}};
     if (caller != nullptr) sign({"POST", "/", "", sha256_hex(body), region_, "sts"}, *caller, now, headers);
     http_client::request request;

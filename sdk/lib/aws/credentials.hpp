@@ -19,6 +19,9 @@ public:
     const credentials& current(wall_clock::time_point now);
     // The service has reported that they are expired.
     void invalidate() noexcept { current_.reset(); }
+    // The service has refused a request that was signed with `used`. Reads keys without an expiry again, and returns whether the next
+    // request will have other credentials.
+    bool has_replaced(const credentials& used, wall_clock::time_point now);
 
 private:
     credentials find(wall_clock::time_point now);
@@ -37,9 +40,6 @@ private:
     wall_clock::time_point renewal_;
 };
 
-// The URL of a service in a region, unless the environment names another one.
-std::optional<std::string> endpoint_from_environment(std::string_view service);
-std::string public_endpoint(std::string_view service, std::string_view region);
 // host[:port] of a URL.
 std::string authority_of(std::string_view url);
 // An RFC 3339 time.

@@ -21,7 +21,14 @@ std::string_view without_comment(std::string_view line) noexcept {
 
 std::string section_name(std::string_view line) {
     const std::string_view name = trimmed(line.substr(1, line.find(']') - 1));
-    return name.starts_with("profile ") ? "profile " + std::string(trimmed(name.substr(8))) : std::string(name);
+    for (const std::string_view kind : {"profile ", "services "})
+        if (name.starts_with(kind)) return std::string(kind).append(trimmed(name.substr(kind.size())));
+    return std::string(name);
+}
+
+std::string read_shared_file(const char* variable, const char* name) {
+    const std::string default_path = environment({"HOME"}).value_or("") + "/.aws/" + name;
+    return read_small_file(environment({variable}).value_or(default_path)).value_or("");
 }
 
 }  // namespace
@@ -42,7 +49,9 @@ std::optional<std::string> read_small_file(const std::string& path) {
 }
 
 std::optional<parameters> read_section(std::string_view text, std::string_view section) {
+    constexpr std::size_t max_parent_size = 100;  // it is copied into each nested name
     std::optional<parameters> found;
+    std::string parent;
     bool is_inside = false;
     std::size_t indent = std::string_view::npos;  // of the last setting; a line with more belongs to that setting
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
@@ -54,10 +63,15 @@ std::optional<parameters> read_section(std::string_view text, std::string_view s
             is_inside = section_name(line) == section;
             indent = std::string_view::npos;
             if (is_inside && !found) found.emplace();
-        } else if (found && is_inside && equals != std::string_view::npos && whole.find_first_not_of(" \t") <= indent) {
-            indent = whole.find_first_not_of(" \t");
+        } else if (found && is_inside && equals != std::string_view::npos) {
             std::string name(trimmed(line.substr(0, equals)));
             std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+            if (const std::size_t depth = whole.find_first_not_of(" \t"); depth <= indent) {
+                indent = depth;
+                parent = name.substr(0, max_parent_size) + '.';
+            } else {
+                name.insert(0, parent);
+            }
             (*found)[name] = trimmed(line.substr(equals + 1));
         }
     }
@@ -65,15 +79,17 @@ std::optional<parameters> read_section(std::string_view text, std::string_view s
 }
 
 std::optional<parameters> read_profile(const std::string& name) {
-    const std::string directory = environment({"HOME"}).value_or("") + "/.aws/";
-    const std::string secrets =
-        read_small_file(environment({"AWS_SHARED_CREDENTIALS_FILE"}).value_or(directory + "credentials")).value_or("");
-    const std::string config = read_small_file(environment({"AWS_CONFIG_FILE"}).value_or(directory + "config")).value_or("");
+    const std::string secrets = read_shared_file("AWS_SHARED_CREDENTIALS_FILE", "credentials");
+    const std::string config = read_shared_file("AWS_CONFIG_FILE", "config");
     std::optional<parameters> all;
     for (auto part : {read_section(secrets, name), read_section(config, "profile " + name),
                       name == "default" ? read_section(config, name) : std::nullopt})
         if (part) all ? all->merge(*part) : void(all = std::move(part));
     return all;
+}
+
+std::optional<parameters> read_services(const std::string& name) {
+    return read_section(read_shared_file("AWS_CONFIG_FILE", "config"), "services " + name);
 }
 
 }  // namespace mqb::aws

@@ -46,20 +46,44 @@ bool contains_any(std::string_view text, std::initializer_list<std::string_view>
 
 bool means_expired(std::string_view code) { return contains_any(code, {"ExpiredToken", "TokenRefreshRequired"}); }
 
+bool means_refused_login(std::string_view code) {
+    return contains_any(code, {"InvalidAccessKeyId", "InvalidClientTokenId", "UnrecognizedClient", "SignatureDoesNotMatch",
+                               "InvalidSignature", "InvalidToken", "InvalidSecurity", "AuthFailure"});
+}
+
+bool is_transient_code(std::string_view code) {
+    return is_throttling(code) ||
+           contains_any(code, {"RequestTimeout", "OperationAborted", "InternalError", "IncompleteBody", "BadDigest", "SHA256Mismatch"});
+}
+
+bool is_about_message(std::string_view code) {
+    return code == "InvalidParameter" || code == "InvalidParameterException" ||
+           contains_any(code, {"InvalidMessageContents", "InvalidParameterValue", "ParameterValueInvalid", "InvalidAttribute", "TooLong",
+                               "InvalidObjectName"});
+}
+
 }  // namespace
 
-// An error without a code comes from something else than the service, so it is not blamed on the request.
+bool is_throttling(std::string_view code) {
+    return contains_any(code, {"Throttl", "SlowDown", "TooManyRequests", "LimitExceeded", "OverLimit", "QuotaExceeded"});
+}
+
 sdk::status class_of_error(int http_status, std::string_view code) {
-    if (contains_any(code, {"Throttl", "SlowDown", "TooManyRequests", "LimitExceeded", "OverLimit", "RequestTimeout", "OperationAborted",
-                            "InternalError", "IncompleteBody"}))
-        return sdk::status::retry;
+    if (http_status < 200) return sdk::status::disconnected;  // the connection ended inside the head of the response
     // MinIO responds with 499 to the requests that it cancels when it shuts down.
-    if ((http_status >= 499 && http_status != 501) || http_status == 429 || http_status == 408) return sdk::status::retry;
-    if (http_status == 413) return sdk::status::rejected;
+    const bool is_server_error = http_status >= 499 && http_status != 501;
+    if (is_transient_code(code) || is_server_error || http_status == 429 || http_status == 408 || http_status == 307)
+        return sdk::status::retry;
+    if (http_status == 413 || (http_status == 400 && is_about_message(code))) return sdk::status::rejected;
+    return sdk::status::bad_config;
+}
+
+sdk::status class_of_entry_error(std::string_view code) {
+    if (is_transient_code(code)) return sdk::status::retry;
     const bool needs_operator =
         contains_any(code, {"Access", "Auth", "Signature", "Token", "Security", "Credential", "NonExistent", "DoesNotExist", "NotFound",
-                            "InvalidAddress", "InvalidBucket", "Kms", "KMS", "UnrecognizedClient", "Unsupported"});
-    return http_status != 400 || code.empty() || needs_operator ? sdk::status::bad_config : sdk::status::rejected;
+                            "InvalidAddress", "InvalidAction", "Kms", "KMS", "UnrecognizedClient", "Unsupported"});
+    return needs_operator ? sdk::status::bad_config : sdk::status::rejected;
 }
 
 std::string region_of(const settings& with, std::string_view in_address) {
@@ -70,8 +94,8 @@ std::string region_of(const settings& with, std::string_view in_address) {
 
 service::service(sdk::host_ref host, const settings& with, std::string name, const std::string& endpoint, std::string region,
                  endpoint_state& state)
-    : host_(host), settings_(with), name_(std::move(name)), region_(std::move(region)), clock_offset_(state.clock_offset),
-      credentials_(host, with, region_), transport_(client_options_of(with), state.is_interrupted) {
+    : host_(host), settings_(with), name_(std::move(name)), region_(std::move(region)), state_(state), credentials_(host, with, region_),
+      transport_(client_options_of(with), state.is_interrupted) {
     if (!endpoint.starts_with("https://") && (with.tls.is_on() || !endpoint.starts_with("http://")))
         throw sdk::bad_config("the URL of the service must begin with https://", with.tls.is_on() ? ", because tls is set" : " or http://");
     origin_ = endpoint.substr(0, endpoint.find("://") + 3) + authority_of(endpoint);
@@ -91,7 +115,8 @@ service::call service::start(request what) {
     parameters headers = what.headers;
     headers["host"] = authority_of(origin_);
     if (name_ == "s3") headers["x-amz-content-sha256"] = hash;
-    sign({what.method, path, query, hash, region_, name_}, credentials_.current(now()), now(), headers);
+    credentials login = credentials_.current(now());
+    sign({what.method, path, query, hash, region_, name_}, login, now(), headers);
     for (const auto& [name, value] : headers) {
         if (value.find_first_of("\r\n\0", 0, 3) != std::string::npos)
             throw sdk::bad_config("a credential or the region contains a line break");
@@ -104,18 +129,19 @@ service::call service::start(request what) {
     raw.max_response_bytes = what.expected_bytes + max_other_bytes;
     exchange->expected_bytes = what.expected_bytes;
     transport_.start(exchange);
-    return {std::move(what), std::move(exchange)};
+    return {std::move(what), std::move(exchange), std::move(login)};
 }
 
 http_client::response& service::finish(call& one) {
     transport_.wait(*one.exchange);
     http_client::response& response = one.exchange->response;
     if (response.failure != http_client::fault::none) {
-        const bool is_permanent = sdk::broker::is_certificate_error(response.error);
+        const bool is_permanent = sdk::broker::is_certificate_error(response.error) && !state_.waits_for_login();
         throw service_error(is_permanent ? sdk::status::bad_config : sdk::status::disconnected,
                             sdk::join(authority_of(origin_), ": ", response.error));
     }
     if (!response.is_success()) throw error_of(one);
+    state_.has_logged_in = true;
     return response;
 }
 
@@ -151,11 +177,30 @@ bool service::corrects_clock(const call& failed) {
                ours = parse(signed_at ? signed_at->value() : "", "%Y%m%dT%H%M%S");
     if (!theirs || !ours || std::chrono::abs(*theirs - *ours) < 4min) return false;
     if (std::chrono::abs(*theirs - now()) < 1min) return true;  // another response has corrected it
-    clock_offset_ = *theirs - wall_clock::now();
+    state_.clock_offset = *theirs - wall_clock::now();
     host_.warning("this machine's clock differs from the service's by ",
-                  std::chrono::duration_cast<std::chrono::seconds>(clock_offset_).count(),
+                  std::chrono::duration_cast<std::chrono::seconds>(state_.clock_offset).count(),
                   " s; requests are signed with the service's time");
     return true;
+}
+
+bool service::may_pass_with_new_login(const call& failed, std::string_view code) {
+    if (means_expired(code) || (means_refused_login(code) && state_.waits_for_login())) {
+        credentials_.invalidate();
+        return true;
+    }
+    const int status = failed.exchange->response.status;
+    const bool is_denied = status == 401 || status == 403 || means_refused_login(code) || code.starts_with("AccessDenied");
+    return is_denied && !is_throttling(code) && credentials_.has_replaced(failed.signed_with, now());
+}
+
+// The Location of a redirect is not used, so that a response cannot send the session token and the data to any host.
+void service::move_to_region(std::string_view region) {
+    if (region.empty() || region.size() > 40 || region.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string_view::npos)
+        return;
+    if (const std::size_t dot = origin_.rfind(sdk::join('.', region_, ".amazonaws.com")); dot != std::string::npos)
+        origin_.replace(dot + 1, region_.size(), region);
+    region_ = region;
 }
 
 service_error service::error_of(const call& failed) {
@@ -165,10 +210,11 @@ service_error service::error_of(const call& failed) {
     // The explanation of a wrong signature repeats the request's headers, including the session token.
     sdk::append_as_utf8(
         sdk::join(code.empty() ? "" : ", ", code, message.empty() ? "" : ": ", message.substr(0, message.find('\n'))).substr(0, 400), text);
-    if (const std::string_view region = header_of(response, "x-amz-bucket-region"); !region.empty() && region != region_)
-        sdk::append_as_utf8(sdk::join("; set region: ", region.substr(0, 40)), text);
-    if (means_expired(code)) credentials_.invalidate();
-    const bool is_temporary = means_expired(code) || ((response.status == 400 || response.status == 403) && corrects_clock(failed));
+    const std::string_view region = header_of(response, "x-amz-bucket-region");
+    if (response.status == 307) move_to_region(region);
+    if (!region.empty() && region != region_) sdk::append_as_utf8(sdk::join("; set region: ", region.substr(0, 40)), text);
+    const bool was_skewed = (response.status == 400 || response.status == 403) && corrects_clock(failed);
+    const bool is_temporary = may_pass_with_new_login(failed, code) || was_skewed;
     return {is_temporary ? sdk::status::disconnected : class_of_error(response.status, code), text, code, response.status};
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "credentials.hpp"
+#include "endpoints.hpp"
 #include "transport.hpp"
 
 #include <pugixml.hpp>
@@ -18,8 +19,8 @@ struct request {
 };
 
 // Its status is the class:
-//   retry: throttling or a server error;  disconnected: no response, expired credentials or a corrected clock;
-//   bad_config: access or the resource is missing;  rejected: this request is invalid.
+//   retry: throttling or a server error;  disconnected: no response, expired or replaced credentials, or a corrected clock;
+//   bad_config: the request, its access or its resource is wrong;  rejected: a message or key in it is invalid.
 struct service_error : sdk::failure {
     service_error(sdk::status with, const std::string& text, std::string error_code = {}, int status = 0)
         : failure(with, text), code(std::move(error_code)), http_status(status) {}
@@ -29,6 +30,9 @@ struct service_error : sdk::failure {
 };
 
 sdk::status class_of_error(int http_status, std::string_view code);
+// For the code of one failed entry in a batch that the service has accepted.
+sdk::status class_of_entry_error(std::string_view code);
+bool is_throttling(std::string_view code);
 
 // The region from the option, from `in_address`, from the environment or from the profile; empty if there is none.
 std::string region_of(const settings& with, std::string_view in_address = {});
@@ -39,6 +43,7 @@ public:
     struct call {
         aws::request sent;
         std::shared_ptr<transport::exchange> exchange;
+        credentials signed_with;
         bool is_done() const noexcept { return exchange->is_done(); }
     };
 
@@ -58,15 +63,17 @@ public:
     void require_credentials() { credentials_.current(now()); }
 
 private:
-    wall_clock::time_point now() const noexcept { return wall_clock::now() + clock_offset_; }
+    wall_clock::time_point now() const noexcept { return wall_clock::now() + state_.clock_offset; }
     service_error error_of(const call& failed);
     bool corrects_clock(const call& failed);
+    bool may_pass_with_new_login(const call& failed, std::string_view code);
+    void move_to_region(std::string_view region);
 
     sdk::host_ref host_;
     const settings& settings_;
-    const std::string name_, region_;
-    std::string origin_, base_path_;
-    wall_clock::duration& clock_offset_;
+    const std::string name_;
+    std::string region_, origin_, base_path_;
+    endpoint_state& state_;
     credential_provider credentials_;
     transport transport_;
 };

@@ -11,6 +11,11 @@ namespace mqb::aws {
 struct endpoint_state {
     std::atomic<bool> is_interrupted = false;            // another thread sets it to end a wait
     std::chrono::system_clock::duration clock_offset{};  // the service's time minus this machine's
+    bool drains = false;
+    bool has_logged_in = false;
+
+    // Whether a refused login is an outage, as during a rotation, instead of an error in the configuration.
+    bool waits_for_login() const noexcept { return has_logged_in && !drains; }
 };
 
 struct settings : sdk::broker::settings {

@@ -22,10 +22,10 @@ TEST_CASE("parameters are sorted after encoding, and an empty one keeps its equa
     CHECK(uri_encode("year=2026/a+b", true) == "year%3D2026/a%2Bb");
 }
 
-TEST_CASE("a profile is read from its own section, without comments and nested settings") {
+TEST_CASE("a profile is read from its own section, without comments, and nested settings keep their parent") {
     const std::string_view text =
         "[default]\r\nregion=a\n[ profile  dev ] # note\n; region = b\nRegion = eu-west-1 ; why\ns3 =\n  region = c\nkey=x#y=\n";
     CHECK(read_section(text, "default") == parameters{{"region", "a"}});
-    CHECK(read_section(text, "profile dev") == parameters{{"region", "eu-west-1"}, {"s3", ""}, {"key", "x#y="}});
+    CHECK(read_section(text, "profile dev") == parameters{{"region", "eu-west-1"}, {"s3", ""}, {"s3.region", "c"}, {"key", "x#y="}});
     CHECK(!read_section(text, "dev"));
 }
