@@ -33,6 +33,20 @@ std::string size_text(std::uint64_t bytes) {
 
 std::int64_t as_signed(std::uint64_t value) { return static_cast<std::int64_t>(value); }
 
+// Empty after a fault of the database.
+std::optional<bool> is_stored(database& store, const std::string& route, const core::message& message) {
+    statement select{
+        store,
+        "SELECT 1 FROM letters INDEXED BY letters_by_message WHERE route = ?1 AND message_id = ?2 AND metadata = ?3 AND payload IS ?4"};
+    select.bind_text(1, route);
+    select.bind_bytes(2, {reinterpret_cast<const char*>(message.id.data()), message.id.size()});
+    select.bind_bytes(3, message.metadata.data ? message.metadata.text() : std::string_view{""});
+    select.bind_bytes(4, message.payload.text());
+    const statement::step outcome = select.next();
+    if (outcome == statement::step::fault) return std::nullopt;
+    return outcome == statement::step::row;
+}
+
 constexpr std::uintmax_t most_checked = 256 << 20;  // bytes of a store that is looked through when it is opened
 
 }  // namespace
@@ -103,6 +117,8 @@ core::result<void> letter_writer::write(std::span<burial* const> all) {
 
 bool letter_writer::write_transaction(std::span<burial* const> all) {
     if (!in_->run("BEGIN IMMEDIATE")) return false;
+    const bool needs_index = std::ranges::any_of(all, &burial::skips_repeats);
+    if (needs_index && !in_->run("CREATE INDEX IF NOT EXISTS letters_by_message ON letters (route, message_id)")) return false;
     {
         room left = find_room();
         statement total{*in_, "SELECT coalesce(max(taken), 0) FROM totals WHERE route = ?1"};
@@ -115,8 +131,11 @@ bool letter_writer::write_transaction(std::span<burial* const> all) {
             one->text = fault_in_room(*one, taken, left);
             one->answer = one->text.empty() ? core::status::ok : core::status::retry;
             if (!one->text.empty()) continue;
-            for (const core::dead_letter& letter : one->call->letters)
-                if (!store(letter, route, insert)) return false;
+            for (const core::dead_letter& letter : one->call->letters) {
+                const std::optional<bool> is_repeat = one->skips_repeats ? is_stored(*in_, route, *letter.what) : std::optional{false};
+                if (!is_repeat.has_value()) return false;
+                if (!*is_repeat && !store(letter, route, insert)) return false;
+            }
         }
     }
     return in_->reserve() && in_->run("COMMIT");

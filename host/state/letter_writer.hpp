@@ -24,8 +24,9 @@ struct burial : core::mail {
     const std::string* route = nullptr;
     std::uint64_t max_bytes = 0;  // 0: no limit
     core::status answer = core::status::retry;
-    std::string text;      // why it is not ok
-    bool is_near = false;  // with these letters the route has used four fifths of its bound
+    std::string text;            // why it is not ok
+    bool is_near = false;        // with these letters the route has used four fifths of its bound
+    bool skips_repeats = false;  // see sqlite_dead_letters::without_repeats
 };
 
 // Thread-safe.

@@ -1,5 +1,7 @@
 #include "host/state/replay_plan.hpp"
 
+#include "core/departed_senders.hpp"
+
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 
@@ -55,6 +57,8 @@ replay_screen::summary replay_screen::summarize() const {
 }
 
 std::string_view replay_screen::why_skipped(const letter& record) const {
+    if (record.endpoint == core::undeliverable_reply_path)
+        return "it is a reply whose caller had gone, not a request (read it with `mqbridge dlq show`)";
     if (!has_handler_ && needs_handler(record))
         return "its route had an application's handler, which this replay would bypass (replay it from that application; --force and "
                "--unchanged send it without the handler)";

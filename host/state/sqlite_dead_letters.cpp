@@ -10,8 +10,9 @@ namespace {
 
 class route_letters final : public core::dead_letter_store {
 public:
-    route_letters(letter_writer& writer, std::string route, std::uint64_t max_bytes, core::mailbox& box, core::logger& log)
-        : writer_(writer), route_(std::move(route)), max_bytes_(max_bytes), box_(box), log_(log) {}
+    route_letters(letter_writer& writer, std::string route, std::uint64_t max_bytes, core::mailbox& box, core::logger& log,
+                  bool skips_repeats = false)
+        : writer_(writer), route_(std::move(route)), max_bytes_(max_bytes), box_(box), log_(log), skips_repeats_(skips_repeats) {}
 
     core::status bury(core::bury_call& c) override {
         if (c.letters.empty()) return core::status::ok;
@@ -20,6 +21,7 @@ public:
         made->box = &box_;
         made->route = &route_;
         made->max_bytes = max_bytes_;
+        made->skips_repeats = skips_repeats_;
         made->store = this;
         made->deliver = [](core::mail& m) noexcept { static_cast<route_burial&>(m).store->come_back(static_cast<route_burial&>(m)); };
         c.below = static_cast<burial*>(made.get());
@@ -54,6 +56,20 @@ private:
     std::uint64_t max_bytes_;
     core::mailbox& box_;
     core::logger& log_;
+    bool skips_repeats_;
+};
+
+class letters_without_repeats final : public core::dead_letter_stores {
+public:
+    explicit letters_without_repeats(letter_writer& writer) : writer_(writer) {}
+
+    std::unique_ptr<core::dead_letter_store> open(const std::string& route, std::uint64_t max_bytes, core::mailbox& box,
+                                                  core::logger& log) override {
+        return std::make_unique<route_letters>(writer_, route, max_bytes, box, log, true);
+    }
+
+private:
+    letter_writer& writer_;
 };
 
 }  // namespace
@@ -64,7 +80,8 @@ core::result<std::unique_ptr<sqlite_dead_letters>> sqlite_dead_letters::open(con
     return std::unique_ptr<sqlite_dead_letters>{new sqlite_dead_letters{std::move(*writer)}};
 }
 
-sqlite_dead_letters::sqlite_dead_letters(std::unique_ptr<letter_writer> writer) : writer_(std::move(writer)) {}
+sqlite_dead_letters::sqlite_dead_letters(std::unique_ptr<letter_writer> writer)
+    : writer_(std::move(writer)), without_repeats_(std::make_unique<letters_without_repeats>(*writer_)) {}
 
 sqlite_dead_letters::~sqlite_dead_letters() = default;
 

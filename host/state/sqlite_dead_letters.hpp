@@ -24,11 +24,15 @@ public:
     ~sqlite_dead_letters() override;
     std::unique_ptr<core::dead_letter_store> open(const std::string& route, std::uint64_t max_bytes, core::mailbox& box,
                                                   core::logger& log) override;
+    // The same store, except that it skips a message that the route has stored already, with equal id, metadata and payload. For routes
+    // whose aborted transactions make the source redeliver such messages.
+    [[nodiscard]] core::dead_letter_stores* without_repeats() noexcept { return without_repeats_.get(); }
 
 private:
     explicit sqlite_dead_letters(std::unique_ptr<letter_writer> writer);
 
     std::unique_ptr<letter_writer> writer_;
+    std::unique_ptr<core::dead_letter_stores> without_repeats_;
 };
 
 }  // namespace mqb::state

@@ -409,3 +409,19 @@ TEST_CASE("10000 letters in batches of 512") {
     CHECK(stored(in.path() / "letters.db").size() == 10'000);
     MESSAGE(static_cast<std::uint64_t>(10'000 / took.count()), " letters/s");
 }
+
+TEST_CASE("the store without repeats skips only an equal message of the same route") {
+    scratch_folder in;
+    const fs::path file = in.path() / "letters.db";
+    opened_store store{file};
+    const auto bury_once = [&](const std::string& route, const test_letters& batch) {
+        const auto target = store.all->without_repeats()->open(route, 0, store.side.box, store.side.log);
+        CHECK(bury(*target, store.side, batch.letters) == status::ok);
+        return stored(file).size();
+    };
+    CHECK(bury_once("orders", {0, 2}) == 2);
+    CHECK(bury_once("orders", {0, 3}) == 3);
+    CHECK(bury_once("other", {0, 1}) == 4);
+    CHECK(store.bury(test_letters{0, 1}.letters) == status::ok);
+    CHECK(stored(file).size() == 5);
+}
