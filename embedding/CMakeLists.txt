@@ -5,6 +5,7 @@ add_library(mqb_embedding STATIC
     deployment.cpp
     detail/direct_endpoint.cpp
     endpoint.cpp
+    detail/endpoint_slot.cpp
     detail/engine.cpp
     detail/engine_checks.cpp
     detail/function_log.cpp

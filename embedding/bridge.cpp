@@ -1,5 +1,6 @@
 #include "embedding/bridge.hpp"
 
+#include "embedding/detail/endpoint_slot.hpp"
 #include "embedding/detail/engine.hpp"
 #include "embedding/detail/open_consumer.hpp"
 #include "embedding/detail/open_publisher.hpp"
@@ -134,21 +135,24 @@ core::result<core::route_snapshot> bridge::run(const route& what) {
 core::result<publisher> bridge::open_publisher(const endpoint& to, const open_options& options) {
     auto checked = engine_->check(around(to, options).input(endpoint{"static", "\"\""}).output(to));
     if (!checked) return checked.error();
-    const auto made = std::make_shared<embedding::open_publisher>(std::move(checked->routes.front().definition), checked->types, engine_);
-    if (const auto admitted = engine_->admit({made}); !admitted) return admitted.error();
-    made->start();
-    return publisher{made, options.timeout};
+    const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked)](const std::shared_ptr<engine>& owner) {
+        return std::make_shared<embedding::open_publisher>(plan.routes.front().definition, plan.types, owner);
+    });
+    if (!slot) return slot.error();
+    return publisher{*slot, options.timeout};
 }
 
 core::result<consumer> bridge::open_consumer(const endpoint& from, const open_options& options) {
     if (options.most_uncommitted == 0) return core::failure{core::status::bad_config, "most_uncommitted: must be at least 1"};
     auto checked = engine_->check(around(from, options).input(from).output(endpoint{"null"}));
     if (!checked) return checked.error();
-    const auto made = std::make_shared<embedding::open_consumer>(std::move(checked->routes.front().definition), checked->types, engine_,
-                                                                 options.most_uncommitted, options.timeout);
-    if (const auto admitted = engine_->admit({made}); !admitted) return admitted.error();
-    made->start();
-    return consumer{made, options.timeout};
+    const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), options](const std::shared_ptr<engine>& owner) {
+        const config::planned_route& planned = plan.routes.front();
+        return std::make_shared<embedding::open_consumer>(planned.definition, plan.types, owner, options.most_uncommitted, options.timeout,
+                                                          planned.input_resumes);
+    });
+    if (!slot) return slot.error();
+    return consumer{*slot, options.timeout};
 }
 
 std::vector<std::string> bridge::names() const {

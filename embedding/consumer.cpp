@@ -1,6 +1,7 @@
 #include "embedding/consumer.hpp"
 
 #include "embedding/detail/awaiting.hpp"
+#include "embedding/detail/endpoint_slot.hpp"
 #include "embedding/detail/open_consumer.hpp"
 
 #include <utility>
@@ -97,7 +98,7 @@ boost::asio::awaitable<core::result<void>> received_batch::async_commit_one(std:
     return wait_for(held_, begin(held_, index, std::move(all)));
 }
 
-consumer::consumer(std::shared_ptr<open_consumer> what, std::chrono::milliseconds timeout) noexcept
+consumer::consumer(std::shared_ptr<endpoint_slot> what, std::chrono::milliseconds timeout) noexcept
     : what_(std::move(what)), timeout_(timeout) {}
 consumer::consumer(consumer&&) noexcept = default;
 
@@ -116,9 +117,9 @@ consumer::~consumer() {
 
 core::result<received_batch> consumer::receive_batch(std::size_t most, std::chrono::milliseconds timeout) {
     const auto what = std::make_shared<receive_request>(most);
-    what_->submit(what);
+    const auto target = what_->submit(what);
     if (!what->wait_for(timeout)) {
-        what_->cancel(*what);
+        target->cancel(*what);
         // One that does not come back from its input even then; a batch that it still brings is given back.
         if (!what->wait_for(occupant::grace)) what->finish([] {});
     }
@@ -127,8 +128,8 @@ core::result<received_batch> consumer::receive_batch(std::size_t most, std::chro
 
 boost::asio::awaitable<core::result<received_batch>> consumer::async_receive_batch(std::size_t most) {
     const auto what = std::make_shared<receive_request>(most);
-    what_->submit(what);
-    auto waiting = until_done(what_, what);
+    const auto target = what_->submit(what);
+    auto waiting = until_done(target, what);
     co_await std::move(waiting);
     co_return taken(*what);
 }
@@ -142,11 +143,8 @@ core::result<received_batch> consumer::taken(receive_request& from) {
     return out;
 }
 
-bool consumer::is_connected() const { return what_->is_connected() && !what_->has_ended(); }
+bool consumer::is_connected() const { return what_->is_connected(); }
 
-void consumer::close() {
-    what_->stop();
-    what_->join();
-}
+void consumer::close() { what_->close(); }
 
 }  // namespace mqb::embedding

@@ -17,7 +17,7 @@
 
 namespace mqb::embedding {
 
-class open_consumer;
+class endpoint_slot;
 class held_batch;
 class receive_request;
 
@@ -72,17 +72,18 @@ private:
 };
 
 // Every function: any thread; those that wait, and the destructor: none of the bridge's. Keeps itself connected; while the connection is lost
-// a receive waits. May outlive its bridge, and is closed then.
+// a receive waits. May outlive its bridge, and is closed then. After a receive has reported a failure, a later one opens the input again,
+// unless it keeps no position and has delivered messages.
 class consumer {
 public:
-    consumer(std::shared_ptr<open_consumer> what, std::chrono::milliseconds timeout) noexcept;
+    consumer(std::shared_ptr<endpoint_slot> what, std::chrono::milliseconds timeout) noexcept;
     consumer(consumer&&) noexcept;
     consumer& operator=(consumer&&) noexcept;
     // close.
     ~consumer();
 
     // Waits for the first message, at most for the timeout, then takes what is there. Empty: nothing came, or is_end. Fails where the consumer is
-    // closed or its configuration can never work. While too much is held uncommitted (most_uncommitted) nothing more comes.
+    // closed or its input has failed. While too much is held uncommitted (most_uncommitted) nothing more comes.
     [[nodiscard]] core::result<received_batch> receive_batch(std::size_t most, std::chrono::milliseconds timeout);
     [[nodiscard]] core::result<received_batch> receive(std::chrono::milliseconds timeout) { return receive_batch(1, timeout); }
     // The same from a coroutine of any executor, without a timeout: its cancellation ends the receive, which loses nothing. The consumer has
@@ -96,7 +97,7 @@ public:
 private:
     [[nodiscard]] static core::result<received_batch> taken(receive_request& from);
 
-    std::shared_ptr<open_consumer> what_;
+    std::shared_ptr<endpoint_slot> what_;
     std::chrono::milliseconds timeout_;
 };
 

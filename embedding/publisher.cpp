@@ -1,13 +1,14 @@
 #include "embedding/publisher.hpp"
 
 #include "embedding/detail/awaiting.hpp"
+#include "embedding/detail/endpoint_slot.hpp"
 #include "embedding/detail/open_publisher.hpp"
 
 #include <utility>
 
 namespace mqb::embedding {
 
-publisher::publisher(std::shared_ptr<open_publisher> what, std::chrono::milliseconds timeout) noexcept
+publisher::publisher(std::shared_ptr<endpoint_slot> what, std::chrono::milliseconds timeout) noexcept
     : what_(std::move(what)), timeout_(timeout) {}
 publisher::publisher(publisher&&) noexcept = default;
 
@@ -28,9 +29,9 @@ std::vector<sent> publisher::send_batch(std::vector<message> messages) { return 
 
 std::vector<sent> publisher::send_batch(std::vector<message> messages, std::chrono::milliseconds timeout) {
     const auto what = std::make_shared<send_request>(std::move(messages));
-    what_->submit(what);
+    const auto target = what_->submit(what);
     if (!what->wait_for(timeout)) {
-        what_->cancel(*what);
+        target->cancel(*what);
         // One that does not come back from its output even then.
         if (!what->wait_for(occupant::grace)) what->fail("the output did not complete the send, even after it was cancelled");
     }
@@ -45,17 +46,14 @@ sent publisher::send(message one) {
 
 boost::asio::awaitable<std::vector<sent>> publisher::async_send_batch(std::vector<message> messages) {
     const auto what = std::make_shared<send_request>(std::move(messages));
-    what_->submit(what);
-    auto waiting = until_done(what_, what);
+    const auto target = what_->submit(what);
+    auto waiting = until_done(target, what);
     co_await std::move(waiting);
     co_return std::move(what->result);
 }
 
-bool publisher::is_connected() const { return what_->is_connected() && !what_->has_ended(); }
+bool publisher::is_connected() const { return what_->is_connected(); }
 
-void publisher::close() {
-    what_->stop();
-    what_->join();
-}
+void publisher::close() { what_->close(); }
 
 }  // namespace mqb::embedding

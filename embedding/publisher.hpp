@@ -14,7 +14,7 @@
 
 namespace mqb::embedding {
 
-class open_publisher;
+class endpoint_slot;
 
 // What became of one message.
 struct sent {
@@ -29,10 +29,10 @@ struct sent {
 // Every function: any thread; those that wait, and the destructor: none of the bridge's. Keeps itself connected: a send waits for the
 // connection, no longer than its timeout. What is not done then was not sent, or may have arrived (uncertain); the text says what is wrong
 // with the connection. Nothing is sent twice by itself. May outlive its bridge, and is closed then. Sends of one thread arrive in their order
-// where the output keeps an order.
+// where the output keeps an order. After a failure, such as a missing table, a later send opens the output again.
 class publisher {
 public:
-    publisher(std::shared_ptr<open_publisher> what, std::chrono::milliseconds timeout) noexcept;
+    publisher(std::shared_ptr<endpoint_slot> what, std::chrono::milliseconds timeout) noexcept;
     publisher(publisher&&) noexcept;
     publisher& operator=(publisher&&) noexcept;
     // close.
@@ -51,7 +51,7 @@ public:
     void close();
 
 private:
-    std::shared_ptr<open_publisher> what_;
+    std::shared_ptr<endpoint_slot> what_;
     std::chrono::milliseconds timeout_;
 };
 

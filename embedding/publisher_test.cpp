@@ -276,3 +276,21 @@ TEST_CASE("coroutines of any executor send, receive and commit; a cancelled one 
     boost::asio::co_spawn(mine, coroutines::moves(to, from, here), boost::asio::detached);
     mine.run();
 }
+
+TEST_CASE("N09: a send after a failure opens the output again, unless the publisher is closed") {
+    const own::scratch folder;
+    const std::filesystem::path path = folder / "out";
+    std::filesystem::create_directory(path);
+    bridge host = opened(with_plugins());
+    publisher output = got(host.open_publisher(endpoint{"file", R"({"format": "raw", "path": ")" + path.string() + "\"}"}));
+    CHECK(output.send(message{"early"}).text.starts_with("the endpoint has failed"));
+    std::filesystem::remove(path);
+    const auto deadline = std::chrono::steady_clock::now() + long_enough;
+    while (!output.send(message{"x"}).is_done()) {
+        REQUIRE((std::chrono::steady_clock::now() < deadline));
+        std::this_thread::sleep_for(milliseconds{10});
+    }
+    output.close();
+    CHECK(output.send(message{"late"}).text == "the endpoint is closed");
+    CHECK(std::filesystem::file_size(path) == 2);
+}

@@ -65,6 +65,7 @@ void direct_endpoint::submit(std::shared_ptr<request> what) {
             incoming_.push_back(what);
         }
     }
+    if (!why.empty()) has_reported_end_ = true;
     why.empty() ? wake() : what->fail(why);
 }
 
@@ -90,6 +91,7 @@ void direct_endpoint::fail_all(const std::string& why) {
         left.swap(open_);
         incoming_.clear();
     }
+    if (!left.empty()) has_reported_end_ = true;
     for (const auto& each : left) each->fail(why);
 }
 
@@ -254,7 +256,7 @@ void direct_endpoint::fail(std::string why) {
 void direct_endpoint::on_state(bool connected, std::string_view cause) {
     is_connected_ = connected;
     lost_cause_ = connected ? std::string{} : std::string{cause.empty() ? "disconnected" : cause};
-    if (!connected) log_.write(core::log_level::warning, name(), {}, lost_cause_);
+    if (!connected && !outages_.has_logged(cause)) log_.write(core::log_level::warning, name(), {}, lost_cause_);
 }
 
 void direct_endpoint::on_warning(std::string_view text) { log_.write(core::log_level::warning, name(), {}, text); }

@@ -5,6 +5,7 @@
 #include "core/chain_links.hpp"
 #include "core/counters.hpp"
 #include "core/mailbox.hpp"
+#include "core/route/outage_log.hpp"
 #include "core/route/route_chain.hpp"
 #include "core/timers.hpp"
 #include "embedding/detail/occupant.hpp"
@@ -36,6 +37,8 @@ public:
     // Empty while it is open.
     [[nodiscard]] std::string why_closed() const;
     [[nodiscard]] bool is_connected() const noexcept { return is_connected_.load(); }
+    // After its end: whether another endpoint may take its place.
+    [[nodiscard]] virtual bool may_reopen() const { return !is_given_up(); }
 
 protected:
     // One stage of the chain: one of both.
@@ -71,9 +74,12 @@ protected:
 
     [[nodiscard]] core::chain_parts parts();
     boost::asio::awaitable<void> until_mail();
-    // It can never work: whoever asks is told why.
+    // It ends, and whoever asks is told why.
     void fail(std::string why);
     void on_state(bool connected, std::string_view cause) override;
+    void on_link_state(std::string_view path, core::link_state state, std::string_view cause) override {
+        outages_.record(path, state, cause);
+    }
     void on_warning(std::string_view text) override;
     void on_bad_config(std::string_view text) override { fail(std::string{text}); }
     void on_misbehaviour(std::string_view text) override { fail(std::string{text}); }
@@ -102,6 +108,7 @@ protected:
     bool is_closing_ = false;
     bool is_late_ = false;
     bool is_too_late_ = false;
+    std::atomic<bool> has_reported_end_{false};  // a request has failed with why_closed()
 
 private:
     struct wake_up : core::mail {
@@ -132,6 +139,7 @@ private:
     own_timer pause_;
     own_timer deadline_;
     std::string lost_cause_;
+    core::outage_log outages_{log_, clock_, name()};
 
     mutable std::mutex requests_mutex_;  // guards what follows
     std::vector<std::shared_ptr<request>> incoming_;

@@ -179,8 +179,15 @@ void engine::end_threads() {
     if (keeper_.joinable()) keeper_.join();
 }
 
+std::unique_lock<std::mutex> engine::delay_shutdown() {
+    std::unique_lock lock{shutdown_mutex_};
+    if (is_closing_) lock.unlock();
+    return lock;
+}
+
 void engine::shut_down() {
     {
+        const std::lock_guard no_opening{shutdown_mutex_};
         std::lock_guard lock{mutex_};
         is_closing_ = true;
     }

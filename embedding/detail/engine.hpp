@@ -56,12 +56,16 @@ public:
     [[nodiscard]] std::vector<std::shared_ptr<occupant>> all() const;
     void forget(const occupant& ended);
     void look_at_limits();
+    // shut_down does not begin while the result is held. It owns no lock if shut_down has begun.
+    [[nodiscard]] std::unique_lock<std::mutex> delay_shutdown();
     // Stops everything and waits. Where something does not come back from a plugin, its threads and this are kept for ever.
     void shut_down();
 
     [[nodiscard]] function_log& log() noexcept { return log_; }
     [[nodiscard]] boost::asio::any_io_executor executor() { return pool_->executor(); }
-    [[nodiscard]] core::dead_letter_stores* dead_letters() noexcept { return letters_.get(); }
+    [[nodiscard]] core::dead_letter_stores* dead_letters(bool skips_repeats) noexcept {
+        return letters_ && skips_repeats ? letters_->without_repeats() : letters_.get();
+    }
     [[nodiscard]] std::string instance_directory(std::string_view route, std::string_view path);
 
 private:
@@ -82,7 +86,8 @@ private:
     std::size_t warnings_told_ = 0;
     config::known_types own_types_;  // built in, and the application's
 
-    mutable std::mutex mutex_;  // guards what follows
+    std::mutex shutdown_mutex_;  // locked before mutex_; is_closing_ changes under both
+    mutable std::mutex mutex_;   // guards what follows
     std::condition_variable limits_changed_;
     std::map<std::string, std::shared_ptr<occupant>, std::less<>> all_;
     bool is_closing_ = false;

@@ -60,8 +60,10 @@ settle_request::settle_request(std::shared_ptr<held_batch> of, std::vector<std::
 }
 
 open_consumer::open_consumer(core::route_definition definition, std::shared_ptr<const config::known_types> types,
-                             const std::shared_ptr<engine>& in, std::size_t most_uncommitted, std::chrono::milliseconds timeout)
-    : direct_endpoint(std::move(definition), std::move(types), in), most_uncommitted_(most_uncommitted), timeout_(timeout) {
+                             const std::shared_ptr<engine>& in, std::size_t most_uncommitted, std::chrono::milliseconds timeout,
+                             bool input_resumes)
+    : direct_endpoint(std::move(definition), std::move(types), in), most_uncommitted_(most_uncommitted), timeout_(timeout),
+      input_resumes_(input_resumes) {
     receive_.self = this;
     receive_.done = [](core::call& c, status answer) noexcept {
         auto& r = static_cast<receiving&>(c);
@@ -174,6 +176,7 @@ void open_consumer::hand_out() {
     auto held = std::make_shared<held_batch>(std::static_pointer_cast<open_consumer>(shared_from_this()), receive_.batch, count, timeout_);
     batches_.push_back(held);
     uncommitted_ += count;
+    has_delivered_ = true;
     bool is_taken = false;
     done_with(asked, [&] {
         asked->messages = std::move(messages);

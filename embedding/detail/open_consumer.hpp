@@ -14,6 +14,8 @@
 
 namespace mqb::embedding {
 
+class open_consumer;
+
 // A batch that the application has.
 class held_batch {
 public:
@@ -84,7 +86,12 @@ class open_consumer final : public direct_endpoint {
 public:
     // `timeout`: of a commit.
     open_consumer(core::route_definition definition, std::shared_ptr<const config::known_types> types, const std::shared_ptr<engine>& in,
-                  std::size_t most_uncommitted, std::chrono::milliseconds timeout);
+                  std::size_t most_uncommitted, std::chrono::milliseconds timeout, bool input_resumes);
+
+    // Only after the application has seen the error, and not if the input would deliver its messages again.
+    [[nodiscard]] bool may_reopen() const override {
+        return direct_endpoint::may_reopen() && has_reported_end_ && (input_resumes_ || !has_delivered_);
+    }
 
 private:
     struct receiving : core::receive_call {
@@ -118,6 +125,8 @@ private:
 
     const std::size_t most_uncommitted_;
     const std::chrono::milliseconds timeout_;
+    const bool input_resumes_;
+    std::atomic<bool> has_delivered_{false};
     std::optional<core::input_chain> chain_;
     std::deque<std::shared_ptr<receive_request>> receives_;
     receiving receive_;

@@ -10,7 +10,8 @@ running_route::running_route(core::route_definition definition, std::shared_ptr<
                              const std::shared_ptr<engine>& in)
     : occupant(definition.name, definition.shutdown_timeout, in),
       has_own_handler_(types->handlers.find(route::own_handler_name) != nullptr) {
-    core::route_environment around{types->endpoints, types->middlewares, in->log(), in->executor(), in->dead_letters()};
+    core::route_environment around{types->endpoints, types->middlewares, in->log(), in->executor(),
+                                   in->dead_letters(definition.requires_exactly_once)};
     // The route keeps this for as long as there is anything of it, and with it the types that it uses.
     around.directory_of = [types, weak = std::weak_ptr{in}](std::string_view route, std::string_view path) {
         const auto still = weak.lock();

@@ -14,4 +14,5 @@ add_test(NAME pip.install COMMAND "${MQB_BROKER_PYTHON}" "${CMAKE_CURRENT_SOURCE
 if(TARGET mqbridge_python)
     get_test_property(bindings.python ENVIRONMENT environment)
     set_tests_properties(pip.install PROPERTIES LABELS pip TIMEOUT 7200 ENVIRONMENT "${environment}")
+    mqb_add_python_test(bindings.reopening bindings/reopening_test.py PLUGINS sqlx ENVIRONMENT "MQB_TEST_PYTHON=${MQB_BINDING_PYTHON}")
 endif()

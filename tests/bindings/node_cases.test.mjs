@@ -146,3 +146,16 @@ test("an exit while a handler hangs neither acknowledges nor dead-letters its me
     assert.equal(done.status, 7, `${run}: ${done.stderr}`);
   }
 });
+
+test("N09: a retry loop ends once the output works again", { timeout: 60_000 }, async () => {
+  fs.mkdirSync("blocked");
+  const publisher = await Publisher.fromConfig({ file: { path: "blocked", format: "raw" } });
+  await assert.rejects(publisher.send("early"), { name: "RetryableError", message: /the endpoint has failed/ });
+  fs.rmdirSync("blocked");
+  for (let attempt = 0; attempt < 1000; ++attempt) {
+    if (await publisher.send("x").then(() => true, () => false)) break;
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+  await publisher.close();
+  assert.equal(fs.readFileSync("blocked", "utf8"), "x\n");
+});
