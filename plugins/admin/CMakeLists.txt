@@ -11,6 +11,6 @@ foreach(file IN ITEMS index.html app.js app.css)
 endforeach()
 configure_file(page_files.hpp.in page_files.hpp @ONLY)
 
-mqb_add_plugin(admin LIBS mqb::net Boost::json SOURCES access.cpp api.cpp exposition.cpp plugin.cpp server.cpp)
+mqb_add_plugin(admin LIBS mqb::net Boost::json SOURCES access.cpp api.cpp exposition.cpp plugin.cpp readiness.cpp server.cpp)
 target_include_directories(plugin_admin PRIVATE "${CMAKE_CURRENT_BINARY_DIR}")
 target_compile_options(plugin_admin PRIVATE -Wno-overlength-strings)

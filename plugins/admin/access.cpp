@@ -3,6 +3,8 @@
 #include "net/headers.hpp"
 #include "net/settings.hpp"
 
+#include <mqb/sdk/broker/secrets.hpp>
+
 #include <boost/asio/ip/address.hpp>
 #include <boost/url/authority_view.hpp>
 #include <boost/url/parse.hpp>
@@ -22,14 +24,29 @@ bool may_be_loopback(const std::string& host) {
 
 }  // namespace
 
-access_policy::access_policy(const config& with, const std::string& listen_host)
-    : allowed_hosts_(with.allowed_hosts), checks_host_(may_be_loopback(listen_host) || !with.allowed_hosts.empty()) {
+bool is_valid_token(std::string_view token) {
+    return token.size() >= config::min_token_size && std::ranges::all_of(token, [](char c) { return c > ' ' && c < '\x7F'; });
+}
+
+access_policy::access_policy(const config& with, const std::string& listen_host, std::function<void(std::string_view)> warn)
+    : config_(with), warn_(std::move(warn)), checks_host_(may_be_loopback(listen_host) || !with.allowed_hosts.empty()) {
     own_name_ = listen_host;
     if (with.token) authorizations_.push_back("Bearer " + *with.token);
 }
 
+void access_policy::reread_token() const {
+    if (config_.secret_files.members.empty()) return;
+    try {
+        config current = config_;
+        sdk::broker::reread_secrets(current);
+        if (!is_valid_token(*current.token))
+            throw sdk::bad_config("its file must hold at least 16 printable ASCII characters, without spaces");
+        authorizations_.front() = "Bearer " + *current.token;
+    } catch (const sdk::failure& error) { warn_(sdk::join("the previous admin.token stays valid: ", std::string_view(error.what()))); }
+}
+
 bool access_policy::is_listed(std::string_view name) const {
-    return std::ranges::any_of(allowed_hosts_, [&](const std::string& allowed) { return net::equals_ignoring_case(name, allowed); });
+    return std::ranges::any_of(config_.allowed_hosts, [&](const std::string& allowed) { return net::equals_ignoring_case(name, allowed); });
 }
 
 std::optional<response> access_policy::check_origin(const request& one) const {
@@ -58,6 +75,7 @@ std::optional<response> access_policy::check_origin(const request& one) const {
 
 std::optional<response> access_policy::check_token(const request& one) const {
     if (!has_token()) return response{403, "Dead letters and actions are disabled. Set admin.token and restart the host to enable them.\n"};
+    reread_token();
     if (net::is_authorized(one.authorization, authorizations_)) return {};
     response refusal{401,
                      one.authorization.empty() ? "Send admin.token in the header Authorization: Bearer TOKEN.\n" : "The token is wrong.\n"};

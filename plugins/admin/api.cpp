@@ -2,6 +2,7 @@
 
 #include "exposition.hpp"
 #include "page_files.hpp"
+#include "readiness.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -37,24 +38,11 @@ std::optional<std::int64_t> id_in(const std::string& text) {
 // An error about a message may quote its payload. One about a connection or a lease does not.
 void hide_message_errors(json::object& route) {
     route.erase("warnings");
+    route.erase("warning_times");
     const json::value& state = route.at("state");
     json::value& cause = route.at("cause");
     if (!cause.is_null() && cause != state && state != "reconnecting" && state != "starting" && state != "standby")
         cause = "an error that may quote a message; see it with the token or with mqbridge status";
-}
-
-response readiness_of(const json::object& health, const std::string& only_route) {
-    if (health.at("stopping").as_bool()) return {503, "The host is stopping.\n"};
-    const json::object& routes = health.at("routes").as_object();
-    if (!only_route.empty() && !routes.contains(only_route)) return {404, "There is no such route.\n"};
-    std::string problems;
-    for (const auto& route : routes) {
-        const std::string_view name = route.key(), state = route.value().as_string();
-        const bool is_reading = state == "running" || state == "draining";
-        const bool is_healthy = is_reading || state == "paused" || state == "standby" || state == "completed";
-        if (only_route.empty() ? !is_healthy : name == only_route && !is_reading) problems += sdk::join(name, ": ", state, '\n');
-    }
-    return problems.empty() ? response{200, "ready\n"} : response{503, problems};
 }
 
 }  // namespace
@@ -67,7 +55,13 @@ void api::handle(const request& one, const responder& respond) const {
     const bool is_action = path == "/api/pause" || path == "/api/resume" || path == "/api/replay";
     if (is_action ? one.method != "POST" : one.method != "GET" && one.method != "HEAD")
         return respond(wrong_method(is_action ? "POST" : "GET"));
-    if (!is_action && path != "/api/letters" && path != "/api/letter") return handle_public(one, path, route, respond);
+    if (path == "/readyz") {
+        const std::string strict = parameter(*url, "strict");
+        const bool is_strict = url->params().contains("strict") && strict != "false" && strict != "0";
+        return ask({{"do", "health"}}, respond,
+                   [route, is_strict](json::object& health) { return readiness_of(health, route, is_strict); });
+    }
+    if (!is_action && path != "/api/letters" && path != "/api/letter") return handle_public(one, path, respond);
 
     if (auto refusal = access_.check_token(one)) return respond(std::move(*refusal));
     json::object question{{"do", path.substr(std::string_view("/api/").size())}, {"route", route}};
@@ -85,11 +79,10 @@ void api::handle(const request& one, const responder& respond) const {
     ask(question, respond, as_json);
 }
 
-void api::handle_public(const request& one, std::string_view path, const std::string& route, const responder& respond) const {
+void api::handle_public(const request& one, std::string_view path, const responder& respond) const {
     for (const page_file& file : page_files)
         if (path == file.path) return respond({200, std::string(file.content), file.content_type});
     if (path == "/healthz") return ask({{"do", "health"}}, respond, [](json::object&) { return response{200, "ok\n"}; });
-    if (path == "/readyz") return ask({{"do", "health"}}, respond, [route](json::object& health) { return readiness_of(health, route); });
     if (path == "/metrics")
         return ask({{"do", "details"}}, respond, [](json::object& details) {
             return response{200, exposition_of(std::move(details)), "text/plain; version=0.0.4; charset=utf-8"};

@@ -20,7 +20,7 @@ public:
 private:
     using renderer = std::function<response(boost::json::object&)>;
 
-    void handle_public(const request& one, std::string_view path, const std::string& route, const responder& respond) const;
+    void handle_public(const request& one, std::string_view path, const responder& respond) const;
     void ask(const boost::json::object& question, const responder& respond, renderer render) const;
 
     const access_policy access_;

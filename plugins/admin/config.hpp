@@ -9,6 +9,9 @@ struct config {
     std::string metrics_addr;
     std::optional<std::string> token, cert_file, key_file;
     std::vector<std::string> allowed_hosts;
+    sdk::json_value secret_files = {};  // for reread_secrets
+
+    static constexpr std::size_t min_token_size = 16;
 
     static constexpr auto options() {
         using sdk::option;
@@ -17,7 +20,7 @@ struct config {
                 .by_default("")
                 .doc("The address to listen on, such as `127.0.0.1:9090`. Nothing listens without it."),
             option("token", &config::token)
-                .min_length(16)
+                .min_length(min_token_size)
                 .secret()
                 .doc("The bearer token for dead letters and actions, of at least 16 characters. Without it they are disabled."),
             option("allowed_hosts", &config::allowed_hosts)

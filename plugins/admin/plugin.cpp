@@ -48,7 +48,7 @@ public:
         if (!config_.metrics_addr.empty()) address_ = address_in(config_.metrics_addr);
         if (config_.cert_file.has_value() != config_.key_file.has_value() || (address_.has_tls_scheme && !config_.cert_file))
             throw sdk::bad_config("TLS needs both cert_file and key_file");
-        if (config_.token && !std::ranges::all_of(*config_.token, [](char c) { return c > ' ' && c < '\x7F'; }))
+        if (config_.token && !is_valid_token(*config_.token))
             throw sdk::bad_config("token: use only printable ASCII characters, without spaces");
     }
     admin_service(const admin_service&) = delete;
@@ -62,7 +62,8 @@ public:
         const auto log = [&host](std::int32_t level, std::string_view text) {
             host.log(host.self, level, sdk::text_of(sdk::join("metrics_addr: ", text)));
         };
-        api_.emplace(access_policy(config_, address_.host), [&host, target = target_](const std::string& request, auto then) {
+        const auto warn = [log](std::string_view text) { log(MQB_LOG_WARNING, text); };
+        api_.emplace(access_policy(config_, address_.host, warn), [&host, target = target_](const std::string& request, auto then) {
             host.request(host.self, sdk::text_of(request), {new awaited_response{target, std::move(then)}, awaited_response::receive});
         });
         net::tls_settings tls;
@@ -70,8 +71,7 @@ public:
         tls.key_file = config_.key_file;
         try {
             server_.emplace(address_, tls,
-                            server::callbacks{[this](const request& one, const responder& respond) { api_->handle(one, respond); },
-                                              [log](std::string_view text) { log(MQB_LOG_WARNING, text); }});
+                            server::callbacks{[this](const request& one, const responder& respond) { api_->handle(one, respond); }, warn});
         } catch (const sdk::failure& error) { throw sdk::bad_config("metrics_addr: ", std::string_view(error.what())); }
         target_->listener = &*server_;
         server_->start();

@@ -8,6 +8,7 @@ namespace mqb::etcd {
 struct config {
     std::string url, prefix;
     std::optional<std::string> username, password, ca_file, cert_file, key_file;
+    sdk::json_value secret_files = {};  // for reread_secrets
 
     static constexpr auto options() {
         using sdk::option;

@@ -3,6 +3,7 @@
 #include "http_client/blocking_client.hpp"
 
 #include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/plugin.hpp>
 #include <mqb/sdk/service.hpp>
 
@@ -103,21 +104,31 @@ private:
                 return post(claim, member, method, body, state.token);
             } catch (const sdk::failure& error) {
                 if (error.answer != sdk::status::rejected || !config_.username) throw;
-                return post(claim, member, method, body, state.token = log_in(claim, member));  // the token has expired
+                return post(claim, member, method, body,
+                            state.token = log_in(claim, member));  // the token has expired, or the password has changed
             }
         } catch (const sdk::failure& error) {
             ++state.member;
             state.token.clear();
-            throw sdk::retry_later(member, ": ", std::string_view(error.what()));
+            const bool is_refusal = error.answer == sdk::status::rejected;
+            throw sdk::failure(is_refusal ? sdk::status::bad_config : sdk::status::retry,
+                               sdk::join(member, ": ", std::string_view(error.what())));
         }
     }
 
     std::string log_in(const mqb_claim& claim, const std::string& member) {
-        return string_at(post(claim, member, "auth/authenticate", {{"name", *config_.username}, {"password", *config_.password}}, ""),
+        config login = config_;
+        try {
+            sdk::broker::reread_secrets(login);
+        } catch (const sdk::failure&) {
+            // The file may have been removed after the start.
+        }
+        if (login.password->empty()) login = config_;  // a pipe can be read only once
+        return string_at(post(claim, member, "auth/authenticate", {{"name", *login.username}, {"password", *login.password}}, ""),
                          "/token");
     }
 
-    // Throws `rejected` for the status 401.
+    // Throws `rejected` if etcd refuses the login, the token or a permission.
     json::value post(const mqb_claim& claim, const std::string& member, std::string_view method, const json::object& body,
                      const std::string& token) {
         const std::string text = json::serialize(body);
@@ -133,7 +144,9 @@ private:
         json::value parsed = json::parse(response.body, malformed);
         if (response.is_success() && parsed.is_object() && !parsed.get_object().contains("error")) return parsed;
         const std::string reason = string_at(parsed, "/message") + string_at(parsed, "/error/message");
-        throw sdk::failure(response.status == 401 ? sdk::status::rejected : sdk::status::retry,
+        // The gateway reports a wrong password, a missing login and an outdated token as invalid arguments.
+        const bool is_refusal = response.status == 401 || response.status == 403 || (response.status == 400 && !reason.empty());
+        throw sdk::failure(is_refusal ? sdk::status::rejected : sdk::status::retry,
                            sdk::join("status ", response.status, ": ", reason.empty() ? "not a response of etcd's v3 API" : reason));
     }
 

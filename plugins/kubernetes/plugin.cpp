@@ -149,8 +149,10 @@ private:
             boost::system::error_code malformed;
             json::value parsed = json::parse(response.body, malformed);
             if (response.is_success() && string_at(parsed, "/kind") == "Lease") return parsed;
-            throw sdk::retry_later("status ", response.status, ": ", string_at(parsed, "/message"));
-        } catch (const sdk::failure& error) { throw sdk::retry_later(server, ": ", std::string_view(error.what())); }
+            const bool is_refusal = response.status == 401 || response.status == 403;
+            throw sdk::failure(is_refusal ? sdk::status::bad_config : sdk::status::retry,
+                               sdk::join("status ", response.status, ": ", string_at(parsed, "/message")));
+        } catch (const sdk::failure& error) { throw sdk::failure(error.answer, sdk::join(server, ": ", std::string_view(error.what()))); }
     }
 
     const config config_;

@@ -26,8 +26,9 @@ admin:
 
 # More ports of the pods and the Service, for inputs that listen: [{name: webhooks, port: 8080}]
 ports: []
-# The default is ready only if all routes are. /readyz?route=NAME depends on one.
-readinessPath: /readyz
+# The default follows the routes that listen, or all routes if none does, and requires access to the Leases of exclusive routes.
+# /readyz follows all routes, and /readyz?route=NAME one.
+readinessPath: /readyz?strict=true
 
 state:
   size: 5Gi

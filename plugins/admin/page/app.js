@@ -2,7 +2,8 @@
 const POLL_MS = 2000;
 const HISTORY_SECONDS = 300;
 const OUTCOMES = ["replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned"];
-const ENDED = ["completed", "stopped", "failed"];
+const ENDED = ["completed", "stopped"];
+const RESUME_LABELS = { paused: "Resume", failed: "Restart" }; // by state
 
 const byId = (id) => document.getElementById(id);
 const page = {
@@ -236,9 +237,12 @@ function showRoute(route) {
   byId("route").dataset.state = route.state;
   setText(byId("name"), page.selected);
   setText(byId("state"), route.state);
-  setText(byId("since"), `for ${age(route.since)}${route.details.exclusive ? " · exclusive" : ""}`);
-  setText(byId("cause"), [route.cause, ...(route.warnings ?? [])].filter((text) => text && text !== route.state).join("\n"));
-  setText(byId("pause"), route.state === "paused" ? "Resume" : "Pause");
+  const restart = route.state === "failed" && route.next_try ? ` · restarts at ${new Date(route.next_try).toLocaleTimeString()}` : "";
+  setText(byId("since"), `for ${age(route.since)}${restart}${route.details.exclusive ? " · exclusive" : ""}`);
+  setText(byId("cause"), route.cause === route.state ? "" : (route.cause ?? ""));
+  const warnings = (route.warnings ?? []).map((text, index) => (route.warning_times ? `${age(route.warning_times[index])} ago: ${text}` : text));
+  setText(byId("warnings"), warnings.join("\n"));
+  setText(byId("pause"), RESUME_LABELS[route.state] ?? "Pause");
   byId("pause").disabled = !page.token || ENDED.includes(route.state) || route.state === "standby";
 
   const diagramKey = JSON.stringify([page.selected, page.topologyKey]);
@@ -376,7 +380,7 @@ on("lock", "click", () => {
   return refresh();
 });
 on("pause", "click", async () => {
-  await request(page.status.routes[page.selected].state === "paused" ? "resume" : "pause", { route: page.selected }, "POST");
+  await request(page.status.routes[page.selected].state in RESUME_LABELS ? "resume" : "pause", { route: page.selected }, "POST");
   await refresh();
 });
 on("replay-all", "click", () => confirm(`Replay all dead letters of ${page.selected}?`) && replay({ route: page.selected }));

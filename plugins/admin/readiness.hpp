@@ -1,0 +1,13 @@
+// Decides the response of /readyz.
+#pragma once
+
+#include "message.hpp"
+
+#include <boost/json/object.hpp>
+
+namespace mqb::admin {
+
+// `health` is the host's response to that request. If `only_route` is not empty, that route alone counts.
+response readiness_of(const boost::json::object& health, const std::string& only_route, bool is_strict);
+
+}  // namespace mqb::admin
