@@ -23,6 +23,7 @@ add_library(mqb_host STATIC
     command_words.cpp
     commands/check.cpp
     commands/check_connect.cpp
+    commands/check_coordinator.cpp
     commands/check_report.cpp
     commands/checkpoint.cpp
     commands/completion.cpp
@@ -60,6 +61,7 @@ add_library(mqb_host STATIC
     completion/man_page.cpp
     completion/markdown.cpp
     completion/zsh.cpp
+    credential_mask.cpp
     isolation/child_main.cpp
     isolation/child_process.cpp
     isolation/crash_history.cpp
@@ -73,11 +75,13 @@ add_library(mqb_host STATIC
     outline/station.cpp
     outline/svg.cpp
     routes/host_state.cpp
+    routes/letter_space.cpp
     routes/reloader.cpp
     routes/replay.cpp
     routes/report.cpp
     routes/route_changes.cpp
     routes/route_files.cpp
+    routes/route_recovery.cpp
     routes/supervisor.cpp
     routes/supervisor_requests.cpp
     routes/tap_point.cpp

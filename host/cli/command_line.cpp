@@ -57,6 +57,11 @@ void add_run(CLI::App& app, run_options& into) {
         ->type_name("HOST:PORT");
     command.add_flag("--watch", into.watch, "Reload the routes whenever their files change");
     command.add_flag("--reload-on-sighup", into.reload_on_sighup, "Reload the routes on SIGHUP instead of stopping");
+    command
+        .add_option("--on-route-failure", into.on_route_failure,
+                    "Restart a failed route (default), exit with code 1, or wait for resume or reload")
+        ->type_name("ACTION")
+        ->check(CLI::IsMember({"restart", "exit", "wait"}));
     add_log_options(command, into.log_level, into.log_format);
 }
 
@@ -67,6 +72,9 @@ void add_check(CLI::App& app, check_options& into) {
     add_plugin_options(command, into.plugins);
     command.add_flag("--json", into.json, "Print the diagnostics, guarantees and connection results as JSON");
     command.add_flag("--connect", into.connect, "Also connect to the endpoints of each enabled route, without reading or sending messages");
+    command.add_flag("--strict", into.strict, "Exit with code 2 if there is any warning");
+    command.add_option("--state-dir", into.state_dir, "State directory of a running host, whose ports --connect does not try")
+        ->type_name("DIR");
 }
 
 void add_plugins(CLI::App& app, plugins_options& into) {

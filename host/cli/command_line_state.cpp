@@ -49,6 +49,7 @@ void add_dlq(CLI::App& app, state_words& into) {
     CLI::App& show = add_command(dlq, "show", "Show one dead letter with its metadata and payload", "mqbridge dlq show 17");
     show.add_option("id", into.show.id, "Id of the dead letter, as printed by dlq list")->required()->type_name("ID");
     show.add_flag("--json", into.show.json, "Print JSON, including the whole payload");
+    show.add_flag("--reveal", into.show.reveal, "Do not mask the credentials in the metadata");
     add_place(show, into.letters);
     CLI::App& replay = add_command(dlq, "replay", "Send dead letters through their routes again",
                                    "mqbridge dlq replay --route orders --error \"no such column\" orders.yaml");
@@ -186,7 +187,7 @@ void add_state_commands(CLI::App& app, state_words& into) {
     CLI::App& pause = add_command(app, "pause", "Pause a route of a running host", "mqbridge pause orders");
     pause.add_option("route", into.pause.route, "Name of the route")->required()->type_name("ROUTE");
     add_place(pause, into.pause.place);
-    CLI::App& resume = add_command(app, "resume", "Resume a paused route", "mqbridge resume orders");
+    CLI::App& resume = add_command(app, "resume", "Resume a paused route, or restart a failed one", "mqbridge resume orders");
     resume.add_option("route", into.resume.route, "Name of the route")->required()->type_name("ROUTE");
     add_place(resume, into.resume.place);
     add_live_commands(app, into);

@@ -29,7 +29,7 @@ tests:
           - exp_labels: {severity: critical, route: r, state: failed}
             exp_annotations:
               summary: "The route r has failed"
-              description: "See the cause in mqbridge status, fix it, and run mqbridge reload."
+              description: "See the cause in mqbridge status, and fix it. If no restart is scheduled, run mqbridge resume."
   - name: MqbridgeRouteDisconnected
     interval: 1m
     input_series:

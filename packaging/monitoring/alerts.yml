@@ -14,7 +14,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The route {{ $labels.route }} has failed"
-          description: "See the cause in mqbridge status, fix it, and run mqbridge reload."
+          description: "See the cause in mqbridge status, and fix it. If no restart is scheduled, run mqbridge resume."
       - alert: MqbridgeRouteDisconnected
         expr: sum without (state) (mqbridge_route_state{state=~"starting|reconnecting"}) == 1
         for: 5m

@@ -57,7 +57,7 @@ class Check(bridge.Case):
                              "off: {enabled: false, input: {file: {path: nowhere.txt}}}\n")
         done = self.bridge("check", "--connect", "f.yaml")
         self.assertEqual(done.returncode, 1, done.stderr)
-        lines = done.stdout.splitlines()[-4:]
+        lines = done.stdout.splitlines()[-5:]
         self.assertEqual(lines[:2], ["good: input.file: connects", "good: output.memory: connects"])
         self.assertTrue(lines[2].startswith("bad: input.file: does not connect: cannot open file source 'nowhere.txt'"), lines)
         self.assertTrue(lines[3].startswith("bad: output.file: does not connect: cannot open file target 'nowhere/out.txt'"), lines)
@@ -71,7 +71,7 @@ class Check(bridge.Case):
         self.write("out.txt", "before\n")
         self.write("f.yaml", "r: {input: {file: {path: in.txt}}, output: {file: {path: out.txt}}}\n")
         done = self.bridge("check", "--connect", "f.yaml")
-        self.assertEqual((done.returncode, done.stdout.splitlines()[-2:]), (0, ["r: input.file: connects", "r: output.file: connects"]))
+        self.assertEqual((done.returncode, done.stdout.splitlines()[-3:]), (0, ["r: input.file: connects", "r: output.file: connects", "ok"]))
         self.assertEqual((self.folder / "out.txt").read_text(), "before\n")
         self.assertEqual((self.folder / "in.txt").read_text(), "a\nb\n")
 

@@ -1,6 +1,7 @@
 """Exclusive routes on a real etcd. MQB_LONG=1 repeats each fault ten times."""
 
 import json
+import shutil
 
 import bridge
 import failover
@@ -22,13 +23,80 @@ class Etcd(failover.Case):
     def coordinator(self, port):
         return {"etcd": {"url": f"http://127.0.0.1:{port}"} | self.options}
 
-    def call(self, method, **body):
-        response = operations.fetch(self.coordinator_port, f"/v3/{method}", method="POST", body=json.dumps(body))
+    def call(self, method, headers=None, **body):
+        response = operations.fetch(self.coordinator_port, f"/v3/{method}", headers, method="POST", body=json.dumps(body))
         self.assertEqual(response.status, 200, response.text)
         return json.loads(response.text)
 
     def leases(self):
         return self.call("kv/range", key="AA==", range_end="AA==").get("kvs", [])
+
+    def enable_authentication(self):
+        self.call("auth/user/add", name="root", password=servers.PASSWORD)
+        self.call("auth/role/add", name="root")
+        self.call("auth/user/grant", user="root", role="root")
+        self.call("auth/enable")
+
+    def serve_exclusive(self):
+        self.settings["coordinator"] = self.coordinator(self.coordinator_port)
+        return self.serve({"r": IDLE | {"exclusive": True}})
+
+    def test_W10_a_rotated_password_keeps_the_lease(self):
+        def log_in(password):
+            return {"Authorization": self.call("auth/authenticate", name="root", password=password)["token"]}
+
+        self.enable_authentication()
+        self.write("password", servers.PASSWORD)
+        self.options = {"username": "root", "password": "${file:password}"}
+        running = self.serve_exclusive()
+        self.wait_for_route(state="running")
+        self.write("password", "the next password")
+        self.call("auth/user/changepw", log_in(servers.PASSWORD), name="root", password="the next password")
+        root = log_in("the next password")
+        [key] = self.call("kv/range", root, key="AA==", range_end="AA==")["kvs"]
+        remaining = [int(self.call("kv/lease/timetolive", root, ID=key["lease"])["TTL"])]
+
+        def is_renewed():
+            remaining.append(int(self.call("kv/lease/timetolive", root, ID=key["lease"]).get("TTL", 0)))
+            self.assertEqual(self.route_status()["state"], "running")
+            return remaining[-1] > remaining[-2]
+
+        for _ in range(2):  # etcd accepts the first keepalive without a login
+            self.until(is_renewed)
+        self.assertEqual(json.loads(self.reload("--json").stdout)["unchanged"], 1)
+        self.stop(running)
+        self.assertEqual(running.text.count("acquired the lease"), 1)
+        self.assertNotIn("kvs", self.call("kv/range", root, key="AA==", range_end="AA=="))  # only the new password can release it
+
+    def test_W10_replaced_certificates_are_used(self):
+        servers.make_certificates(self.folder)
+        port = self.start_etcd("--cert-file=server.pem", "--key-file=server.key", "--trusted-ca-file=ca.pem", scheme="https")
+        for name in ("trust", "identity"):
+            shutil.copy(self.folder / "stranger.both", self.folder / name)
+        self.options = {"url": f"https://localhost:{port}", "ca_file": "trust", "cert_file": "identity", "key_file": "identity"}
+        self.serve_exclusive().wait_for("standby: .*certificate")
+        self.assertEqual(self.get("/readyz?strict=true").status, 503)
+        shutil.copy(self.folder / "ca.pem", self.folder / "trust")
+        shutil.copy(self.folder / "client.both", self.folder / "identity")
+        self.wait_for_route(state="running")
+
+    def test_W11_a_wrong_password_fails_the_check_and_readiness(self):
+        self.enable_authentication()
+        self.options = {"username": "root", "password": "wrong password"}
+        self.serve_exclusive().wait_for("authentication failed")
+        done = self.bridge("check", "--connect", "routes.json")
+        self.assertEqual(done.returncode, 1)
+        self.assertRegex(done.stdout, "r: coordinator.etcd: does not connect: .*authentication failed")
+        self.assertEqual([self.get(path).status for path in ("/readyz", "/readyz?strict=true")], [200, 503])
+
+    def test_W11_the_check_leaves_the_leases_as_they_are(self):
+        running = self.serve_exclusive()
+        self.wait_for_route(state="running")
+        held = self.leases()
+        self.assertIn("r: coordinator.etcd: connects\nok\n", self.bridge("check", "--connect", "routes.json").stdout)
+        self.assertEqual(self.leases(), held)
+        self.stop(running)
+        self.assertEqual((self.bridge("check", "--connect", "routes.json").returncode, self.leases()), (0, []))
 
     def test_failover(self):
         self.assert_failover(10 if LONG else 1)
@@ -70,12 +138,13 @@ class Etcd(failover.Case):
         self.serve({"r": copying(max_message_bytes=1) | {"exclusive": True, "on_error": "stop"}, "other": IDLE})
         self.wait_for_route(state="failed")
         self.until(lambda: not self.leases())
+        self.write("in", "")
+        self.bridge("resume", "r")
+        self.wait_for_route(state="running")
+        self.assertEqual(len(self.leases()), 1)
 
     def test_authentication_and_a_member_that_is_down(self):
-        self.call("auth/user/add", name="root", password=servers.PASSWORD)
-        self.call("auth/role/add", name="root")
-        self.call("auth/user/grant", user="root", role="root")
-        self.call("auth/enable")
+        self.enable_authentication()
         urls = f"http://127.0.0.1:{servers.free_port()}, http://127.0.0.1:{self.coordinator_port}/"
         self.options = {"url": urls, "username": "root", "password": "wrong password"}
         host = self.add_host("a", IDLE)

@@ -114,6 +114,9 @@ class Kubernetes(failover.Case):
         self.assertEqual((spec["replicas"], spec["template"]["spec"]["automountServiceAccountToken"]), (3, False))
         host = self.add_host("a", IDLE)
         self.until(lambda: "status 403" in (host.status().get("cause") or ""))
+        probe = spec["template"]["spec"]["containers"][0]["readinessProbe"]["httpGet"]["path"]
+        self.assertEqual(operations.fetch(host.port, probe).status, 503)
+        self.assertEqual(self.bridge("check", "--connect", "a.json").returncode, 1)
 
 
 if __name__ == "__main__":

@@ -60,6 +60,19 @@ class Page(operations.Case):
         if token == TOKEN:
             self.until(self.browser.find_element("id", "lock").is_displayed)
 
+    def test_N04_N08_a_failed_route_shows_warnings_apart_and_can_be_restarted(self):
+        self.serve({"r": copying("late", max_message_bytes=1) | {"on_error": "stop"}, "other": copying(target="other")})
+        self.wait_for_route(state="reconnecting")
+        self.append(["too long"], "late")
+        self.open()
+        self.unlock()
+        self.until(lambda: "refused a message" in self.texts("#cause")[0])
+        self.assertNotIn("late", self.texts("#cause")[0])
+        self.assertRegex(self.texts("#warnings")[0], r"\d+ s ago: .*late")
+        self.write("late", "x\n")
+        self.activate("Restart")
+        self.wait_for_route(state="running", delivered=1)
+
     def test_view_unlock_pause_and_resume(self):
         running = self.serve({"r": copying()})
         self.open()

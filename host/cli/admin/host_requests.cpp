@@ -91,9 +91,24 @@ void host_requests::send_details(const answer& give) {
 
 // Asks neither the sources nor the disk.
 std::string host_requests::health() const {
+    const std::vector<const deployed_route*> deployed = all_.deployed();
+    const std::vector<route_report> reports = all_.reports();  // in the same order
     json::object states;
-    for (const route_report& route : all_.reports()) states[route.name] = std::string{route.state_text()};
-    return json::serialize(json::object{{"stopping", all_.is_stopping()}, {"routes", std::move(states)}});
+    json::array listeners, bound, uncoordinated;
+    for (std::size_t i = 0; i < reports.size(); ++i) {
+        const route_report& route = reports[i];
+        states[route.name] = std::string{route.state_text()};
+        if (route.is_uncoordinated) uncoordinated.emplace_back(route.name);
+        if (!deployed[i]->plan.listeners.empty()) listeners.emplace_back(route.name);
+        const bool holds_ports = route.snapshot.has_connected && !route.is_standby && !route.has_ended;
+        for (const auto& [path, address] : deployed[i]->plan.listeners)
+            if (holds_ports && !address.ends_with(":0")) bound.emplace_back(address);
+    }
+    return json::serialize(json::object{{"stopping", all_.is_stopping()},
+                                        {"routes", std::move(states)},
+                                        {"listeners", std::move(listeners)},
+                                        {"bound", std::move(bound)},
+                                        {"uncoordinated", std::move(uncoordinated)}});
 }
 
 std::function<void()> host_requests::handle(std::string_view request, answer give) {

@@ -1,6 +1,7 @@
 #include "host/cli/admin/letter_queries.hpp"
 
 #include "host/cli/admin/message_preview.hpp"
+#include "host/cli/credential_mask.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/letter_json.hpp"
 
@@ -33,7 +34,7 @@ void letter_queries::list(const std::string& route, std::int64_t after, requests
         if (!page) return page.error();
         std::vector<std::string> records;
         for (std::size_t i = 0; i < std::min<std::size_t>(page->size(), page_size); ++i)
-            records.push_back(state::to_json((*page)[i], [this](std::string_view text) { return clean_.clean(text); }));
+            records.push_back(state::to_json(masked_letter((*page)[i]), [this](std::string_view text) { return clean_.clean(text); }));
         return fmt::format(R"({{"letters":[{}],"more":{}}})", fmt::join(records, ","), page->size() > page_size);
     };
     respond(query, std::move(give));

@@ -1,6 +1,7 @@
 #include "host/cli/admin/message_preview.hpp"
 
 #include "core/text/encoding.hpp"
+#include "host/cli/credential_mask.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
@@ -38,7 +39,8 @@ boost::json::object preview_of(const sampled_message& message, std::size_t max_b
         out["payload"] = nullptr;
     const auto printable = [&](std::string_view text) { return state::storable_text(clean.clean(text), 4096); };
     boost::json::array metadata;
-    state::metadata_walk walk{message.metadata};
+    const std::string masked = masked_metadata(message.metadata);
+    state::metadata_walk walk{masked};
     while (const auto entry = walk.next())
         metadata.push_back(boost::json::object{
             {"key", printable(entry->key)}, {"type", state::type_name(*entry)}, {"value", printable(state::value_text(*entry))}});

@@ -2,6 +2,8 @@
 #include "host/cli/commands/check_report.hpp"
 #include "host/cli/commands/commands.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iostream>
 
@@ -9,17 +11,25 @@ namespace mqb::host {
 
 int check(const check_options& options) {
     const loaded_routes loaded = load_routes(options.files, options.plugins);
-    if (!options.json) print_check(loaded);
-    std::vector<connect_result> connects;
-    const bool is_ready = is_good(loaded);
-    if (is_ready && options.connect) connects = connect_all(loaded);
-    if (options.json) {
-        std::cout << check_json(loaded, connects) << std::flush;
-    } else {
-        print_connects(connects, scrubber{loaded.secrets});
-    }
-    if (!is_ready) return exit_bad_input;
-    return std::all_of(connects.begin(), connects.end(), [](const auto& c) { return c.why.empty(); }) ? exit_done : exit_failed;
+    const bool has_forbidden_warnings = options.strict && warning_count(loaded) != 0;
+    const bool is_valid = is_good(loaded) && !has_forbidden_warnings;
+    if (!options.json) print_check(loaded, !options.connect && !options.strict);
+    const auto conclude = [&](const std::vector<connect_result>& connects) -> int {
+        const auto failures = std::ranges::count_if(connects, [](const connect_result& result) { return !result.why.empty(); });
+        if (options.json) {
+            std::cout << check_json(loaded, connects, is_valid && failures == 0) << std::flush;
+        } else if (is_good(loaded) && (options.connect || options.strict)) {
+            print_connects(connects, scrubber{loaded.secrets});
+            std::string problem;
+            if (has_forbidden_warnings) problem = fmt::format("--strict allows no warnings, and found {}", warning_count(loaded));
+            if (failures != 0) problem = fmt::format("{} of {} connections", failures, connects.size());
+            print_verdict(problem);
+        }
+        if (!is_valid) return exit_bad_input;
+        return failures == 0 ? exit_done : exit_failed;
+    };
+    if (!is_valid || !options.connect) return conclude({});
+    return connect_all(loaded, options.state_dir, conclude);
 }
 
 }  // namespace mqb::host

@@ -12,16 +12,21 @@ namespace mqb::host {
 // One endpoint that was connected to.
 struct connect_result {
     std::string route;
-    std::string path;  // "input", "output", "dead_letters.endpoint"
+    std::string path;  // "input", "output", "dead_letters.endpoint", "coordinator"
     std::string type;
-    std::string why;  // it does not connect; empty: it does
+    std::string why;                        // it does not connect; empty: it does
+    std::vector<std::string> created = {};  // "the topic 'orders'"
+    std::string skipped = {};               // why it was not tried; empty: it was
 };
 
 // Routes that no error speaks against and that would run.
 [[nodiscard]] bool is_good(const loaded_routes& loaded);
+[[nodiscard]] std::size_t warning_count(const loaded_routes& loaded);
 // Findings to standard error, routes to standard output.
-void print_check(const loaded_routes& loaded);
+void print_check(const loaded_routes& loaded, bool begins_with_verdict = true);
+// "ok" if `problem` is empty.
+void print_verdict(const std::string& problem);
 void print_connects(const std::vector<connect_result>& results, const scrubber& clean);
-[[nodiscard]] std::string check_json(const loaded_routes& loaded, const std::vector<connect_result>& connects);
+[[nodiscard]] std::string check_json(const loaded_routes& loaded, const std::vector<connect_result>& connects, bool is_ok);
 
 }  // namespace mqb::host

@@ -24,6 +24,7 @@ struct run_options {
     std::string metrics_addr;
     bool watch = false;
     bool reload_on_sighup = false;
+    std::string on_route_failure;  // restart, exit or wait; empty: restart
 };
 [[nodiscard]] int run(const run_options& options);
 
@@ -45,7 +46,9 @@ struct check_options {
     std::vector<std::string> files;  // and folders
     plugin_options plugins;
     bool json = false;
-    bool connect = false;  // connect to the ends of the routes too
+    bool connect = false;   // connect to the ends of the routes too
+    bool strict = false;    // a warning fails the check
+    std::string state_dir;  // of a running host
 };
 [[nodiscard]] int check(const check_options& options);
 

@@ -79,6 +79,13 @@ void progress_line::clear() {
     text_.clear();
 }
 
+void progress_line::write_recovery(std::string_view route, std::string_view text) noexcept {
+    const std::lock_guard lock{mutex_};
+    if (!text_.empty()) put(erase_line);
+    log_.write_recovery(route, text);
+    put(text_);
+}
+
 void progress_line::write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept {
     const std::lock_guard lock{mutex_};
     if (!text_.empty()) put(erase_line);

@@ -36,6 +36,7 @@ public:
 
     [[nodiscard]] core::log_level lowest() const noexcept override { return log_.lowest(); }
     void write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override;
+    void write_recovery(std::string_view route, std::string_view text) noexcept override;
 
 private:
     void put(std::string_view text) const noexcept;

@@ -3,6 +3,7 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/dlq_text.hpp"
+#include "host/cli/credential_mask.hpp"
 
 #include <iostream>
 
@@ -20,7 +21,7 @@ core::result<std::uint64_t> list_json(state::letter_archive& in, const state::le
     std::cout << '[';
     const auto count = each_page(in, filter, [&](const std::vector<state::letter>& page) {
         for (const state::letter& l : page) {
-            std::cout << (is_first ? "\n" : ",\n") << state::to_json(l, clean);
+            std::cout << (is_first ? "\n" : ",\n") << state::to_json(masked_letter(l), clean);
             is_first = false;
         }
     });
@@ -55,11 +56,15 @@ int dlq_show(const dlq_show_options& options) {
     if (!archive) return failed(archive.error(), clean);
     const core::failure missing{core::status::retry, "there is no dead letter " + std::to_string(options.id)};
     if (!*archive) return failed(missing, clean);
-    const auto head = (*archive)->find(options.id);
+    auto head = (*archive)->find(options.id);
     if (!head) return failed(head.error(), clean);
-    const auto content = (*archive)->content(options.id);
+    auto content = (*archive)->content(options.id);
     if (!content) return failed(content.error(), clean);
     if (!*head || !*content) return failed(missing, clean);
+    if (!options.reveal) {
+        **head = masked_letter(**head);
+        (*content)->metadata = masked_metadata((*content)->metadata);
+    }
     if (options.json)
         std::cout << state::to_json(**head, **content, clean) << '\n';
     else

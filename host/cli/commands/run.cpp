@@ -3,6 +3,7 @@
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/commands/state_option.hpp"
 #include "host/cli/logs/json_stderr.hpp"
+#include "host/cli/routes/route_recovery.hpp"
 #include "host/cli/services/admin_listener.hpp"
 
 #include <boost/asio/post.hpp>
@@ -25,8 +26,9 @@ struct listen_error : std::runtime_error {
 // Everything that serves an operator while the routes run.
 struct operator_interfaces {
     operator_interfaces(supervisor& all, route_source source, host_configuration current, const host_state& kept, const scrubber& clean,
-                        line_logger& log)
+                        line_logger& log, failure_action on_failure)
         : systemd(all.control()), reloads(all, std::move(source), std::move(current), clean, log, systemd),
+          recovery(all, reloads, on_failure, kept.directory.letters_file(), log),
           requests(all, reloads, kept, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {
         all.on_stopping([this] { systemd.stopping(); });
         boost::asio::post(all.control(), [this] { systemd.ready(); });
@@ -40,6 +42,7 @@ struct operator_interfaces {
 
     systemd_notifier systemd;
     reloader reloads;
+    route_recovery recovery;
     admin::host_requests requests;
     std::unique_ptr<admin::server> server;
     std::optional<admin_listener> listener;
@@ -49,7 +52,12 @@ struct operator_interfaces {
 void close_interfaces(operator_interfaces* interfaces) {
     interfaces->listener.reset();
     interfaces->server.reset();
-    if (interfaces->reloads.finish_io() && interfaces->requests.finish_io()) delete interfaces;
+    if (interfaces->reloads.finish_io() && interfaces->recovery.finish_io() && interfaces->requests.finish_io()) delete interfaces;
+}
+
+failure_action failure_action_of(const run_options& options) {
+    if (options.on_route_failure == "exit") return failure_action::exit;
+    return options.on_route_failure == "wait" ? failure_action::wait : failure_action::restart;
 }
 
 route_source source_of(const run_options& options) {
@@ -89,8 +97,8 @@ int run(const run_options& options) {
     operator_interfaces* interfaces = nullptr;
     const auto open_interfaces = [&](supervisor& all) {
         host_configuration current{files, std::make_shared<const config::known_types>(loaded.types), fixed_settings_of(loaded)};
-        std::shared_ptr<operator_interfaces> opened{new operator_interfaces{all, source, std::move(current), *kept, clean, log},
-                                                    close_interfaces};
+        std::shared_ptr<operator_interfaces> opened{
+            new operator_interfaces{all, source, std::move(current), *kept, clean, log, failure_action_of(options)}, close_interfaces};
         if (loaded.helpers.admin) {
             const auto listening = opened->listener.emplace(std::move(loaded.helpers.admin), all.control(), opened->requests, log).listen();
             if (!listening) throw listen_error{listening.error().text};

@@ -40,8 +40,8 @@ std::string age_at(const json::object& in, const char* key) {
 
 // These, and whatever else is not zero somewhere.
 constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
-constexpr std::array<std::string_view, 8> no_counters{"state", "since",           "cause",  "next_try",
-                                                      "lag",   "in_flight_bytes", "counts", "warnings"};
+constexpr std::array<std::string_view, 9> no_counters{"state",           "since",  "cause",    "next_try",     "lag",
+                                                      "in_flight_bytes", "counts", "warnings", "warning_times"};
 
 std::vector<std::string> counters_to_show(const json::object& routes) {
     std::vector<std::string> out;
@@ -54,6 +54,22 @@ std::vector<std::string> counters_to_show(const json::object& routes) {
         if (is_shown) out.push_back(key);
     }
     return out;
+}
+
+// A host of an earlier release sends no times.
+std::string warning_lines(const std::string& name, const json::object& route) {
+    const json::value* const warnings = route.if_contains("warnings");
+    const json::value* const times = route.if_contains("warning_times");
+    if (warnings == nullptr || !warnings->is_array()) return {};
+    std::string lines;
+    for (std::size_t i = 0; i < warnings->get_array().size(); ++i) {
+        lines += name + ": warning: " + text_of(warnings->at(i));
+        if (times != nullptr) {
+            if (const auto time = read_moment(text_of(times->at(i)), wall_ns())) lines += " (" + age(*time, wall_ns()) + " ago)";
+        }
+        lines += '\n';
+    }
+    return lines;
 }
 
 void print(const json::object& status) {
@@ -82,10 +98,9 @@ void print(const json::object& status) {
         const json::object& counts = object_at(of, "counts");
         for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
-        if (const json::value* warnings = of.if_contains("warnings"); warnings && warnings->is_array())
-            for (const json::value& text : warnings->get_array())
-                if (text.is_string()) causes += name + ": warning: " + harmless(text.get_string().c_str()) + '\n';
-        if (text_at(of, "next_try") != "-") causes += name + ": next connection attempt at " + text_at(of, "next_try") + '\n';
+        causes += warning_lines(name, of);
+        const char* const attempt = text_at(of, "state") == "failed" ? ": restarts at " : ": next connection attempt at ";
+        if (text_at(of, "next_try") != "-") causes += name + attempt + text_at(of, "next_try") + '\n';
     }
     std::cout << aligned(rows, 2) << causes;
 }

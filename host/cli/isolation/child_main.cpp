@@ -61,6 +61,12 @@ public:
     void write_uncollapsed(core::log_level of, std::string_view, std::string_view endpoint, std::string_view text) noexcept override {
         if (of >= level) send({child_log_line{of, false, std::string{endpoint}, std::string{text}}, {}});
     }
+    void write_recovery(std::string_view, std::string_view text) noexcept override {
+        child_log_line line;
+        line.text = text;
+        line.is_recovery = true;
+        send({std::move(line), {}});
+    }
     [[nodiscard]] std::string without_secrets(std::string_view text) const override { return clean.clean(text); }
 
     // Both are set before the first thread starts.
@@ -116,8 +122,8 @@ public:
         }
         if (order.suspects) add_quarantine(order.route, types_.middlewares, std::move(*order.suspects), *memory_);
         if (order.command.lease_duration.count() != 0) term_ = std::make_shared<lease_term>(order.command.lease_duration);
-        core::route_environment in{types_.endpoints, types_.middlewares,  link,
-                                   pool_.executor(), kept_.letters.get(), kept_.instance_directories(link)};
+        core::route_environment in{
+            types_.endpoints, types_.middlewares, link, pool_.executor(), kept_.letters_for(order.route), kept_.instance_directories(link)};
         in.observer = monitor_ =
             std::make_shared<route_monitor>(std::shared_ptr<route_probes>{memory_, new (&memory_->probes) route_probes}, term_);
         route_.emplace(std::move(order.route), in);

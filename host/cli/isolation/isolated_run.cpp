@@ -104,6 +104,7 @@ void isolated_run::send_command() {
 void isolated_run::on_line(std::string_view line) try {
     child_event event = decode<child_event>(line);
     child_attempt& now = *current_;
+    if (event.log && event.log->is_recovery) return log_.write_recovery(name_, event.log->text);
     if (const auto& entry = event.log)
         entry->is_collapsed ? log_.write(entry->level, name_, entry->endpoint, entry->text)
                             : log_.write_uncollapsed(entry->level, name_, entry->endpoint, entry->text);
@@ -206,9 +207,10 @@ void isolated_run::on_exit(const std::string& how) {
         totals.received = std::max(totals.received, totals.accounted());
         totals.returned += totals.received - totals.accounted();
         if (redelivers_) returned_by_crashes_ += totals.returned;
-        order_.command.is_paused |= seen.state == route_state::paused;
+        order_.command.is_paused |= seen.state == route_state::paused && !seen.awaits_dead_letters;
     }
     add_counters(seen, earlier_);
+    earlier_.needs_operator = seen.needs_operator;
     current_.reset();
     answer_lags();
     if (!has_ended) return on_crash(cause, has_progressed);

@@ -65,8 +65,9 @@ void line_logger::write_at(clock::time_point now, core::log_level level, std::st
     std::lock_guard lock{mutex_};
     tell_old(now);
     const auto [at, is_new] = recent_.try_emplace(std::move(e), repetition{now, 0});
-    if (is_new) {
-        put(now, at->first, 1);
+    if (is_new || at->second.is_resolved) {
+        at->second = {now, 0};
+        put(now, at->first);
     } else {
         ++at->second.untold;
         at->second.last = now;
@@ -81,11 +82,31 @@ void line_logger::write_uncollapsed(core::log_level level, std::string_view rout
         const std::lock_guard lock{mutex_};
         const clock::time_point now = clock::now();
         tell_old(now);
-        put(now, e, 1);
+        put(now, e);
         recent_.insert_or_assign(std::move(e), repetition{now, 0});  // for recent_warnings
     } catch (...) {
         // As in write.
     }
+}
+
+void line_logger::write_recovery(std::string_view route, std::string_view text) noexcept {
+    try {
+        const std::lock_guard lock{mutex_};
+        for (auto& [repeated, count] : recent_) {
+            if (repeated.route != route) continue;
+            if (count.untold != 0) put_repeats(clock::now(), repeated, count);
+            count.untold = 0;
+            count.is_resolved = true;
+        }
+    } catch (...) {
+        // As in write.
+    }
+    write_uncollapsed(core::log_level::info, route, {}, text);
+}
+
+void line_logger::flush_expired() {
+    const std::lock_guard lock{mutex_};
+    tell_old(clock::now());
 }
 
 void line_logger::write_summary(std::string_view route, std::string_view summary) {
@@ -107,22 +128,23 @@ void line_logger::tell_old(clock::time_point now) {
         } else if (at->second.untold == 0) {
             at = recent_.erase(at);
         } else {
-            put(now, at->first, at->second.untold);
+            put_repeats(now, at->first, at->second);
             at->second = {now, 0, at->second.last};
             at = is_full ? recent_.erase(at) : std::next(at);
         }
     }
 }
 
-std::vector<std::string> line_logger::recent_warnings(std::string_view route, clock::time_point now) {
+std::vector<recent_warning> line_logger::recent_warnings(std::string_view route, clock::time_point now) {
     constexpr std::size_t max_warnings = 10;
-    std::vector<std::string> out;
+    std::vector<recent_warning> out;
     std::lock_guard lock{mutex_};
     auto at = recent_.lower_bound({core::log_level::warning, std::string{route}, {}, {}});
-    for (; at != recent_.end() && at->first.level == core::log_level::warning && at->first.route == route && out.size() < max_warnings;
-         ++at)
+    for (; at != recent_.end() && at->first.level == core::log_level::warning && at->first.route == route; ++at)
         if (now - at->second.last < collapse_window)
-            out.push_back(at->first.endpoint + (at->first.endpoint.empty() ? "" : ": ") + at->first.text);
+            out.push_back({at->first.endpoint + (at->first.endpoint.empty() ? "" : ": ") + at->first.text, at->second.last});
+    std::ranges::sort(out, std::greater{}, &recent_warning::last_time);
+    out.resize(std::min(out.size(), max_warnings));
     return out;
 }
 
@@ -130,14 +152,18 @@ void line_logger::flush() noexcept {
     try {
         std::lock_guard lock{mutex_};
         for (const auto& [e, repeated] : recent_)
-            if (repeated.untold != 0) put(clock::now(), e, repeated.untold);
+            if (repeated.untold != 0) put_repeats(clock::now(), e, repeated);
         recent_.clear();
     } catch (...) {
         // As in write.
     }
 }
 
-void line_logger::put(clock::time_point now, const event& e, std::uint64_t times) { put_line(now, line_of(now, e, times)); }
+void line_logger::put(clock::time_point now, const event& e) { put_line(now, line_of(now, e, 1, now)); }
+
+void line_logger::put_repeats(clock::time_point now, const event& repeated, const repetition& count) {
+    put_line(now, line_of(now, repeated, count.untold, count.last));
+}
 
 // After a line that was lost the next ones do not wait.
 void line_logger::put_line(clock::time_point now, const std::string& line) {
@@ -146,14 +172,16 @@ void line_logger::put_line(clock::time_point now, const std::string& line) {
         // What was lost may have been cut in its middle.
         const event gap{
             core::log_level::warning, {}, {}, "log lines dropped because standard error was not being read: " + std::to_string(lost_)};
-        text = '\n' + line_of(now, gap, 1);
+        text = '\n' + line_of(now, gap, 1, now);
     }
     text += line;
     const bool is_written = write_within(descriptor_, text, lost_ == 0 ? patience : std::chrono::milliseconds{0});
     lost_ = is_written ? 0 : lost_ + 1;
 }
 
-std::string line_logger::line_of(clock::time_point now, const event& e, std::uint64_t times) const {
+std::string line_logger::line_of(clock::time_point now, const event& e, std::uint64_t times, clock::time_point last) const {
+    const auto age = std::chrono::duration_cast<std::chrono::seconds>(now - last);
+    const bool is_stale = age >= std::chrono::seconds{5};
     using config::json_string;
     std::string line;
     if (format_ == log_format::json) {
@@ -162,11 +190,15 @@ std::string line_logger::line_of(clock::time_point now, const event& e, std::uin
         if (!e.endpoint.empty()) line += ",\"endpoint\":" + json_string(e.endpoint);
         line += ",\"text\":" + json_string(e.text);
         if (times > 1) line += ",\"times\":" + std::to_string(times);
+        if (is_stale) line += ",\"last_time\":" + json_string(time_text(last));
         line += "}\n";
     } else {
         line = time_text(now) + ' ' + std::string{level_text(e.level)} + ' ';
         if (!e.route.empty()) line += e.route + (e.endpoint.empty() ? "" : '.' + e.endpoint) + ": ";
-        line += e.text + (times > 1 ? " (" + std::to_string(times) + " more times)" : "") + '\n';
+        line += e.text;
+        if (is_stale) line += fmt::format(" (last seen {} s ago)", age.count());
+        if (times > 1) line += fmt::format(" ({} more times)", times);
+        line += '\n';
     }
     return line;
 }

@@ -17,6 +17,11 @@ namespace mqb::host {
 
 enum class log_format { human, json };
 
+struct recent_warning {
+    std::string text;
+    std::chrono::system_clock::time_point last_time;
+};
+
 class line_logger final : public core::logger {
 public:
     using clock = std::chrono::system_clock;
@@ -35,6 +40,8 @@ public:
     void write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override;
     void write_uncollapsed(core::log_level level, std::string_view route, std::string_view endpoint,
                            std::string_view text) noexcept override;
+    // First writes the counted repeats of the route. An event that occurs again afterwards is written at once.
+    void write_recovery(std::string_view route, std::string_view text) noexcept override;
     // A JSON line with the route's final counters, at any log level. `summary` is a JSON object.
     void write_summary(std::string_view route, std::string_view summary);
     [[nodiscard]] log_format format() const noexcept { return format_; }
@@ -43,8 +50,10 @@ public:
     void write_at(clock::time_point now, core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text);
     // Writes what has been counted and not told.
     void flush() noexcept;
-    // The warnings of a route that occurred within the collapse window, at most ten.
-    [[nodiscard]] std::vector<std::string> recent_warnings(std::string_view route, clock::time_point now = clock::now());
+    // Writes the counts whose window is over, which otherwise wait for the next event.
+    void flush_expired();
+    // The warnings of a route that occurred within the collapse window: the latest ten, newest first.
+    [[nodiscard]] std::vector<recent_warning> recent_warnings(std::string_view route, clock::time_point now = clock::now());
 
 private:
     struct event {
@@ -56,10 +65,12 @@ private:
         clock::time_point since;  // of the last line
         std::uint64_t untold = 0;
         clock::time_point last = since;
+        bool is_resolved = false;  // the route has recovered since `last`
     };
-    void put(clock::time_point now, const event& e, std::uint64_t times);
+    void put(clock::time_point now, const event& e);
+    void put_repeats(clock::time_point now, const event& repeated, const repetition& count);
     void put_line(clock::time_point now, const std::string& line);
-    [[nodiscard]] std::string line_of(clock::time_point now, const event& e, std::uint64_t times) const;
+    [[nodiscard]] std::string line_of(clock::time_point now, const event& e, std::uint64_t times, clock::time_point last) const;
     void tell_old(clock::time_point now);
 
     int descriptor_;

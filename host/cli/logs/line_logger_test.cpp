@@ -87,14 +87,26 @@ TEST_CASE("a warning is recent for a minute after it last occurred") {
     for (const auto after : {0s, 50s}) log.write_at(noon + after, log_level::warning, "r", "input", "unreadable");
     log.write_at(noon + 50s, log_level::warning, "other", "input", "elsewhere");
     log.write_at(noon + 70s, log_level::info, "r", "input", "no warning");
-    CHECK(log.recent_warnings("r", noon + 100s) == std::vector<std::string>{"input: unreadable"});
+    const auto warnings = log.recent_warnings("r", noon + 100s);
+    REQUIRE(warnings.size() == 1);
+    CHECK(warnings[0].text == "input: unreadable");
+    CHECK((warnings[0].last_time == noon + 50s));
     CHECK(log.recent_warnings("r", noon + 111s).empty());
+}
+
+TEST_CASE("a repeat that is written late has its age") {
+    reader to;
+    line_logger log{to.descriptor()};
+    for (const auto after : {0s, 15s}) log.write_at(noon + after, log_level::warning, "r", "", "refused");
+    (void)to.text();
+    log.write_at(noon + 60s, log_level::info, "", "", "other");
+    CHECK(to.text().starts_with("2023-11-14T22:14:20.123Z warning r: refused (last seen 45 s ago)\n"));
 }
 
 TEST_CASE("what was counted is told at the end") {
     reader to;
     line_logger log{to.descriptor()};
-    for (int i = 0; i < 3; ++i) log.write_at(noon, log_level::info, "", "", "again");
+    for (int i = 0; i < 3; ++i) log.write(log_level::info, "", "", "again");
     (void)to.text();
     log.flush();
     CHECK(to.text().ends_with(" info again (2 more times)\n"));

@@ -18,6 +18,9 @@ struct host_state {
     state::text_filter clean;  // takes secrets out of a text
     std::unique_ptr<state::sqlite_dead_letters> letters;
 
+    [[nodiscard]] core::dead_letter_stores* letters_for(const core::route_definition& route) const noexcept {
+        return route.requires_exactly_once ? letters->without_repeats() : letters.get();
+    }
     // Of each endpoint; what cannot be made is told to the log, and the endpoint goes without.
     [[nodiscard]] core::instance_directories instance_directories(core::logger& log) const;
 };

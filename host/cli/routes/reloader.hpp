@@ -56,6 +56,7 @@ public:
     [[nodiscard]] bool finish_io() { return wait_for_idle(thread_); }
 
     [[nodiscard]] std::uint64_t count(reload_result result) const noexcept { return counts_[static_cast<std::size_t>(result)]; }
+    [[nodiscard]] bool is_reloading() const noexcept { return !queue_.empty(); }
     [[nodiscard]] bool was_last_applied() const noexcept { return was_last_applied_; }
 
 private:

@@ -80,6 +80,7 @@ void add_counters(const core::route_snapshot& from, core::route_snapshot& to) {
     for (const column& c : columns) to.totals.*c.value += from.totals.*c.value;
     for (const auto& [name, count] : from.counts) to.counts[name] += count;
     to.seconds += from.seconds;
+    to.has_connected |= from.has_connected;
 }
 
 bool route_report::is_clean() const noexcept {
@@ -131,6 +132,17 @@ std::string summary_json(std::span<const route_report> routes, const scrubber& c
 }
 
 namespace {
+std::string warnings_json(const std::vector<recent_warning>& warnings) {
+    if (warnings.empty()) return {};
+    std::string texts, times;
+    for (const recent_warning& warning : warnings) {
+        const char* const separator = texts.empty() ? "" : ",";
+        texts += separator + config::json_string(warning.text);
+        times += separator + time_or_null(warning.last_time);
+    }
+    return ",\"warnings\":[" + texts + "],\"warning_times\":[" + times + ']';
+}
+
 std::string lag_json(const std::optional<core::source_lag>& lag) {
     if (!lag) return "null";
     std::string out;
@@ -153,9 +165,7 @@ std::string status_json(const host_facts& host, std::span<const route_report> ro
                ",\"since\":" + time_or_null(s.since) + ",\"cause\":" + (s.cause.empty() ? "null" : json_string(clean.clean(s.cause))) +
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
                ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s);
-        std::string warnings;
-        for (const std::string& text : routes[i].warnings) warnings += (warnings.empty() ? "" : ",") + json_string(text);
-        out += warnings.empty() ? "}" : ",\"warnings\":[" + warnings + "]}";
+        out += warnings_json(routes[i].warnings) + '}';
     }
     return out + "}}";
 }

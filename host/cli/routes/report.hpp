@@ -15,11 +15,14 @@ namespace mqb::host {
 struct route_report {
     std::string name;
     core::route_snapshot snapshot;
-    std::vector<std::string> warnings = {};  // of the last minute; only in the status
-    std::uint64_t skipped = 0;               // dead letters that a replay left in the store untouched
-    bool is_standby = false;                 // it waits for its lease, whatever the snapshot's state
-    bool is_held_elsewhere = false;          // of a standby: the coordinator has named another holder
-    std::uint64_t returned_earlier = 0;      // by runs before a reload or a standby; included in the totals
+    std::vector<recent_warning> warnings = {};  // of the last minute; only in the status
+    std::uint64_t skipped = 0;                  // dead letters that a replay left in the store untouched
+    bool is_standby = false;                    // it waits for its lease, whatever the snapshot's state
+    bool is_held_elsewhere = false;             // of a standby: the coordinator has named another holder
+    std::uint64_t returned_earlier = 0;         // by runs before a reload or a standby; included in the totals
+    bool is_uncoordinated = false;              // of a standby: the coordinator refuses this host, or has never answered it
+    bool is_paused_by_operator = false;
+    bool has_ended = false;  // the supervisor has seen the end of its run
 
     [[nodiscard]] std::string_view state_text() const noexcept { return is_standby ? "standby" : core::to_text(snapshot.state); }
 
@@ -41,7 +44,7 @@ struct host_facts {
 void print_final_report(std::span<const route_report> routes, const scrubber& clean, line_logger& log);
 [[nodiscard]] std::string summary_json(std::span<const route_report> routes, const scrubber& clean);
 // One line: {"host": {"pid","version","since"}, "routes": {NAME: {"state","since","cause","next_try","lag","in_flight_bytes" and the
-// counters, and "warnings" if there are any}}}; times are RFC 3339 in UTC; null: there is none.
+// counters, and "warnings" and "warning_times" if there are any}}}; times are RFC 3339 in UTC; null: there is none.
 [[nodiscard]] std::string status_json(const host_facts& host, std::span<const route_report> routes, const scrubber& clean);
 // The object of one route in the summary.
 [[nodiscard]] std::string summary_of(const route_report& route, const scrubber& clean);

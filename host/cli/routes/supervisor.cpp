@@ -81,7 +81,7 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
     in.unconnected_routes = unconnected_routes_;
     in.observer = w.monitor = std::make_shared<route_monitor>(w.probes, std::move(term));
     if (kept_) {
-        in.dead_letters = kept_->letters.get();
+        in.dead_letters = kept_->letters_for(w.plan.definition);
         in.directory_of = kept_->instance_directories(log_);
     }
     if (kept_ && (w.plan.isolated || w.order))
@@ -114,6 +114,7 @@ void supervisor::on_ended(watched& w) {
     } else if (!w.is_retired || s.abandoned) {
         release_lease(w);
     }
+    if (s.state == core::route_state::failed && on_route_failed_) on_route_failed_();
     if (w.replays) end_replay(w);
     look_at_limits();
 }
@@ -123,9 +124,40 @@ void supervisor::end_run(watched& w) {
     if (w.route) add_counters(w.route->snapshot(), w.earlier);
     w.earlier.since = std::chrono::system_clock::now();
     w.route.reset();
+    w.restart_at.reset();
     w.blocked.clear();
     w.limit = clock::time_point::max();
     w.has_ended = w.is_stopped = w.is_retired = w.is_yielding = false;
+}
+
+void supervisor::restart_after(const std::string& route, std::chrono::milliseconds delay) {
+    find(route).value()->restart_at = clock::now() + delay;
+    restart_due_routes();
+}
+
+void supervisor::restart_due_routes() {
+    if (is_stopping_) return;
+    const clock::time_point now = clock::now();
+    clock::time_point next = clock::time_point::max();
+    std::vector<watched*> due;
+    for (const auto& route : routes_) {
+        if (!route->restart_at || route->is_retired) continue;
+        const bool is_busy = !route->has_ended || replay_that_runs(*route) != nullptr;
+        if (is_busy || *route->restart_at > now)
+            next = std::min(next, std::max<clock::time_point>(*route->restart_at, now + std::chrono::milliseconds{50}));
+        else
+            due.push_back(route.get());
+    }
+    for (watched* route : due) {
+        end_run(*route);
+        ++route->earlier.counts["restarts"];
+    }
+    if (!due.empty()) start_all(due);
+    if (next == clock::time_point::max()) return;
+    restart_timer_.expires_at(next);
+    restart_timer_.async_wait([this](const boost::system::error_code& cancelled) {
+        if (!cancelled) restart_due_routes();
+    });
 }
 
 // The timing of a fence does not depend on this: a route checks its term itself before each read.
@@ -343,12 +375,16 @@ route_report supervisor::report_of(const watched& w) {
         out.snapshot.since = w.earlier.since;
         out.snapshot.cause = w.standby.cause;
         out.is_held_elsewhere = w.standby.is_held_elsewhere;
+        out.is_uncoordinated = !w.claim->current().is_usable();
     } else {
         out.snapshot.state = w.plan.broken.empty() ? core::route_state::stopped : core::route_state::failed;
         if (w.has_completed) out.snapshot.state = core::route_state::completed;
         out.snapshot.since = w.earlier.since;
         out.snapshot.cause = w.plan.broken;
     }
+    if (w.restart_at) out.snapshot.next_try = std::chrono::system_clock::now() + (*w.restart_at - clock::now());
+    out.is_paused_by_operator = w.starts_paused;
+    out.has_ended = w.has_ended;
     add_counters(w.earlier, out.snapshot);
     out.returned_earlier = w.earlier.totals.returned;
     add_skipped(w.screen.get(), out);

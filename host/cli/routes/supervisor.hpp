@@ -51,8 +51,12 @@ public:
     // Asks the sources of the routes how much waits there; `then` is called once, later, when all have answered or after 200 ms.
     // Reports have what was answered.
     void ask_lags(std::function<void()> then);
+    // Of a failed route, it cancels the restart.
     [[nodiscard]] core::result<void> pause(const std::string& route);
+    // It also restarts a failed route.
     [[nodiscard]] core::result<void> resume(const std::string& route);
+    // Until then the route counts as ended, so it does not keep the host running.
+    void restart_after(const std::string& route, std::chrono::milliseconds delay);
     // Sends the dead letters of a route through it again. A route whose output must be written by one alone is paused for
     // that time. `on_ended` is called once, later.
     [[nodiscard]] core::result<void> replay(const std::string& route, replay_options options,
@@ -61,6 +65,7 @@ public:
     [[nodiscard]] core::result<std::shared_ptr<route_probes>> probes_of(const std::string& route) const;
     [[nodiscard]] bool is_stopping() const noexcept { return is_stopping_; }
     void on_stopping(std::function<void()> notify) { on_stopping_ = std::move(notify); }
+    void on_route_failed(std::function<void()> notify) { on_route_failed_ = std::move(notify); }
 
     // For reloads. The pointers are valid until the routes are replaced or forgotten.
     [[nodiscard]] std::vector<const deployed_route*> deployed() const;
@@ -89,8 +94,9 @@ private:
         bool has_completed = false;  // in a run before a rollback
         bool starts_paused = false;  // an operator has paused it
         std::shared_ptr<route_probes> probes = std::make_shared<route_probes>();
-        std::shared_ptr<route_monitor> monitor;  // of `route`
-        core::route_snapshot earlier;            // the sum of its earlier runs; `since` is when the last one ended
+        std::shared_ptr<route_monitor> monitor;       // of `route`
+        core::route_snapshot earlier;                 // the sum of its earlier runs; `since` is when the last one ended
+        std::optional<clock::time_point> restart_at;  // set only while it is failed
         // Of an exclusive route only:
         std::unique_ptr<lease> claim;
         bool is_yielding = false;  // it is stopping because its lease is running out
@@ -111,6 +117,7 @@ private:
     void tell_guarantee(const watched& w);
     void on_ended(watched& w);
     static void end_run(watched& w);
+    void restart_due_routes();
     void watch_leases();
     void start_if_leased(watched& w);
     void yield_if_unleased(watched& w);
@@ -130,6 +137,7 @@ private:
     // supervisor_requests.cpp
     [[nodiscard]] core::result<watched*> find(const std::string& route) const;
     [[nodiscard]] core::result<watched*> find_living(const std::string& route) const;
+    [[nodiscard]] core::result<void> restart_now(watched& failed);
     [[nodiscard]] watched* replay_that_runs(const watched& of) const;
     void start_replay_when_quiet(watched& w);
     void stop_replay_if_locked_out(const std::string& route);
@@ -144,10 +152,11 @@ private:
     boost::asio::signal_set signals_{control_};
     boost::asio::steady_timer timer_{control_};
     boost::asio::steady_timer lease_timer_{control_};
+    boost::asio::steady_timer restart_timer_{control_};
     bool is_stopping_ = false;
     bool keeps_running_ = false;
     bool defers_stop_ = false, has_deferred_stop_ = false;
-    std::function<void()> on_stopping_;
+    std::function<void()> on_stopping_, on_route_failed_;
     std::vector<std::function<void()>> lag_waiters_;
     std::vector<std::unique_ptr<lease>> released_leases_;  // until they have been handed back
     std::optional<clock::time_point> asked_to_stop_;       // by the first SIGTERM or SIGINT

@@ -92,7 +92,24 @@ supervisor::watched* supervisor::replay_that_runs(const watched& of) const {
     return at == routes_.end() ? nullptr : at->get();
 }
 
+result<void> supervisor::restart_now(watched& failed) {
+    const std::string subject = in_quotes(failed.name());
+    if (is_stopping_) return refusal("the host is stopping");
+    if (failed.is_retired) return refusal(subject + " is being reloaded; try again");
+    if (!failed.plan.broken.empty())
+        return refusal(subject + " cannot run: " + failed.plan.broken + "; fix that and run `mqbridge reload`");
+    if (report_of(failed).snapshot.abandoned) return refusal(subject + " is stuck in a plugin; restart the host");
+    failed.starts_paused = false;
+    restart_after(failed.name(), std::chrono::milliseconds::zero());
+    return {};
+}
+
 result<void> supervisor::pause(const std::string& route) {
+    if (const auto failed = find(route); failed && (*failed)->restart_at) {
+        (*failed)->restart_at.reset();
+        (*failed)->starts_paused = true;
+        return {};
+    }
     const auto found = find_living(route);
     if (!found) return found.error();
     (*found)->starts_paused = true;
@@ -104,6 +121,8 @@ result<void> supervisor::pause(const std::string& route) {
 }
 
 result<void> supervisor::resume(const std::string& route) {
+    if (const auto known = find(route); known && report_of(**known).snapshot.state == core::route_state::failed)
+        return restart_now(**known);
     const auto found = find_living(route);
     if (!found) return found.error();
     (*found)->starts_paused = false;

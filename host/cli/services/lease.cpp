@@ -66,6 +66,8 @@ struct lease::renewal {
     void record(mqb_status result, const std::string& why, std::chrono::nanoseconds began, std::chrono::nanoseconds duration) {
         is_error = result != MQB_OK && result != MQB_REJECTED;
         is_held_elsewhere = result == MQB_REJECTED;
+        has_answered |= !is_error;
+        is_refused = is_error && (is_refused || result == MQB_BAD_CONFIG);
         if (result == MQB_OK) {
             // Another host may have run the route since the term ended, so a late renewal begins a new one.
             if (!term || term->is_over()) term = std::make_shared<lease_term>(duration);
@@ -87,7 +89,7 @@ struct lease::renewal {
     std::condition_variable wake;
     std::shared_ptr<lease_term> term;
     std::string cause = "waiting for the coordinator";
-    bool is_error = false, is_held_elsewhere = false;
+    bool is_error = false, is_held_elsewhere = false, has_answered = false, is_refused = false;
     bool is_releasing = false;
 };
 
@@ -99,7 +101,7 @@ lease::lease(std::shared_ptr<const coordinator> from, std::string name) : renewa
 
 lease::status lease::current() const {
     const std::lock_guard lock{renewal_->mutex};
-    return {renewal_->term, renewal_->cause, renewal_->is_error, renewal_->is_held_elsewhere};
+    return {renewal_->term, renewal_->cause, renewal_->is_error, renewal_->is_held_elsewhere, renewal_->has_answered, renewal_->is_refused};
 }
 
 void lease::release() {

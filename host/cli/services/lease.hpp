@@ -45,6 +45,10 @@ public:
         std::string cause;                       // why the last request did not give the lease
         bool is_error = false;                   // the coordinator did not say who has it
         bool is_held_elsewhere = false;
+        bool has_answered = false;  // the coordinator has granted the lease or named its holder at least once
+        bool is_refused = false;    // it has refused this host's login or permissions since its last such answer
+
+        [[nodiscard]] bool is_usable() const noexcept { return has_answered && !is_refused; }
     };
     [[nodiscard]] status current() const;
 

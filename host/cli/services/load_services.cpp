@@ -1,6 +1,8 @@
 #include "host/cli/services/load_services.hpp"
 
 #include <fmt/format.h>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -15,6 +17,17 @@ using config::service_setting;
 bool is_usable(const mqb_admin& table) { return MQB_HAS(mqb_admin, &table, listen) && table.create && table.free && table.listen; }
 bool is_usable(const mqb_coordinator& table) {
     return MQB_HAS(mqb_coordinator, &table, release) && table.create && table.free && table.hold && table.release;
+}
+
+// A service follows the files of these secrets by itself, so a new value is no change for a reload.
+std::string without_reread_secrets(const std::string& options_json, const config::schema& schema) {
+    boost::system::error_code malformed;
+    boost::json::value options = boost::json::parse(options_json, malformed);
+    if (malformed) return options_json;
+    const boost::json::object files = options.at("x-mqb-secret-files").as_object();
+    for (const config::property& option : schema.properties)
+        if (option.what.is_secret && files.contains('/' + option.name)) options.at(option.name) = nullptr;
+    return boost::json::serialize(options);
 }
 
 class service_loader {
@@ -47,6 +60,7 @@ public:
         for (const config::entry& one : given.value->entries) {
             if (one.key == "lease_seconds") {
                 const std::string text = checks_.check(*one.value, *seconds_schema, {one.at, config::joined(given.where.path, one.key)});
+                (void)checks_.take_secret_files();
                 std::from_chars(text.data(), text.data() + text.size(), made->lease_seconds);
             } else {
                 types.push_back(&one);
@@ -61,6 +75,7 @@ public:
         if (!create(*made, type.key, {MQB_COORDINATOR_ID, "coordinator"}, *type.value,
                     {type.at, config::joined(given.where.path, type.key)}))
             return nullptr;
+        made->type = type.key;
         made->settings += std::to_string(made->lease_seconds);
         return made;
     }
@@ -83,10 +98,13 @@ private:
         const auto schema = config::read_schema({into.table->schema.data, into.table->schema.size});
         if (!schema) return fail(schema.error().text);
         const std::size_t errors = found_.error_count();
-        const std::string json =
+        std::string json =
             options.what == config::shape::null ? checks_.defaults(**schema, where) : checks_.check(options, **schema, where);
+        const std::string secret_files = checks_.take_secret_files();
         if (found_.error_count() != errors) return false;
-        into.settings = plugin + json;
+        const bool rereads_secrets = (*schema)->rereads_secrets && !secret_files.empty();
+        if (rereads_secrets) json.insert(1, R"("x-mqb-secret-files":{)" + secret_files + "},");
+        into.settings = plugin + (rereads_secrets ? without_reread_secrets(json, **schema) : json);
         std::string why;
         if (into.table->create(borrowed_text(json), sink_into(why), &into.instance) == MQB_OK) return true;
         return fail(why.substr(why.starts_with(where.path + ": ") ? where.path.size() + 2 : 0));

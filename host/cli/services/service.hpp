@@ -27,6 +27,7 @@ using admin_service = service<mqb_admin>;
 
 struct coordinator : service<mqb_coordinator> {
     std::uint32_t lease_seconds = 15;
+    std::string type;
 };
 
 // Each is null unless it is configured.
