@@ -97,7 +97,7 @@ class Manual(bridge.Case):
         (self.folder / "folder").mkdir()
         commands = self.commands()
         self.assertEqual(set(self.complete_in_bash("mqbridge ")), {c for c in commands if c and " " not in c})
-        self.assertEqual(self.complete_in_bash("mqbridge ch"), ["check"])
+        self.assertEqual(self.complete_in_bash("mqbridge ch"), ["check", "checkpoint"])
         for words, options in commands.items():
             if words:
                 self.assertEqual({o for o in self.complete_in_bash(f"mqbridge {words} --")}, options, words)
