@@ -82,6 +82,7 @@ if(TARGET mqb_net)
     mqb_add_fuzz(query_masks SOURCES query_masks.cpp LIBS mqb::net)
 endif()
 mqb_add_fuzz(broker_options SOURCES broker_options.cpp LIBS mqb::sdk)
+mqb_add_fuzz(checkpoint_record SOURCES checkpoint_record.cpp LIBS mqb::sdk)
 
 get_property(programs GLOBAL PROPERTY MQB_FUZZERS)
 add_custom_target(fuzzers DEPENDS ${programs})
