@@ -173,6 +173,11 @@ void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::
 void consumer::fetch(const sdk::receive_call& call) {
     const std::string count = std::to_string(std::min<std::size_t>(read_count_, call.max_messages()));
     if (claim_until_) return claim_in_order(count);
+    // The entries in a reply that waited during a pause are pending and not yet held, so reclaiming would take them for abandoned.
+    if (read_deadline_) {
+        finish_read();
+        if (!read_deadline_) return;
+    }
     if (own_pending_)
         read_own_pending(count);
     else if (!config_.subscriber_mode && broker::clock::now() >= next_reclaim_)
@@ -180,7 +185,7 @@ void consumer::fetch(const sdk::receive_call& call) {
     else if (!read_deadline_)
         start_read(count, call.drains());
     else
-        return finish_read();
+        return;
     hurry();
 }
 
