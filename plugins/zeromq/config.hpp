@@ -49,7 +49,7 @@ struct config : broker::settings {
                        .uri_driver()
                        .suggested("tcp://localhost:5555")
                        .address("server")
-                       .warns(R"([{"listens":true,"one_process":true,"with":{"bind":"true"},"text":"give it a port of its own"}])")
+                       .warns(R"([{"listens":true,"with":{"bind":"true"}}])")
                        .doc("`tcp://host:port` or `ipc:///path`. Separate several addresses with commas; the socket uses all of them."),
                    option("socket_type", &config::socket_type)
                        .value("push", pattern::push)
