@@ -42,7 +42,15 @@ void gap_monitor::save() {
 
 bool gap_monitor::is_replacement(const stream_info& stream) {
     if (identity_.empty()) load();
-    return !identity_.empty() && (stream.identity != identity_ || stream.last_sequence < last_sequence_);
+    return !identity_.empty() && (stream.identity != identity_ || has_other_history(stream));
+}
+
+// The identity has a resolution of one second, and a restore keeps it.
+bool gap_monitor::has_other_history(const stream_info& stream) const noexcept {
+    if (stream.last_sequence < last_sequence_) return true;
+    const bool begins_later = last_stored_ns_ != 0 && stream.first_stored_ns > last_stored_ns_;
+    const bool is_chronological = stream.first_stored_ns <= stream.last_stored_ns;
+    return begins_later && is_chronological && stream.first_sequence <= last_sequence_;
 }
 
 void gap_monitor::start_at(const consumer_info& reader) {
@@ -76,7 +84,7 @@ void gap_monitor::detach(unsettled_messages dropped) {
 // The creation time alone does not prove a replacement, because the members of a cluster can report different ones.
 void gap_monitor::check_continuity(const stream_info& stream, const consumer_info& reader) {
     const bool has_restarted = reader.is_new || reader.deliveries < deliveries_;
-    if (stream.last_sequence < last_sequence_ || (has_restarted && stream.identity != identity_)) {
+    if (has_other_history(stream) || (has_restarted && stream.identity != identity_)) {
         if (stream.identity == identity_) note_reuse(last_sequence_, last_stored_ns_);
         const bool is_ahead = reader.delivered_sequence > stream.last_sequence;
         report_replacement(is_ahead ? "; its consumer is beyond its end and skips new messages, so delete the consumer" : "");
@@ -170,7 +178,8 @@ void gap_monitor::compare(jetstream& server, const stream_info& stream, const co
     if (std::exchange(has_delivered_, false)) close_gap();
     if (!is_unfiltered_ && reader.pending == 0) position_ = std::max(position_, stream.last_sequence);
     identity_ = stream.identity;
-    if (std::exchange(last_sequence_, stream.last_sequence) != stream.last_sequence) last_stored_ns_ = stream.last_stored_ns;
+    if (stream.messages != 0 || stream.last_sequence != last_sequence_) last_stored_ns_ = stream.last_stored_ns;
+    last_sequence_ = stream.last_sequence;
     checked_at_ = broker::clock::now();
     warn_near_limit(stream);
     save();
@@ -212,7 +221,8 @@ void gap_monitor::warn_near_limit(const stream_info& stream) {
     const std::int64_t oldest = unsettled_.count != 0 ? unsettled_.first_sequence : position_ + 1;
     const std::int64_t backlog = std::max<std::int64_t>(std::min(stream.last_sequence - oldest + 1, stream.messages), 0);
     const double backlog_share = share_of(backlog, stream.messages);
-    const std::int64_t age_ns = static_cast<std::int64_t>(host_.wall()) - stream.first_stored_ns;
+    const std::chrono::nanoseconds now = std::chrono::system_clock::now().time_since_epoch();
+    const std::int64_t age_ns = now.count() - stream.first_stored_ns;
     const double by_count = share_of(backlog, stream.max_messages);
     const double by_size = backlog_share * share_of(stream.bytes, stream.max_bytes);
     const double by_age = backlog_share * share_of(age_ns, stream.max_age_ns);

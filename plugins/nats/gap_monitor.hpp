@@ -48,6 +48,7 @@ private:
 
     void load();
     void save();
+    bool has_other_history(const stream_info& stream) const noexcept;
     void start_at(const consumer_info& reader);
     void check_continuity(const stream_info& stream, const consumer_info& reader);
     void compare(jetstream& server, const stream_info& stream, const consumer_info& reader);

@@ -91,6 +91,8 @@ class JetStream(broker_faults.Case):
 
     def test_N01_a_restored_stream_is_reported_although_it_has_grown_again(self):
         self.server = self.enterContext(servers.Nats())
+        self.create()
+        self.publish(["kept"])
         self.drain_again(self.source())
         with self.server.down():
             shutil.copytree(self.server.folder / "data", self.folder / "backup")
@@ -123,6 +125,14 @@ class JetStream(broker_faults.Case):
         running = self.send(["x"], self.server.output(self.name, stream_retention="work_queue"))
         self.assertIn("stream_retention has no effect", running.text)
         self.assertEqual(self.ask(lambda api: api.stream_info(self.name)).config.retention, "limits")
+
+    def test_N02_the_newest_value_is_delivered_last_after_a_crash(self):
+        self.create()
+        self.publish(["created"])
+        self.stall(self.source(), 1).close()
+        self.publish(["paid"])
+        self.until_delivered(self.resume(self.source(), require=["ordered"]), "paid")
+        self.assertEqual(self.lines(), ["created", "paid"])
 
     def test_N02_pending_messages_come_first_after_each_crash(self):
         self.create()
