@@ -10,7 +10,7 @@ from moto import server
 from moto.sqs.models import SQSBackend
 
 changed = threading.Condition()
-receive_once = SQSBackend.receive_message
+moto_receive = SQSBackend.receive_message
 
 
 def locked(operation):
@@ -20,6 +20,17 @@ def locked(operation):
             return operation(*arguments, **options)
 
     return call
+
+
+def receive_once(backend, name, *arguments):
+    """moto releases the expired messages of a FIFO group one by one, and delivers the last one first. SQS keeps their order."""
+    queue = backend.get_queue(name)
+    if queue.fifo_queue:
+        soon_ms = time.time() * 1000 + 200  # so that none expires during the call
+        for message in [message for message in queue.pending_messages if message.visible_at < soon_ms]:
+            message.visible_at = 0
+            queue.pending_messages.remove(message)
+    return moto_receive(backend, name, *arguments)
 
 
 def receive(backend, queue, count, wait_seconds, *more):
