@@ -1,4 +1,4 @@
-"""docs/operating.md and docs/dead-letters.md are run as written; the table of docs/delivery.md is what the endpoints declare."""
+"""docs/operating.md and docs/dead-letters.md are run as written; the examples of docs/delivery.md are valid."""
 import os
 import pathlib
 import re
@@ -81,19 +81,6 @@ class Environment(unittest.TestCase):
 
 
 class Delivery(bridge.Case):
-    def test_each_promise(self):
-        text = (DOCS / "delivery.md").read_text()
-        rows = re.findall(r"^\| `(.+?)` \| (input|output) \| (.+?) \|", text, re.M)
-        self.assertGreater(len(rows), 5)
-        for config, side, promise in rows:
-            with self.subTest(f"{side} {config}"):
-                ends = (f"{{{config}}}", "null") if side == "input" else ("{memory: {topic: from}}", f"{{{config}}}")
-                self.write("routes.yaml", f"r: {{input: {ends[0]}, output: {ends[1]}}}\n")
-                done = self.bridge("check", "routes.yaml")
-                self.assertEqual(done.returncode, 0, done.stderr)
-                said = done.stdout.splitlines()[-1].split(", ", 1)[1]
-                self.assertEqual(re.sub(r" \(.*?\)", "", said), promise, said)
-
     def test_examples(self):
         for example in re.findall(r"```yaml\n(.*?)```", (DOCS / "delivery.md").read_text(), re.S):
             self.write("routes.yaml", example)

@@ -1,0 +1,127 @@
+"""RabbitMQ, through pika."""
+
+import contextlib
+
+import pika
+import servers
+from endpoint import FIRST_PASSWORD, NO_HISTORY, NO_POSITION, NO_SEQUENCE, SIZE_LIMIT, Endpoint, NotApplicable
+
+
+def serve(link):
+    return servers.Rabbit(f"default_user = bob\ndefault_pass = {FIRST_PASSWORD}\nmax_message_size = {SIZE_LIMIT}", front=link.port)
+
+
+class Rabbit(Endpoint):
+    arguments = {}
+    exchange = ""
+    connection = connected_pid = None
+
+    def channel(self):
+        """Connects again after a restart of the server."""
+        if self.connected_pid != self.server_pid():
+            self.disconnect()
+            login = pika.PlainCredentials("bob", self.cell.secrets["password"])
+            self.connection = pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.server.port, "/", login, heartbeat=0))
+            self.connected_pid = self.server_pid()
+            self.open_channel = self.connection.channel()
+            self.open_channel.confirm_delivery()
+        return self.open_channel
+
+    def disconnect(self):
+        if self.connection:
+            with contextlib.suppress(pika.exceptions.AMQPError):
+                self.connection.close()
+
+    def create(self):
+        self.cell.addCleanup(self.disconnect)
+        self.cell.addCleanup(lambda: self.channel().queue_delete(self.name))
+        self.declare()
+
+    def declare(self):
+        self.channel().queue_declare(self.name, durable=True, arguments=self.arguments)
+
+    def input(self):
+        return self.server.input(self.name, queue_arguments=self.arguments, **self.login())
+
+    def write(self, payloads):
+        channel = self.channel()
+        for payload in payloads:
+            channel.basic_publish(self.exchange, self.name, payload, pika.BasicProperties(delivery_mode=2))
+
+    def recreate(self):
+        self.channel().queue_delete(self.name)
+        self.declare()
+
+    def set_password(self, password):
+        self.server.control("change_password", "bob", password)
+
+
+class Queue(Rabbit):
+    input_row = output_row = "amqp: {url: a}"
+    is_main = True
+    long_faults = ("input_server_crash",)
+    expire = NO_SEQUENCE
+    restore = NO_POSITION
+    output = Rabbit.input
+
+    def create(self):
+        if self.cell.fault.method == "full":
+            self.arguments = {"x-max-length": 45, "x-overflow": "reject-publish"}
+        super().create()
+
+    def read(self):
+        channel = self.channel()
+        while body := channel.basic_get(self.name, auto_ack=True)[2]:
+            self.arrived.append(body)
+        return self.arrived
+
+    def full(self):
+        """The queue fills up whenever the test does not read it."""
+        return contextlib.nullcontext()
+
+
+class Stream(Rabbit):
+    input_row = "amqp: {url: a, queue_type: stream}"
+    output_row = Queue.output_row
+    arguments = {"x-queue-type": "stream"}
+    full = NotApplicable("a full stream drops its oldest messages, and a resource alarm is a stall")
+    has_sparse_offsets = True
+
+    def create(self):
+        if self.cell.fault.method == "expire":
+            self.arguments = self.arguments | {"x-max-length-bytes": 10_000, "x-stream-max-segment-size-bytes": 2000}
+        super().create()
+
+    def input(self):
+        return self.server.input(self.name, queue_type="stream", no_declare_queue=True, prefetch_count=20, **self.login())
+
+    def output(self):
+        return self.server.output(self.name, queue_type="stream", **self.login())
+
+    def read(self):
+        def collect(channel, delivery, _properties, body):
+            self.arrived.append(body)
+            channel.basic_ack(delivery.delivery_tag)
+
+        channel = self.channel()
+        if not channel.consumer_tags:
+            channel.basic_qos(prefetch_count=1000)
+            channel.basic_consume(self.name, collect, arguments={"x-stream-offset": len(self.arrived)})
+        self.connection.sleep(0.05)
+        return self.arrived
+
+    def expire(self):
+        """The stream drops its oldest segments as it grows."""
+
+
+class Subscriber(Rabbit):
+    input_row = "amqp: {url: a, subscribe_mode: true}"
+    is_durable = False
+    expire = recreate = restore = NO_HISTORY
+
+    def declare(self):
+        self.exchange = self.name
+        self.channel().exchange_declare(self.name, "fanout", durable=True)
+
+    def input(self):
+        return self.server.input(self.name, subscribe_mode=True, **self.login())

@@ -1,0 +1,70 @@
+"""Files of JSON lines."""
+
+import math
+
+from endpoint import NO_HISTORY, NO_RETENTION, SIZE_LIMIT, Local, append_lines, complete_lines
+
+
+class File(Local):
+    options = {}
+
+    def create(self):
+        super().create()
+        self.file = self.path / "log"
+        self.file.touch()
+
+    def input(self):
+        return {"file": {"path": str(self.file), "format": "raw"} | self.options}
+
+    def output(self):
+        return {"file": {"path": str(self.file), "format": "raw", "max_message_bytes": SIZE_LIMIT}}
+
+    def write(self, payloads):
+        append_lines(self.file, payloads)
+
+    def read(self):
+        return complete_lines(self.file)
+
+    def expire(self):
+        self.file.write_text("")
+
+    def recreate(self):
+        self.file.unlink()
+        self.file.touch()
+
+
+class Group(File):
+    input_row = "file: {path: in.jsonl, mode: group_subscribe, group_id: g}"
+    output_row = "file: {path: out.jsonl}"
+    is_main = True
+    options = {"mode": "group_subscribe", "group_id": "g"}
+
+
+class Consume(File):
+    input_row = "file: {path: in.jsonl}"
+    can_drain = False  # each run reads the whole file
+    extra_repeats = math.inf
+
+
+class Subscribe(File):
+    input_row = "file: {path: in.jsonl, mode: subscribe}"
+    options = {"mode": "subscribe"}
+    is_durable = False
+    expire = recreate = restore = NO_HISTORY
+
+
+class Delete(File):
+    input_row = "file: {path: in.jsonl, delete: true}"
+    options = {"delete": True}
+    expire = NO_RETENTION
+
+
+class Parts(Local):
+    output_row = "file: {path: parts, name_by: source_position}"
+    source_options = {"source_metadata": True}  # a group numbers its records anew in each run
+
+    def output(self):
+        return {"file": {"path": str(self.path), "format": "raw", "name_by": "source_position", "max_message_bytes": SIZE_LIMIT}}
+
+    def read(self):
+        return [line for part in sorted(self.path.glob("part-*")) for line in complete_lines(part)]

@@ -1,0 +1,80 @@
+"""The stand-in for IBM MQ in tests/mqi, through the MQI."""
+
+import contextlib
+
+import mqi
+import servers
+from endpoint import NO_HISTORY, NO_POSITION, NO_SEQUENCE, SIZE_LIMIT, Endpoint, NotApplicable
+
+
+def serve(_link):
+    return servers.QueueManager()
+
+
+class Queue(Endpoint):
+    input_row = output_row = "ibmmq: {queue_manager: Q, bindings: true}"
+    is_main = True
+    expire = NO_SEQUENCE
+    recreate = restore = NO_POSITION
+    stalled = server_pid = use_certificate = NotApplicable("the stand-in is a library without a process, a socket or TLS")
+
+    def create(self):
+        self.server.sql("INSERT INTO queues (name, max_length) VALUES (?, ?)", self.name, SIZE_LIMIT)
+        self.connect()
+
+    def connect(self):
+        """The test's own program does not log in."""
+        self.server.sql("UPDATE manager SET login = ''")
+        self.program = self.cell.enterContext(contextlib.closing(mqi.Program()))
+        ((self.own_connection,),) = self.server.sql("SELECT max(id) FROM connections")
+        self.set_password(self.cell.secrets["password"])
+
+    def input(self):
+        return self.server.input(self.name, **self.login())
+
+    def output(self):
+        return self.server.output(self.name, properties=False, **self.login())
+
+    def write(self, payloads):
+        for payload in payloads:
+            self.program.put(self.name, payload.encode())
+
+    def read(self):
+        ((depth,),) = self.server.sql("SELECT count(*) FROM messages WHERE queue = ? AND unit = 0", self.name)
+        self.arrived += [self.program.get(self.name)["data"] for _ in range(depth)]
+        return self.arrived
+
+    def cut(self):
+        self.server.sql("UPDATE connections SET is_broken = 1 WHERE id != ?", self.own_connection)
+
+    def crash_server(self):
+        super().crash_server()
+        self.server.sql("UPDATE connections SET is_broken = 0 WHERE id = ?", self.own_connection)
+
+    @contextlib.contextmanager
+    def full(self):
+        self.server.sql("UPDATE queues SET max_depth = 15 WHERE name = ?", self.name)
+        yield
+        self.server.sql("UPDATE queues SET max_depth = 0 WHERE name = ?", self.name)
+
+    def set_password(self, password):
+        self.server.sql("UPDATE manager SET login = ?", f"bob:{password}")
+
+
+class Topic(Queue):
+    input_row = "ibmmq: {queue_manager: Q, bindings: true, topic: t}"
+    output_row = None
+    is_main = is_durable = False
+    expire = recreate = restore = NO_HISTORY
+
+    def input(self):
+        options = super().input()["ibmmq"]
+        options["topic"] = options.pop("queue")
+        return {"ibmmq": options}
+
+    def write(self, payloads):
+        """Publishing puts a copy on the queue of each subscription, which may end at any time."""
+        for (queue,) in self.server.sql("SELECT queue FROM subscriptions WHERE topic = ?", self.name):
+            with contextlib.suppress(mqi.Failed):
+                for payload in payloads:
+                    self.program.put(queue, payload.encode())

@@ -1,0 +1,137 @@
+"""Kafka, through confluent-kafka. The bridge logs in on a listener of its own."""
+
+import contextlib
+import socket
+import struct
+
+import bridge
+import confluent_kafka
+import confluent_kafka.admin
+import servers
+from endpoint import FIRST_PASSWORD, NO_HISTORY, SIZE_LIMIT, Endpoint, key_of
+
+BROKER_PASSWORD = "x" * len(FIRST_PASSWORD)
+
+
+def accept_password(link, password):
+    """A broker reads PLAIN passwords only at its start, so the link translates the valid one. The broker refuses any other."""
+    link.rewrite = lambda data: data.replace(password.encode(), BROKER_PASSWORD.encode())
+
+
+def serve(link):
+    server = servers.Kafka().also_behind(link)
+    module = "org.apache.kafka.common.security.plain.PlainLoginModule"
+    with open(server.folder / "extra.conf", "a") as config:
+        config.write(f"""listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:SASL_PLAINTEXT
+sasl.enabled.mechanisms=PLAIN
+listener.name.proxied.plain.sasl.jaas.config={module} required user_bob="{BROKER_PASSWORD}";
+""")
+    accept_password(link, FIRST_PASSWORD)
+    return server
+
+
+def wire_string(text):
+    return struct.pack(">h", len(text)) + text.encode()
+
+
+class Kafka(Endpoint):
+    has_lane_per_key = True
+    accepts_when_full = True
+    consumer = None
+
+    def create(self):
+        self.settings = {"bootstrap.servers": self.server.url(), "log_level": 0, "reconnect.backoff.max.ms": 300}
+        self.partitions = 1 if self.cell.fault.method in ("expire", "recreate", "restore") else 2  # each partition has its own gaps
+        self.target = self.name
+        self.create_topic(self.name)
+
+    def create_topic(self, name):
+        admin = confluent_kafka.admin.AdminClient(self.settings)
+        limits = {"max.message.bytes": str(SIZE_LIMIT)} if name == self.target else {}
+        admin.create_topics([confluent_kafka.admin.NewTopic(name, self.partitions, 1, config=limits)])[name].result()
+        self.cell.until(lambda: admin.list_topics(name, bridge.PATIENCE).topics[name].partitions)
+
+    def config(self, role, properties, **options):
+        properties = properties | {"security.protocol": "sasl_ssl" if self.tls else "sasl_plaintext"}
+        return {"kafka": {"url": self.server.url(port=self.link.port), f"{role}_options": properties} | self.login() | options}
+
+    def input(self):
+        """A static member gets its partitions back at once after a crash."""
+        return self.config("consumer", {"group.instance.id": "only"}, topic=self.name, group_id=self.name)
+
+    def output(self):
+        return self.config("producer", {}, topic=self.target)
+
+    def write(self, payloads):
+        errors = []
+        producer = confluent_kafka.Producer(self.settings | {"max.in.flight": 1, "linger.ms": 20})
+        producer.list_topics(self.name, bridge.PATIENCE)
+        for payload in payloads:
+            key = key_of(payload)
+            producer.produce(self.name, payload, key, int(key) % self.partitions, on_delivery=lambda error, _: errors.append(error))
+        producer.flush(bridge.PATIENCE)
+        self.cell.assertEqual(errors, [None] * len(payloads))
+
+    def read(self):
+        if self.consumer is None:
+            self.consumer = confluent_kafka.Consumer(self.settings | {"group.id": "test", "enable.auto.commit": False})
+            self.cell.addCleanup(self.consumer.close)
+            self.consumer.assign([confluent_kafka.TopicPartition(self.target, number, 0) for number in range(self.partitions)])
+        self.arrived += [record.value() for record in self.consumer.consume(1000, 0.02) if not record.error()]
+        return self.arrived
+
+    def expire(self):
+        self.server.delete_records(self.name, self.cell.written - 10)
+
+    def recreate(self):
+        admin = confluent_kafka.admin.AdminClient(self.settings)
+        admin.delete_topics([self.name])[self.name].result()
+        self.cell.until(lambda: self.name not in admin.list_topics(timeout=bridge.PATIENCE).topics)
+        self.create_topic(self.name)
+
+    def set_quota(self, is_removed):
+        """Debian's client has no call for it, so this is the request AlterClientQuotas, version 0."""
+        request = struct.pack(">hhihii", 49, 0, 1, -1, 1, 1) + wire_string("user") + wire_string("bob")
+        request += struct.pack(">i", 1) + wire_string("producer_byte_rate") + struct.pack(">d??", 800, is_removed, False)
+        with socket.create_connection(("127.0.0.1", self.server.port), bridge.PATIENCE) as connection, connection.makefile("rb") as stream:
+            connection.sendall(struct.pack(">i", len(request)) + request)
+            self.cell.assertEqual(stream.read(18)[16:], b"\0\0", "the error code")
+
+    @contextlib.contextmanager
+    def full(self):
+        self.set_quota(is_removed=False)
+        try:
+            yield
+        finally:
+            self.set_quota(is_removed=True)
+
+    def set_password(self, password):
+        accept_password(self.link, password)
+
+
+class Group(Kafka):
+    input_row = "kafka: {url: k, group_id: g}"
+    output_row = "kafka: {url: k}"
+    is_main = True
+    long_faults = ("input_server_crash", "output_full_ordered")
+
+
+class NoGroup(Kafka):
+    input_row = "kafka: {url: k}"
+    is_durable = False
+    expire = recreate = restore = NO_HISTORY
+
+    def input(self):
+        return self.config("consumer", {}, topic=self.name)
+
+
+class ExactlyOnce(Kafka):
+    """It is both ends of the route."""
+
+    output_row = "kafka: {url: k}"
+    requires = ("exactly_once",)
+
+    def create(self):
+        super().create()
+        self.name += "-source"
+        self.create_topic(self.name)

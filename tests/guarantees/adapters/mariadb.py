@@ -1,0 +1,64 @@
+"""Tables of MariaDB, or of MySQL among the current servers, through PyMySQL."""
+
+import contextlib
+import shutil
+
+import databases
+import servers
+import sql_tables
+from endpoint import FIRST_PASSWORD
+
+
+@contextlib.contextmanager
+def serve(link):
+    kind = databases.MySql if servers.CURRENT else databases.MariaDb
+    with kind(is_secure=True) as server:
+        server.front = link.port
+        server.sql(f"CREATE USER bob IDENTIFIED BY '{FIRST_PASSWORD}'", "GRANT ALL ON *.* TO bob")
+        yield server
+
+
+class Dialect:
+    serial = "BIGINT AUTO_INCREMENT PRIMARY KEY"
+    timestamp = "DATETIME(6)"
+    long_faults = ("input_server_crash",)
+
+    @contextlib.contextmanager
+    def full(self):
+        error = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1114, MESSAGE_TEXT = 'The table is full'"
+        self.server.sql(f"CREATE TRIGGER {self.name} BEFORE INSERT ON {self.name} FOR EACH ROW {error}")
+        yield
+        self.server.sql(f"DROP TRIGGER {self.name}")
+
+    def set_password(self, password):
+        self.server.sql(f"ALTER USER bob IDENTIFIED BY '{password}'")
+
+    def use_certificate(self, certificate, key):
+        """TLS begins in the middle of the login, so the server terminates it itself."""
+        for name, source in (("ca.pem", certificate), ("server.pem", certificate), ("server.key", key)):
+            shutil.copyfile(source, self.server.folder / "private" / name)
+        self.server.sql("ALTER INSTANCE RELOAD TLS" if servers.CURRENT else "FLUSH SSL")
+
+
+class Queue(Dialect, sql_tables.Queue):
+    pass
+
+
+class Cursor(Dialect, sql_tables.Cursor):
+    def input(self):
+        return self.table(cursor_column="id", cursor_id="c", single_writer=True)
+
+
+class UpsertByMessage(Dialect, sql_tables.UpsertByMessage):
+    pass
+
+
+class UpsertByKey(Dialect, sql_tables.UpsertByKey):
+    pass
+
+
+class CursorWithManyWriters(Dialect, sql_tables.Cursor):
+    input_row = 'sqlx: {url: "mysql://m/d", table: t, cursor_column: id, cursor_id: c}'
+
+    def input(self):
+        return self.table(cursor_column="id", cursor_id="c", cursor_delay_ms=50)

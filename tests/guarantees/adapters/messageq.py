@@ -1,0 +1,48 @@
+"""The stand-in for MessageQ in tests/pams, through the PAMS calls."""
+
+import contextlib
+
+import pams
+from endpoint import NO_POSITION, NO_RETENTION, SIZE_LIMIT, Endpoint, NotApplicable
+
+
+def serve(_link):
+    return pams.Group()
+
+
+class Queue(Endpoint):
+    input_row = output_row = "messageq: {queue: Q}"
+    is_main = True
+    expire = NO_RETENTION
+    recreate = restore = NO_POSITION
+    stalled = server_pid = NotApplicable("the stand-in is a library without a process or a socket")
+    change_login = use_certificate = NotApplicable("PAMS has no login")
+
+    def create(self):
+        self.number = self.server.define(self.name)
+
+    def input(self):
+        return self.server.input(self.name, max_message_size=SIZE_LIMIT)
+
+    output = input
+
+    def write(self, payloads):
+        with contextlib.closing(pams.Program()) as program:
+            for payload in payloads:
+                program.put(self.number, payload.encode())
+
+    def read(self):
+        with contextlib.closing(pams.Program()) as program:
+            program.attach(self.name)
+            while message := program.get():
+                self.arrived.append(message["data"])
+        return self.arrived
+
+    def cut(self):
+        self.server.sql("UPDATE programs SET is_broken = 1")
+
+    @contextlib.contextmanager
+    def full(self):
+        self.server.sql("UPDATE queues SET max_depth = 15 WHERE name = ?", self.name)
+        yield
+        self.server.sql("UPDATE queues SET max_depth = 0 WHERE name = ?", self.name)

@@ -1,0 +1,98 @@
+"""MongoDB, through PyMongo."""
+
+import contextlib
+import json
+
+import pymongo
+import servers
+from endpoint import FIRST_PASSWORD, NO_HISTORY, NO_POSITION, NO_RETENTION, Endpoint
+
+HISTORY_LOST = 286
+OUT_OF_DISK_SPACE = 14031
+
+
+def connect(server):
+    return pymongo.MongoClient(server.url(port=server.port), w="majority")
+
+
+@contextlib.contextmanager
+def serve(link):
+    with servers.MongoDb(front=link.port) as server:
+        with connect(server) as client:
+            client.admin.command("createUser", "bob", pwd=FIRST_PASSWORD, roles=["root"])
+        yield server
+
+
+class Collection(Endpoint):
+    options = {}
+
+    def create(self):
+        self.client = self.cell.enterContext(connect(self.server))
+        self.collection = self.client.d.create_collection(
+            self.name, validator={"$jsonSchema": {"properties": {"text": {"maxLength": 9999}}}}
+        )
+
+    def input(self):
+        return self.server.output(self.name, **self.login(), **self.options)
+
+    def output(self):
+        return self.server.output(self.name, format="raw", **self.login())
+
+    def write(self, payloads):
+        self.collection.insert_many(json.loads(payload) for payload in payloads)
+
+    def read(self):
+        """From the oplog, because recovery after a crash changes the natural order of a collection."""
+        namespace = self.collection.full_name
+        entries = self.client.local.oplog.rs.find({"$or": [{"ns": namespace}, {"o.applyOps.ns": namespace}]})
+        return [change["o"] for entry in entries for change in entry["o"].get("applyOps", [entry]) if change["op"] == "i"]
+
+    def recreate(self):
+        self.collection.drop()
+
+    def fail_commands(self, commands, code):
+        self.cell.addCleanup(self.stop_failing)
+        self.client.admin.command("configureFailPoint", "failCommand", mode="alwaysOn", data={"failCommands": commands, "errorCode": code})
+
+    def stop_failing(self):
+        self.client.admin.command("configureFailPoint", "failCommand", mode="off")
+
+    @contextlib.contextmanager
+    def full(self):
+        self.fail_commands(["insert"], OUT_OF_DISK_SPACE)
+        yield
+        self.stop_failing()
+
+    def set_password(self, password):
+        self.client.admin.command("updateUser", "bob", pwd=password)
+
+
+class Queue(Collection):
+    input_row = 'mongodb: {url: "mongodb://m", database: d, consume: delete}'
+    output_row = 'mongodb: {url: "mongodb://m", database: d}'
+    is_main = True
+    long_faults = ("input_server_crash",)
+    expire = NO_RETENTION
+    restore = NO_POSITION
+    options = {"consume": "delete", "lease_seconds": 3}
+
+
+class Capture(Collection):
+    input_row = 'mongodb: {url: "mongodb://m", database: d, cursor_id: c}'
+    output_row = 'mongodb: {url: "mongodb://m", database: d, id_field: id}'
+    stops_at_gap = "on_history_lost|mqbridge checkpoint"
+    options = {"cursor_id": "c"}
+
+    def output(self):
+        return self.server.output(self.name, format="raw", id_field="n", **self.login())
+
+    def expire(self):
+        """Overrunning the oplog takes gigabytes, so a fail point gives the server's response to that."""
+        self.fail_commands(["getMore", "aggregate"], HISTORY_LOST)
+
+
+class CaptureNew(Collection):
+    input_row = 'mongodb: {url: "mongodb://m", database: d, consume: capture_new}'
+    is_durable = False
+    expire = recreate = restore = NO_HISTORY
+    options = {"consume": "capture_new"}

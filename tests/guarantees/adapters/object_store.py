@@ -1,0 +1,63 @@
+"""S3 on MinIO, through boto3."""
+
+import databases
+from endpoint import ACCEPTS_ALL, FIRST_PASSWORD, Endpoint, NotApplicable
+
+from adapters.aws import http_response
+
+
+def set_root_password(server, password):
+    """It applies from the next start on."""
+    (server.folder / "password").write_text(password)
+    server.environ["MINIO_ROOT_PASSWORD_FILE"] = str(server.folder / "password")
+    server.login = server.login | {"secret_key": password}
+
+
+def serve(link):
+    server = databases.Minio(front=link.port)
+    set_root_password(server, FIRST_PASSWORD)
+    return server
+
+
+class Bucket(Endpoint):
+    input_row = 'object_store: {url: "s3://b", cursor_id: c}'
+    output_row = 'object_store: {url: "s3://b"}'
+    is_main = True
+    stops_at_gap = "mqbridge checkpoint"
+    oversize = ACCEPTS_ALL
+    expire = NotApplicable("keys are not consecutive, so no reader can see that an object has come and gone between two listings")
+
+    def create(self):
+        self.objects = {}
+
+    def output(self):
+        url = f"{'https' if self.tls else 'http'}://127.0.0.1:{self.link.port}"
+        return self.server.output(self.name, format="raw", endpoint_url=url, secret_key=self.secret(), **self.tls)
+
+    def input(self):
+        return {"object_store": self.output()["object_store"] | {"cursor_id": "c", "polling_interval_ms": 100}}
+
+    def list_keys(self):
+        listing = self.server.client("s3").list_objects_v2(Bucket="bucket", Prefix=self.name + "/")
+        return [entry["Key"] for entry in listing.get("Contents", [])]
+
+    def write(self, payloads):
+        """A recreated or restored bucket gets keys that the input has already read."""
+        self.server.put(f"{self.name}/{len(self.list_keys()):06}", "\n".join(payloads) + "\n")
+
+    def read(self):
+        for key in self.list_keys():
+            if key not in self.objects:
+                self.objects[key] = self.server.client("s3").get_object(Bucket="bucket", Key=key)["Body"].read()
+        return [line for key in sorted(self.objects) for line in self.objects[key].splitlines()]
+
+    def recreate(self):
+        for key in self.list_keys():
+            self.server.client("s3").delete_object(Bucket="bucket", Key=key)
+
+    def full(self):
+        return self.link.responding(http_response("503 Slow Down", "<Error><Code>SlowDown</Code></Error>"))
+
+    def set_password(self, password):
+        with self.server.down("kill"):
+            set_root_password(self.server, password)

@@ -1,0 +1,56 @@
+"""Redis, or Valkey among the current servers, through redis-py."""
+
+import contextlib
+
+import databases
+import redis
+import servers
+from endpoint import FIRST_PASSWORD, Endpoint
+
+
+def serve(link):
+    kind = databases.Valkey if servers.CURRENT else databases.Redis
+    return kind(f"proto-max-bulk-len 1mb\nuser bob on >{FIRST_PASSWORD} ~* +@all", front=link.port)
+
+
+class Stream(Endpoint):
+    input_row = output_row = "redis_streams: {url: r}"
+    is_main = True
+    oversize = 1_100_000
+
+    def create(self):
+        self.client = self.cell.enterContext(redis.Redis("127.0.0.1", self.server.port))
+
+    def input(self):
+        return self.server.input(self.name, **self.login())
+
+    def output(self):
+        return self.server.output(self.name, **self.login())
+
+    def write(self, payloads):
+        pipeline = self.client.pipeline()
+        for payload in payloads:
+            pipeline.xadd(self.name, {"payload": payload})
+        pipeline.execute()
+
+    def read(self):
+        return [fields[b"payload"] for _, fields in self.client.xrange(self.name)]
+
+    def expire(self):
+        self.client.xtrim(self.name, 10, approximate=False)
+
+    def recreate(self):
+        self.client.delete(self.name)
+
+    @contextlib.contextmanager
+    def full(self):
+        self.client.config_set("maxmemory", 1)
+        try:
+            yield
+        finally:
+            self.client.config_set("maxmemory", 0)
+
+    def set_password(self, password):
+        self.client.execute_command("ACL", "SETUSER", "bob", "resetpass", ">" + password)
+        config = self.server.folder / "extra.conf"
+        config.write_text(config.read_text().replace(self.cell.secrets["password"], password))
