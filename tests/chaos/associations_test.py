@@ -67,33 +67,34 @@ class Chaos(routes.Case):
 
 class RabbitMqAndKafka(Chaos):
     def test_the_example(self):
-        rabbit, kafka = self.enterContext(servers.Rabbit()), self.enterContext(servers.Kafka())
+        rabbit, kafka = self.enterContext(servers.Rabbit.shared()), self.enterContext(servers.Kafka.shared())
         self.enterContext(mock.patch.dict(os.environ, AMQP_URL=rabbit.url(), KAFKA_URL=kafka.url()))
         example = (servers.HERE / "../../examples/associations/rabbitmq-kafka.yaml").read_text()
+        example = example.replace("prices", self.name)
         # A static member takes its partitions over without waiting for a session timeout.
-        self.write("routes.yaml", example.replace("group_id: bridge", "group_id: bridge, consumer_options: {group.instance.id: one}"))
-        for topic in ("prices", "prices.replies"):
+        self.write("routes.yaml", example.replace("group_id: bridge", f"group_id: {self.name}, consumer_options: {{group.instance.id: one}}"))
+        for topic in (self.name, f"{self.name}.replies"):
             self.prepare(topic, kafka)
         channel = self.enterContext(pika.BlockingConnection(pika.URLParameters(rabbit.url() + "/?heartbeat=0"))).channel()
-        channel.queue_declare("prices", durable=True)
+        channel.queue_declare(self.name, durable=True)
         arrived = collections.deque()
         for requester in range(REQUESTERS):
-            channel.queue_declare(f"requester.{requester}")
+            channel.queue_declare(f"{self.name}.{requester}")
             channel.basic_consume(
-                f"requester.{requester}",
+                f"{self.name}.{requester}",
                 lambda _, __, fields, body, requester=requester: arrived.append((requester, fields, body)),
                 auto_ack=True,
             )
         settings = {"bootstrap.servers": kafka.url()}
         service = self.enterContext(
-            contextlib.closing(confluent_kafka.Consumer(settings | {"group.id": "service", "auto.offset.reset": "earliest"}))
+            contextlib.closing(confluent_kafka.Consumer(settings | {"group.id": self.name + "s", "auto.offset.reset": "earliest"}))
         )
-        service.subscribe(["prices"])
+        service.subscribe([self.name])
         producer, partitions = confluent_kafka.Producer(settings), random.Random(SEED)
 
         def request(number):
-            fields = pika.BasicProperties(reply_to=f"requester.{number % REQUESTERS}", correlation_id=f"c{number}")
-            channel.basic_publish("", "prices", b"%d" % number, fields)
+            fields = pika.BasicProperties(reply_to=f"{self.name}.{number % REQUESTERS}", correlation_id=f"c{number}")
+            channel.basic_publish("", self.name, b"%d" % number, fields)
 
         def serve():
             for message in service.consume(WINDOW, 0.005):

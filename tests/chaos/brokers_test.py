@@ -6,6 +6,7 @@ import random
 import shutil
 import subprocess
 import time
+import unittest
 
 import bridge
 import proxy
@@ -14,11 +15,10 @@ import servers
 from routes import LONG, file, route
 
 SEED = int(os.environ.get("MQB_SEED", random.randrange(1 << 32)))
-MESSAGES, KEYS = int(os.environ.get("MQB_MESSAGES", 1_000_000 if LONG else 20_000)), 16
+MESSAGES, KEYS = int(os.environ.get("MQB_MESSAGES", 1_000_000)), 16
 RECOVERY = 30  # seconds
 # The method of Chaos, and how often. Finding a half-open connection takes two heartbeats, 40 s in MQTT.
-FAULTS = {"kill_bridge": 50, "restart_broker": 5, "kill_broker": 5, "cut": 3, "freeze_broker": 2, "slow_down": 2, "half_open": 1, "fill_disk": 1} if LONG else \
-         {"kill_bridge": 3, "kill_broker": 1, "cut": 1, "freeze_broker": 1, "slow_down": 1}
+FAULTS = {"kill_bridge": 50, "restart_broker": 5, "kill_broker": 5, "cut": 3, "freeze_broker": 2, "slow_down": 2, "half_open": 1, "fill_disk": 1}
 if "MQB_FAULTS" in os.environ:
     FAULTS = json.loads(os.environ["MQB_FAULTS"])
 # Messages that a source may redeliver besides those in flight. Mosquitto 2.0.11 ignores the window, so it has no bound.
@@ -51,6 +51,7 @@ class Disk:
             size = shutil.disk_usage(self.folder).used + (256 << 10)
 
 
+@unittest.skipUnless(LONG, "runs with MQB_LONG=1; tests/guarantees has the short form")
 class Chaos(routes.Case):
     def kill_bridge(self):
         self.running.close()
@@ -72,7 +73,7 @@ class Chaos(routes.Case):
 
     def freeze_broker(self):
         with self.server.frozen():
-            time.sleep(7 if LONG else 0.5)
+            time.sleep(7)
 
     def slow_down(self):
         self.proxy.delay = 0.1
@@ -124,17 +125,14 @@ class Chaos(routes.Case):
         """Runs the route through all faults, at a pace that leaves work for each, then to its end. The longest wait for it to go on."""
         faults = [name for name, count in FAULTS.items() for _ in range(count) if self.server.has_socket or name.startswith(("kill", "restart"))]
         self.random.shuffle(faults)
-        if not LONG:  # the route may get through all that is left while a broker starts
-            faults.sort(key="kill_broker".__eq__)
-        self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": MESSAGES // 50 if LONG else 2000}}]}, target, batch_size=100 if LONG else 20)
+        self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": MESSAGES // 50}}]}, target, batch_size=100)
         self.running, longest = self.host(r=self.route), 0
         self.written, self.counted, self.faults, self.forgotten = set(), 0, len(faults), 0
         for fault in faults:
             self.until_moved(self.random.randrange(1, MESSAGES // len(faults) // 2))
-            if LONG:  # a short run has too few messages to guarantee it on a busy machine
-                if self.total - self.progress() < MESSAGES // 100:
-                    self.refill()
-                self.assertLess(self.progress(), self.total, f"{fault} would hit an idle bridge")
+            if self.total - self.progress() < MESSAGES // 100:
+                self.refill()
+            self.assertLess(self.progress(), self.total, f"{fault} would hit an idle bridge")
             repeats = self.counted // 100 - len(self.written)
             connections = self.proxy.accepted
             getattr(self, fault)()
@@ -190,5 +188,5 @@ for one in servers.ALL:
 Chaos.test_mongodb_changes = lambda self: self.run_all(servers.MongoDbChanges)
 
 if __name__ == "__main__":
-    bridge.PATIENCE *= 10 if LONG else 1
+    bridge.PATIENCE *= 10
     bridge.main()

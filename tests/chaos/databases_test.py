@@ -3,6 +3,7 @@
 import os
 import random
 import re
+import unittest
 
 import bridge
 import databases
@@ -12,6 +13,7 @@ from routes import LONG, file, route
 SEED = int(os.environ.get("MQB_SEED", random.randrange(1 << 32)))
 MESSAGES, KILLS, RESTARTS = (200_000, 50, 5) if LONG else (4000, 3, 1)
 BATCH = 100 if LONG else 20
+only_long = unittest.skipUnless(LONG, "runs with MQB_LONG=1; tests/guarantees has the short form")
 
 
 class Chaos(routes.Case):
@@ -79,6 +81,7 @@ class Chaos(routes.Case):
         self.count(f"{self.id().split('.')[-1]} -> file")
 
 
+@only_long
 class Sqlx(Chaos):
     def test_postgres_queue(self):
         self.both_ways(databases.Postgres)
@@ -130,6 +133,7 @@ class Capture(Chaos):
         self.assertEqual(server.sql("(TABLE source EXCEPT TABLE mirror) UNION ALL (TABLE mirror EXCEPT TABLE source) LIMIT 3"), [])
 
 
+@only_long
 class Others(Chaos):
     def test_redis_streams(self):
         self.both_ways(databases.Redis)
@@ -138,6 +142,7 @@ class Others(Chaos):
         self.both_ways(databases.Minio)
 
 
+@only_long
 class Sqs(Chaos):
     messages = MESSAGES // 10
 
@@ -158,8 +163,7 @@ class Sqs(Chaos):
         for victim in self.random.sample([0, 1] * KILLS, 2 * KILLS):
             wanted = self.written() + self.random.randrange(1, self.messages // KILLS // 2)
             self.until(lambda count=wanted: has_written(count))
-            if LONG:
-                self.assertLess(len(fed), self.messages, "the kill would hit an idle bridge")
+            self.assertLess(len(fed), self.messages, "the kill would hit an idle bridge")
             hosts[victim].close()
             hosts[victim] = self.host(r=both[victim])
         self.until(lambda: has_written(self.messages))
