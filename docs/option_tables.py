@@ -62,7 +62,7 @@ def has_no_effect(option: Schema) -> bool:
     return any(list(rule) == ["text"] and rule["text"].startswith("has no effect; it is accepted") for rule in rules)
 
 
-def table(schema: Schema) -> str:
+def table(schema: Schema, has_both_sides: bool) -> str:
     options: dict[str, Schema] = schema["properties"]
     ignored = [name for name, option in options.items() if has_no_effect(option)]
     rows = [["Option", "Type", "Default", "Side", "Meaning"]]
@@ -74,7 +74,7 @@ def table(schema: Schema) -> str:
         default = "required" if name in schema.get("required", []) else default_text(option)
         side = SIDES[option["x-mqb-sides"][0]] if "x-mqb-sides" in option else "both"
         rows.append([title, type_text(option), default, side, meaning(option)])
-    if len({row[3] for row in rows[1:]}) == 1:
+    if not has_both_sides or len({row[3] for row in rows[1:]}) == 1:
         for row in rows:
             del row[3]
     lines = [f"| {' | '.join(row)} |" for row in rows]
@@ -86,11 +86,13 @@ def table(schema: Schema) -> str:
 
 def block(program: str, selector: str) -> str:
     name, *path = selector.split(".")
-    description = subprocess.run([program, "describe", name, "--json"], stdout=subprocess.PIPE, check=True)
-    schema = json.loads(description.stdout)["schema"]
+    process = subprocess.run([program, "describe", name, "--json"], stdout=subprocess.PIPE, check=True)
+    description = json.loads(process.stdout)
+    has_both_sides = len(description["sides"]) == 2
+    schema = description["schema"]
     for option in path:
         schema = schema["properties"][option]
-    return f"<!-- options: {selector} -->\n{table(schema)}\n\n<!-- end -->"
+    return f"<!-- options: {selector} -->\n{table(schema, has_both_sides)}\n\n<!-- end -->"
 
 
 def main(action: str, program: str, directories: list[str]) -> None:
