@@ -32,8 +32,8 @@ void consumer::open() {
     broker::reread_secrets(config_);
     service_ = connect_service(host(), config_, state_);
     queue_url_ = config_.queue_url ? *config_.queue_url : url_of_queue(*service_, config_.queue);
-    const json::value attributes = queue_attributes(*service_, queue_url_, {"VisibilityTimeout", "CreatedTimestamp"});
-    identity_.compare(std::string(text_in(attributes, "CreatedTimestamp")));
+    const json::value attributes = read_attribute("VisibilityTimeout");
+    last_polled_ = broker::clock::now();
     visibility_ = std::chrono::seconds(std::max(broker::number_in<int>(text_in(attributes, "VisibilityTimeout")).value_or(30), 2));
 }
 
@@ -74,8 +74,24 @@ void consumer::serve() {
     if (extended_.is_due(tick)) extend_visibility();
 }
 
+// Reports a recreated queue on the way.
+json::value consumer::read_attribute(const char* name) {
+    json::value attributes = queue_attributes(*service_, queue_url_, {name, "CreatedTimestamp"});
+    identity_.compare(std::string(text_in(attributes, "CreatedTimestamp")));
+    return attributes;
+}
+
+// A deleted queue fails the next receive, unless it was created again while the route did not ask for messages.
+void consumer::check_identity_after_pause() {
+    try {
+        if (broker::clock::now() - last_polled_ >= 1s) read_attribute("QueueArn");
+    } catch (const service_error& error) { host().debug("cannot read the attributes of the queue: ", error.what()); }
+    last_polled_ = broker::clock::now();
+}
+
 // A drain waits a second, because a short poll asks only some of the service's servers.
 void consumer::start_polls(bool drains) {
+    check_identity_after_pause();
     if (broker::clock::now() < next_poll_ || (drains && is_empty_)) return;
     const int wait = drains ? 1 : config_.wait_time_seconds;
     while (polls_.size() < wanted_polls_) {
@@ -222,7 +238,7 @@ void consumer::report_failed_entry(std::string_view action, std::string_view cod
 
 std::optional<std::uint64_t> consumer::lag() {
     try {
-        const json::value attributes = queue_attributes(*service_, queue_url_, {"ApproximateNumberOfMessages"});
+        const json::value attributes = read_attribute("ApproximateNumberOfMessages");
         const auto waiting = broker::number_in<std::uint64_t>(text_in(attributes, "ApproximateNumberOfMessages"));
         return waiting ? std::optional(*waiting + backlog_.size()) : std::nullopt;
     } catch (const service_error&) { return {}; }

@@ -40,6 +40,8 @@ private:
         broker::clock::time_point extend_at;
     };
 
+    json::value read_attribute(const char* name);
+    void check_identity_after_pause();
     void start_polls(bool drains);
     void finish_poll(service::call& done);
     void extend_visibility();
@@ -56,7 +58,7 @@ private:
     std::chrono::seconds visibility_{};
     std::vector<service::call> polls_;
     std::size_t wanted_polls_ = 1;
-    broker::clock::time_point next_poll_;
+    broker::clock::time_point next_poll_, last_polled_;
     bool is_empty_ = false, has_warned_ = false;
     std::deque<std::pair<std::uint64_t, json::value>> backlog_;
     std::map<std::uint64_t, held_message> held_;  // in the backlog or unsettled
