@@ -59,7 +59,7 @@ class Rabbit(Endpoint):
 class Queue(Rabbit):
     input_row = output_row = "amqp: {url: a}"
     is_main = True
-    long_faults = ("input_server_crash",)
+    long_faults = ("input_server_crash", "input_replaced_secret", "input_pause", "input_recreated_while_stopped")
     expire = NO_SEQUENCE
     restore = NO_POSITION
     output = Rabbit.input

@@ -19,6 +19,7 @@ class Standard(Endpoint):
     expire = NO_SEQUENCE
     restore = NO_POSITION
     crash_server = server_pid = NotApplicable("a managed service does not restart as a whole, and moto would lose its queues")
+    long_faults = ("input_crash_ordered",)
     suffix = ""
 
     def create(self):
@@ -73,7 +74,14 @@ class Standard(Endpoint):
 class Fifo(Standard):
     input_row = output_row = "aws: {queue: q.fifo}"
     is_main = True
-    long_faults = ("input_cut", "input_pause", "input_recreated_while_stopped")
+    long_faults = (
+        "input_cut",
+        "input_pause",
+        "input_recreated_while_stopped",
+        "input_replaced_secret",
+        "output_cut_ordered",
+        "output_full_ordered",
+    )
     has_lane_per_key = True
     suffix = ".fifo"
 

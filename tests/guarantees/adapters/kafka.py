@@ -113,7 +113,7 @@ class Group(Kafka):
     input_row = "kafka: {url: k, group_id: g}"
     output_row = "kafka: {url: k}"
     is_main = True
-    long_faults = ("input_server_crash", "output_full_ordered")
+    long_faults = ("input_server_crash", "input_pause", "input_replaced_secret", "output_full_ordered")
 
 
 class NoGroup(Kafka):

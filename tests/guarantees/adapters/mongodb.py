@@ -71,7 +71,7 @@ class Queue(Collection):
     input_row = 'mongodb: {url: "mongodb://m", database: d, consume: delete}'
     output_row = 'mongodb: {url: "mongodb://m", database: d}'
     is_main = True
-    long_faults = ("input_server_crash",)
+    long_faults = ("input_server_crash", "input_replaced_secret", "input_pause", "input_recreated_while_stopped")
     expire = NO_RETENTION
     restore = NO_POSITION
     options = {"consume": "delete", "lease_seconds": 3}
