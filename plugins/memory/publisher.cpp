@@ -22,4 +22,13 @@ sdk::promises publisher::promise(const config& with) {
     return all;
 }
 
+sdk::status publisher::control(sdk::control_call& call) {
+    if (call.name() != "sender.gone") return sdk::status::unsupported;
+    const sdk::json_value notice = sdk::parse_json(call.request());
+    const sdk::json_value* const id = notice.find("id");
+    if (id == nullptr) return sdk::status::rejected;
+    sink_->sender_gone(id->text);
+    return sdk::status::done;
+}
+
 }  // namespace mqb::memory

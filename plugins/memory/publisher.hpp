@@ -13,6 +13,7 @@ public:
 
     void connect() { sink_->connect(); }
     sdk::status send(sdk::send_call& call) { return sink_->send(call); }
+    sdk::status control(sdk::control_call& call);
     void cancel(std::uint64_t operation) { sink_->cancel(operation); }
 
 private:

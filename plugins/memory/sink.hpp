@@ -14,6 +14,8 @@ public:
     virtual void connect() = 0;
     virtual sdk::status send(sdk::send_call& call) = 0;
     virtual void cancel(std::uint64_t operation) = 0;
+    // The caller behind a message of a pending send, or of the next one, no longer waits for the response.
+    virtual void sender_gone(const std::string& /*message_uuid*/) {}
 };
 
 }  // namespace mqb::memory

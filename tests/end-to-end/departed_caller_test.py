@@ -9,9 +9,10 @@ from routes import file, route
 
 
 class Http(routes.Case):
-    def serve(self, output, **options):
+    def serve(self, output, others=None, **options):
         self.port = servers.free_port()
-        self.running = self.until_state(self.host(r=route({"http": {"url": f"127.0.0.1:{self.port}"}}, output, **options)))
+        listener = route({"http": {"url": f"127.0.0.1:{self.port}"}}, output, **options)
+        self.running = self.until_state(self.host(r=listener, **(others or {})))
         self.requests = 0
 
     def until_counted(self, counter, count):
@@ -66,6 +67,37 @@ class Http(routes.Case):
         self.assertIn("precious", self.bridge("dlq", "show", str(letter["id"]), "--state-dir", self.running.state).stdout)
         self.assertEqual(self.counts(self.running)["replies_undeliverable"], 1)
         self.assertIn("answered 1", "".join(self.lines("script.log")))
+        replay = self.bridge("dlq", "replay", "1", f"{self.running.state}.json", "--state-dir", self.running.state)
+        self.assertIn("it is a reply whose caller had gone", replay.stdout + replay.stderr)
+        self.assertEqual(self.dead_letters(self.running), [letter])
+
+    def serve_chain(self, **options):
+        def ask(topic):
+            return {"memory": {"topic": topic, "request_reply": True, "request_timeout_ms": 600_000}}
+
+        relay = route({"memory": {"topic": "relay"}}, ask("pull"))
+        pull = route({"memory": {"topic": "pull"}}, {"reader": self.append([])})
+        self.serve(ask("relay"), {"relay": relay, "pull": pull}, **options)
+
+    def assert_nothing_was_taken(self):
+        self.until_counted("in_flight", 0)
+        self.append(["first"])
+        self.assertEqual(self.request().getresponse().read(), b"first")
+        self.assertEqual(self.dead_letters(self.running), [])
+
+    def test_S03_a_departure_travels_along_chained_routes(self):
+        self.serve_chain(send_window=1)
+        sent, unsent = self.request(), self.request()
+        unsent.close()
+        sent.close()
+        self.assert_nothing_was_taken()
+
+    def test_S03_a_departure_reaches_a_request_that_waits_in_a_channel(self):
+        self.serve_chain()
+        self.assertEqual(self.bridge("pause", "pull", "--state-dir", self.running.state).returncode, 0)
+        self.request().close()
+        self.bridge("resume", "pull", "--state-dir", self.running.state)
+        self.assert_nothing_was_taken()
 
 
 class Memory(routes.Case):

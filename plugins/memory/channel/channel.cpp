@@ -245,8 +245,10 @@ void channel::finish::operator()() noexcept {
         readers = one->next;  // before the completion: afterwards it may be in the line again
         delivery* given = std::exchange(one->with, nullptr);
         given->begin();
+        const auto requesters = given->requesters();  // the completion may free the batch
         one->call->give(given->list(), given);
         one->call.complete(sdk::status::done);
+        for (const auto& requester : requesters) requester->repeat_departures();
     }
 }
 

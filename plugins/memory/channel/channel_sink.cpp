@@ -52,6 +52,7 @@ sdk::status channel_sink::send_and_wait(sdk::send_call& call) {
     make_room();
     const auto waits = std::make_shared<ticket>(call, config_.request_reply);
     remember(waits);
+    for (const std::string& message_uuid : std::exchange(departed_, {})) waits->note_departure(message_uuid);
     if (config_.request_reply) waits->end_after(config_.request_timeout_ms * 1'000'000, [this](ticket& late) { end(late, this->late()); });
     one->told = waits;
     channel_->send(one.release());
@@ -89,6 +90,14 @@ void channel_sink::end(waiting_send& one, std::string_view text) {
 }
 
 std::string channel_sink::late() const { return sdk::join("no response within request_timeout_ms (", config_.request_timeout_ms, ")"); }
+
+void channel_sink::sender_gone(const std::string& message_uuid) {
+    if (!config_.request_reply || broadcast_) return;
+    const std::lock_guard lock(mutex_);
+    for (const auto& pending : waiting_)
+        if (pending->note_departure(message_uuid)) return;
+    departed_.push_back(message_uuid);
+}
 
 void channel_sink::cancel(std::uint64_t operation) {
     std::shared_ptr<waiting_send> found;

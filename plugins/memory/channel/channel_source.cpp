@@ -91,6 +91,7 @@ sdk::status channel_source::receive(sdk::receive_call& call) {
     if (answer != sdk::status::done) return answer;
     delivery* given = std::exchange(reader_.with, nullptr);
     given->begin();
+    for (const auto& requester : given->requesters()) requester->repeat_departures();  // the host handles events after this call
     return call.give(given->list(), given);
 }
 

@@ -1,7 +1,5 @@
 #include "delivery.hpp"
 
-#include <mqb/sdk/uuid.hpp>
-
 namespace mqb::memory {
 
 void delivery::add(const run& one) {
@@ -36,7 +34,14 @@ void delivery::end() noexcept {
     clear();
 }
 
-void delivery::sender_gone(const std::uint8_t* message_id) const { host_.sender_gone(sdk::uuid_text(message_id)); }
+void delivery::sender_gone(std::string_view message_uuid) const { host_.sender_gone(message_uuid); }
+
+std::vector<std::shared_ptr<settlement>> delivery::requesters() const {
+    std::vector<std::shared_ptr<settlement>> sends;
+    for (const run& part : runs_)
+        if (part.of->told && part.of->told->wants_responses()) sends.push_back(part.of->told);
+    return sends;
+}
 
 void delivery::clear() noexcept {
     runs_.clear();

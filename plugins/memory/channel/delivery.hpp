@@ -27,6 +27,8 @@ public:
     void add(const run& one);
     void begin();         // after the last add, with no lock held
     void end() noexcept;  // drops the parcels
+    // The sends that wait for responses to these messages. Call their repeat_departures once the host has the batch.
+    std::vector<std::shared_ptr<settlement>> requesters() const;
 
     bool is_empty() const noexcept { return count_ == 0; }
     std::uint32_t count() const noexcept { return count_; }
@@ -45,7 +47,7 @@ public:
     delivery* next = nullptr;
 
 private:
-    void sender_gone(const std::uint8_t* message_id) const override;
+    void sender_gone(std::string_view message_uuid) const override;
 
     const sdk::host_ref host_;
     std::vector<run> runs_;

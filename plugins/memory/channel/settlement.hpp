@@ -4,6 +4,7 @@
 #include <mqb/call.h>
 
 #include <cstdint>
+#include <string_view>
 
 namespace mqb::memory {
 
@@ -13,8 +14,8 @@ enum class answer_fate { taken, late, repeated, unwanted };
 // The reading side of some requests of one send.
 class departure_listener {
 public:
-    // Any thread. `message_id` has 16 bytes.
-    virtual void sender_gone(const std::uint8_t* message_id) const = 0;
+    // Any thread.
+    virtual void sender_gone(std::string_view message_uuid) const = 0;
 
 protected:
     ~departure_listener() = default;
@@ -37,6 +38,9 @@ public:
     // Until unwatch, the listener learns of each of these requests for whose response the sender stops waiting.
     virtual void watch(const departure_listener& /*listener*/, std::uint32_t /*first*/, std::uint32_t /*count*/) {}
     virtual void unwatch(const departure_listener& /*listener*/) noexcept {}
+    virtual bool wants_responses() const noexcept { return false; }
+    // Notifies the listeners of all departures so far. A host ignores those of messages that it has not received yet.
+    virtual void repeat_departures() {}
     // Before acknowledged: the reader has made a dead letter of it.
     virtual void buried(std::uint32_t) {}
     // The answer to a message, before acknowledged; `asked`: the message as it was read. Borrowed.

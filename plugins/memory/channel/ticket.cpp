@@ -1,6 +1,7 @@
 #include "ticket.hpp"
 
 #include <mqb/sdk/metadata_writer.hpp>
+#include <mqb/sdk/uuid.hpp>
 
 #include <algorithm>
 
@@ -80,10 +81,33 @@ void ticket::unwatch(const departure_listener& listener) noexcept {
     std::ranges::replace(listeners_, &listener, nullptr);
 }
 
-// A message is safe among the dead letters of its reader; a question has failed there.
+bool ticket::note_departure(std::string_view message_uuid) {
+    const std::lock_guard lock(mutex_);
+    if (!asks_ || is_over_) return false;
+    for (std::uint32_t i = 0; i < left_.size(); ++i) {
+        if (sdk::uuid_text((*call_)[i].id().data()) != message_uuid) continue;
+        mark_departed(i);
+        return true;
+    }
+    return false;
+}
+
+void ticket::mark_departed(std::uint32_t index) {
+    if (left_[index] == 0 || is_answered_[index]) return;
+    departed_[index] = sdk::uuid_text((*call_)[index].id().data());
+    if (listeners_[index]) listeners_[index]->sender_gone(departed_[index]);
+}
+
+void ticket::repeat_departures() {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [index, message_uuid] : departed_)
+        if (listeners_[index] && left_[index] != 0) listeners_[index]->sender_gone(message_uuid);
+}
+
+// A message is safe among the dead letters of its reader; a question has failed there, which matters only to a caller that waits.
 void ticket::buried(std::uint32_t index) {
     std::lock_guard lock(mutex_);
-    if (asks_ && !is_over_ && left_[index] == 1 && !is_answered_[index])
+    if (asks_ && !is_over_ && left_[index] == 1 && !is_answered_[index] && !departed_.contains(index))
         call_->refused(index, "the responding route rejected the request; see its dead letters");
 }
 
@@ -110,7 +134,7 @@ void ticket::end(const std::vector<bool>& unread, std::string_view text) {
         is_over_ = true;
         for (std::uint32_t i = 0; i < left_.size(); ++i) {
             if (left_[i] == 0) continue;
-            if (asks_ && listeners_[i] && !is_answered_[i]) listeners_[i]->sender_gone((*call_)[i].id().data());
+            if (asks_) mark_departed(i);
             if (!unread[i])
                 call_->uncertain(i, text);
             else if (!text.empty())

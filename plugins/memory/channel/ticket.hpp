@@ -7,6 +7,7 @@
 #include <mqb/sdk/timer.hpp>
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <vector>
@@ -29,6 +30,9 @@ public:
     void all_acknowledged(std::uint32_t first, std::uint32_t count) override;
     void watch(const departure_listener& listener, std::uint32_t first, std::uint32_t count) override;
     void unwatch(const departure_listener& listener) noexcept override;
+    bool wants_responses() const noexcept override { return asks_; }
+    bool note_departure(std::string_view message_uuid) override;
+    void repeat_departures() override;
     void buried(std::uint32_t index) override;
     answer_fate answered(std::uint32_t index, const mqb_message& asked, const mqb_message& reply) override;
     void end(const std::vector<bool>& unread, std::string_view text) override;
@@ -36,6 +40,8 @@ public:
 private:
     static void rang(void* self, bool on_time);
     void finish(sdk::status answer);
+    // With the lock held, before the call is completed.
+    void mark_departed(std::uint32_t index);
 
     mutable std::mutex mutex_;
     sdk::operation<sdk::send_call> call_;
@@ -45,6 +51,7 @@ private:
     std::vector<std::uint32_t> left_;  // of each message: settlements to come
     std::vector<bool> is_answered_;
     std::vector<const departure_listener*> listeners_;  // of each message, if the send asks; null: it is with no reader
+    std::map<std::uint32_t, std::string> departed_;     // by index, the ids of the requests whose responses have no recipient
     std::uint32_t open_;
     bool is_over_ = false;
     bool has_timer_ = false;

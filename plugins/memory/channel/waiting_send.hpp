@@ -19,6 +19,8 @@ public:
     // Whether `end` may come now; then it has to, and the send is not done in between by what enters its channels. One that is only
     // beginning ends itself soon.
     virtual bool claim_end() { return !is_over(); }
+    // The caller behind this request has gone. Returns whether the send is open and contains the request.
+    virtual bool note_departure(std::string_view /*message_uuid*/) { return false; }
     // Ends the call now. What is in `unread` never reached a reader; the rest, as far as it is not done, may have.
     // Without a text it is a cancel.
     virtual void end(const std::vector<bool>& unread, std::string_view text) = 0;
