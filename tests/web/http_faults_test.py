@@ -14,7 +14,7 @@ REQUEST = b"POST / HTTP/1.1\r\nconnection: close\r\ncontent-length: 1\r\n\r\nx"
 
 
 class Refusals(web.Case):
-    def outage(self, *refusal, burst=20, state=None, **options):
+    def outage(self, *refusal, burst=20, state=None, path="", **options):
         """The server refuses everything until it has seen three probes after the first requests."""
         stored, is_over = [], threading.Event()
 
@@ -27,7 +27,7 @@ class Refusals(web.Case):
         stub = self.stub(script)
         source = file(self.write("in", "\n".join(numbers(200)) + "\n"))
         began = time.monotonic()
-        running = self.host("--drain", r=route(source, {"http": {"url": stub.url} | options}))
+        running = self.host("--drain", r=route(source, {"http": {"url": stub.url + path} | options}))
         self.until(lambda: len(stub.requests) >= 23)
         time.sleep(0.3)  # an output that does not back off shows that in this time
         self.assertLessEqual(len(stub.requests), burst + 12 + time.monotonic() - began)
@@ -46,6 +46,20 @@ class Refusals(web.Case):
     def test_W13_a_refused_login_blames_no_message(self):
         for status in (401, 403, 308):
             self.outage(status, state="reconnecting", bearer_token="t0ken")
+
+    def test_W13_a_backlog_with_templated_urls_or_credentials_is_not_blamed(self):
+        self.outage(403, burst=40, state="reconnecting", path="/${message:id}")
+        self.outage(401, burst=40, state="reconnecting", custom_headers={"authorization": "Bearer ${message:id}"})
+
+    def test_W13_a_route_that_is_held_up_names_the_option_that_releases_it(self):
+        for status in (401, 403):
+            statuses = [407]  # an earlier outage must not hide the advice
+            stub = self.stub(lambda h, first=statuses, later=status: h.reply(first.pop() if first else later))
+            running = self.host("--drain", r=route(file(self.write("in", "1\n")), {"http": {"url": stub.url}}, require=["ordered"]))
+            self.assertTrue(running.wait_for(rf"set `reject_statuses: \[{status}\]`"), running.text)
+            self.assertEqual(self.dead_letters(running), [])
+            released = self.send("1", {"http": {"url": stub.url, "reject_statuses": [status]}}, require=["ordered"])
+            self.assertEqual(len(self.dead_letters(released)), 1)
 
     def test_W13_refused_tokens_do_not_flood_the_issuer(self):
         issuer = self.stub(lambda h: h.reply(200, b'{"access_token":"t%d"}' % len(issuer.requests)))

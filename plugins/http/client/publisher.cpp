@@ -25,6 +25,12 @@ auto retry_outcome(std::string reason, std::chrono::nanoseconds delay) {
 
 auto retry_outcome(const http_client::transfer& failed) { return retry_outcome(describe_failure(failed), failed.response.retry_after); }
 
+// For a status that holds its message back for as long as the server repeats it.
+std::string describe_with_remedy(const http_client::transfer& failed) {
+    return sdk::join(describe_failure(failed), "; if this status concerns single messages, set `reject_statuses: [", failed.response.status,
+                     "]` to dead-letter them");
+}
+
 auto refused_outcome(std::string reason) {
     return [text = std::move(reason)](const sdk::send_call& call, std::uint32_t index) { call.refused(index, text); };
 }
@@ -173,8 +179,8 @@ void publisher::decide_failure(const delivery& failed) {
     if (failed.response.failure == fault::not_connected) return decide_unsent(failed);
     if (status == 0 || failed.response.is_success() || settings.pass_through_status) return decide_incomplete(failed);
     if (std::ranges::count(settings.reject_statuses, status) != 0) return decide_rejected(failed);
-    if (status == 407) return decide_refused_login(failed);
-    if (status == 401 && !builder_->selects_credentials(failed.first_message())) return decide_refused_login(failed);
+    if (status == 401 && builder_->selects_credentials(failed.first_message())) return decide_refused_own_login(failed);
+    if (status == 401 || status == 407) return decide_refused_login(failed);
     if (settings.is_retryable(status)) return decide_unavailable(failed);
     if (status == 403 || status == 301 || status == 308) return decide_denied(failed);
     decide_rejected(failed);
@@ -201,17 +207,29 @@ void publisher::decide_incomplete(const delivery& failed) {
 }
 
 void publisher::decide_refused_login(const delivery& failed) {
+    const std::string reason = failed.response.status == 401 ? describe_with_remedy(failed) : describe_failure(failed);
     if (!is_proxied(failed)) {
         back_off(failed);
-        report_disconnected(failed);
+        report_disconnected(failed.response.status, reason);
     }
-    return_unsent(failed);
+    return_unsent(failed, reason);
+}
+
+// The credentials came from the message, so other messages may succeed, and a caller must not be able to suspend the output.
+void publisher::decide_refused_own_login(const delivery& failed) {
+    const std::string reason = describe_with_remedy(failed);
+    if (!has_callers_) {
+        note_failure(failed, false);
+        report_disconnected(failed.response.status, reason);
+    }
+    return_unsent(failed, reason);
 }
 
 // An unsent message does not count towards max_deliveries. A component that waits for the response needs the failure instead.
-void publisher::return_unsent(const delivery& failed) const {
-    if (has_callers_ || failed.wants_response) return conclude(failed.messages, retry_outcome(failed));
-    failed.messages.send->unsent_reason = describe_failure(failed);
+void publisher::return_unsent(const delivery& failed, std::string reason) const {
+    if (has_callers_ || failed.wants_response)
+        return conclude(failed.messages, retry_outcome(std::move(reason), failed.response.retry_after));
+    failed.messages.send->unsent_reason = std::move(reason);
     conclude(failed.messages, keep_outcome);
 }
 
@@ -221,10 +239,13 @@ void publisher::decide_denied(const delivery& failed) {
     const bool blames_message = is_proxied(failed) || builder_->selects_credentials(message) || breaker_.is_singled_out(failed.first_id());
     if (blames_message) return conclude(failed.messages, refused_outcome(describe_failure(failed)));
     const bool has_own_target = builder_->selects_target(message);
+    // A retry waits behind the backlog, whose responses show by then whether the server refuses every target.
+    if (has_own_target && !breaker_.is_tripped() && breaker_.has_failed_before(failed.first_id()))
+        return conclude(failed.messages, refused_outcome(describe_failure(failed)));
     note_failure(failed, !has_own_target && !has_callers_);
-    if (has_own_target && !breaker_.is_tripped()) return conclude(failed.messages, refused_outcome(describe_failure(failed)));
-    report_disconnected(failed, "; if this status concerns single messages, add it to reject_statuses");
-    conclude(failed.messages, retry_outcome(failed));
+    const std::string reason = describe_with_remedy(failed);
+    report_disconnected(failed.response.status, reason);
+    conclude(failed.messages, retry_outcome(reason, failed.response.retry_after));
 }
 
 void publisher::decide_unavailable(const delivery& failed) {
@@ -236,7 +257,7 @@ void publisher::decide_unavailable(const delivery& failed) {
         back_off(failed);
     else if (suggests_overload)
         note_failure(failed, false);
-    if (status == 429) return return_unsent(failed);
+    if (status == 429) return return_unsent(failed, describe_failure(failed));
     conclude(failed.messages, retry_outcome(failed));
 }
 
@@ -255,8 +276,8 @@ void publisher::decide_rejected(const delivery& failed) {
 
 void publisher::note_success(const delivery& finished) {
     breaker_.on_success(finished.number, finished.first_id());
-    if (!is_disconnected_ || breaker_.is_tripped()) return;
-    is_disconnected_ = false;
+    if (!outage_status_ || breaker_.is_tripped()) return;
+    outage_status_.reset();
     host().connected();
 }
 
@@ -274,10 +295,10 @@ void publisher::back_off(const delivery& failed) {
     if (!was_tripped && breaker_.is_tripped()) host().warning("all requests back off until one succeeds: ", backoff_reason_);
 }
 
-void publisher::report_disconnected(const delivery& failed, std::string_view advice) {
-    if (is_disconnected_ || !breaker_.is_tripped()) return;
-    is_disconnected_ = true;
-    host().reconnecting(sdk::join(describe_failure(failed), advice));
+void publisher::report_disconnected(int status, std::string_view reason) {
+    if (outage_status_ == status || !breaker_.is_tripped()) return;
+    outage_status_ = status;
+    host().reconnecting(reason);
 }
 
 // A caller that chooses the target of its request must not be able to suspend the output for the other callers.

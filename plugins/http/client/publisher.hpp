@@ -63,14 +63,15 @@ private:
     void decide_unsent(const delivery& failed);
     void decide_incomplete(const delivery& failed);
     void decide_refused_login(const delivery& failed);
+    void decide_refused_own_login(const delivery& failed);
     void decide_denied(const delivery& failed);
     void decide_unavailable(const delivery& failed);
     void decide_rejected(const delivery& failed);
-    void return_unsent(const delivery& failed) const;
+    void return_unsent(const delivery& failed, std::string reason) const;
     void note_success(const delivery& finished);
     void note_failure(const delivery& failed, bool blames_server);
     void back_off(const delivery& failed);
-    void report_disconnected(const delivery& failed, std::string_view advice = {});
+    void report_disconnected(int status, std::string_view reason);
     bool is_proxied(const delivery& request) const noexcept;
     void requeue(const slice& messages);
     void release_callers();
@@ -89,7 +90,8 @@ private:
     std::deque<slice> waiting_;
     std::list<delivery> running_;
     std::string backoff_reason_;
-    bool is_starting_ = false, is_disconnected_ = false;
+    std::optional<int> outage_status_;  // with which the output has reported itself disconnected
+    bool is_starting_ = false;
 };
 
 }  // namespace mqb::http
