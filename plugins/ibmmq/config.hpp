@@ -51,7 +51,7 @@ struct config : broker::settings {
     correlation_by correlation;
     std::optional<int> ccsid, convert_to;
     int max_message_size, wait_timeout_ms, internal_buffer_size;
-    bool bindings, browse, convert, logical_order, complete_messages, action_reports, disable_status_inq, parse_rfh2;
+    bool bindings, browse, open_exclusive, convert, logical_order, complete_messages, action_reports, disable_status_inq, parse_rfh2;
     bool properties, persistent, segmentation, new_message_id, pass_context;
 
     static constexpr auto server_options() {
@@ -120,6 +120,13 @@ struct config : broker::settings {
                        .by_default(false)
                        .consumer_only()
                        .doc("Reads messages without removing them from the queue."),
+                   option("open_exclusive", &config::open_exclusive)
+                       .by_default(false)
+                       .consumer_only()
+                       .warns(R"([{"is":"true","with":{"browse":"true"},"text":"has no effect with browse: true"},)"
+                              R"({"is":"true","with":{"topic":"*"},"text":"has no effect with topic"}])")
+                       .doc("Opens the queue for exclusive input, which keeps the order after a crash. The input waits while another "
+                            "connection reads the queue."),
                    option("convert", &config::convert).by_default(true).doc("Converts received messages in the format MQSTR to UTF-8."),
                    option("convert_to", &config::convert_to)
                        .at_least(1)

@@ -14,6 +14,8 @@ sdk::promises consumer::promise(const config& with) {
     all.acknowledges(sdk::settles::batch).unsettled(0, 1).stable_identity().takes(MQB_REPLY);
     if (with.browse) return with.marks_browsed() ? all : all.clear(MQB_ACKNOWLEDGES);
     all.takes(MQB_REJECT);
+    // The queue manager backs out the batch of a dead connection only when it notices. A subscription has one reader at a time.
+    if (!with.topic && !with.open_exclusive) all.redelivers_late();
     return with.topic && !with.subscription ? all.clear(MQB_ACKNOWLEDGES) : all.keeps_position();
 }
 
@@ -26,7 +28,8 @@ void consumer::open() {
         if (!config_.disable_status_inq) attributes_ = queue_;
     } else {
         MQOD queue = queue_named(config_.queue);
-        require(connection_->open(queue, MQOO_NO_READ_AHEAD | (config_.browse ? MQOO_BROWSE : MQOO_INPUT_AS_Q_DEF), queue_),
+        const MQLONG input_mode = config_.open_exclusive ? MQOO_INPUT_EXCLUSIVE : MQOO_INPUT_AS_Q_DEF;
+        require(connection_->open(queue, MQOO_NO_READ_AHEAD | (config_.browse ? MQOO_BROWSE : input_mode), queue_),
                 "MQOPEN " + config_.target());
         if (!config_.disable_status_inq && !config_.browse) open_attributes(text_in(queue.ResolvedQName));
     }

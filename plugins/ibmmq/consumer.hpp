@@ -19,7 +19,10 @@ struct receipt {
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), exits_(made, config_) {}
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), exits_(made, config_) {
+        if (made.requires_order() && promise(with).has(MQB_REDELIVERS_LATE))
+            host().info("to keep the order after a crash, set open_exclusive: true; the queue then has one reader at a time");
+    }
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
 

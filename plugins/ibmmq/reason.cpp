@@ -35,7 +35,7 @@ constexpr known_reason reasons[] = {
     {MQB_NAMED(MQRC_SYNCPOINT_LIMIT_REACHED), remedy::reconnect, "the unit of work has reached MAXUMSGS"},
     {MQB_NAMED(MQRC_MAX_CONNS_LIMIT_REACHED), remedy::reconnect, "too many programs are connected"},
     {MQB_NAMED(MQRC_OBJECT_CHANGED), remedy::reconnect, "the object was altered and is reopened"},
-    {MQB_NAMED(MQRC_OBJECT_IN_USE), remedy::reconnect, "another program has opened it exclusively"},
+    {MQB_NAMED(MQRC_OBJECT_IN_USE), remedy::reconnect, "another program has opened it exclusively, or reads it while open_exclusive is set"},
     {MQB_NAMED(MQRC_Q_DELETED), remedy::reconnect, "it was deleted"},
     {MQB_NAMED(MQRC_Q_MGR_NOT_AVAILABLE), remedy::reconnect, "the queue manager is not running"},
     {MQB_NAMED(MQRC_TRUNCATED_MSG_ACCEPTED), remedy::reconnect, "the message was truncated and is backed out"},

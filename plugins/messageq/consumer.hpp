@@ -21,8 +21,11 @@ public:
     ~consumer() override { stop(); }
 
     // A group can require its confirmations in order, so the unit is the prefix.
-    static sdk::promises promise(const config& /*with*/) {
-        return sdk::promises().acknowledges(sdk::settles::prefix).keeps_position().takes(MQB_REPLY).takes(MQB_REPLY_MORE);
+    static sdk::promises promise(const config& options) {
+        sdk::promises promised;
+        promised.acknowledges(sdk::settles::prefix).keeps_position().takes(MQB_REPLY).takes(MQB_REPLY_MORE);
+        // A dead program keeps its unconfirmed messages until the group notices. Other queue types cannot be attached before then.
+        return options.queue_type == queue_kind::multireader ? promised.redelivers_late() : promised;
     }
 
 private:

@@ -74,6 +74,22 @@ class Delivery(contract.Queues, Case):
             self.assertEqual([one[0] for one in calls if one[0] == "MQCMIT" or one[::2] == (verb, 2)], [word for n in (10, 10, 5) for word in [verb] * n + ["MQCMIT"]])
             self.assertEqual((len({one[1] for one in calls}), [one[0] for one in calls[-2:]]), (1, ["MQBACK", "MQDISC"]))
 
+    def test_N02_only_an_exclusive_input_is_ordered_and_it_waits_for_an_old_connection(self):
+        self.put("created", "shared")
+        self.program.get(self.name, mqi.SYNCPOINT)
+        running = self.drain(self.source, file("shared"), require=["ordered"])
+        self.assertEqual(self.lines("shared"), ["shared"])
+        self.assertIn("not ordered", running.text)
+        self.assertIn("set open_exclusive: true", running.text)
+        self.put("paid")
+        running = self.host(r=route(self.server.input(self.name, open_exclusive=True), file("out"), require=["ordered"]))
+        self.assertTrue(running.wait_for("OBJECT_IN_USE"), running.text)
+        self.sql("UPDATE connections SET is_broken = 1")
+        self.until(lambda: len(self.lines()) == 2)
+        self.stop(running)
+        self.assertEqual(self.lines(), ["created", "paid"])
+        self.assertNotIn("not ordered", running.text)
+
     def test_an_ordered_route_commits_whole_batches_and_keeps_its_order_across_failures(self):
         self.sql("UPDATE manager SET logs = 1")
         self.inject("MQPUT", 2053, skip=30)

@@ -174,6 +174,27 @@ class Delivery(Case):
         self.send(["a"], self.endpoint)
         self.assertEqual((self.received(self.endpoint), self.sql("SELECT sum(times) FROM faults")), (["a"], [(0,)]))
 
+    def test_N02_a_multireader_queue_is_not_ordered(self):
+        self.put("created", "paid")
+        self.program.attach(self.name)
+        self.program.get(confirms=False)
+        self.assertIn("not ordered", self.drain(self.endpoint, file("out"), require=["ordered"]).text)
+        self.assertEqual(self.lines(), ["paid"])
+
+    def test_N02_a_secondary_queue_waits_for_the_old_attachment(self):
+        self.queue = self.server.define("SECONDARY", pams.SECONDARY)
+        self.program.attach("SECONDARY", pams.SECONDARY)
+        self.put("created", "paid")
+        self.program.get(confirms=False)
+        running = self.host(r=route(self.server.input("SECONDARY", queue_type="secondary"), file("out"), require=["ordered"]))
+        self.assertTrue(running.wait_for("pams_attach_q"), running.text)
+        self.program.close()
+        self.program.attach("", pams.PRIMARY)
+        self.until(lambda: len(self.lines()) == 2)
+        self.stop(running)
+        self.assertEqual(self.lines(), ["created", "paid"])
+        self.assertNotIn("not ordered", running.text)
+
     def test_order_by_keeps_the_order_across_failed_puts(self):
         for status in (-14, 11, 19, -280):
             self.sql("INSERT INTO faults (call, status) VALUES ('pams_put_msg', ?)", status)

@@ -26,7 +26,7 @@ void check_get(const object& from, const MQMD& descriptor, const MQGMO& options)
     demand(!(how & MQGMO_LOGICAL_ORDER) || descriptor.Version == 2, MQRC_WRONG_MD_VERSION);
     demand(options.Version == 1 || !(options.MatchOptions & ~(MQMO_MATCH_MSG_ID | MQMO_MATCH_CORREL_ID)), MQRC_MATCH_OPTIONS_ERROR);
     how& browsing ? demand(from.options & MQOO_BROWSE, MQRC_NOT_OPEN_FOR_BROWSE)
-                  : demand(from.options & (MQOO_INPUT_AS_Q_DEF | MQOO_INPUT_SHARED), MQRC_NOT_OPEN_FOR_INPUT);
+                  : demand(from.options & (MQOO_INPUT_AS_Q_DEF | MQOO_INPUT_SHARED | MQOO_INPUT_EXCLUSIVE), MQRC_NOT_OPEN_FOR_INPUT);
 }
 
 // Of the columns id, descriptor, expires, backouts.

@@ -38,6 +38,7 @@ CREATE TABLE messages (
 CREATE INDEX in_order ON messages (unit, queue, rank, id);
 
 CREATE TABLE subscriptions (name, topic, queue, holder);  -- name '': not durable
+CREATE TABLE readers (connection, queue, is_exclusive, UNIQUE (connection, queue));
 CREATE TABLE connections (id INTEGER PRIMARY KEY AUTOINCREMENT, is_broken DEFAULT 0);
 
 -- After `skip` calls of that verb, `times` of them end with this reason: in the place of their work, or behind it.

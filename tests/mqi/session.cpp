@@ -146,6 +146,7 @@ void session::release(MQHCONN of) {
     sql_("DELETE FROM messages WHERE unit = 0 AND queue IN (SELECT name FROM queues WHERE owner = ?)", of);
     sql_("DELETE FROM subscriptions WHERE holder = ? AND name = ''", of);
     sql_("UPDATE subscriptions SET holder = 0 WHERE holder = ?", of);
+    sql_("DELETE FROM readers WHERE connection = ?", of);
     sql_("DELETE FROM queues WHERE owner = ?", of);
 }
 
@@ -162,8 +163,17 @@ std::string session::new_name(std::string_view prefix) {
     return std::string(prefix) + std::to_string(id) + '.' + std::to_string(++serial_);
 }
 
+// A connection counts as a reader until it ends.
+void session::add_reader(const std::string& queue, bool is_exclusive) {
+    const MQLONG exclusive = is_exclusive ? 1 : 0;
+    const bool is_in_use = static_cast<bool>(sql_("SELECT 1 FROM readers WHERE queue = ? AND (is_exclusive OR ?)", queue, exclusive));
+    demand(!is_in_use, MQRC_OBJECT_IN_USE);
+    sql_("INSERT OR IGNORE INTO readers VALUES (?, ?, ?)", id, queue, exclusive);
+}
+
 object session::resolve(MQOD& what, MQLONG options, bool is_for_one_put) {
-    constexpr MQLONG inputs = MQOO_INPUT_AS_Q_DEF | MQOO_INPUT_SHARED, uses = inputs | MQOO_BROWSE | MQOO_OUTPUT | MQOO_INQUIRE;
+    constexpr MQLONG inputs = MQOO_INPUT_AS_Q_DEF | MQOO_INPUT_SHARED | MQOO_INPUT_EXCLUSIVE,
+                     uses = inputs | MQOO_BROWSE | MQOO_OUTPUT | MQOO_INQUIRE;
     check_head(what, "OD  ", 4, MQRC_OD_ERROR);
     at_most_one(options, inputs);
     demand(options & uses && !(options & ~(uses | MQOO_SET_ALL_CONTEXT | MQOO_FAIL_IF_QUIESCING | MQOO_NO_READ_AHEAD)), MQRC_OPTIONS_ERROR);
@@ -187,6 +197,7 @@ object session::resolve(MQOD& what, MQLONG options, bool is_for_one_put) {
         sql_("INSERT INTO queues (name, owner) VALUES (?, ?)", made.queue = new_name(pattern.substr(0, pattern.size() - 1)), id);
         fill(what.ObjectName, made.queue);
     }
+    if (options & inputs) add_reader(made.queue, (options & MQOO_INPUT_EXCLUSIVE) != 0);
     if (what.Version >= 3) fill(what.ResolvedQName, made.queue), fill(what.ResolvedQMgrName, manager_);
     return made;
 }

@@ -78,6 +78,7 @@ private:
     void back_out(MQHCONN of);
     void release(MQHCONN of);
     void release_the_dead();
+    void add_reader(const std::string& queue, bool is_exclusive);
     MQLONG depth_of(const std::string& queue);
     void join_unit();
     std::string new_name(std::string_view prefix);

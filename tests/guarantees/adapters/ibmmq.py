@@ -61,6 +61,15 @@ class Queue(Endpoint):
         self.server.sql("UPDATE manager SET login = ?", f"bob:{password}")
 
 
+class ExclusiveQueue(Queue):
+    input_row = "ibmmq: {queue_manager: Q, bindings: true, open_exclusive: true}"
+    output_row = None
+    is_main = False
+
+    def input(self):
+        return self.server.input(self.name, open_exclusive=True, **self.login())
+
+
 class Topic(Queue):
     input_row = "ibmmq: {queue_manager: Q, bindings: true, topic: t}"
     output_row = None

@@ -46,3 +46,15 @@ class Queue(Endpoint):
         self.server.sql("UPDATE queues SET max_depth = 15 WHERE name = ?", self.name)
         yield
         self.server.sql("UPDATE queues SET max_depth = 0 WHERE name = ?", self.name)
+
+
+class SecondaryQueue(Queue):
+    input_row = "messageq: {queue: Q, queue_type: secondary}"
+    output_row = None
+    is_main = False
+
+    def create(self):
+        self.number = self.server.define(self.name, pams.SECONDARY)
+
+    def input(self):
+        return self.server.input(self.name, queue_type="secondary", max_message_size=SIZE_LIMIT)
