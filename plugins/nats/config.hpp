@@ -2,6 +2,7 @@
 #pragma once
 
 #include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/pending_first.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/broker/url.hpp>
@@ -18,7 +19,7 @@ struct config : broker::settings {
     sdk::name_field subject;
     std::optional<std::string> stream, durable, start, token, credentials_file, nkey, nkey_seed_file;
     std::vector<std::string> stream_subjects;
-    bool no_jetstream, subscriber_mode, deduplicate, shared, tls_handshake_first, stream_timestamp, pipeline_ordered;
+    bool no_jetstream, subscriber_mode, deduplicate, shared, tls_handshake_first, stream_timestamp, pipeline_ordered, pending_first;
     std::int64_t stream_max_messages, stream_max_bytes;
     int prefetch_count, ack_wait_ms, stream_replicas;
 
@@ -85,6 +86,7 @@ struct config : broker::settings {
                        .at_least(500)
                        .consumer_only()
                        .doc("The `ack_wait` of a new consumer: how long after a crash unacknowledged messages are redelivered."),
+                   broker::pending_first_option(&config::pending_first).warns(needs_jetstream),
                    option("deduplicate", &config::deduplicate)
                        .by_default(false)
                        .publisher_only()

@@ -21,7 +21,8 @@ sdk::promises consumer::promise(const config& with) {
     all.takes(MQB_ACK).takes(MQB_REPLY).takes(MQB_REPLY_MORE);
     if (with.no_jetstream) return all.emptied_at_stop();
     all.stable_identity().takes(MQB_NACK).takes(MQB_REJECT);
-    if (!with.subscriber_mode) all.keeps_position().redelivers_late().orders_on_request();
+    if (!with.subscriber_mode) all.keeps_position().redelivers_late();
+    if (!with.subscriber_mode && with.pending_first) all.orders_on_request();
     return with.subscriber_mode && (with.start_policy() != "all" && !with.start_policy().starts_with("by_"))
                ? all
                : all.acknowledges(sdk::settles::message);

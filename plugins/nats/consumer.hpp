@@ -19,7 +19,8 @@ using receipt = std::list<std::string>::const_iterator;
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made), requires_order_(made.requires_order()) {
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made),
+          requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)) {
         if (!config_.no_jetstream) gaps_.emplace(made, config_);
     }
     ~consumer() override { stop(); }

@@ -7,13 +7,24 @@ bool pending_recovery::may_pull(jetstream& server) {
     const bool is_overdue = broker::clock::now() >= deadline_;
     if (state_ == state::awaiting_expiry) return is_overdue;
     const consumer_info reader = server.consumer(consumer_name_);
-    if (reader.open_pulls != 0 && !is_overdue) return false;
-    state_ = state::ready;
-    if (reader.open_pulls != 0)
+    const bool is_observing = state_ == state::observing;
+    const bool has_pulled = reader.open_pulls != 0 || (is_observing && reader.deliveries > observed_deliveries_);
+    if (has_pulled) {
+        if (!is_observing && !is_overdue) return false;
+        state_ = state::ready;
         host_.warn(sdk::join("another client reads the consumer \"", consumer_name_,
-                             "\", so messages are not delivered in order; make the route exclusive, or give it its own durable"));
-    else if (reader.ack_pending != 0)
+                             "\", so messages are not delivered in order; for order, make the route exclusive or give it its own durable",
+                             broker::pending_first_advice));
+    } else if (reader.ack_pending == 0) {
+        state_ = state::ready;
+    } else if (!is_observing) {
+        state_ = state::observing;
+        observed_deliveries_ = reader.deliveries;
+        deadline_ = broker::clock::now() + pull_time;
+    } else if (is_overdue) {
+        state_ = state::ready;
         request_redelivery(server, reader);
+    }
     return state_ == state::ready;
 }
 
@@ -22,11 +33,14 @@ void pending_recovery::request_redelivery(jetstream& server, const consumer_info
     expected_ = reader.ack_pending;
     const std::int64_t first = std::max(reader.acknowledged_sequence + 1, server.stream().first_sequence);
     if (reader.delivered_sequence - first >= max_sequences) {
-        host_.info("waiting for ack_wait to pass, so that ", expected_, " unacknowledged messages are redelivered first");
+        host_.info("waiting for ack_wait to pass, so that ", expected_, " unacknowledged messages are redelivered first",
+                   broker::pending_first_advice);
         state_ = state::awaiting_expiry;
         deadline_ = broker::clock::now() + reader.ack_wait + pull_time;
         return;
     }
+    host_.info("to keep the order, ", expected_, " unacknowledged messages of the consumer \"", consumer_name_,
+               "\" are redelivered first, which duplicates any that another client still holds", broker::pending_first_advice);
     // A message that is already queued for redelivery would keep its place. A NAK with a delay takes it out of that queue.
     server.acknowledge_from(reader, first, sdk::join(R"(-NAK {"delay":)", reader.ack_wait.count(), '}'));
     server.acknowledge_from(reader, first, "-NAK");

@@ -12,6 +12,7 @@ namespace mqb::nats {
 //
 // States:
 //   awaiting_pulls   A pull of the earlier connection may still be open, and would take messages.
+//   observing        Messages are pending and no pull is open. A new pull proves a live competitor, which keeps its messages.
 //   awaiting_expiry  There are too many sequences to name, so the pending messages are left to expire.
 //   ready            The input may pull.
 // Threads: one. Errors: as for jetstream.
@@ -28,7 +29,7 @@ public:
     void note_returned() noexcept { recognises_copies_ = false; }
 
 private:
-    enum class state { awaiting_pulls, awaiting_expiry, ready };
+    enum class state { awaiting_pulls, observing, awaiting_expiry, ready };
 
     void request_redelivery(jetstream& server, const consumer_info& reader);
 
@@ -36,6 +37,7 @@ private:
     const std::string consumer_name_;
     state state_ = state::awaiting_pulls;
     broker::clock::time_point deadline_ = broker::clock::now() + 3 * pull_time;
+    std::int64_t observed_deliveries_ = 0;
     std::int64_t expected_ = 0;
     std::uint64_t highest_sequence_ = 0;
     // While it holds, every delivery has come to this connection in order: `recovered_`, and then all from `first_new_sequence_` on.

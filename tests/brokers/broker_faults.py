@@ -41,6 +41,15 @@ class Case(routes.Case):
     def until_delivered(self, running, payload):
         self.until(lambda: running.wait_a_moment() and payload in self.lines())
 
+    def assert_competes(self, source, payloads):
+        """A route that asks for order leaves the messages of another consumer alone, and is not called ordered."""
+        running = self.resume(source, require=["ordered"])
+        self.until_delivered(running, payloads[-1])
+        self.stop(running)
+        self.assertEqual(self.lines(), payloads)
+        self.assertIn("not ordered", running.text)
+        self.assertNotIn("to keep the order", running.text)
+
     def assert_damage_stops_the_route(self, source, pattern):
         self.state_file(pattern).write_text("damaged")
         running = self.resume(source, None, "--drain")

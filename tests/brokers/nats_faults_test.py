@@ -1,6 +1,7 @@
 """JetStream under retention, crashes and full streams, with nats-py at the other end."""
 
 import asyncio
+import contextlib
 import importlib
 import shutil
 import signal
@@ -131,8 +132,38 @@ class JetStream(broker_faults.Case):
         self.publish(["created"])
         self.stall(self.source(), 1).close()
         self.publish(["paid"])
-        self.until_delivered(self.resume(self.source(), require=["ordered"]), "paid")
+        running = self.resume(self.source(), require=["ordered"])
+        self.assertTrue(running.wait_for("duplicates any that another client still holds.*pending_first: false"))
+        self.until_delivered(running, "paid")
         self.assertEqual(self.lines(), ["created", "paid"])
+
+    def test_a_replica_without_pending_first_duplicates_nothing(self):
+        self.create()
+        self.publish(numbers(2))
+        self.stall(self.source(), 2).close()
+        self.publish(numbers(3, 2))
+        self.assert_competes(self.source(pending_first=False), numbers(3, 2))
+
+    def test_a_busy_competitor_keeps_its_messages(self):
+        self.create()
+        self.publish(numbers(2000))
+        self.check(self.source(), None, "--connect")
+
+        async def compete(api):
+            """Each pull is served at once, so the input never sees an open one."""
+            subscription = await api.pull_subscribe_bind("d", self.name)
+            await subscription.fetch(1, timeout=bridge.PATIENCE)
+            running = self.resume(self.source(), require=["ordered"])
+            while not self.lines():
+                with contextlib.suppress(asyncio.TimeoutError):
+                    await subscription.fetch(1, timeout=1)
+                await asyncio.sleep(0.03)
+            return running
+
+        running = self.ask(compete)
+        self.stop(running)
+        self.assertNotIn("0", self.lines())
+        self.assertRegex(running.text, "another client reads.*pending_first: false")
 
     def test_N02_pending_messages_come_first_after_each_crash(self):
         self.create()
