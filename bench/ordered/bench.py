@@ -48,8 +48,11 @@ class Run:
 WORKS = {
     "kafka": Work("servers.Kafka", 1_000_000, output_options={"partition_key": KEY}),
     "nats": Work("servers.Nats", 100_000),
-    "amqp": Work("servers.Rabbit", 20_000),
+    "nats-pipelined": Work("servers.Nats", 100_000, output_options={"pipeline_ordered": True}),
+    "amqp": Work("servers.Rabbit", 10_000),
+    "amqp-stream": Work("servers.Rabbit", 50_000, output_options={"queue_type": "stream"}),
     "mqtt": Work("servers.Mosquitto", 100_000, "set_tcp_nodelay true"),
+    "mqtt-v3": Work("servers.Mosquitto", 100_000, "set_tcp_nodelay true", {"protocol": "v3"}),
     "redis_streams": Work("databases.Redis", 200_000, "appendfsync everysec"),
     "mongodb": Work("servers.MongoDb", 50_000),
     "ibmmq": Work("servers.QueueManager", 20_000),

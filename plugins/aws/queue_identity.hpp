@@ -10,7 +10,7 @@ namespace mqb::aws {
 // Threads: one. Errors: as for support::checkpoint.
 class queue_identity {
 public:
-    queue_identity(const sdk::context& context, std::string queue) : host_(context.host()), queue_(std::move(queue)) {
+    queue_identity(const sdk::context& context, std::string_view queue) : host_(context.host()), queue_(queue) {
         const support::checkpoint_context checkpoints(context);
         if (auto storage = checkpoints.storage({}, queue_))
             checkpoint_.emplace(checkpoints, queue_, std::move(storage), support::checkpoint_source{"sqs:" + queue_});

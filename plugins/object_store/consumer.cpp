@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include "aws/signature.hpp"
+
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>

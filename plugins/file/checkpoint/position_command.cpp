@@ -42,18 +42,19 @@ void remove_position_file(const std::string& path) {
 
 sdk::checkpoint_report handle_single_file(const config& settings, const sdk::checkpoint_request& request) {
     const std::string sidecar = settings.is_group() ? settings.position_file() : settings.path + ".consumed";
+    const std::string& path = settings.path;
     group_position position(sidecar, "stop the route that is running there", settings.is_array());
     if (request.action != sdk::checkpoint_action::show) position.keep_alone();
     if (request.action == sdk::checkpoint_action::reset) {
         remove_position_file(sidecar);
         position.forget();
     } else if (request.action == sdk::checkpoint_action::set) {
-        input_file file(settings.path);
+        input_file file(path);
         open_at(settings, file, request.position);
         position.start_at(file, file.position(), last_change(rotated_files(settings.path)), false);
         sync_directory_of(sidecar);
     }
-    sdk::checkpoint_report report{settings.path, sdk::join("the file '", sidecar, '\'')};
+    sdk::checkpoint_report report{path, sdk::join("the file '", sidecar, '\'')};
     const std::optional<std::string> text = read_small_file(sidecar);
     if (!text) return report;
     if (const std::optional<std::uint64_t> offset = position_from(*text))
@@ -92,7 +93,8 @@ sdk::checkpoint_reports show_pattern(const config& settings) {
         } catch (const sdk::failure& error) { report.problem = error.what(); }
         reports.push_back(std::move(report));
     }
-    if (reports.empty() || damaged_lines > 0) reports.push_back({settings.path, location});
+    const std::string& pattern = settings.path;
+    if (reports.empty() || damaged_lines > 0) reports.push_back({pattern, location});
     if (damaged_lines > 0) reports.back().problem = sdk::join(damaged_lines, " lines are damaged; the input would use earlier positions");
     return reports;
 }

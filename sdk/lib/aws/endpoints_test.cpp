@@ -25,7 +25,7 @@ struct scratch_config {
     }
     ~scratch_config() { ::unlink(path.c_str()); }
 
-    std::string path = (std::filesystem::temp_directory_path() / "mqb-aws-XXXXXX").string();
+    std::string path = (std::filesystem::temp_directory_path() / "mqb-aws-").string() + std::string(6, 'X');
 };
 
 }  // namespace
