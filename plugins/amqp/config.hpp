@@ -3,6 +3,7 @@
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/failover.hpp>
+#include <mqb/sdk/broker/pending_first.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/context.hpp>
@@ -21,7 +22,7 @@ struct config : broker::settings {
     std::optional<std::string> exchange_type, queue_type, start;
     std::vector<std::string> bindings;
     arguments queue_arguments, binding_arguments;
-    bool subscribe_mode, no_persistence, no_declare_queue, mandatory;
+    bool subscribe_mode, no_persistence, no_declare_queue, mandatory, pending_first;
     std::uint16_t prefetch_count;
     std::uint32_t max_destinations;
 
@@ -94,6 +95,7 @@ struct config : broker::settings {
                        .at_least(1)
                        .consumer_only()
                        .doc("The maximum number of unacknowledged messages."),
+                   broker::pending_first_option(&config::pending_first),
                    option("no_persistence", &config::no_persistence)
                        .by_default(false)
                        .doc("Declares a transient queue and publishes transient messages, which a broker restart loses."),

@@ -15,6 +15,11 @@ struct refusal {
     std::string text;
 };
 
+// The broker has ended the consumer with basic.cancel. The connection is still usable.
+struct consumer_cancelled : sdk::failure {
+    explicit consumer_cancelled(const std::string& text) : sdk::failure(sdk::status::disconnected, text) {}
+};
+
 // What the broker sends unasked.
 struct incoming {
     enum class kind { delivery, returned, ack, nack } what = kind::delivery;

@@ -82,7 +82,7 @@ bool connection::take_method(const amqp_method_t& method) {
             return is_blocked_ = true, false;
         case AMQP_CONNECTION_UNBLOCKED_METHOD: return host_.connected(), is_blocked_ = false;
         case AMQP_BASIC_CANCEL_METHOD:
-            throw sdk::disconnected(address_, ": the queue \"", config_.queue, "\" was deleted or is unavailable");
+            throw consumer_cancelled(sdk::join(address_, ": the queue \"", config_.queue, "\" was deleted or is unavailable"));
         case AMQP_CONNECTION_CLOSE_METHOD: throw closed_by_broker(address_, as<amqp_connection_close_t>(method));
         case AMQP_CHANNEL_CLOSE_METHOD: {
             constexpr std::string_view before_limit = "max size ";

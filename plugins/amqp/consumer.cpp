@@ -10,7 +10,7 @@ sdk::promises consumer::promise(const config& with) {
     all.takes(MQB_ACK).takes(MQB_REJECT).takes(MQB_REPLY).takes(MQB_REPLY_MORE).unsettled(with.prefetch_count, 0);
     if (!with.subscribe_mode && with.queue_type != "stream" && !with.has_single_active_consumer()) {
         all.redelivers_late();
-        if (number_in_url(with.servers().front(), "heartbeat", 10) != 0) all.orders_on_request();
+        if (with.pending_first && number_in_url(with.servers().front(), "heartbeat", 10) != 0) all.orders_on_request();
     }
     return with.subscribe_mode ? all : all.acknowledges(sdk::settles::message).keeps_position();
 }
@@ -28,34 +28,48 @@ void consumer::open() {
     const bool binds = config_.subscribe_mode || config_.binds();
     if (binds || config_.exchange_type) topology_.prepare_exchange(config_.exchange);
     queue_ = config_.subscribe_mode ? topology_.declare_temporary_queue() : std::string(config_.queue);
-    const bool is_new = !config_.subscribe_mode && topology_.prepare_queue(queue_);
-    if (is_new && is_stream_.has_value() && !*is_stream_)
-        broker::report_gap(host(), sdk::join("the queue \"", queue_, "\" was deleted with any messages in it, and is declared again"));
+    if (!config_.subscribe_mode) {
+        history_.load();
+        if (history_.was_read() && topology_.state_of(queue_) == queue_state::absent) history_.note_deleted();
+        topology_.prepare_queue(queue_);
+    }
     if (config_.no_declare_queue) connection_.messages_in(queue_);
     if (binds) topology_.bind(queue_);
     if (!is_stream_) is_stream_ = !config_.subscribe_mode && topology_.inspect(queue_);
     if (config_.start && !*is_stream_) throw sdk::bad_config("start: the queue \"", queue_, "\" is not a stream");
     for (const std::string& description : topology_.take_created()) report_created(description);
     opened_at_ = broker::clock::now();
+    has_logged_wait_ = false;
 }
 
 // The broker requeues the messages of a dead connection in their old places, but only when it has missed up to three heartbeats.
+// A consumer that outlasts them is a competitor. There is no order beside one, so later connections do not wait.
 bool consumer::may_start_consuming() {
-    if (!requires_order_ || *is_stream_ || config_.has_single_active_consumer() || connection_.consumers_of(queue_) == 0) return true;
+    if (!delivers_pending_first_ || *is_stream_) return true;
+    const bool has_others = connection_.consumers_of(queue_) != 0;
     const std::chrono::seconds limit(4 * amqp_get_heartbeat(connection_.get()));
-    if (broker::clock::now() - opened_at_ >= limit) {
-        host().warn(
-            sdk::join("the queue \"", queue_,
-                      "\" has another consumer, so messages are delivered in order only if the queue has x-single-active-consumer"));
+    if (!has_others || history_.is_shared() || broker::clock::now() - opened_at_ >= limit) {
+        note_competitors(has_others);
         return true;
     }
     if (!std::exchange(has_logged_wait_, true))
-        host().info("to keep the order, waiting up to ", limit.count(), " s for another consumer of the queue \"", queue_, "\" to end");
+        host().info("to keep the order, waiting up to ", limit.count(), " s for another consumer of the queue \"", queue_, "\" to end",
+                    broker::pending_first_advice);
     return false;
+}
+
+void consumer::note_competitors(bool are_present) {
+    history_.note_shared(are_present);
+    competitors_counted_.restart();
+    if (are_present && !std::exchange(has_warned_of_competitor_, true))
+        host().warn(sdk::join("the queue \"", queue_,
+                              "\" has another consumer, so messages are delivered in order only if the queue has x-single-active-consumer",
+                              broker::pending_first_advice));
 }
 
 void consumer::start_consuming() {
     is_consuming_ = true;
+    if (!*is_stream_ && !config_.subscribe_mode) history_.begin_reading();
     if (!*is_stream_) return connection_.consume(queue_, true);
     if (!stream_.position().is_persistent()) topology_.guarantee().weakened("the position in a stream needs a state directory");
     amqp_table_entry_t offset{bytes_of("x-stream-offset"), stream_.resume()};
@@ -75,10 +89,12 @@ void consumer::close() noexcept {
     returned_.clear();
 }
 
-void consumer::serve() {
+void consumer::serve() try {
     replies_.serve();
     if (is_asked() && !is_consuming_ && may_start_consuming()) start_consuming();
     if (is_asked() && !returned_.empty()) requeue_returned();
+    if (delivers_pending_first_ && is_consuming_ && !*is_stream_ && !is_full() && competitors_counted_.is_due(std::chrono::seconds(2)))
+        note_competitors(connection_.consumers_of(queue_) > 1);
     while (!is_full()) {
         incoming* const one = connection_.next();
         if (!one && is_consuming_) stream_.note_silence();
@@ -86,6 +102,10 @@ void consumer::serve() {
         if (one->what == incoming::kind::delivery) accept(*one);
     }
     connection_.keep_alive();
+} catch (const consumer_cancelled&) {
+    // Another client may declare the queue again before this input has reconnected, or may have done so already.
+    if (topology_.state_of(queue_) != queue_state::unavailable) history_.note_deleted();
+    throw;
 }
 
 void consumer::accept(incoming& delivery) {

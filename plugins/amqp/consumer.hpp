@@ -1,6 +1,7 @@
 // consumer: consumes one queue. Its receipts are delivery tags.
 #pragma once
 
+#include "queue_history.hpp"
 #include "replier.hpp"
 #include "stream_reader.hpp"
 #include "topology.hpp"
@@ -14,7 +15,8 @@ class consumer final : public broker::consumer<std::uint64_t> {
 public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)), topology_(connection_, config_, made),
-          stream_(made, config_, connection_), requires_order_(made.requires_order()) {}
+          stream_(made, config_, connection_), history_(made, config_),
+          delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)) {}
     sdk::status control(sdk::control_call& call);
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
@@ -37,6 +39,7 @@ private:
     bool is_full() const noexcept { return backlog_bytes_ >= 8 << 20; }  // prefetch_count knows no sizes
 
     bool may_start_consuming();
+    void note_competitors(bool are_present);
     void start_consuming();
     void accept(incoming& delivery);
     void requeue_returned();
@@ -47,9 +50,11 @@ private:
     replier replies_{host(), config_, connection_};
     topology topology_;
     stream_reader stream_;
-    const bool requires_order_;
+    queue_history history_;
+    const bool delivers_pending_first_;
+    broker::pace competitors_counted_;
     broker::clock::time_point opened_at_;
-    bool has_logged_wait_ = false;
+    bool has_logged_wait_ = false, has_warned_of_competitor_ = false;
     std::optional<bool> is_stream_;  // none: not inspected yet
     bool has_warned_of_count_ = false;
     std::string queue_;

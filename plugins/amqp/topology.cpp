@@ -1,5 +1,7 @@
 #include "topology.hpp"
 
+#include "queue_limits.hpp"
+
 namespace mqb::amqp {
 
 namespace {
@@ -68,18 +70,23 @@ std::optional<refusal> topology::try_declaring(std::string_view queue, bool is_d
         [&] { amqp_queue_declare(on_.get(), side_channel, bytes_of(queue), false, is_durable, false, false, table(with).get()); });
 }
 
-bool topology::prepare_queue(std::string_view name) try {
-    if (config_.no_declare_queue) return false;
-    const bool is_new = (notes_creations_ || is_input_) && is_missing([&] {
-                            amqp_queue_declare(on_.get(), side_channel, bytes_of(name), true, false, false, false, amqp_empty_table);
-                        });
+queue_state topology::state_of(std::string_view queue) {
+    const auto refused =
+        on_.attempt([&] { amqp_queue_declare(on_.get(), side_channel, bytes_of(queue), true, false, false, false, amqp_empty_table); });
+    if (!refused) return queue_state::present;
+    return mentions(refused, "NOT_FOUND - no queue") ? queue_state::absent : queue_state::unavailable;
+}
+
+void topology::prepare_queue(std::string_view name) try {
+    if (config_.no_declare_queue) return;
+    const bool is_new = notes_creations_ && state_of(name) != queue_state::present;
     arguments all = config_.queue_arguments;
     if (config_.queue_type) all.emplace("x-queue-type", text_value(*config_.queue_type));
     auto refused = try_declaring(name, !config_.no_persistence || denies_transient_, all);
     if (config_.no_persistence && mentions(refused, "arg 'durable'")) refused = try_declaring(name, true, all);
     require(refused, "; no_declare_queue: true uses the existing queue without declaring it");
     if (is_new) created_.push_back(sdk::join("the queue '", name, '\''));
-    return is_new;
+    if (!std::exchange(has_named_limits_, true)) warn_of_queue_limits(host_, config_, name);
 } catch (const sdk::failure& failed) {
     // RabbitMQ 4.3 closes the connection for a transient queue. The next one declares a durable queue for the transient messages.
     if (std::string_view(failed.what()).find("transient_nonexcl_queues") == std::string_view::npos) throw;

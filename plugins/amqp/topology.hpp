@@ -7,16 +7,20 @@
 
 namespace mqb::amqp {
 
+// A queue is unavailable while its node is down.
+enum class queue_state { present, absent, unavailable };
+
 // Threads: one. Each call waits for the broker. Errors: bad_config for what the broker refuses, else disconnected.
 class topology {
 public:
     topology(connection& on, const config& with, const sdk::context& made)
-        : on_(on), config_(with), guarantee_(made), is_input_(made.side() == MQB_SIDE_CONSUMER) {}
+        : host_(made.host()), on_(on), config_(with), guarantee_(made), is_input_(made.side() == MQB_SIDE_CONSUMER) {}
 
     // Declares it if the configuration has exchange_type, and otherwise checks that it exists.
     void prepare_exchange(std::string_view name);
-    // Declares it, unless the configuration has no_declare_queue. Returns whether it is known to have been missing.
-    bool prepare_queue(std::string_view name);
+    // Declares it, unless the configuration has no_declare_queue.
+    void prepare_queue(std::string_view name);
+    queue_state state_of(std::string_view queue);
     std::string declare_temporary_queue();
     void bind(std::string_view queue);
     // Fails as publishing would, without closing the channel for messages.
@@ -24,7 +28,7 @@ public:
     // Reports what is known about the queue that can lose messages, and returns whether it is a stream.
     bool inspect(std::string_view queue);
 
-    // What has been created, such as "the queue 'orders'". After the first call, only the queue of an input is examined.
+    // What has been created, such as "the queue 'orders'". After the first call, nothing more is recorded.
     std::vector<std::string> take_created() {
         notes_creations_ = false;
         return std::exchange(created_, {});
@@ -38,11 +42,12 @@ private:
     bool accepts_stream_offset(std::string_view queue);
     void require(const std::optional<refusal>& refused, std::string_view hint = {}) const;
 
+    const sdk::host_ref host_;
     connection& on_;
     const config& config_;
     broker::guarantee guarantee_;
     const bool is_input_;
-    bool denies_transient_ = false, notes_creations_ = true;
+    bool denies_transient_ = false, notes_creations_ = true, has_named_limits_ = false;
     std::vector<std::string> created_;
 };
 

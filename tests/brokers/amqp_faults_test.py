@@ -93,6 +93,57 @@ class Rabbit(broker_faults.Case):
         self.assertEqual(self.lines(), numbers(30))
         self.assertIn("not ordered", self.check(source, file("out")).stdout)
 
+    def hold_two_of_five(self):
+        self.channel.queue_declare(self.name, durable=True)
+        self.publish(numbers(5))
+        self.channel.basic_qos(prefetch_count=2)
+        self.channel.basic_consume(self.name, lambda *_: None)
+
+    def test_a_replica_without_pending_first_does_not_wait(self):
+        self.hold_two_of_five()
+        self.assert_competes(self.server.input(self.name, pending_first=False), numbers(3, 2))
+
+    def test_a_replica_waits_for_a_live_competitor_only_once(self):
+        self.hold_two_of_five()
+        for heartbeat, waits in ((1, True), (600, False)):
+            running = self.resume(self.server.input(self.name, url=f"{self.server.url()}?heartbeat={heartbeat}"), require=["ordered"])
+            self.publish([f"last {heartbeat}"])
+            self.until_delivered(running, f"last {heartbeat}")
+            self.stop(running)
+            self.assertEqual("to keep the order" in running.text, waits)
+            self.assertRegex(running.text, "has another consumer.*pending_first: false")
+
+    def test_N01_a_queue_that_is_deleted_between_runs_is_one_gap(self):
+        source = self.server.input(self.name)
+        self.assertEqual(self.drain_again(source), ([], {}))
+        self.publish(["lost"])
+        self.channel.queue_delete(self.name)
+        self.assertEqual(self.drain_again(source), ([], {"source_gaps": 1}))
+        self.assertEqual(self.drain_again(source), ([], {}))
+        self.state_file("source-*").write_text("damaged")
+        self.channel.queue_delete(self.name)
+        self.assertEqual(self.drain_again(source), ([], {"source_gaps": 1}))
+
+    def test_N01_a_queue_that_another_client_recreates_at_once_is_one_gap(self):
+        self.channel.queue_declare(self.name, durable=True)
+        self.publish(["old"])
+        running = self.resume(self.server.input(self.name, no_declare_queue=True))
+        self.until_delivered(running, "old")
+        self.channel.queue_delete(self.name)
+        self.channel.queue_declare(self.name, durable=True)
+        self.publish(["new"])
+        self.until_delivered(running, "new")
+        self.stop(running)
+        self.assertEqual(self.counts(running), {"source_gaps": 1})
+
+    def test_N01_queue_arguments_that_lose_messages_are_named(self):
+        limits = {"x-expires": 600_000, "x-message-ttl": 500_000, "x-max-length": 50}
+        for remedy, count in (({}, 3), ({"x-overflow": "reject-publish"}, 2), ({"x-dead-letter-exchange": "failed"}, 1)):
+            queue = self.server.input(f"{self.name}-{count}", queue_arguments=limits | remedy)
+            for log in (self.send(["x"], queue, require=["at_least_once"]).text, self.drain(queue, None).text):
+                named = [name for name, limit in limits.items() if f"has {name}: {limit}, so" in log]
+                self.assertEqual(named, list(limits)[:count], log)
+
     def test_N12_check_connect_reports_what_it_creates(self):
         source = self.server.input(self.name, exchange=self.name, exchange_type="topic", bindings=["#"])
         created = (f"the queue '{self.name}'", f"the exchange '{self.name}'", f"the queue '{self.name}-out'")
