@@ -3,6 +3,7 @@
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/headers.hpp>
+#include <mqb/sdk/broker/pending_first.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/url.hpp>
 #include <mqb/sdk/context.hpp>
@@ -41,7 +42,7 @@ struct server_settings : broker::settings {
 struct config : server_settings {
     sdk::name_field stream;
     std::optional<std::string> group, consumer_name, start;
-    bool subscriber_mode, read_from_start, approx_trim;
+    bool pending_first, subscriber_mode, read_from_start, approx_trim;
     int block_ms;
     std::int64_t redelivery_timeout_ms;
     std::uint32_t max_destinations;
@@ -91,6 +92,7 @@ struct config : server_settings {
                        .at_least(1)
                        .consumer_only()
                        .doc("How long one read waits for new entries."),
+                   broker::pending_first_option(&config::pending_first),
                    option("redelivery_timeout_ms", &config::redelivery_timeout_ms)
                        .by_default(60'000)
                        .at_least(0)

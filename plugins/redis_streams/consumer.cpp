@@ -40,16 +40,16 @@ std::string fields_as_json(reply_view fields) {
 consumer::consumer(const sdk::context& made, const config& with)
     : broker::consumer<entry_id>(made), config_(with.in_route(made)), group_(with.group.value_or("mq-bridge-" + config_.stream)),
       name_(with.consumer_name.value_or(default_consumer_name(made))),
-      claims_in_order_(made.requires_order() && with.redelivery_timeout_ms > 0), guarantee_(made), last_read_(with.start_id()),
-      gaps_(made, config_, group_) {}
+      claims_in_order_(made.requires_order() && with.pending_first && with.redelivery_timeout_ms > 0), guarantee_(made),
+      last_read_(with.start_id()), gaps_(made, config_, group_) {}
 
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.stable_identity().takes(MQB_ACK);
     // The default name changes with the machine, and the entries of another name are taken over only after the timeout.
-    if (!with.subscriber_mode && !with.consumer_name) {
+    if (!with.subscriber_mode && (!with.consumer_name || !with.pending_first)) {
         all.redelivers_late();
-        if (with.redelivery_timeout_ms > 0) all.orders_on_request();
+        if (with.pending_first && with.redelivery_timeout_ms > 0) all.orders_on_request();
     }
     return with.subscriber_mode ? all : all.acknowledges(sdk::settles::message).keeps_position();
 }
@@ -70,6 +70,9 @@ void consumer::open() {
     }
     if (const std::string problem = durability_problem(*commands_); !problem.empty()) guarantee_.weakened(problem);
     require_group();
+    reads_->queue({"CLIENT", "ID"});
+    const server_reply client = reads_->await_reply();
+    reader_id_ = client->type == REDIS_REPLY_INTEGER ? std::to_string(client->integer) : "";
     own_pending_ = reclaim_from_ = "0-0";
     next_reclaim_ = {};
     may_be_behind_ = true;
@@ -124,8 +127,17 @@ void consumer::try_permissions() {
     commands_->command({"XACK", config_.stream, group_, beyond_all});
 }
 
+// A read that stayed blocked in a paused route would take entries away from the other members. If the user may not run CLIENT,
+// it ends after block_ms.
+void consumer::unblock_read() {
+    if (reader_id_.empty() || std::exchange(is_read_unblocked_, true)) return;
+    commands_->queue({"CLIENT", "UNBLOCK", reader_id_});
+    if (commands_->await_reply()->type == REDIS_REPLY_ERROR) reader_id_.clear();
+}
+
 // Keeps other consumers from reclaiming entries that are still in flight.
 void consumer::serve() {
+    if (read_deadline_ && !is_asked() && held_.empty()) unblock_read();
     // While the route takes nothing, no read looks for gaps.
     if (has_begun_reading_ && !is_asked() && !read_deadline_ && checked_.is_due(std::chrono::seconds(1))) gaps_.check(*commands_);
     constexpr std::int64_t longest_period_ms = 20'000;  // other members may have a timeout when this one has none
@@ -213,7 +225,7 @@ void consumer::claim_in_order(const std::string& count) {
     if (ids.empty()) {
         if (!std::exchange(has_logged_wait_, true))
             host().info("to keep the order, waiting until the member ", broker::quoted(rows[0][1].text()),
-                        " acknowledges its entries or redelivery_timeout_ms passes");
+                        " acknowledges its entries or redelivery_timeout_ms passes", broker::pending_first_advice);
         return;
     }
     server_reply found = commands_->command({"XCLAIM", config_.stream, group_, name_, "0"}, ids);
@@ -245,6 +257,10 @@ void consumer::reclaim(const std::string& count) {
 
 void consumer::start_read(const std::string& count, bool drains) {
     if (!config_.subscriber_mode && (checked_.is_due(tick) || may_be_behind_)) gaps_.check(*commands_);
+    if (claims_in_order_ && gaps_.has_seen_competitor() && !std::exchange(has_warned_of_competitor_, true))
+        host().warn(sdk::join("another member reads the group ", broker::quoted(group_),
+                              ", so entries are not delivered in order; for order, make the route exclusive",
+                              broker::pending_first_advice));
     has_begun_reading_ = !config_.subscriber_mode;
     std::vector<std::string> arguments{"COUNT", count};
     if (!drains) arguments.insert(arguments.end(), {"BLOCK", std::to_string(config_.block_ms)});
@@ -252,6 +268,7 @@ void consumer::start_read(const std::string& count, bool drains) {
                      {"STREAMS", std::string(std::string_view(config_.stream)), config_.subscriber_mode ? last_read_ : ">"});
     config_.subscriber_mode ? reads_->queue({"XREAD"}, arguments) : reads_->queue({"XREADGROUP", "GROUP", group_, name_}, arguments);
     reads_->flush();
+    is_read_unblocked_ = false;
     read_deadline_ = broker::clock::now() + milliseconds(drains ? 0 : config_.block_ms) + milliseconds(config_.command_timeout_ms);
 }
 

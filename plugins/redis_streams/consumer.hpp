@@ -42,6 +42,7 @@ private:
     void reclaim(const std::string& count);
     void start_read(const std::string& count, bool drains);
     void finish_read();
+    void unblock_read();
     void adopt(server_reply owner, reply_view entries);
     void add_message(entry_id id, reply_view fields, sdk::batch& to);
     std::vector<entry_id> set_idle_time(std::string_view idle_ms, std::span<const std::string> ids);
@@ -60,6 +61,8 @@ private:
     broker::clock::time_point next_reclaim_;
     std::optional<broker::clock::time_point> read_deadline_;  // set while a read is outstanding
     bool is_caught_up_ = false, may_be_behind_ = true, has_begun_reading_ = false, has_logged_wait_ = false;
+    std::string reader_id_;  // the server's id of `reads_`; empty if its reads cannot be unblocked
+    bool is_read_unblocked_ = false, has_warned_of_competitor_ = false;
     std::size_t read_count_ = 16;
 
     server_reply reply_;

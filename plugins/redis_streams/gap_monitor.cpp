@@ -146,6 +146,7 @@ void gap_monitor::compare(connection& server, bool reports) {
         correct_counter(server, now);
         warn_near_limit(now);
     }
+    if (has_checked_ && now.members > 1 && last_read_ < now.position) has_seen_competitor_ = true;
     position_ = last_read_ = now.position;
     newest_ = now.newest;
     added_ = now.added;

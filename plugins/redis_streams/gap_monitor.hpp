@@ -29,6 +29,9 @@ public:
 
     sdk::status control(sdk::control_call& call) { return record_.control(call); }
 
+    // Whether another member has read new entries while this one was connected.
+    bool has_seen_competitor() const noexcept { return has_seen_competitor_; }
+
 private:
     struct snapshot;
 
@@ -44,7 +47,7 @@ private:
     const sdk::host_ref host_;
     const std::string stream_, group_;
     broker::source_record record_;
-    bool knows_group_ = false, has_checked_ = false, has_warned_ = false, may_correct_ = true;
+    bool knows_group_ = false, has_checked_ = false, has_seen_competitor_ = false, has_warned_ = false, may_correct_ = true;
 
     // As of the last check.
     std::optional<std::int64_t> index_;

@@ -114,6 +114,33 @@ class Redis(broker_faults.Case):
             self.client.xreadgroup("g", member, {self.name: ">"}, count=30)
         self.assertEqual(self.drain_again(self.source(), require=["ordered"]), (numbers(100), {}))
 
+    def test_a_replica_without_pending_first_does_not_wait(self):
+        self.create_group()
+        self.add(numbers(5))
+        self.client.xreadgroup("g", "replica", {self.name: ">"}, count=2)
+        source = self.source(pending_first=False)
+        source["redis_streams"]["redelivery_timeout_ms"] = 600_000
+        self.assert_competes(source, numbers(3, 2))
+
+    def test_an_ordered_route_warns_of_a_competitor(self):
+        self.create_group()
+        self.add(["own"])
+        running = self.resume(self.source(block_ms=100), require=["ordered"])
+        self.until_delivered(running, "own")
+        self.client.pipeline().xadd(self.name, {"payload": "x"}).xreadgroup("g", "replica", {self.name: ">"}).execute()
+        self.assertTrue(running.wait_for("another member reads.*pending_first: false"))
+
+    def test_a_paused_member_takes_no_entry(self):
+        self.create_group()
+        running = self.until_state(self.resume(self.source(block_ms=600_000)))
+        self.until(lambda: self.client.info("clients")["blocked_clients"] == 1)
+        self.command("pause", "r")
+        self.until(lambda: self.client.info("clients")["blocked_clients"] == 0)
+        self.add(["x"])
+        self.assertEqual(self.client.xpending(self.name, "g")["pending"], 0)
+        self.command("resume", "r")
+        self.until_delivered(running, "x")
+
     def test_D24_an_input_starts_on_a_full_server(self):
         self.create_group()
         for login in ({}, self.login("-xinfo")):
