@@ -90,6 +90,13 @@ std::size_t hash_of_credentials(const config& settings, rd_kafka_type_t type) {
     return std::hash<std::string>()(text);
 }
 
+// Errors come as events too. The library calls enable.gapless.guarantee experimental, but an ordered output sets it itself.
+bool is_warning(int level, std::string_view facility, std::string_view text) {
+    const bool is_about_own_setting =
+        facility == "CONFWARN" && text.find("enable.gapless.guarantee is experimental") != std::string_view::npos;
+    return level == 4 && !is_about_own_setting;
+}
+
 }  // namespace
 
 std::string set_property(const configuration& in, const std::string& name, const std::string& value) {
@@ -190,7 +197,7 @@ event client::next_event() {
         const char *facility = nullptr, *text = nullptr;
         int level = 0;
         if (rd_kafka_event_log(one.get(), &facility, &text, &level) == 0)
-            host_.log(level == 4 ? MQB_LOG_WARNING : MQB_LOG_DEBUG, facility, ": ", text);  // errors come as events too
+            host_.log(is_warning(level, facility, text) ? MQB_LOG_WARNING : MQB_LOG_DEBUG, facility, ": ", text);
         else if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_ERROR)
             note(one.get());
         else

@@ -72,6 +72,12 @@ struct config : broker::settings {
                        .doc("With `exactly_once`: the time after which an unfinished transaction is aborted. The default is 30000."),
                    option("partition_key", &config::partition_key)
                        .publisher_only()
+                       .warns(R"([{"unset":true,"warn":true,"sides":["publisher"],"without":["partition"],"input":"postgres_cdc",)"
+                              R"("input_without":["split_key_change"],"text":"an update of a primary key can overtake earlier changes )"
+                              R"(of the old key in another partition; set split_key_change: true on the input"},)"
+                              R"({"unset":true,"warn":true,"sides":["publisher"],"without":["partition"],"input":"pgcdc",)"
+                              R"("input_without":["split_key_change"],"text":"an update of a primary key can overtake earlier changes )"
+                              R"(of the old key in another partition; set split_key_change: true on the input"}])")
                        .doc("The record key: a template, or the name of a metadata entry. The default is the metadata `key`, or "
                             "else the message id."),
                    option("partition", &config::partition)

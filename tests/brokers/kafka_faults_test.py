@@ -61,7 +61,8 @@ class Faults(exactly_once.Case):
         return file("in", format="text")
 
     def test_order_is_kept_with_many_records_in_flight(self):
-        self.send(numbers(2000), self.target(self.topic()), **ORDERED)
+        running = self.send(numbers(2000), self.target(self.topic()), **ORDERED)
+        self.assertNotIn("CONFWARN", running.text)
         self.assertEqual(self.values(self.name), numbers(2000))
         self.assertLess(self.batches_in(self.name), 1000)
 

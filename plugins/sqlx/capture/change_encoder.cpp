@@ -104,6 +104,7 @@ void change_encoder::add_new_row(const replication_event& change, const relation
     }
     begin_message(is_insert ? "insert" : "update", table, new_, change.position);
     if (changes_key) metadata_.text("postgres.old_key", key_of(table, old_));
+    if (changes_key && config_.split_key_change) metadata_.text("postgres.old_key_deleted", "true");
     std::string omitted;
     row_.clear();
     for (std::size_t i = 0; i < new_.size(); ++i) {

@@ -213,6 +213,8 @@ bool table_mapper::map(std::uint64_t ticket, sdk::message_view message, bulk& to
     notice_source_table(message);
     if (operation != "delete") {
         map_new_row(ticket, message, to);
+        if (config_.on_truncate == "delete" && !has_warned_of_sources_ && metadata_text(message, "postgres.snapshot").empty())
+            truncates_.note_change(metadata_text(message, "postgres.lsn"));
         return true;
     }
     if (config_.on_delete == "ignore") return false;
@@ -242,6 +244,7 @@ bool table_mapper::map_truncate(std::uint64_t ticket, sdk::message_view message,
             throw sdk::rejected("a partition of the source table was truncated, and its rows cannot be told from the others");
     }
     notice_source_table(message);
+    if (!has_warned_of_sources_) truncates_.admit_truncate(metadata_text(message, "postgres.lsn"));
     is_present_.assign(table_.columns.size(), '\0');
     add_row(ticket, action::remove_all, to);
     return true;
@@ -250,7 +253,8 @@ bool table_mapper::map_truncate(std::uint64_t ticket, sdk::message_view message,
 // For a captured insert or update.
 void table_mapper::map_new_row(std::uint64_t ticket, sdk::message_view message, bulk& to) {
     const std::string_view old_key = metadata_text(message, "postgres.old_key");
-    if (!old_key.empty() && config_.on_delete == "delete") {
+    // After a separate delete, which may travel in another partition, the old key can already belong to a new row.
+    if (!old_key.empty() && config_.on_delete == "delete" && metadata_text(message, "postgres.old_key_deleted").empty()) {
         const std::span<const json_field> old_fields = read_object(old_key);
         if (names_key(old_fields)) {
             assign(old_fields, true);

@@ -3,6 +3,7 @@
 
 #include "bulk.hpp"
 #include "json_fields.hpp"
+#include "truncate_guard.hpp"
 
 #include <mqb/sdk/message.hpp>
 
@@ -58,6 +59,7 @@ private:
     broker::pace described_;
     bool has_warned_ = false, has_warned_of_changes_ = false, has_warned_of_sources_ = false;
     std::string source_schema_, source_table_;  // of the first captured change
+    truncate_guard truncates_{host_};
 
     // The current row, by column.
     std::string is_present_;
