@@ -2,6 +2,7 @@
 #pragma once
 
 #include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/pending_first.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/context.hpp>
@@ -128,7 +129,7 @@ struct config : server_settings {
     std::optional<std::string> version_column;
     std::optional<std::vector<std::string>> schemas;
     std::string slot_name, timestamps, on_unknown_field, on_delete, on_truncate;
-    bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer;
+    bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first;
     int polling_interval_ms, lease_seconds;
     std::optional<int> max_polling_interval_ms, cursor_delay_ms;
     std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
@@ -147,6 +148,8 @@ struct config : server_settings {
                 .at_least(2)
                 .consumer_only()
                 .doc("How long after a crash the claimed rows of a queue table are redelivered."),
+            broker::pending_first_option(&config::pending_first)
+                .warns(R"([{"without":["delete_after_read"],"text":"has no effect without delete_after_read"}])"),
             option("select_query", &config::select_query)
                 .not_empty()
                 .consumer_only()
@@ -246,6 +249,8 @@ struct config : server_settings {
                 .value("delete")
                 .value("ignore")
                 .publisher_only()
+                .warns(R"([{"is":"delete","input":"kafka","text":"a truncate is not ordered with the changes in other partitions, )"
+                       R"(so the table stays correct only if all its changes are in one partition"}])")
                 .doc("What `columns: auto` does with a truncate from `postgres_cdc`. `delete` deletes all rows of the table."),
             option("insert_query", &config::insert_query)
                 .schema(sql)

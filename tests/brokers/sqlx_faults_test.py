@@ -1,6 +1,7 @@
 """The sqlx endpoint, the SQL stores and sled when a server is slow or replaced, refuses a row or a login, or the bridge crashes."""
 
 import contextlib
+import itertools
 import json
 import shutil
 
@@ -47,6 +48,8 @@ class Faults:
 
 
 class Tables(Faults):
+    truncate = "TRUNCATE TABLE {t}"
+
     def test_D02_an_upsert_leaves_a_row_with_another_key_alone(self):
         self.sql(f"CREATE TABLE {{t}} (id {self.serial}, e VARCHAR(9) UNIQUE, v INT)", "INSERT INTO {t} VALUES (1, 'a', 1)")
         for key, colliding in (("id", '{"id":2,"e":"a","v":2}'), ("e", '{"id":1,"e":"b","v":2}')):
@@ -82,6 +85,23 @@ class Tables(Faults):
         self.drain(source, file("out"), require=["ordered"], batch_size=7)
         self.assertEqual(self.lines(), numbers(106))
 
+    def test_replicas_that_ask_for_order_share_a_queue(self):
+        renewals = (f"UPDATE {{t}} SET locked_until = '2037-01-01 00:00:{second:02}' WHERE id = 1" for second in itertools.cycle(range(60)))
+        self.send(["held", "a"], self.server.output(self.name))
+        self.sql(next(renewals))
+        running = self.host(r=route(self.server.input(self.name, pending_first=False), file("out"), require=["ordered"]))
+        self.until(self.lines)
+        self.stop(running)
+        self.assertIn("not ordered", running.text)
+
+        self.send(["b"], self.server.output(self.name))
+        running = self.host(r=route(self.server.input(self.name), file("out"), require=["ordered"]))
+        self.assertTrue(running.wait_for("to keep the order.*pending_first: false"))
+        self.until(lambda: self.sql(next(renewals)) or len(self.lines()) > 1)
+        self.stop(running)
+        self.assertEqual(self.lines(), ["a", "b"])
+        self.assertIn("another input reads", running.text)
+
     def test_N12_check_connect_names_the_tables_that_it_creates(self):
         cursor = self.server.table(self.name, cursor_column="id", cursor_id="c")
         for ends, table in ((({"static": "x"}, self.server.output(self.name)), self.name), ((cursor, None), "mqb_cursors_" + self.name)):
@@ -95,10 +115,49 @@ class Tables(Faults):
         self.resume(source)
         self.sql("ALTER TABLE {t} ADD w INT")
         self.assertEqual(self.gaps(self.resume(source)), 0)
-        self.sql("DROP TABLE {t}", create, "INSERT INTO {t} VALUES (1, 'missed')")
+        self.sql("DROP TABLE {t}", create, "INSERT INTO {t} VALUES (1, 'n')")
         self.assertEqual(self.gaps(self.resume(source)), 1)
         self.sql("INSERT INTO {t} VALUES (2, 'd')")
-        self.assertEqual((self.gaps(self.resume(source)), self.delivered("v")), (0, list("abcd")))
+        self.assertEqual((self.gaps(self.resume(source)), self.delivered("v")), (0, list("abcnd")))
+
+    def read_three_rows(self):
+        source = self.server.table(self.name, cursor_column="id", cursor_id="c", single_writer=True)
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, v TEXT)", "INSERT INTO {t} VALUES (1, 'a'), (2, 'b'), (3, 'c')")
+        self.resume(source)
+        return source
+
+    def assert_no_gap_after_each(self, source, *changes):
+        for statements in changes:
+            self.sql(*statements)
+            self.assertEqual(self.gaps(self.resume(source)), 0, statements)
+
+    def test_deleting_rows_that_were_read_is_no_gap(self):
+        self.assert_no_gap_after_each(
+            self.read_three_rows(),
+            ["DELETE FROM {t} WHERE id = 3", self.rewrite],
+            ["DELETE FROM {t} WHERE id = 1", self.rewrite, "INSERT INTO {t} VALUES (4, 'd')"],
+            ["DELETE FROM {t} WHERE id = 4", self.rewrite, "INSERT INTO {t} VALUES (5, 'e')"],
+            ["DELETE FROM {t}", self.rewrite, "INSERT INTO {t} VALUES (6, 'f')"],
+            [self.truncate],
+            ["INSERT INTO {t} VALUES (5, 'e'), (6, 'f')"],
+            [self.truncate, "INSERT INTO {t} VALUES (7, 'g')"],
+        )
+        self.assertEqual(self.delivered("v"), list("abcdefg"))
+
+    def test_new_rows_with_the_numbers_of_deleted_ones_are_read(self):
+        self.assert_no_gap_after_each(
+            self.read_three_rows(), [self.truncate], ["INSERT INTO {t} VALUES (1, 'd')"], ["INSERT INTO {t} VALUES (2, 'e')"]
+        )
+        self.assertEqual(self.delivered("v"), list("abcde"))
+
+    def test_a_purge_beside_a_running_cursor_is_no_gap(self):
+        running = self.host(r=route(self.read_three_rows(), file("out")))
+        for number, purge in enumerate(("DELETE FROM {t} WHERE id = 4", "DELETE FROM {t} WHERE id < 3", self.truncate, self.truncate), 4):
+            self.sql(f"INSERT INTO {{t}} VALUES ({number}, 'x')")
+            self.until(lambda number=number: number in self.delivered())
+            self.sql(purge, self.rewrite)
+        self.stop(running)
+        self.assertEqual((self.gaps(running), self.delivered()), (0, list(range(1, 8))))
 
 
 class Servers(Tables):
@@ -106,6 +165,17 @@ class Servers(Tables):
         self.sql("CREATE TABLE {t} (id INT)", *self.slow_trigger)
         running = self.send((json.dumps({"id": n}) for n in range(128)), self.table(**options), reconnect_interval_ms=50, max_deliveries=1)
         self.assertEqual((self.rows(), self.errors(running)), ([(n,) for n in range(128)], []))
+
+    def test_a_cursor_that_does_not_fit_its_column_is_refused(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, at TIMESTAMP)")
+        for column, valid, invalid in (("id", "7", "text:abc"), ("at", "text:2026-01-31", "1500")):
+            source = self.server.table(self.name, cursor_column=column, cursor_id=column, checkpoint_store=column + ".json")
+            self.resume(source)
+            for position, code in ((invalid, 2), (valid, 0)):
+                done = self.bridge("checkpoint", "set", "r", "kept.json", "--to", position, "--state-dir", "kept")
+                self.assertEqual((done.returncode, "does not fit" in done.stderr), (code, code != 0), done.stderr)
+        self.write("at.json", (self.folder / "at.json").read_text().replace("2026-01-31", "banana"))
+        self.assertRegex(self.resume(source, code=1).text, "does not fit.*mqbridge checkpoint reset r")
 
     def test_D09_a_slow_batch_is_retried_in_parts(self):
         self.assert_slow_rows_are_written_once(query_timeout_ms=1000)
@@ -125,6 +195,7 @@ class Servers(Tables):
 
 class PostgreSql(Servers, Case):
     kind, serial = databases.Postgres, "SERIAL PRIMARY KEY"
+    rewrite = "CLUSTER {t} USING {t}_pkey"
     slow_trigger = (
         "CREATE FUNCTION {t}() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.01); RETURN NEW; END'",
         "CREATE TRIGGER slow BEFORE INSERT ON {t} FOR EACH ROW EXECUTE FUNCTION {t}()",
@@ -144,6 +215,11 @@ class PostgreSql(Servers, Case):
             link.cursor().execute("COMMIT")
         self.until(lambda: not self.sql(self.inserting))
         self.assertEqual(self.rows(), [(1, "paid")])
+
+    def test_deleting_the_newest_row_causes_no_warning(self):
+        source = self.read_three_rows()
+        self.sql("DELETE FROM {t} WHERE id = 3")
+        self.assertNotIn("beyond all rows", self.resume(source).text)
 
     def test_an_exhausted_sequence_blames_no_message(self):
         self.sql("CREATE TABLE {t} (id INT GENERATED ALWAYS AS IDENTITY (MAXVALUE 2), v INT)")
@@ -206,6 +282,7 @@ class PostgreSql(Servers, Case):
 
 class MariaDb(Servers, Case):
     kind, serial = databases.MariaDb, "INT AUTO_INCREMENT PRIMARY KEY"
+    rewrite = "ALTER TABLE {t} FORCE"
     slow_trigger = ("CREATE TRIGGER {t} BEFORE INSERT ON {t} FOR EACH ROW SET @slept = SLEEP(0.01)",)
     inserting = "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%{t}%'"
 
@@ -240,6 +317,28 @@ class MySql(MariaDb):
 
 class Sqlite(Tables, Case):
     kind, serial = databases.Sqlite, "INTEGER PRIMARY KEY"
+    rewrite, truncate = "VACUUM", "DELETE FROM {t}"
+
+    def apply_changes(self, *changes):
+        """Each has the operation, the WAL position, the id and further metadata."""
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)")
+        envelopes = (
+            {"metadata": {"postgres.operation": operation, "postgres.lsn": position} | more, "payload": json.dumps({"id": key})}
+            for operation, position, key, more in changes
+        )
+        return self.send_envelopes(envelopes, self.table(key="id", on_truncate="delete"))
+
+    def test_a_late_truncate_deletes_no_newer_row(self):
+        repeated = [("truncate", "0/9", 0, {}), ("insert", "1/A", 1, {})] * 2
+        running = self.apply_changes(*repeated, ("truncate", "0/FF", 0, {}), ("insert", "0/8", 2, {}))
+        self.assertEqual(self.rows(), [(1,), (2,)])
+        self.assertEqual(["behind later changes" in error for error in self.errors(running)], [True])
+        self.assertIn("the change at 0/8 arrived behind a later truncate", running.text)
+
+    def test_a_late_half_of_a_split_key_change_deletes_no_newer_row(self):
+        split = {"postgres.old_key": '{"id":1}', "postgres.old_key_deleted": "true"}
+        self.apply_changes(("delete", "0/1", 1, {}), ("insert", "0/2", 1, {}), ("update", "0/1", 2, split))
+        self.assertEqual(self.rows(), [(1,), (2,)])
 
     def test_a_replaced_file_is_reopened(self):
         self.sql("CREATE TABLE {t} (id INTEGER PRIMARY KEY)")
@@ -251,6 +350,18 @@ class Sqlite(Tables, Case):
         self.until(lambda: 2 in self.delivered())
         self.stop(running)
         self.assertEqual(self.gaps(running), 0)
+
+
+class ThroughKafka(Case):
+    def test_check_warns_of_changes_that_span_partitions(self):
+        topic = {"url": "127.0.0.1:1", "topic": "t"}
+        capture = {"url": "postgres://127.0.0.1:1/d", "publication": "p"}
+        for source, target in (({}, {}), ({"split_key_change": True}, {}), ({}, {"partition_key": "postgres.table"})):
+            done = self.check({"postgres_cdc": capture | source}, {"kafka": topic | target})
+            self.assertEqual((done.returncode, "set split_key_change" in done.stderr), (0, not (source or target)), done.stderr)
+        mirror = {"sqlx": {"url": capture["url"], "table": "t", "columns": "auto", "key": "id", "on_truncate": "delete"}}
+        self.assertIn("in one partition", self.check({"kafka": topic | {"group_id": "g"}}, mirror).stderr)
+        self.assertNotIn("in one partition", self.check({"postgres_cdc": capture}, mirror).stderr)
 
 
 class Sled(Faults, Case):

@@ -138,6 +138,17 @@ support::checkpoint cursor_checkpoint(const support::checkpoint_context& context
     return {context, key, std::move(row), origin, validate_position};
 }
 
+// A table that does not exist yet is checked when the route starts.
+void require_fitting_position(connection& source, const config& settings, const std::string& position) {
+    try {
+        validate_position(position);
+    } catch (const sdk::failure& error) { throw sdk::rejected("the position is not valid: ", error.what()); }
+    const std::optional<table_description> table = source.describe(settings.table);
+    const column* const cursor = table ? table->find(settings.cursor_column.value_or("")) : nullptr;
+    if (cursor == nullptr) return;
+    if (const std::string problem = cursor_mismatch(source, *table, *cursor, position); !problem.empty()) throw sdk::rejected(problem);
+}
+
 }  // namespace
 
 std::string encode_position(values cells) {
@@ -155,6 +166,27 @@ std::vector<owned_value> decode_position(std::string_view text) {
     } catch (const sdk::json_error&) { cells.clear(); }
     if (cells.empty() && !text.empty()) cells.push_back(decode_cell(text));
     return cells;
+}
+
+std::string cursor_mismatch(connection& database, const table_description& table, const column& cursor, const std::string& position) {
+    if (position.empty()) return {};
+    const owned_value cell = decode_position(position).front();
+    const std::string problem = sdk::join("the cursor ", broker::quoted(printable(cell.view())), " does not fit the column ",
+                                          broker::quoted(cursor.name), " of ", table.sql_name, ": ");
+    // MariaDB would convert such a value silently. SQLite can store any value in any column.
+    if (database.language == dialect::mariadb) {
+        if (cursor.kind == type::integer && !is_integer_text(cell.data)) return problem + "it is not an integer";
+        if (cursor.kind == type::timestamp && cell.data.find('-') != 4)
+            return problem + "it is not a time such as text:2026-01-31 10:00:00";
+    }
+    statement comparison = database.sql(sdk::join("SELECT 1 FROM ", table.sql_name, " WHERE ", quote(database.language, cursor.name)));
+    try {
+        database.rows(comparison << " >= " << cell.view() << " LIMIT 0");
+    } catch (const sql_error& error) {
+        if (error.answer != sdk::status::rejected) throw;
+        return problem + error.what();
+    }
+    return {};
 }
 
 void check_checkpoint_store(const config& settings) { static_cast<void>(cursor_table_of(settings)); }
@@ -175,6 +207,7 @@ sdk::checkpoint_reports handle_cursor_checkpoint(const support::checkpoint_conte
     if (is_integer_text(request.position)) request.position.insert(0, "int:");
     support::interrupter cancellation;
     const auto source = connect_to(settings, is_checkpoint_in_source(settings) ? access::write : access::read, cancellation);
+    if (request.action == sdk::checkpoint_action::set) require_fitting_position(*source, settings, request.position);
     return {cursor_checkpoint(context, settings, *source, cancellation, request.action).handle(request)};
 }
 

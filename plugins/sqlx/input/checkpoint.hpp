@@ -23,4 +23,7 @@ support::checkpoint open_checkpoint(const support::checkpoint_context& context, 
 sdk::checkpoint_reports handle_cursor_checkpoint(const support::checkpoint_context& context, const config& settings,
                                                  sdk::checkpoint_request request);
 
+// Why the position cannot be compared with the column; empty if it can.
+std::string cursor_mismatch(connection& database, const table_description& table, const column& cursor, const std::string& position);
+
 }  // namespace mqb::sqlx

@@ -24,31 +24,33 @@ void cursor_source::open() {
     if (config_.cursor_id) checkpoint_ = open_checkpoint(context_, config_, *database_, checkpoint_cancellation_);
     // After a failover, the server may lack the last rows and assign their numbers again. Its own copy of the cursor fits its rows.
     if (checkpoint_ && (!has_loaded_ || is_checkpoint_in_source(config_))) settled_ = saved_ = checkpoint_->load().value_or("");
+    if (const std::string problem = cursor_mismatch(*database_, table, *cursor, settled_); !problem.empty())
+        throw sdk::unusable_checkpoint(context_.route, problem);
     if (!has_loaded_) report_null_rows();
     has_loaded_ = true;
     rewind();
     is_watched_ = cursor->kind == type::integer && is_order_unique_ && order_.size() == 1;
     if (is_watched_) {
         watch_.open(*database_, table_, order_.front());
-        if (watch_.was_replaced()) follow_replaced_table();
+        if (const auto change = find_renumbering()) follow(*change);
         watch_.save();
     }
     report_cursor_ahead();
 }
 
-// The rows below the cursor may be restored ones that were delivered, so it goes back only to the highest of them.
-void cursor_source::follow_replaced_table() {
-    if (read_.empty()) return watch_.forget();
-    const std::string& cursor = order_.front();
-    const std::string old_number = read_.front().data;
-    const std::optional<owned_value> highest =
-        first_value(database_->sql(sdk::join("SELECT ", cursor, " FROM ", table_, " WHERE ", cursor, " <= "))
-                    << read_.front().view() << " ORDER BY " << cursor << " DESC LIMIT 1");
-    broker::report_gap(host_, sdk::join("the table ", table_,
-                                        " appears to have been emptied, recreated or restored, so rows may be missing; the cursor was at ",
-                                        old_number, " and continues ", highest ? "after " + highest->data : "at the start",
-                                        ". `mqbridge checkpoint reset` makes the route read all rows again"));
-    settled_ = highest ? encode_position(std::array{highest->view()}) : "";
+std::optional<table_watch::renumbering> cursor_source::find_renumbering() { return watch_.check(read_.empty() ? "" : read_.front().data); }
+
+void cursor_source::follow(const table_watch::renumbering& change) {
+    const std::string& number = change.resume_after;
+    const std::string movement =
+        sdk::join("the cursor was at ", read_.front().data, " and continues ", number.empty() ? "at the start" : "after " + number);
+    if (change.is_gap)
+        broker::report_gap(host_,
+                           sdk::join("the table ", table_, " appears to have been emptied, recreated or restored, so rows may be missing; ",
+                                     movement, ". `mqbridge checkpoint reset` makes the route read all rows again"));
+    else
+        host_.warn(sdk::join("the table ", table_, " has new rows with the numbers of deleted ones; ", movement));
+    settled_ = number.empty() ? "" : encode_position(std::array{value{type::integer, number}});
     rewind();
     flush();
     watch_.forget();
@@ -56,7 +58,7 @@ void cursor_source::follow_replaced_table() {
 
 // Reconnecting disowns the rows in flight, whose positions belong to the old table.
 void cursor_source::require_same_table() {
-    if (is_watched_ && watch_.was_replaced()) throw sdk::disconnected("the table ", table_, " has changed");
+    if (is_watched_ && find_renumbering()) throw sdk::disconnected("the table ", table_, " has changed");
 }
 
 sdk::checkpoint_reports cursor_source::handle_checkpoint(const sdk::checkpoint_request& request) const {
@@ -103,7 +105,7 @@ void cursor_source::report_null_rows() {
 
 // A table that was emptied and numbered anew looks like this, and so does one whose newest rows were deleted.
 void cursor_source::report_cursor_ahead() {
-    if (read_.empty()) return;
+    if (read_.empty() || watch_.saw_plain_deletion()) return;
     const std::string rows = "SELECT 1 FROM " + table_;
     const bool was_ahead = is_ahead_;
     is_ahead_ =

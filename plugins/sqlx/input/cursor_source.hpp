@@ -31,7 +31,8 @@ private:
     void choose_order(const table_description& table, const column& cursor);
     void report_null_rows();
     void report_cursor_ahead();
-    void follow_replaced_table();
+    std::optional<table_watch::renumbering> find_renumbering();
+    void follow(const table_watch::renumbering& change);
     void require_same_table();
     void rewind();
     statement unread_rows(std::string_view selected) const;

@@ -8,7 +8,7 @@
 namespace mqb::sqlx {
 
 queue_source::queue_source(const sdk::context& made, const config& with)
-    : config_(with), guarantee_(made), keeps_order_(made.requires_order() && can_keep_order(with)), polls_(with),
+    : host_(made.host()), config_(with), guarantee_(made), keeps_order_(made.requires_order() && can_keep_order(with)), polls_(with),
       encoder_(with.timestamps == "rfc3339") {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     if (!with.delete_after_read && !with.select_query)
@@ -35,6 +35,7 @@ void queue_source::open() {
     // The route has given up the rows of the last connection.
     for (auto& [number, id] : std::exchange(held_, {})) returned_.push_back(std::move(id));
     held_ids_.clear();
+    others_ = {};
     flush();
 }
 
@@ -66,6 +67,18 @@ void queue_source::find_pending_row() {
     // Sorting by an expression keeps the planner from scanning the whole table along its primary key.
     query << " ORDER BY COALESCE(id, id) LIMIT 1 OFFSET " << value{type::integer, own_leases};
     database_->query(query, [&](columns, values row) { pending_id_.emplace(row.front()); });
+}
+
+// There is no order between competing inputs, so the rows of one that takes or renews leases are not waited for.
+void queue_source::watch_other_leases() {
+    if (!std::exchange(others_.has_logged_wait, true))
+        host_.info("to keep the order, waiting for the rows of ", table_, " that another input has leased", broker::pending_first_advice);
+    std::string latest_end = database_->rows(database_->sql("SELECT max(locked_until) FROM " + table_)).at(0).at(0);
+    if (others_.latest_end && others_.latest_end != latest_end) ++others_.changes;
+    others_.latest_end = std::move(latest_end);
+    if (others_.have_live_owner())
+        host_.warn(sdk::join("another input reads ", table_, ", so rows are not delivered in order; for order, make the route exclusive",
+                             broker::pending_first_advice));
 }
 
 // Without leases, or with a query that ignores them, the rows in flight are fetched again and skipped.
@@ -116,13 +129,15 @@ milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, 
     claimed_.clear();
     const auto claim = [&] {
         pending_id_.reset();
-        if (keeps_order_ && has_leases_) find_pending_row();
+        if (keeps_order_ && has_leases_ && !others_.have_live_owner()) find_pending_row();
+        if (pending_id_ && held_.empty() && acknowledged_.empty() && returned_.empty()) watch_other_leases();
         bool has_room = true;
         database_->query(fetch(std::min<std::size_t>(page_.rows(), call.max_messages())),
                          [&](columns names, values row) { has_room = has_room && add_row(names, row, to, call); });
         set_lease(time_from_now(config_.lease_seconds), claimed_);
     };
     has_leases_ ? database_->transaction(claim) : claim();
+    if (!claimed_.empty()) others_.latest_end.reset();
     for (owned_value& id : claimed_) {
         held_ids_.insert(id.data);
         held_.emplace(next_number_, std::move(id));

@@ -14,7 +14,7 @@ class queue_source final : public source {
 public:
     queue_source(const sdk::context& made, const config& with);
 
-    static bool can_keep_order(const config& with) noexcept { return with.delete_after_read && !with.select_query; }
+    static bool can_keep_order(const config& with) noexcept { return with.pending_first && with.delete_after_read && !with.select_query; }
 
     void open() override;
     void close() noexcept override { database_.reset(); }
@@ -30,15 +30,26 @@ public:
     std::span<const std::string> created_tables() const override { return database_->created_tables; }
 
 private:
+    // What one connection has learned about the leases of other inputs.
+    struct other_leases {
+        std::optional<std::string> latest_end;  // none if this input has leased rows since it looked
+        int changes = 0;
+        bool has_logged_wait = false;
+        // One change can be the last statement of an input that has crashed.
+        bool have_live_owner() const noexcept { return changes >= 2; }
+    };
+
     std::string time_from_now(int seconds) const;
     statement available_rows(std::string_view selected) const;
     void find_pending_row();
+    void watch_other_leases();
     statement fetch(std::size_t rows);
     bool add_row(columns names, values row, sdk::batch& to, const sdk::receive_call& call);
     void change(std::string_view start, const std::vector<owned_value>& ids);
     void set_lease(std::string_view until, const std::vector<owned_value>& ids);
     void release(const receipt& of, std::vector<owned_value>& to);
 
+    sdk::host_ref host_;
     config config_;
     broker::guarantee guarantee_;
     support::interrupter cancellation_;
@@ -46,6 +57,7 @@ private:
     std::string table_, limit_;
     bool has_leases_ = false;
     const bool keeps_order_;
+    other_leases others_;
     std::optional<owned_value> pending_id_;      // of the first row that another input has leased
     std::map<std::uint64_t, owned_value> held_;  // the ids of unsettled rows, by receipt
     std::set<std::string, std::less<>> held_ids_;

@@ -3,6 +3,8 @@
 #include "checkpoint.hpp"
 
 #include <sys/stat.h>
+#include <cmath>
+#include <iomanip>
 #include <sstream>
 
 namespace mqb::sqlx {
@@ -10,6 +12,9 @@ namespace mqb::sqlx {
 namespace {
 
 std::string fingerprint_of(std::string_view text) { return broker::hex_of(content_id(text).data()); }
+
+// A long double holds every signed and unsigned 64-bit number. The absence of a row ranks below them all.
+long double rank_of(const std::string& number) { return number.empty() ? -HUGE_VALL : std::strtold(number.c_str(), nullptr); }
 
 }  // namespace
 
@@ -22,7 +27,10 @@ table_watch::table_watch(const support::checkpoint_context& context, const confi
 
 void table_watch::open(connection& database, std::string table, std::string cursor) {
     if (record_ && database_ == nullptr) {
-        std::istringstream(record_->load().value_or("")) >> saved_.generation >> saved_.number >> saved_.layout >> saved_.content;
+        std::istringstream fields(record_->load().value_or(""));
+        fields >> std::quoted(saved_.generation);
+        for (row_sample* row : {&saved_.last, &saved_.first}) fields >> std::quoted(row->number) >> std::quoted(row->cells);
+        fields >> saved_.has_vacancy >> std::quoted(saved_.vacant_after);
         known_ = saved_;
     }
     database_ = &database;
@@ -32,7 +40,11 @@ void table_watch::open(connection& database, std::string table, std::string curs
 
 void table_watch::save() {
     if (!record_ || known_ == saved_) return;
-    record_->save(sdk::join(known_.generation, ' ', known_.number, ' ', known_.layout, ' ', known_.content));
+    std::ostringstream fields;
+    fields << std::quoted(known_.generation) << ' ';
+    for (const row_sample* row : {&known_.last, &known_.first}) fields << std::quoted(row->number) << ' ' << std::quoted(row->cells) << ' ';
+    fields << known_.has_vacancy << ' ' << std::quoted(known_.vacant_after);
+    record_->save(fields.str());
     saved_ = known_;
 }
 
@@ -72,30 +84,77 @@ std::string table_watch::generation() const {
     return fingerprint_of(sdk::join(found[0][0], ' ', server));
 }
 
-table_watch::observation table_watch::observe_row(statement condition) const {
+table_watch::row_sample table_watch::sample(statement condition, std::string_view direction) const {
     condition.sql.insert(0, sdk::join("SELECT t.", cursor_, ", t.* FROM ", table_, " t WHERE t.", cursor_));
-    observation seen;
+    condition << " ORDER BY t." << cursor_ << " " << direction << " LIMIT 1";
+    row_sample seen;
     database_->query(condition, [&](columns names, values row) {
-        std::string layout;
-        for (const column& field : names) layout += sdk::join(field.name, '\n');
+        constexpr std::size_t hash_size = 8;
         seen.number = row.front().data;
-        seen.layout = fingerprint_of(layout);
-        seen.content = fingerprint_of(row_encoder().encode(names, row));
+        for (std::size_t i = 1; i < row.size(); ++i)
+            seen.cells +=
+                sdk::join(',', fingerprint_of(names[i].name).substr(0, hash_size), '=', fingerprint_of(row[i].data).substr(0, hash_size));
     });
     return seen;
 }
 
-// The row is read before the generation, so that a row of a new table is never remembered with the old generation.
-bool table_watch::was_replaced() {
-    observation present = observe_row(database_->sql(sdk::join(" IS NOT NULL ORDER BY t.", cursor_, " DESC LIMIT 1")));
-    present.generation = generation();
-    if (present.generation != known_.generation && !known_.number.empty()) {
-        const observation row = observe_row(database_->sql(" = ") << value{type::integer, known_.number});
-        const bool has_other_values = row.layout == known_.layout && row.content != known_.content;
-        if (row.number.empty() || has_other_values) return true;
+table_watch::row_sample table_watch::last_row_up_to(const std::string& number) const {
+    return sample(database_->sql(" <= ") << value{type::integer, number}, "DESC");
+}
+
+bool table_watch::row_sample::contradicts(const row_sample& other) const {
+    if (number != other.number) return false;
+    return std::ranges::any_of(broker::split(cells, ','), [&](const std::string& cell) {
+        const std::string name = cell.substr(0, cell.find('=') + 1);
+        return other.cells.find(name) != std::string::npos && other.cells.find(cell) == std::string::npos;
+    });
+}
+
+bool table_watch::begins_differently(const observation& present) const {
+    if (present.first.number.empty()) return false;
+    return rank_of(present.first.number) < rank_of(known_.first.number) || present.first.contradicts(known_.first);
+}
+
+// `survivor` is the highest row that is not beyond the remembered last row.
+std::optional<table_watch::renumbering> table_watch::compare(const observation& present, const row_sample& survivor,
+                                                             const std::string& position) const {
+    if (survivor == known_.last) return {};
+    const bool is_new_generation = present.generation != known_.generation;
+    if (known_.has_vacancy && rank_of(known_.vacant_after) < std::min(rank_of(survivor.number), rank_of(position))) {
+        // The rows below the vacancy may have been new ones already.
+        const bool is_gap = !known_.vacant_after.empty() && (is_new_generation || begins_differently(present));
+        return renumbering{known_.vacant_after, is_gap};
     }
-    known_ = std::move(present);
-    return false;
+    const bool is_last_gone = survivor.number != known_.last.number;
+    const bool was_last_unread = rank_of(position) < rank_of(known_.last.number);
+    const bool has_other_rows = is_last_gone ? begins_differently(present) || was_last_unread : survivor.contradicts(known_.last);
+    if (!is_new_generation || !has_other_rows) return {};
+    const bool ends_before_old_rows = !present.last.number.empty() && rank_of(present.last.number) < rank_of(known_.first.number);
+    if (ends_before_old_rows || (is_last_gone && present.first.contradicts(known_.first))) return renumbering{{}, true};
+    // The rows below the cursor may be restored ones that were delivered, so it goes back only to the highest of them.
+    return renumbering{last_row_up_to(position).number, true};
+}
+
+// The rows are read before the generation, so that a row of a new table is never remembered with the old generation.
+std::optional<table_watch::renumbering> table_watch::check(const std::string& position) {
+    observation present;
+    present.last = sample(database_->sql(" IS NOT NULL"), "DESC");
+    present.first = sample(database_->sql(" IS NOT NULL"), "ASC");
+    present.generation = generation();
+    const bool has_shrunk = rank_of(present.last.number) < rank_of(known_.last.number);
+    const bool has_changed = has_shrunk || known_.has_vacancy || present.generation != known_.generation;
+    saw_plain_deletion_ = has_shrunk && present.generation == known_.generation && !begins_differently(present);
+    if (has_changed && !position.empty() && !known_.last.number.empty()) {
+        const row_sample survivor = has_shrunk ? present.last : last_row_up_to(known_.last.number);
+        if (auto change = compare(present, survivor, position)) return change;
+    }
+    if (has_shrunk && rank_of(present.last.number) < rank_of(position)) {
+        known_.has_vacancy = true;
+        known_.vacant_after = present.last.number;
+    } else {
+        known_ = std::move(present);
+    }
+    return {};
 }
 
 }  // namespace mqb::sqlx
