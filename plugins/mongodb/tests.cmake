@@ -1,7 +1,7 @@
 mqb_add_broker_example(mongodb)
 mqb_add_python_test(conformance.mongodb brokers/kit_test.py -k mongodb PLUGINS mongodb COST 50)
 mqb_add_python_test(e2e.mongodb brokers/mongodb_test.py PLUGINS mongodb COST 150)
-mqb_add_python_test(chaos.mongodb chaos/brokers_test.py -k mongodb PLUGINS mongodb COST 50)
+mqb_add_python_test(chaos.mongodb chaos/brokers_test.py -k mongodb PLUGINS mongodb CONFIGURATIONS long)
 mqb_add_python_test(clusters.mongodb chaos/clusters_test.py -k test_mongodb PLUGINS mongodb CONFIGURATIONS clusters)
 mqb_add_python_test(e2e.mongodb_store stateful/mongodb_store_test.py PLUGINS mongodb)
 mqb_add_python_test(e2e.old_data_mongodb old-data/old_data_test.py MongoDb PLUGINS mongodb)

@@ -1,6 +1,6 @@
 mqb_add_broker_example(nats)
 mqb_add_python_test(conformance.nats brokers/kit_test.py -k nats PLUGINS nats COST 50)
 mqb_add_python_test(e2e.nats brokers/nats_test.py PLUGINS nats COST 150)
-mqb_add_python_test(chaos.nats chaos/brokers_test.py -k nats PLUGINS nats COST 50)
+mqb_add_python_test(chaos.nats chaos/brokers_test.py -k nats PLUGINS nats CONFIGURATIONS long)
 mqb_add_python_test(clusters.nats chaos/clusters_test.py -k test_nats PLUGINS nats CONFIGURATIONS clusters)
 mqb_add_python_test(e2e.nats_faults brokers/nats_faults_test.py PLUGINS nats COST 20)

@@ -5,7 +5,7 @@ mqb_add_python_test(e2e.postgres_cdc brokers/postgres_cdc_test.py PLUGINS sqlx C
 mqb_add_python_test(e2e.sqlx_faults brokers/sqlx_faults_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.postgres_cdc_faults brokers/postgres_cdc_faults_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(conformance.sqlx brokers/database_kit_test.py -k sqlx -k postgres_cdc PLUGINS sqlx COST 40)
-mqb_add_python_test(chaos.sqlx chaos/databases_test.py Sqlx PLUGINS sqlx COST 40)
+mqb_add_python_test(chaos.sqlx chaos/databases_test.py Sqlx PLUGINS sqlx CONFIGURATIONS long)
 mqb_add_python_test(chaos.postgres_cdc chaos/databases_test.py Capture PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.checkpoint_sqlx brokers/checkpoint_test.py Sqlx PLUGINS sqlx)
 mqb_add_python_test(e2e.sqlx_through_kafka brokers/sqlx_faults_test.py ThroughKafka PLUGINS sqlx kafka)
