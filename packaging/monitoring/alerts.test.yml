@@ -20,16 +20,30 @@ tests:
   - name: MqbridgeRouteFailed
     interval: 1m
     input_series:
-      - {series: 'mqbridge_route_state{route="r", state="failed"}', values: 0x4 1x4}
+      - {series: 'mqbridge_route_state{route="r", state="failed"}', values: 0x4 1 0x5} # a restart follows the failure
     alert_rule_test:
       - {alertname: MqbridgeRouteFailed, eval_time: 4m, exp_alerts: []}
+      - {alertname: MqbridgeRouteFailed, eval_time: 9m, exp_alerts: []}
       - alertname: MqbridgeRouteFailed
-        eval_time: 5m
+        eval_time: 6m
         exp_alerts:
           - exp_labels: {severity: critical, route: r, state: failed}
             exp_annotations:
               summary: "The route r has failed"
               description: "See the cause in mqbridge status, and fix it. If no restart is scheduled, run mqbridge resume."
+  - name: MqbridgeRouteRestarting
+    interval: 1m
+    input_series:
+      - {series: 'mqbridge_events_total{route="r", event="restarts"}', values: 1x20 2 2 3 3 4}
+    alert_rule_test:
+      - {alertname: MqbridgeRouteRestarting, eval_time: 22m, exp_alerts: []}
+      - alertname: MqbridgeRouteRestarting
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, route: r, event: restarts}
+            exp_annotations:
+              summary: "The route r keeps failing and restarting"
+              description: "The log has the causes. Its backlog may grow while it reports no lag."
   - name: MqbridgeRouteDisconnected
     interval: 1m
     input_series:

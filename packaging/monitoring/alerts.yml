@@ -10,11 +10,19 @@ groups:
           summary: "The host {{ $labels.instance }} cannot be scraped"
           description: "Check the process and its log."
       - alert: MqbridgeRouteFailed
-        expr: mqbridge_route_state{state="failed"} == 1
+        # A failed route reports no lag, so this alert must not resolve during each attempt to restart it.
+        expr: max_over_time(mqbridge_route_state{state="failed"}[2m]) == 1
         labels: {severity: critical}
         annotations:
           summary: "The route {{ $labels.route }} has failed"
           description: "See the cause in mqbridge status, and fix it. If no restart is scheduled, run mqbridge resume."
+      - alert: MqbridgeRouteRestarting
+        # Scrapes can miss failures that last only seconds.
+        expr: increase(mqbridge_events_total{event="restarts"}[15m]) >= 2
+        labels: {severity: warning}
+        annotations:
+          summary: "The route {{ $labels.route }} keeps failing and restarting"
+          description: "The log has the causes. Its backlog may grow while it reports no lag."
       - alert: MqbridgeRouteDisconnected
         expr: sum without (state) (mqbridge_route_state{state=~"starting|reconnecting"}) == 1
         for: 5m

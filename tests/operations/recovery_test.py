@@ -48,6 +48,8 @@ class Database(operations.Case):
     def assert_restarts(self, **keys):
         running = self.break_under_traffic({"r": self.load | keys, "other": IDLE})
         running.wait_for("(?s)r: restarting in 1 s.*r: restarting in 2 s")
+        self.until(lambda: self.metrics()['mqbridge_route_state{route="r",state="failed"}'] == 1)  # the alert rules use these two
+        self.assertGreaterEqual(self.metrics()['mqbridge_events_total{route="r",event="restarts"}'], 1)
         self.restore_table()
         self.wait_for_rows(2)
         running.wait_for(r"r: running again, \d+ s after it failed")
