@@ -21,6 +21,7 @@ add_library(mqb_config STATIC
     plan.cpp
     references.cpp
     removed_fields.cpp
+    rotated_secrets.cpp
     route_file.cpp
     route_options.cpp
     route_set.cpp

@@ -3,6 +3,7 @@
 #include "core/templates/text_template.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
+#include "host/config/secret_file.hpp"
 
 #include <algorithm>
 #include <array>
@@ -48,26 +49,6 @@ void collect_scalars(const node& value, std::vector<std::string>& into) {
     if (value.what == shape::scalar && !value.text.empty()) into.push_back(value.text);
     for (const node_ptr& item : value.items) collect_scalars(*item, into);
     for (const entry& e : value.entries) collect_scalars(*e.value, into);
-}
-
-// scheme://user:password@host, for each URL of a list.
-void collect_password(std::string_view text, std::vector<std::string>& into) {
-    // Drivers also take one as a parameter, such as password= or tlsCertificateKeyFilePassword=.
-    constexpr std::string_view parameter = "assword=";
-    for (std::size_t at = text.find('?', text.find("://")); (at = text.find(parameter, at)) != std::string_view::npos;) {
-        at += parameter.size();
-        if (const std::string_view value = text.substr(at, text.find('&', at) - at); !value.empty()) into.emplace_back(value);
-    }
-    for (std::size_t scheme = text.find("://"); scheme != std::string_view::npos; scheme = text.find("://", scheme + 3)) {
-        std::string_view authority = text.substr(scheme + 3);
-        authority = authority.substr(0, authority.find_first_of("/?#"));
-        const std::size_t at = authority.rfind('@');
-        if (at == std::string_view::npos) continue;
-        const std::string_view user = authority.substr(0, at);
-        const std::size_t colon = user.find(':');
-        const std::string_view password = colon == std::string_view::npos ? user : user.substr(colon + 1);
-        if (!password.empty()) into.emplace_back(password);
-    }
 }
 
 std::string parts_json(const node& value) {

@@ -1,6 +1,7 @@
 #include "host/config/variables.hpp"
 
 #include "host/config/near_match.hpp"
+#include "host/config/rotated_secrets.hpp"
 #include "host/config/secret_file.hpp"
 
 #include <simdjson.h>
@@ -185,6 +186,7 @@ private:
         if (at == files_.end()) {
             at = files_.emplace(name, read_secret_file(name, largest_secret_file)).first;
             if (at->second && !at->second->empty()) secrets_.push_back(*at->second);
+            if (at->second) rotated_secrets::of_process().watch(name, *at->second);
         }
         if (!at->second) return fail(into, path, at->second.error().text);
         into.is_quoted = true;

@@ -1,6 +1,7 @@
 #include "host/runtime/scrubber.hpp"
 
 #include "core/text/encoding.hpp"
+#include "host/config/rotated_secrets.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -45,13 +46,7 @@ void hide_users(std::string& text) {
     }
 }
 
-}  // namespace
-
-scrubber::scrubber(std::span<const std::string> secrets) { add(secrets); }
-
-void scrubber::add(std::span<const std::string> secrets) {
-    const std::lock_guard lock{forms_->mutex};
-    std::vector<std::string> forms = *forms_->all;
+std::shared_ptr<const std::vector<std::string>> with_forms_of(std::span<const std::string> secrets, std::vector<std::string> forms) {
     for (const std::string& secret : secrets) {
         if (secret.size() < shortest) continue;
         for (std::string form : {secret, url_decoded(secret), base64(secret)})
@@ -60,13 +55,24 @@ void scrubber::add(std::span<const std::string> secrets) {
     std::sort(forms.begin(), forms.end(),
               [](const std::string& a, const std::string& b) { return a.size() != b.size() ? a.size() > b.size() : a < b; });
     forms.erase(std::unique(forms.begin(), forms.end()), forms.end());
-    forms_->all = std::make_shared<const std::vector<std::string>>(std::move(forms));
+    return std::make_shared<const std::vector<std::string>>(std::move(forms));
+}
+
+}  // namespace
+
+scrubber::scrubber(std::span<const std::string> secrets) { add(secrets); }
+
+void scrubber::add(std::span<const std::string> secrets) {
+    const std::lock_guard lock{forms_->mutex};
+    forms_->all = with_forms_of(secrets, *forms_->all);
 }
 
 std::string scrubber::clean(std::string_view text) const {
     std::unique_lock lock{forms_->mutex};
-    const auto forms = forms_->all;
+    auto forms = forms_->all;
     lock.unlock();
+    const std::vector<std::string> rotated = config::rotated_secrets::of_process().values();
+    if (!rotated.empty()) forms = with_forms_of(rotated, *forms);
     std::string out{text};
     for (const std::string& form : *forms) {
         for (std::size_t at = out.find(form); at != std::string::npos; at = out.find(form, at + 3)) out.replace(at, form.size(), "***");

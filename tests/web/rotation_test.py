@@ -40,6 +40,22 @@ class Clients(web.Case):
             stub = self.guarded(lambda h: h.headers["x-api-key"])
             self.rotate({"http": {"url": stub.url, "custom_headers": {"X-Api-Key": prefix + self.secret("old-key")}}})
 
+    def test_a_rotated_secret_that_the_server_quotes_is_redacted(self):
+        for isolate in (False, True):
+            stub = self.stub(lambda h: h.reply(int(h.seen.body), f"<{h.headers['x-api-key']}>".encode()))
+            output = {"http": {"url": stub.url, "custom_headers": {"x-api-key": self.secret("old-key")}}}
+            running = self.until_state(self.host_with_files(route(self.append([], f"in{isolate}"), output, isolate=isolate)))
+            self.secret("old-key-renewed")
+            self.append(["400", "401"], f"in{isolate}")
+            self.until(lambda host=running: self.status(host)["dead_lettered"] == 1 and "401" in str(self.status(host)["cause"]))
+            texts = [str(self.status(running)), str(self.dead_letters(running)[-1])]
+            running.process.terminate()
+            running.end()
+            self.assertEqual(stub.requests[-1].headers["x-api-key"], "old-key-renewed")
+            for text in (*texts, running.text):
+                self.assertIn("<***>", text)
+                self.assertNotIn("renewed", text)
+
     def test_G03_a_key_in_the_url(self):
         for path in ("/hooks/", "/${payload:n}?key="):
             stub = self.guarded(lambda h: h.path, 404)

@@ -4,6 +4,7 @@
 #include "host/cli/isolation/quarantine.hpp"
 #include "host/cli/isolation/wire.hpp"
 #include "host/config/order_key.hpp"
+#include "host/config/rotated_secrets.hpp"
 #include "host/loading/crash_naming.hpp"
 #include "host/loading/watchdog.hpp"
 #include "host/runtime/thread_pool.hpp"
@@ -137,6 +138,7 @@ public:
             for (auto line = link_.read_line(report_interval_ms, wake_); line; line = link_.read_line(0, -1))
                 obey(decode<child_command>(*line));
             if (monitor_->is_losing_lease()) route_->stop();  // also if the host itself is frozen
+            config::rotated_secrets::of_process().refresh();
             const child_event event{{}, current_status()};
             link_.send(event);
             if (!event.status->has_ended) continue;
@@ -228,6 +230,7 @@ int run_isolated_route() {
         auto order = decode<child_order>(*line);
         link.level = order.log_level;
         link.clean.add(order.options.secrets);
+        for (const std::string& path : order.secret_files) config::rotated_secrets::of_process().watch(path, {});
         (new child_route{std::move(order), link})->serve();
     } catch (const std::exception& error) {
         const std::string report = std::string{"mqbridge: its process cannot run it: "} + error.what() + '\n';

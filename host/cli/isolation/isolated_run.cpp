@@ -1,5 +1,7 @@
 #include "host/cli/isolation/isolated_run.hpp"
 
+#include "host/config/rotated_secrets.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -73,6 +75,7 @@ void isolated_run::spawn() {
     log_.write_uncollapsed(core::log_level::info, name_, "", fmt::format("runs in process {}", next.process->id()));
     next.process->listen([this](std::string_view line) { on_line(line); }, [this] { current_->is_closed = true, schedule(1ms); });
     order_.command.lag_questions = 0;
+    order_.secret_files = config::rotated_secrets::of_process().paths();
     send_command();
     ticked_ = clock::now();
     schedule(tick_interval);

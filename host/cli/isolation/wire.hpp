@@ -34,6 +34,7 @@ struct child_order {
     std::optional<replay_order> replay;
     std::optional<suspect_limits> suspects;  // set after a crash
     child_command command;
+    std::vector<std::string> secret_files = {};
 };
 
 struct child_log_line {

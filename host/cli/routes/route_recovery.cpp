@@ -1,6 +1,7 @@
 #include "host/cli/routes/route_recovery.hpp"
 
 #include "host/cli/routes/letter_space.hpp"
+#include "host/config/rotated_secrets.hpp"
 
 #include <fmt/format.h>
 #include <boost/asio/post.hpp>
@@ -54,6 +55,7 @@ void route_recovery::schedule_review(std::chrono::milliseconds delay) {
     timer_.async_wait([this](const boost::system::error_code& cancelled) {
         if (cancelled) return;
         log_.flush_expired();
+        config::rotated_secrets::of_process().refresh();
         if (!reloads_.is_reloading()) review();
         schedule_review(review_interval);
     });
