@@ -86,6 +86,10 @@ protected:
         connect_ends_outage_ = !sends;
         if (reported_ == link_state::unproven) report(link_state::up, {});
     }
+    void on_state(bool connected, std::string_view cause) override {
+        report(connected ? link_state::up : link_state::down, cause);
+        event_relay::on_state(connected, cause);
+    }
     void post_parked() {
         if (std::exchange(parked_.posted, true)) return;
         box_.put(parked_);
@@ -192,10 +196,6 @@ private:
     void report(link_state state, std::string_view cause) {
         reported_ = state;
         if (!name_.empty()) on_link_state(name_, state, cause);
-    }
-    void on_state(bool connected, std::string_view cause) override {
-        report(connected ? link_state::up : link_state::down, cause);
-        event_relay::on_state(connected, cause);
     }
 
     status start_connect(call& c) override { return leaf_->connect(c); }
