@@ -122,7 +122,10 @@ void ledger::buried(bury_op& op, status answer) {
     burying_ -= count;
     for (const auto& [b, index] : op.places) {
         --b->calls;
-        b->redelivery_of(index).undeliverable_reply.reset();
+        auto& reply = b->redelivery_of(index).undeliverable_reply;
+        if (reply && answer != status::ok)
+            on_warning("a reply whose caller had gone could not be dead-lettered; the message that was read for it is lost");
+        reply.reset();
         book_burial(*b, index, answer);
         to_advance_.push_back(b);
     }

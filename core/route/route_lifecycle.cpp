@@ -41,7 +41,7 @@ running_route::running_route(route_definition definition, const route_environmen
         r.pending = false;
         r.self->received(answer);
     };
-    poll_.self = deadline_.self = startup_.self = this;
+    poll_.self = deadline_.self = startup_.self = dead_letter_timer_.self = this;
     startup_.deliver = [](mail& m) noexcept {
         auto& t = static_cast<route_timer&>(m);
         t.pending = false;
@@ -63,6 +63,11 @@ running_route::running_route(route_definition definition, const route_environmen
         self.is_late_ = true;
         self.cancel_what_is_in_flight();
         self.set_deadline();
+    };
+    dead_letter_timer_.deliver = [](mail& m) noexcept {
+        auto& timer = static_cast<route_timer&>(m);
+        timer.pending = false;
+        if (!timer.self->stopping_) timer.self->log_dead_letters();
     };
     wake_.deliver = [](mail& m) noexcept { static_cast<wake_up&>(m).posted = false; };
     report_retries_of(links_);
@@ -343,8 +348,8 @@ void running_route::cancel_what_is_in_flight() {
 
 bool running_route::is_at_rest() const noexcept {
     return !receive_.pending && !is_flush_pending() && under_way_ == 0 && ready_.empty() && queued_ == 0 && !poll_.pending &&
-           !startup_.pending && input_->book->is_at_rest() && input_->link->is_at_rest() && output_->link->is_at_rest() &&
-           links_.is_at_rest() && (!gate_ || gate_->is_at_rest()) &&
+           !startup_.pending && !dead_letter_timer_.pending && input_->book->is_at_rest() && input_->link->is_at_rest() &&
+           output_->link->is_at_rest() && links_.is_at_rest() && (!gate_ || gate_->is_at_rest()) &&
            std::ranges::all_of(slots_, [](const route_slot& s) { return !s.worker || s.worker->is_at_rest(); });
 }
 
@@ -579,6 +584,7 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     input_->book->stop_presenting();
     answer_lag(std::nullopt);
     if (startup_.pending) clock_.cancel(startup_);
+    if (dead_letter_timer_.pending) clock_.cancel(dead_letter_timer_);
     while (!is_too_late_ && (receive_.pending || under_way_ != 0 || !ready_.empty() || queued_ != 0 || is_flush_pending())) {
         send_next();
         if (under_way_ != 0 || receive_.pending || is_flush_pending() || links_.settling() != 0) co_await until_mail();
@@ -728,6 +734,7 @@ void running_route::leave_behind() {
 
 void running_route::finish() {
     has_finished_ = true;
+    if (!failing_) log_dead_letters();  // a failure has its own line
     const ledger_totals totals = counters_.totals();
     if (input_ && input_->book->count_held() != totals.in_flight)
         fail_permanently("internal error: the number of messages in the ledger differs from its in-flight counter");
@@ -909,11 +916,20 @@ void running_route::on_dead_letters_stop(std::string_view why) {
 
 // Rate-limited, because reasons often differ by record and the logger only collapses identical lines.
 void running_route::on_dead_lettered(std::size_t count, const failure_note& last) {
-    constexpr std::uint64_t interval_ns = 10'000'000'000;
     unreported_dead_letters_ += count;
-    const std::uint64_t now = clock_.now_steady();
-    if (now < next_dead_letter_warning_ns_) return;
-    next_dead_letter_warning_ns_ = later(now, interval_ns);
+    last_dead_letter_ = last;
+    if (dead_letter_timer_.pending) return;
+    if (clock_.now_steady() >= next_dead_letter_warning_ns_) return log_dead_letters();
+    if (stopping_) return;  // finish logs them
+    dead_letter_timer_.pending = true;
+    clock_.wait_until(next_dead_letter_warning_ns_, dead_letter_timer_);
+}
+
+void running_route::log_dead_letters() {
+    constexpr std::uint64_t interval_ns = 10'000'000'000;
+    if (unreported_dead_letters_ == 0) return;
+    next_dead_letter_warning_ns_ = later(clock_.now_steady(), interval_ns);
+    const failure_note& last = last_dead_letter_;
     const std::uint64_t total = std::exchange(unreported_dead_letters_, 0);
     std::string text = total == 1 ? "1 message was dead-lettered" : std::to_string(total) + " messages were dead-lettered";
     if (const auto& endpoint = definition_.dead_letters.endpoint)

@@ -210,6 +210,7 @@ private:
     // For a failure that a restart would repeat.
     void fail_permanently(std::string cause);
     void announce_state();
+    void log_dead_letters();
     void set_state(route_state state, std::string cause);
     // The state that the connections, a pause and a drain make up together.
     void update_state();
@@ -314,6 +315,8 @@ private:
     std::uint64_t trouble_began_ns_ = 0;
     std::uint64_t next_dead_letter_warning_ns_ = 0;
     std::uint64_t unreported_dead_letters_ = 0;  // since the last warning
+    failure_note last_dead_letter_;
+    route_timer dead_letter_timer_;  // until the unreported ones may be logged
 
     mutable std::mutex mutex_;  // guards what follows
     route_state state_ = route_state::starting;

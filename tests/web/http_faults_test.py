@@ -83,6 +83,17 @@ class Refusals(web.Case):
             running = self.send(lines[:count], {"http": {"url": stub.url} | options})
             self.assertEqual((running.ledgers()["r"]["delivered"], len(self.dead_letters(running))), (count - 1, 1))
 
+    def test_dead_letters_that_follow_each_other_closely_are_all_logged(self):
+        stub = self.stub(lambda h: h.reply(int(h.seen.body)))
+        running = self.host(r=route(self.append([]), {"http": {"url": stub.url}}))
+        for status in ("400", "404"):
+            self.append([status])
+            self.assertTrue(running.wait_for(f"1 message was dead-lettered.*status {status}"), running.text)
+        self.append(["410"])
+        self.until(lambda: self.status(running)["dead_lettered"] == 3)
+        self.stop(running)
+        self.assertRegex(running.text, "1 message was dead-lettered.*status 410")
+
     def test_W13_a_listener_recovers_after_its_output_was_refused(self):
         statuses = [401, 401]
         stub = self.stub(lambda h: h.reply(statuses.pop() if statuses else 200))

@@ -43,6 +43,12 @@ class Requests(Case):
         self.send(numbers(100), http(stub, batch_concurrency=1), batch_size=7)
         self.assertEqual(stub.bodies(), numbers(100))
 
+    def test_a_key_that_repeats_the_message_id_is_left_out_without_a_warning(self):
+        for key, warns in (("\x01" * 16, False), ("\x02" * 16, True)):
+            record = {"message_id": "01010101-0101-0101-0101-010101010101", "payload": "x", "metadata": {"key": key}}
+            running = self.drain(file(self.write("keyed", json.dumps(record) + "\n"), format="normal"), http(self.stub()))
+            self.assertEqual('the header "key" was dropped' in running.text, warns, running.text)
+
     def test_metadata_becomes_headers_but_cannot_add_a_line(self):
         stub = self.stub()
         metadata = {

@@ -159,7 +159,7 @@ void line_logger::flush() noexcept {
     }
 }
 
-void line_logger::put(clock::time_point now, const event& e) { put_line(now, line_of(now, e, 1, now)); }
+void line_logger::put(clock::time_point now, const event& e) { put_line(now, line_of(now, e, 0, now)); }
 
 void line_logger::put_repeats(clock::time_point now, const event& repeated, const repetition& count) {
     put_line(now, line_of(now, repeated, count.untold, count.last));
@@ -172,13 +172,14 @@ void line_logger::put_line(clock::time_point now, const std::string& line) {
         // What was lost may have been cut in its middle.
         const event gap{
             core::log_level::warning, {}, {}, "log lines dropped because standard error was not being read: " + std::to_string(lost_)};
-        text = '\n' + line_of(now, gap, 1, now);
+        text = '\n' + line_of(now, gap, 0, now);
     }
     text += line;
     const bool is_written = write_within(descriptor_, text, lost_ == 0 ? patience : std::chrono::milliseconds{0});
     lost_ = is_written ? 0 : lost_ + 1;
 }
 
+// `times` counts repeats, and is 0 for a new event.
 std::string line_logger::line_of(clock::time_point now, const event& e, std::uint64_t times, clock::time_point last) const {
     const auto age = std::chrono::duration_cast<std::chrono::seconds>(now - last);
     const bool is_stale = age >= std::chrono::seconds{5};
@@ -197,6 +198,7 @@ std::string line_logger::line_of(clock::time_point now, const event& e, std::uin
         if (!e.route.empty()) line += e.route + (e.endpoint.empty() ? "" : '.' + e.endpoint) + ": ";
         line += e.text;
         if (is_stale) line += fmt::format(" (last seen {} s ago)", age.count());
+        if (times == 1 && !is_stale) line += " (1 more time)";
         if (times > 1) line += fmt::format(" ({} more times)", times);
         line += '\n';
     }

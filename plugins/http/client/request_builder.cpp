@@ -76,7 +76,7 @@ std::uint32_t request_builder::build(const sdk::send_call& call, std::uint32_t b
     if (settings_.batch == batch_format::none) {
         end = begin + 1;
         to.body = message.text();
-        forwarded = metadata_headers(message.metadata());
+        forwarded = metadata_headers(message);
         content_type = content_type_of(message.metadata());
     } else {
         end = join_payloads(call, begin, end, to, storage);
@@ -176,11 +176,25 @@ std::string request_builder::query_for(sdk::metadata_view metadata) {
     return net::without_masked_parameters(original);
 }
 
+namespace {
+
+// The key that an output has derived from the message id, if no header can carry it. It is left out without a warning.
+sdk::metadata_block generated_key(sdk::message_view message) {
+    const std::string_view id(reinterpret_cast<const char*>(message.id().data()), message.id().size());
+    const auto key = message.metadata().get("key");
+    sdk::metadata_block block;
+    if (key && key->value() == id && !net::is_header_value(id)) block.entry(*key);
+    return block;
+}
+
+}  // namespace
+
 // A configured header wins over metadata with its name. A masked credential is restored or left out.
-sdk::metadata_block request_builder::metadata_headers(sdk::metadata_view metadata) {
+sdk::metadata_block request_builder::metadata_headers(sdk::message_view message) {
+    const sdk::metadata_view metadata = message.metadata();
     if (!settings_.metadata_headers || metadata.empty()) return {};
     sdk::metadata_block candidates;
-    add_outgoing_headers(candidates, metadata, {}, left_out_);
+    add_outgoing_headers(candidates, metadata, generated_key(message).view(), left_out_);
     sdk::metadata_block headers;
     headers.reserve(candidates.buffer().size);
     for (const sdk::metadata_entry header : candidates.view()) {

@@ -38,7 +38,7 @@ private:
     std::string query_for(sdk::metadata_view metadata);
     void compress(http_client::request& to, std::string& storage);
     bool is_method_open() const noexcept;
-    sdk::metadata_block metadata_headers(sdk::metadata_view metadata);
+    sdk::metadata_block metadata_headers(sdk::message_view message);
     void add_metadata(sdk::message_view message, sdk::metadata_block headers, http_client::request& to);
     void warn_of_forwarding();
     std::uint32_t join_payloads(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, const http_client::request& first,
