@@ -76,6 +76,7 @@ add_library(mqb_host STATIC
     outline/svg.cpp
     routes/host_state.cpp
     routes/letter_space.cpp
+    routes/local_files.cpp
     routes/reloader.cpp
     routes/replay.cpp
     routes/report.cpp

@@ -3,5 +3,5 @@ mqb_add_python_test(e2e.admin_access operations/admin_access_test.py PLUGINS adm
 mqb_add_python_test(e2e.live_commands operations/live_commands_test.py PLUGINS admin http)
 mqb_add_python_test(e2e.live_page operations/live_page_test.py PLUGINS admin http)
 mqb_add_python_test(e2e.reload operations/reload_test.py PLUGINS admin dir_spool http)
-mqb_add_python_test(e2e.deployment operations/deployment_test.py PLUGINS admin http nats)
+mqb_add_python_test(e2e.deployment operations/deployment_test.py PLUGINS admin dir_spool http memory nats)
 mqb_add_python_test(e2e.recovery operations/recovery_test.py PLUGINS admin sqlx)

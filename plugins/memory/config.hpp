@@ -27,6 +27,8 @@ struct config {
                 .not_empty()
                 .uri_path()
                 .address("name")
+                .warns(R"([{"limit":true,"sides":["consumer"],"text":"the channel is lost in a crash, so the guarantee then holds only )"
+                       R"(for senders that set ack or request_reply"}])")
                 .doc("An in-process channel, as `name` or `memory://name`, or a Unix socket, as `ipc://name`, `ipc:///path` or "
                      "`unix:///path`."),
             option("capacity", &config::capacity)

@@ -71,6 +71,15 @@ class Http(routes.Case):
         self.assertIn("it is a reply whose caller had gone", replay.stdout + replay.stderr)
         self.assertEqual(self.dead_letters(self.running), [letter])
 
+    def test_the_checkpoint_of_a_reader_can_be_reset(self):
+        self.serve({"reader": self.append(["first", "second"])})
+        self.assertEqual(self.request().getresponse().read(), b"first")
+        self.stop(self.running)
+        done = self.bridge("checkpoint", "reset", "r", f"{self.running.state}.json", "--state-dir", self.running.state)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.serve({"reader": self.append([])})
+        self.assertEqual(self.request().getresponse().read(), b"first")
+
     def serve_chain(self, **options):
         def ask(topic):
             return {"memory": {"topic": topic, "request_reply": True, "request_timeout_ms": 600_000}}

@@ -34,6 +34,33 @@ class Check(Case):
         done = self.bridge("check", "--strict", "--json", "routes.json")
         self.assertEqual((done.returncode, json.loads(done.stdout)["ok"]), (2, False))
 
+    def test_strict_fails_on_a_warning_that_is_logged_while_connecting(self):
+        target = {"http": {"url": f"https://127.0.0.1:{self.hook_port}/${{message:id}}", "tls": {"accept_invalid_certs": True}}}
+        for options, code in ((["--strict"], 0), (["--connect"], 0), (["--connect", "--strict"], 2)):
+            done = self.check(file("in"), target, *options)
+            self.assertEqual((done.returncode, "accept_invalid_certs" in done.stderr), (code, "--connect" in options), done.stderr)
+        report = json.loads(self.check(file("in"), target, "--connect", "--strict", "--json").stdout)
+        self.assertEqual((report["ok"], [len(end["warnings"]) for end in report["connects"]]), (False, [0, 1]))
+        self.assertEqual(self.check(file("missing"), file("out"), "--connect", "--strict").returncode, 1)
+
+    def test_N12_the_locks_of_the_running_host_are_no_failure_but_foreign_ones_are(self):
+        spool = {"dir_spool": {"path": "spool"}}
+        definitions = {
+            "r": route(copying()["input"], {"fanout": [spool, file("out")]}, require=["at_least_once", "ordered"]),
+            "drain": route(spool, file("drained")),
+            "phases": route({"sequence": {"endpoints": [self.append([], "old"), self.append([], "recent")]}}, file("all")),
+        }
+        self.serve(definitions)
+        for name in definitions:
+            self.wait_for_route(name, state="running")
+        done = self.bridge("check", "--connect", "--strict", "routes.json")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertIn("r: input.file: not tried: the running host uses the file ", done.stdout)
+        self.assertIn("already has a reader", self.bridge("check", "--connect", "routes.json", "--state-dir", "other").stdout)
+        definitions["r"]["output"]["fanout"].append(file("nowhere/out"))
+        self.configure(definitions)
+        self.assertRegex(self.bridge("check", "--connect", "routes.json").stdout, "r: output.fanout: does not connect: .*nowhere/out")
+
     def test_N01_a_limit_is_named_and_is_no_warning(self):
         target = {"nats": {"url": "nats://127.0.0.1:1", "stream": "s", "subject": "s.a", "stream_max_messages": 50}}
         done = self.check(self.listener, target, "--strict")
@@ -41,6 +68,10 @@ class Check(Case):
         self.assertRegex(done.stdout, r"\nr: limit: output\.nats: .*\b50\b")
         [described] = json.loads(self.check(self.listener, target, "--json").stdout)["routes"]
         self.assertRegex("\n".join(described["limits"]), r"output\.nats: .*\b50\b")
+
+    def test_an_input_that_ends_with_the_process_names_that_limit(self):
+        for source in ({"memory": {"topic": "t"}}, {"stream_buffer": {"topic": "t", "correlation_id": "c"}}):
+            self.assertRegex(self.check(source, file("out")).stdout, r"\nr: limit: input\.\w+: .*lost in a crash")
 
     def test_N12_the_verdict_is_last(self):
         done = self.check(file("missing"), file("out"), "--connect")

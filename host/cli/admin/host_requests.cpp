@@ -2,6 +2,7 @@
 
 #include "host/cli/admin/details.hpp"
 #include "host/cli/admin/tap_request.hpp"
+#include "host/cli/routes/local_files.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/dead_letter_source.hpp"
 #include "host/state/utf8.hpp"
@@ -55,6 +56,17 @@ std::string outcome_json(const reload_outcome& outcome) {
                                         {"unchanged", outcome.unchanged},
                                         {"errors", array_of(outcome.errors)},
                                         {"warnings", array_of(outcome.warnings)}});
+}
+
+std::string open_files_json(const supervisor& routes) {
+    const std::vector<const deployed_route*> deployed = routes.deployed();
+    const std::vector<route_report> reports = routes.reports();  // in the same order
+    json::array files;
+    for (std::size_t i = 0; i < reports.size(); ++i) {
+        if (!reports[i].snapshot.has_connected || reports[i].is_standby || reports[i].has_ended) continue;
+        for (const std::string& file : local_files_of(deployed[i]->plan.definition, *deployed[i]->types)) files.emplace_back(file);
+    }
+    return json::serialize(json::object{{"files", std::move(files)}});
 }
 
 }  // namespace
@@ -122,6 +134,10 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     if (what == "status") return all_.ask_lags([this, give] { give(status()); }), nullptr;
     if (what == "details") return send_details(give), nullptr;
     if (what == "health") return give(health()), nullptr;
+    if (what == "open_files") {
+        give(open_files_json(all_));
+        return nullptr;
+    }
     if (what == "topology")
         return give(json::serialize(json::object{{"routes", topology_of(all_, clean_, asked.contains("with_details"))}})), nullptr;
     if (what == "letters") return letters_.list(route, number_at<std::int64_t>(asked, "after"), give), nullptr;

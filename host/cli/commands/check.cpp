@@ -11,24 +11,27 @@ namespace mqb::host {
 
 int check(const check_options& options) {
     const loaded_routes loaded = load_routes(options.files, options.plugins);
-    const bool has_forbidden_warnings = options.strict && warning_count(loaded) != 0;
-    const bool is_valid = is_good(loaded) && !has_forbidden_warnings;
     if (!options.json) print_check(loaded, !options.connect && !options.strict);
     const auto conclude = [&](const std::vector<connect_result>& connects) -> int {
+        std::size_t warnings = warning_count(loaded);
+        for (const connect_result& result : connects) warnings += result.warnings.size();
+        const bool has_forbidden_warnings = options.strict && warnings != 0;
+        const bool is_valid = is_good(loaded) && !has_forbidden_warnings;
         const auto failures = std::ranges::count_if(connects, [](const connect_result& result) { return !result.why.empty(); });
         if (options.json) {
             std::cout << check_json(loaded, connects, is_valid && failures == 0) << std::flush;
         } else if (is_good(loaded) && (options.connect || options.strict)) {
             print_connects(connects, scrubber{loaded.secrets});
             std::string problem;
-            if (has_forbidden_warnings) problem = fmt::format("--strict allows no warnings, and found {}", warning_count(loaded));
+            if (has_forbidden_warnings) problem = fmt::format("--strict allows no warnings, and found {}", warnings);
             if (failures != 0) problem = fmt::format("{} of {} connections", failures, connects.size());
             print_verdict(problem);
         }
         if (!is_valid) return exit_bad_input;
         return failures == 0 ? exit_done : exit_failed;
     };
-    if (!is_valid || !options.connect) return conclude({});
+    const bool has_failed = !is_good(loaded) || (options.strict && warning_count(loaded) != 0);
+    if (has_failed || !options.connect) return conclude({});
     return connect_all(loaded, options.state_dir, conclude);
 }
 

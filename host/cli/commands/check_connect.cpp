@@ -4,13 +4,16 @@
 #include "host/cli/commands/check_coordinator.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/routes/local_files.hpp"
 #include "host/cli/routes/supervisor.hpp"
 
 #include <boost/json/parse.hpp>
 
 #include <chrono>
 #include <cstdlib>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <set>
 
 namespace mqb::host {
@@ -19,11 +22,34 @@ namespace {
 
 constexpr std::chrono::milliseconds usual_limit{10'000};
 
-// What a route would say is in the results.
-class silent_logger final : public core::logger {
+// Keeps the distinct warnings of each route. Errors are in the results. Threads: any.
+class warning_collector final : public core::logger {
 public:
-    [[nodiscard]] core::log_level lowest() const noexcept override { return core::log_level::host_misbehaves; }
-    void write(core::log_level, std::string_view, std::string_view, std::string_view) noexcept override {}
+    [[nodiscard]] core::log_level lowest() const noexcept override { return core::log_level::warning; }
+    void write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override {
+        constexpr std::size_t max_warnings = 100;
+        if (level != core::log_level::warning) return;
+        const std::lock_guard lock{mutex_};
+        auto& warnings = by_route_[std::string{route}];
+        if (warnings.size() < max_warnings) warnings.emplace(endpoint, text);
+    }
+
+    // Removes and returns the warnings of this endpoint, and those of its route that name no endpoint.
+    std::vector<std::string> take(const connect_result& result) {
+        const std::lock_guard lock{mutex_};
+        std::vector<std::string> texts;
+        std::erase_if(by_route_[result.route], [&](const auto& warning) {
+            const auto& [endpoint, text] = warning;
+            if (!endpoint.empty() && !endpoint.starts_with(result.path)) return false;
+            texts.push_back(endpoint.empty() ? text : endpoint + ": " + text);
+            return true;
+        });
+        return texts;
+    }
+
+private:
+    std::mutex mutex_;
+    std::map<std::string, std::set<std::pair<std::string, std::string>>> by_route_;
 };
 
 // The other end of a route that has one endpoint to connect to.
@@ -41,39 +67,42 @@ std::string reason(const core::route_snapshot& s, const std::string& path) {
     return s.cause.starts_with(path + ": ") ? s.cause.substr(path.size() + 2) : s.cause;
 }
 
-// Empty if no host responds.
-std::set<std::string> addresses_of_running_host(const loaded_routes& loaded, const std::string& state_dir) {
-    if (std::ranges::all_of(loaded.routes, [](const auto& route) { return route.listeners.empty(); })) return {};
+// The list at `pointer` in the response. Empty if no host responds.
+std::set<std::string> ask_running_host(const loaded_routes& loaded, const std::string& state_dir, std::string_view request,
+                                       const char* pointer) {
     const auto path = find_state_directory(state_dir, loaded.set.state_dir);
     if (!path) return {};
     const auto directory = state::state_directory::visit(*path);
     if (!directory) return {};
-    const auto response = admin::ask(directory->socket_file(), R"({"do":"health"})");
+    const auto response = admin::ask(directory->socket_file(), request);
     if (!response || !*response) return {};
     boost::system::error_code ignored;
-    const boost::json::value health = boost::json::parse(**response, ignored);
-    const boost::json::value* const bound = health.find_pointer("/bound", ignored);
-    if (bound == nullptr) return {};
-    std::set<std::string> addresses;
-    for (const boost::json::value& address : bound->as_array()) addresses.emplace(address.as_string().c_str());
-    return addresses;
+    const boost::json::value document = boost::json::parse(**response, ignored);
+    const boost::json::value* const list = document.find_pointer(pointer, ignored);
+    if (list == nullptr) return {};
+    std::set<std::string> items;
+    for (const boost::json::value& item : list->as_array()) items.emplace(item.as_string().c_str());
+    return items;
 }
 
 class connects {
 public:
-    explicit connects(std::set<std::string> host_addresses) : host_addresses_(std::move(host_addresses)) {}
+    connects(const loaded_routes& loaded, const std::string& state_dir) : types_(loaded.types) {
+        if (std::ranges::any_of(loaded.routes, [](const auto& route) { return !route.listeners.empty(); }))
+            host_addresses_ = ask_running_host(loaded, state_dir, R"({"do":"health"})", "/bound");
+        if (std::ranges::any_of(loaded.routes, [this](const auto& route) { return !local_files_of(route.definition, types_).empty(); }))
+            host_files_ = ask_running_host(loaded, state_dir, R"({"do":"open_files"})", "/files");
+    }
 
     void add_result(connect_result result) { results_.push_back(std::move(result)); }
 
     void add(const config::planned_route& route, core::endpoint_definition what, core::side which) {
         const core::route_definition& of = route.definition;
         results_.push_back({of.name, what.path, what.type, ""});
-        if (const auto listener = route.listeners.find(what.path);
-            listener != route.listeners.end() && host_addresses_.contains(listener->second)) {
-            results_.back().skipped = "the running host listens on " + listener->second;
-            return;
-        }
+        results_.back().skipped = which == core::consumer_side ? use_of_input(route, what) : use_by_host(route, what);
+        if (!results_.back().skipped.empty()) return;
         result_of_plan_.push_back(results_.size() - 1);
+        visit_endpoints(what, [&](core::endpoint_definition& nested) { replace_if_used_by_host(route, nested); });
         config::planned_route made;
         core::route_definition& d = made.definition;
         d = of;
@@ -88,8 +117,8 @@ public:
         plan_.push_back(std::move(made));
     }
 
-    int run(const config::known_types& types, const connect_reporter& report) {
-        silent_logger log;
+    int run(const connect_reporter& report) {
+        warning_collector log;
         std::unique_ptr<supervisor> all;
         const auto take = [&] {
             const std::vector<route_report> reports = all->reports();
@@ -98,10 +127,12 @@ public:
                 connect_result& result = results_[result_of_plan_[i]];
                 result.created = s.created;
                 if (s.state != core::route_state::completed) result.why = reason(s, result.path);
+                if (!result.why.empty()) log.take(result);  // they repeat the failure
             }
+            for (const std::size_t index : result_of_plan_) results_[index].warnings = log.take(results_[index]);
         };
         // A plugin that does not come back keeps a thread for ever; the process ends without it.
-        all = std::make_unique<supervisor>(std::move(plan_), types, log, [&] {
+        all = std::make_unique<supervisor>(std::move(plan_), types_, log, [&] {
             take();
             report(results_);
             std::_Exit(exit_failed);
@@ -112,7 +143,33 @@ public:
     }
 
 private:
-    const std::set<std::string> host_addresses_;
+    // Empty if the running host does not stand in the way of this endpoint.
+    [[nodiscard]] std::string use_by_host(const config::planned_route& route, const core::endpoint_definition& endpoint) const {
+        const auto listener = route.listeners.find(endpoint.path);
+        if (listener != route.listeners.end() && host_addresses_.contains(listener->second))
+            return "the running host listens on " + listener->second;
+        const auto file = local_file_of(endpoint, types_);
+        return file && host_files_.contains(*file) ? "the running host uses the " + *file : std::string{};
+    }
+
+    // The parts of an input cannot be replaced, because its checkpoint may record their types.
+    [[nodiscard]] std::string use_of_input(const config::planned_route& route, const core::endpoint_definition& input) const {
+        std::string use = use_by_host(route, input);
+        for (const core::nested_definition& part : input.nested)
+            if (use.empty() && !part.store) use = use_of_input(route, part.endpoint);
+        return use;
+    }
+
+    // The enclosing endpoint and its other parts are still tried. `static` works as an input and as an output.
+    void replace_if_used_by_host(const config::planned_route& route, core::endpoint_definition& nested) {
+        const std::string use = use_by_host(route, nested);
+        if (use.empty()) return;
+        results_.push_back({route.definition.name, nested.path, nested.type, "", {}, use});
+        nested = {"static", R"({"body":""})", nested.path, {}, {}};
+    }
+
+    const config::known_types& types_;
+    std::set<std::string> host_addresses_, host_files_;
     std::vector<connect_result> results_;
     std::vector<std::size_t> result_of_plan_;  // for each entry of plan_, its index in results_
     std::vector<config::planned_route> plan_;
@@ -121,7 +178,7 @@ private:
 }  // namespace
 
 int connect_all(const loaded_routes& loaded, const std::string& state_dir, const connect_reporter& report) {
-    connects each{addresses_of_running_host(loaded, state_dir)};
+    connects each{loaded, state_dir};
     for (const config::planned_route& r : loaded.routes) {
         if (!r.is_enabled) continue;
         const core::route_definition& d = r.definition;
@@ -130,7 +187,7 @@ int connect_all(const loaded_routes& loaded, const std::string& state_dir, const
         if (d.dead_letters.endpoint) each.add(r, *d.dead_letters.endpoint, core::publisher_side);
     }
     for (connect_result& result : try_coordinator(loaded, usual_limit)) each.add_result(std::move(result));
-    return each.run(loaded.types, report);
+    return each.run(report);
 }
 
 }  // namespace mqb::host

@@ -49,7 +49,7 @@ std::string connect_json(const connect_result& c, const scrubber& clean) {
     return '{' + member("route", json_string(c.route), true) + member("endpoint", json_string(c.path)) +
            member("type", json_string(c.type)) + member("connects", c.why.empty() ? "true" : "false") +
            member("why", text_or_null(clean.clean(c.why))) + member("created", texts_json(c.created, clean)) +
-           member("skipped", text_or_null(clean.clean(c.skipped))) + '}';
+           member("skipped", text_or_null(clean.clean(c.skipped))) + member("warnings", texts_json(c.warnings, clean)) + '}';
 }
 
 template <class All, class Write>
@@ -111,6 +111,8 @@ void print_connects(const std::vector<connect_result>& results, const scrubber& 
             std::cout << coloured("does not connect", colour::red, STDOUT_FILENO) << ": " << clean.clean(c.why);
         for (const std::string& resource : c.created) std::cout << "; created " << clean.clean(resource);
         std::cout << '\n';
+        for (const std::string& warning : c.warnings)
+            std::cerr << c.route << ": " << coloured("warning: ", colour::yellow, STDERR_FILENO) << clean.clean(warning) << '\n';
     }
     std::cout.flush();
 }

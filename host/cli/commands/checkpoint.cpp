@@ -5,6 +5,7 @@
 #include "host/cli/commands/dlq_text.hpp"
 #include "host/cli/commands/loaded_routes.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/routes/local_files.hpp"
 #include "host/config/near_match.hpp"
 #include "host/runtime/scrubber.hpp"
 
@@ -64,6 +65,10 @@ private:
             idle_route route{name, [&](std::string_view, std::string_view path) { return access.instance_directory(name, path); }};
             std::vector<input_checkpoints> inputs;
             collect(route, plan.definition.input, inputs);
+            visit_endpoints(plan.definition.output, [&](const core::endpoint_definition& output) {
+                if (output.type != "reader") return;
+                for (const core::nested_definition& source : output.nested) collect(route, source.endpoint, inputs);
+            });
             check_selection(name, inputs);
             for (const input_checkpoints& before : inputs) {
                 const checkpoint_reports after = is_change() ? perform(route, *before.input, options_.request) : before.reports;

@@ -22,6 +22,7 @@ struct stream_config {
                 .required()
                 .not_empty()
                 .uri_path()
+                .warns(R"([{"limit":true,"sides":["consumer"],"text":"the buffer is lost in a crash, with its unsettled messages"}])")
                 .doc("The name of the in-process buffer. It is independent of `memory` topics with the same name."),
             option("correlation_id", &stream_config::correlation_id)
                 .uri_query()
