@@ -158,7 +158,8 @@ bool capture::read_change() {
         const std::string_view operation = event["operationType"].bytes();
         if (operation == "invalidate") {
             host_.warn(config_.name() +
-                       " was dropped or renamed: no delete events are delivered for its documents; later writes to that name are captured");
+                       " was dropped, renamed or replaced: no delete events are delivered for its documents, and those of a collection "
+                       "that took its name are not read; later writes to that name are captured");
             changes_.reset();
             continue;
         }

@@ -4,6 +4,7 @@
 #include "support/checkpoint.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/pending_first.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/context.hpp>
 
@@ -28,7 +29,7 @@ struct config : broker::settings {
     json_style extended_json;
     duplicates on_duplicate;
     lost_history on_history_lost;
-    bool change_stream, change_timestamp, report_outcome, shared;
+    bool change_stream, change_timestamp, report_outcome, shared, pending_first;
     int polling_interval_ms, reply_polling_ms, lease_seconds;
     std::optional<std::int64_t> ttl_seconds, capped_size_bytes;
     sdk::json_value id_field, find, aggregate_query, update;  // the number of a template; id_field may be a text
@@ -96,6 +97,8 @@ struct config : broker::settings {
                        .at_least(1)
                        .consumer_only()
                        .doc("With `consume: delete`, how often an empty collection is polled."),
+                   broker::pending_first_option(&config::pending_first)
+                       .warns(R"([{"without":["consume"],"text":"has no effect without consume: delete"}])"),
                    option("lease_seconds", &config::lease_seconds)
                        .by_default(60)
                        .at_least(2)

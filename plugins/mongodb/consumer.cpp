@@ -17,8 +17,10 @@ consumer::consumer(const sdk::context& made, const config& with) : broker::consu
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.stable_identity().takes(MQB_REPLY).takes(MQB_REPLY_MORE);
-    if (with.reading() == mode::queue)
-        return all.acknowledges(sdk::settles::message).keeps_position().redelivers_late().orders_on_request();
+    if (with.reading() == mode::queue) {
+        all.acknowledges(sdk::settles::message).keeps_position().redelivers_late();
+        return with.pending_first ? all.orders_on_request() : all;
+    }
     all.acknowledges(sdk::settles::prefix);
     if (with.reading() == mode::snapshot) all.finite();
     return with.cursor_id ? all.keeps_position() : with.reading() == mode::capture_new ? all.clear(MQB_ACKNOWLEDGES) : all;

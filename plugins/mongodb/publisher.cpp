@@ -184,7 +184,21 @@ bool publisher::exists(const std::string& collection, broker::ticket number, val
     }
 }
 
+// A captured update or delete has the key of the document that it changes, so it looks like a duplicate.
+void publisher::report_unapplied_change(sdk::message_view duplicate) {
+    if (config_.format != form::raw && !config::is_set(config_.id_field)) return;
+    auto operation = duplicate.metadata().get("mongodb.operation");
+    if (!operation) operation = duplicate.metadata().get("postgres.operation");
+    if (!operation || operation->value() == "insert") return;
+    host().count("changes_not_applied", 1);
+    if (!std::exchange(has_warned_of_changes_, true))
+        host().warn(
+            "a captured update or delete was discarded as a duplicate, because this output only inserts; set `find` and `update` to apply "
+            "updates. Further ones are counted as changes_not_applied");
+}
+
 void publisher::written(broker::ticket number, bool is_new) {
+    if (const auto duplicate = is_new ? std::nullopt : message_of(number)) report_unapplied_change(*duplicate);
     const std::uint64_t as = is_new ? MQB_DELIVERED : MQB_DUPLICATE;
     if (!config_.report_outcome) return confirmed(number, as);
     const sdk::message_view message = *message_of(number);

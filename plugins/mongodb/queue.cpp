@@ -57,7 +57,7 @@ bool queue::must_wait_for(value candidate) {
     if (!keeps_order_ || candidate["locked_until"].number() < now()) return false;
     if (!std::exchange(has_reported_wait_, true))
         host_.info("to keep the order, the input waits for documents that an earlier run or another input has claimed; the claim ends in ",
-                   candidate["locked_until"].number() - now() + 1, " s (lease_seconds)");
+                   candidate["locked_until"].number() - now() + 1, " s (lease_seconds)", broker::pending_first_advice);
     return true;
 }
 

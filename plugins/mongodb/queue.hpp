@@ -8,7 +8,8 @@ namespace mqb::mongodb {
 // If the route asks for order, no document is claimed behind one that another connection has claimed, such as that of a crashed host.
 class queue final : public source {
 public:
-    queue(const sdk::context& context, const config& with) : host_(context.host()), config_(with), keeps_order_(context.requires_order()) {}
+    queue(const sdk::context& context, const config& with)
+        : host_(context.host()), config_(with), keeps_order_(context.requires_order() && with.pending_first) {}
 
     void open(const client& with) override;
     void close() noexcept override { unflushed_.merge(held_), settled_.clear(), returned_.clear(); }

@@ -53,7 +53,8 @@ struct config : broker::settings {
                        .warns(
                            R"([{"is":"0","loss":true,"text":"messages with QoS 0 are not acknowledged"},)"
                            R"({"limit":true,"above":0,"sides":["consumer"],"text":"the broker drops messages beyond its queue limit for )"
-                           R"(the session, by default 1,000 in Mosquitto, and MQTT does not report that"}])")
+                           R"(the session, by default 1,000 in Mosquitto, and a crash of the broker loses those that it has not saved; )"
+                           R"(MQTT reports neither"}])")
                        .doc("The quality of service: 0, 1 or 2. Any other value means 1. An input subscribes with at most 1."),
                    option("protocol", &config::protocol)
                        .by_default("v5")

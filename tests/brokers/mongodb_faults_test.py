@@ -28,6 +28,21 @@ class Order(Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual([json.loads(line)["_id"] for line in self.lines()], [0, 1, 2])
 
+    def test_a_replica_without_pending_first_does_not_wait(self):
+        self.collection.insert_many([{"_id": 0, "claim_token": "replica", "locked_until": int(time.time()) + 3600}, {"_id": 1}])
+        running = self.host(r=route(self.server.input(self.name, pending_first=False), file("out"), require=["ordered"]))
+        self.until(self.lines)
+        self.stop(running)
+        self.assertEqual([json.loads(line)["_id"] for line in self.lines()], [1])
+        self.assertIn("not ordered", running.text)
+
+    def test_captured_changes_that_an_insert_discards_are_reported(self):
+        for number, operation in enumerate(("insert", "insert", "update", "delete"), 1):
+            self.append([json.dumps({"message_id": number, "metadata": {"mongodb.operation": operation}, "payload": '{"_id":1}'})])
+        running = self.drain(file("in", format="text"), self.server.output(self.name, format="raw", id_field="_id"))
+        self.assertEqual(self.counts(running).get("changes_not_applied"), 2)
+        self.assertIn("discarded as a duplicate", running.text)
+
     def test_N02_an_older_version_or_a_replay_never_wins(self):
         update = '{"$set": {"state": "${payload:state}", "v": ${payload:v}}, "$inc": {"writes": 1}}'
         target = self.server.output(self.name, find='{"order": 1}', update=update, version_field="v")

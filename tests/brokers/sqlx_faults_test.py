@@ -340,6 +340,14 @@ class Sqlite(Tables, Case):
         self.apply_changes(("delete", "0/1", 1, {}), ("insert", "0/2", 1, {}), ("update", "0/1", 2, split))
         self.assertEqual(self.rows(), [(1,), (2,)])
 
+    def test_a_delete_from_mongodb_is_reported_with_a_remedy(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1)")
+        delete = {"metadata": {"mongodb.operation": "delete"}, "payload": '{"id":1}'}
+        self.assertIn("its row stays", self.send_envelopes([delete], self.table(key="id")).text)
+        remedy = {"middlewares": [{"metadata": {"set": {"postgres.operation": "${metadata:mongodb.operation}"}}}]}
+        self.send_envelopes([delete], self.table(key="id") | remedy)
+        self.assertEqual(self.rows(), [])
+
     def test_a_replaced_file_is_reopened(self):
         self.sql("CREATE TABLE {t} (id INTEGER PRIMARY KEY)")
         running = self.host(r=route(self.server.table(self.name, cursor_column="id"), file("out"), reconnect_interval_ms=50))

@@ -205,6 +205,12 @@ bool table_mapper::map(std::uint64_t ticket, sdk::message_view message, bulk& to
         const bool needs_key = operation == "update" || operation == "delete";
         if (needs_key && !std::exchange(has_warned_of_changes_, true))
             host_.warn("captured updates and deletes are inserted as new rows; set `key` to apply them");
+        if (!has_warned_of_deletes_ && !key_.empty() && metadata_text(message, "mongodb.operation") == "delete") {
+            has_warned_of_deletes_ = true;
+            host_.warn(
+                "a delete from a MongoDB capture is written as an upsert, so its row stays; to apply deletes, copy the metadata "
+                "mongodb.operation to postgres.operation");
+        }
         assign_payload(message, false);
         add_row(ticket, action::insert, to);
         return true;

@@ -57,7 +57,7 @@ private:
     std::map<std::string, std::shared_ptr<const row_shape>, std::less<>> shapes_;  // by action and `is_present_`
     std::set<std::string, std::less<>> unknown_names_;
     broker::pace described_;
-    bool has_warned_ = false, has_warned_of_changes_ = false, has_warned_of_sources_ = false;
+    bool has_warned_ = false, has_warned_of_changes_ = false, has_warned_of_sources_ = false, has_warned_of_deletes_ = false;
     std::string source_schema_, source_table_;  // of the first captured change
     truncate_guard truncates_{host_};
 
