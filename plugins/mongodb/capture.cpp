@@ -67,6 +67,18 @@ document capture::position_now(const client& server) const {
     return {{"token", opened["cursor.postBatchResumeToken"]}};
 }
 
+// A checkpoint in the source database vanishes or goes back with that database, which only the state directory can reveal.
+void capture::load_position() {
+    const auto expected = static_cast<std::uint64_t>(saved_time_.load() ? saved_time_.number("time") : 0);
+    settled_ = decode_position(store_->load().value_or("{}"));
+    if (static_cast<std::uint64_t>(time_in(settled_["token"]).value_or(0)) < expected)
+        broker::report_gap(host_, sdk::join("the checkpoint of ", config_.name(), settled_.is_empty() ? " is gone" : " has gone back",
+                                            "; if the database was dropped, replaced or restored, changes may be missing"));
+    remember_saved(settled_["token"]);
+}
+
+void capture::remember_saved(value token) { saved_time_.save(sdk::join(R"({"time":)", time_in(token).value_or(0), '}')); }
+
 void capture::open(const client& with) {
     client_ = &with;
     const bool follows = config_.reading() != mode::snapshot;
@@ -74,7 +86,7 @@ void capture::open(const client& with) {
         throw sdk::bad_config("capturing changes needs a replica set: set consume: snapshot or consume: delete");
     if (follows && !filter_.is_empty()) read_collation();
     if (config_.cursor_id) store_ = open_checkpoint(context_, config_, with);
-    if (settled_.is_empty() && store_) settled_ = decode_position(store_->load().value_or("{}"));
+    if (settled_.is_empty() && store_) load_position();
     if (settled_.is_empty()) {
         if (follows) settled_ = position_now(with);
         if (config_.reading() != mode::capture_new) settled_.add("index", 0);
@@ -89,7 +101,9 @@ sdk::checkpoint_reports capture::handle_checkpoint(sdk::checkpoint_request reque
     const client server(pool::of(config_.url, config_, false), config_.database);
     server.reach();
     if (request.position == "now") request.position = encode_position(position_now(server));
-    return {open_checkpoint(context_, config_, server).handle(request)};
+    const sdk::checkpoint_report report = open_checkpoint(context_, config_, server).handle(request);
+    if (request.action != sdk::checkpoint_action::show) remember_saved(value());
+    return {report};
 }
 
 void capture::rewind() noexcept {
@@ -234,7 +248,10 @@ void capture::give_back(receipt of) {
 }
 
 void capture::flush() {
-    if (store_ && !is_saved_) store_->save(encode_position(settled_));
+    if (store_ && !is_saved_) {
+        store_->save(encode_position(settled_));
+        remember_saved(settled_["token"]);
+    }
     is_saved_ = true;
 }
 

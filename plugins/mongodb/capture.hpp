@@ -7,6 +7,8 @@
 #include "checkpoint.hpp"
 #include "source.hpp"
 
+#include <mqb/sdk/broker/source_record.hpp>
+
 #include <deque>
 
 namespace mqb::mongodb {
@@ -16,7 +18,9 @@ document filter_of_changes(value filter);
 
 class capture final : public source {
 public:
-    capture(const sdk::context& context, const config& with) : host_(context.host()), config_(with), context_(context) {}
+    capture(const sdk::context& context, const config& with)
+        : host_(context.host()), config_(with), context_(context),
+          saved_time_(context, sdk::join("the cursor ", with.cursor_id.value_or(""), " of ", with.name())) {}
 
     void open(const client& with) override;
     void close() noexcept override { rewind(), store_.reset(); }
@@ -34,6 +38,8 @@ private:
 
     stream watch(value token) const;
     void read_collation();
+    void load_position();
+    void remember_saved(value token);
     document position_now(const client& server) const;
     void rewind() noexcept;
     bool read_next();
@@ -46,6 +52,7 @@ private:
     const sdk::host_ref host_;
     const config& config_;
     const support::checkpoint_context context_;
+    broker::source_record saved_time_;  // the cluster time of the checkpoint, which is never ahead of the store
     const document filter_ = filter_of(config_);
     document collation_;  // {collation}, or empty
     const client* client_ = nullptr;

@@ -204,6 +204,26 @@ class MongoDb(Commands):
             source = self.server.input(self.name, consume="snapshot", cursor_id="c", checkpoint_store=store)
             self.assert_round_trip(source, ['{"_id":1}', '{"_id":2}'], '{"index":1,"after":1}')
 
+    def test_a_position_that_goes_back_or_vanishes_with_its_database_is_one_gap(self):
+        collection, cursors = self.database[self.name], self.database["mqb_cursors_" + self.name]
+        collection.insert_one({})
+        self.use(self.server.input(self.name, consume="capture_new", cursor_id="c"))
+        self.read()
+        backup = cursors.find_one()
+        collection.insert_one({})
+        self.read()
+        faults = (lambda: cursors.replace_one({}, backup), lambda: self.database.client.drop_database("d"))
+        for fault, text in zip(faults, ("has gone back", "is gone"), strict=True):
+            fault()
+            collection.insert_one({})
+            self.read()
+            self.assertIn(text, self.log)
+            self.read()
+            self.assertNotIn("may be missing", self.log)
+        self.checkpoints("reset")
+        self.read()
+        self.assertNotIn("may be missing", self.log)
+
     def test_a_damaged_or_foreign_position_stops_the_route(self):
         collection = self.database[self.name]
         collection.insert_one({})
