@@ -34,7 +34,11 @@ sdk::status hub::connect(sdk::connect_call& call) {
         connecting_ = std::move(operation);
         try {
             dial();
-        } catch (const sdk::failure& error) { connecting_.complete(error); }
+        } catch (const sdk::failure& error) {
+            // A certificate and its key are rarely replaced at the same moment.
+            if (has_connected_) return connecting_.complete(sdk::status::retry, error.what());
+            connecting_.complete(error);
+        }
     });
     return sdk::status::pending;
 }

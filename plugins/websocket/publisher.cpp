@@ -2,6 +2,15 @@
 
 namespace mqb::websocket {
 
+namespace {
+
+constexpr int normal_closure = 1000, unsupported_data = 1003, invalid_payload = 1007, too_big = 1009;
+
+// A server's application may send these codes after its library has responded to later pings.
+bool rejects_content(int close_code) noexcept { return close_code == unsupported_data || close_code == invalid_payload; }
+
+}  // namespace
+
 sdk::status publisher::send(sdk::send_call& call) {
     loop_.post([this, operation = call.later()]() mutable {
         sending_ = std::move(operation);
@@ -26,12 +35,15 @@ void publisher::cancel(std::uint64_t operation) {
 
 void publisher::on_joined(channel& one, const handshake& /*request*/) {
     connection_ = one.id;
+    has_delivered_ = false;
     if (std::exchange(has_unconfirmed_, false)) log_.warn("the last messages before the reconnect may not have arrived: " + lost_because_);
     other_writes_ = settings_.on_connect.size();
 }
 
 void publisher::on_left(channel& one, std::string_view why) {
     lost_because_ = why;
+    if (has_delivered_ && rejects_content(one.peer_close_code()))
+        log_.warn(sdk::join("the server may have discarded its latest messages, which count as delivered: ", why));
     if (!sending_) return;
     if (sending_->flushes()) return fail_flush();
     decide_broken_group(one.peer_close_code(), why);
@@ -102,15 +114,15 @@ void publisher::confirm_group() {
     }
     if (suspects_ > 0) --suspects_;
     breaks_in_a_row_ = 0;
+    has_delivered_ = true;
     start_group();
 }
 
 void publisher::decide_broken_group(int close_code, std::string_view why) {
-    constexpr int normal_closure = 1000, unsupported_data = 1003, invalid_payload = 1007, too_big = 1009;
     constexpr std::uint32_t max_breaks = 3;
     const std::uint32_t written = end_of_written() - confirmed_;
     const bool is_alone = written == 1 && settings_.wait_for_pong;
-    const bool rejects_message = close_code == unsupported_data || close_code == invalid_payload || close_code == too_big;
+    const bool rejects_message = close_code == too_big || (rejects_content(close_code) && !has_delivered_);
     if (is_alone && rejects_message) return sending_->refused(confirmed_, why);
     ++breaks_in_a_row_;
     // The route's retry lets the other messages pass one that always breaks the connection, and applies max_deliveries.

@@ -48,6 +48,7 @@ private:
     std::uint32_t suspects_ = 0;  // how many of the next messages are sent alone
     std::uint32_t breaks_in_a_row_ = 0;
     std::size_t largest_confirmed_ = 0;
+    bool has_delivered_ = false;  // on this connection
     std::string lost_because_;
     sdk::operation<sdk::send_call> sending_;
     std::uint32_t next_ = 0;        // the message of that send that is being written

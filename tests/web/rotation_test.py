@@ -140,6 +140,25 @@ class WebSockets(websocket_test.Case):
         self.assertRaises(websockets.InvalidStatusCode, self.dial, extra_headers={"authorization": "Bearer old-key"})
         self.assertEqual(self.ask(self.dial(extra_headers={"authorization": "Bearer new-key"}), "x"), "x")
 
+    def test_G03_a_client_waits_for_the_key_of_its_new_certificate(self):
+        links = []
+
+        async def handler(link):
+            links.append(link)
+            await link.wait_closed()
+
+        self.serve(handler, ssl=self.server_tls())
+        tls = self.certificates("client") | {"ca_file": "ca.pem"}
+        source = self.remote(url=f"wss://localhost:{self.port}", mode="connect", tls=tls)
+        running = self.until_state(self.host(r=route(source, None, reconnect_interval_ms=200)))
+        self.until(lambda: links)
+        (self.folder / "server.pem").replace(self.folder / "client.pem")
+        self.wait(links[0].close)
+        self.assertTrue(running.wait_for("warning .*key"), running.text)
+        (self.folder / "server.key").replace(self.folder / "client.key")
+        self.until(lambda: len(links) == 2)
+        self.stop(running)
+
     def test_G03_a_custom_header_of_a_client(self):
         keys = []
 

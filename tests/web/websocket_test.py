@@ -242,6 +242,34 @@ class Client(Case):
         self.until(lambda: len(self.seen) >= 105)
         self.assertEqual((self.seen, running.ledgers()["r"]["delivered"]), (numbers(105), 105))
 
+    def test_W16_a_late_rejection_does_not_blame_the_next_message(self):
+        seen = []
+
+        async def handler(link):
+            async for message in link:
+                seen.append(message)
+                if seen == ["bad"]:
+                    link.pong = lambda data: asyncio.sleep(0)  # the next message stays unconfirmed
+                elif seen == ["bad", "innocent"]:
+                    await link.close(1003)
+                    return
+
+        async def after_first_pong(link):
+            await may_handle.wait()
+            await handler(link)
+
+        may_handle = asyncio.Event()
+        self.serve(after_first_pong)
+        running = self.host(r=route(self.append(["bad"]), self.remote()))
+        self.until(lambda: self.status(running).get("delivered") == 1)
+        self.loop.call_soon_threadsafe(may_handle.set)
+        self.until(lambda: seen)
+        self.append(["innocent"])
+        self.until(lambda: self.status(running)["delivered"] == 2)
+        self.assertTrue(running.wait_for("may have discarded its latest messages.*1003"))
+        self.stop(running)
+        self.assertEqual(self.dead_letters(running), [])
+
     def test_W16_without_pongs_a_failed_confirmation_fails_the_drain(self):
         self.collect(max_size=100)
         running = self.send(["1", "x" * 200], self.remote(wait_for_pong=False), code=1)
