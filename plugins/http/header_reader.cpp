@@ -9,11 +9,18 @@ namespace {
 
 // Metadata for which an output deletes or expires data. A broker output sends PROTOCOL.header.NAME as NAME, which the next route
 // would act on.
-bool can_destroy_data(std::string_view name) noexcept {
+bool can_destroy_data(std::string_view name, std::string_view value) noexcept {
+    if (name == "persistent") return value != "true" && value != "1";
     static constexpr std::string_view names[] = {"timestamp", "expiry",      "amqp.expiration", "amqp.headers",           "mqtt.retain",
                                                  "nats-ttl",  "nats-rollup", "kv-operation",    "mqb.aggregate.overwrite"};
     if (std::ranges::find(names, name) != std::end(names)) return true;
     return name.starts_with("postgres.") || name.starts_with("mongodb.") || name.find(".header.") != std::string_view::npos;
+}
+
+// Browsers and reverse proxies repeat a URL, with its query, in these headers.
+bool repeats_url(std::string_view name) noexcept {
+    static constexpr std::string_view names[] = {"referer", "x-original-uri", "x-original-url", "x-forwarded-uri", "x-envoy-original-path"};
+    return std::ranges::find(names, name) != std::end(names);
 }
 
 // The headers that Connection declares to be for one hop (RFC 9110, 7.6.1).
@@ -43,6 +50,7 @@ void header_reader::add_request(sdk::metadata_block& metadata, sdk::metadata_vie
     for (const sdk::metadata_entry header : headers) {
         if (header.key() == "content-encoding" || dropped.contains(header.key())) continue;
         if (is_authorized && header.key() == "authorization") continue;
+        if (header.key() == "reply_to") warn_of_reply_address();
         add_hiding_credentials(metadata, header.key(), header.value());
     }
 }
@@ -74,7 +82,7 @@ sdk::metadata_block header_reader::response_metadata(const http_client::response
 }
 
 void header_reader::add_header(sdk::metadata_block& metadata, std::string_view name, std::string_view value) {
-    const bool is_destructive = can_destroy_data(name) && !net::is_listed(name, kept_names_);
+    const bool is_destructive = can_destroy_data(name, value) && !net::is_listed(name, kept_names_);
     if (!is_destructive && !is_own_key(name)) return net::add_value(metadata, name, value);
     net::add_value(metadata, sdk::join(keys::renamed_prefix, name), value);
     if (!is_destructive || has_warned_of_prefix_) return;
@@ -85,6 +93,7 @@ void header_reader::add_header(sdk::metadata_block& metadata, std::string_view n
 
 // A masked entry stays under the header's name, so that a middleware that removes it also keeps a proxy from sending the credential.
 void header_reader::add_hiding_credentials(sdk::metadata_block& metadata, std::string_view name, std::string_view value) {
+    if (repeats_url(name) && !net::is_listed(name, kept_names_)) return add_url(metadata, name, value);
     const bool is_never_forwarded = net::is_credential_header(name);
     const bool is_credential = is_never_forwarded || net::is_credential_name(name);
     if (!is_credential || net::is_listed(name, kept_names_)) return add_header(metadata, name, value);
@@ -92,6 +101,23 @@ void header_reader::add_hiding_credentials(sdk::metadata_block& metadata, std::s
     if (is_never_forwarded) return;
     add_header(metadata, name, net::masked_value);
     warn_of_masking(sdk::join("the header \"", name, '"'));
+}
+
+void header_reader::add_url(sdk::metadata_block& metadata, std::string_view name, std::string_view url) {
+    const std::size_t mark = url.find('?');
+    if (mark == std::string_view::npos) return add_header(metadata, name, url);
+    const std::string masked = sdk::join(url.substr(0, mark + 1), net::masked_query(url.substr(mark + 1), kept_names_));
+    add_header(metadata, name, masked);
+    if (masked == url) return;
+    net::add_value(metadata, sdk::join(keys::credential_prefix, name), url);
+    warn_of_masking(sdk::join("a parameter in the header \"", name, '"'));
+}
+
+void header_reader::warn_of_reply_address() {
+    if (net::is_listed("reply_to", kept_names_) || std::exchange(has_warned_of_reply_address_, true)) return;
+    host_.warn(
+        "the header \"reply_to\" lets a caller choose where a broker's consumer sends its reply. Remove it with the middleware "
+        "`metadata: {remove: [reply_to]}`, or add it to keep_names if callers are trusted; this is reported once");
 }
 
 void header_reader::warn_of_masking(std::string_view subject) {

@@ -45,6 +45,23 @@ class Credentials(web.Case):
             self.assertEqual((request.target, request.headers["token"]), (f"/p?token={SECRET}", SECRET) if forwards else ("/p", None))
             self.assertEqual((request.headers["api_key"], "forward_credentials" in running.text), (None, warns))
 
+    def test_W04_credentials_that_a_reverse_proxy_adds_reach_only_a_proxy_output(self):
+        stub = self.stub()
+        headers = {"cf-access-jwt-assertion": SECRET, "x-original-uri": f"/p?a=1&token={SECRET}"}
+        for path, expected in (("/orders", [None, "/p?a=1&token=***"]), ("", list(headers.values()))):
+            running = self.listen({"http": {"url": stub.url + path}})
+            self.post(b"1", headers, "/p")
+            self.stop(running)
+            self.assertEqual([stub.requests[-1].headers[name] for name in headers], expected)
+
+    def test_W17_a_caller_cannot_switch_off_persistence_and_its_reply_address_is_reported(self):
+        running = self.listen(envelopes())
+        for value in ("false", "true"):
+            self.post(b"1", {"persistent": value, "reply_to": "other"})
+        seen = [(message["metadata"].get("persistent"), message["metadata"]["reply_to"]) for message in self.messages()]
+        self.assertEqual(seen, [(None, "other"), ("true", "other")])
+        self.assertTrue(running.wait_for('"reply_to" lets a caller choose'))
+
     def test_W05_a_blank_credential_gives_a_warning_or_an_error(self):
         for name in ("bearer_token", "basic_auth", "hmac"):
             done = self.check(self.listener(**{name: None}), None)

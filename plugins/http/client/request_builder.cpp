@@ -199,7 +199,10 @@ sdk::metadata_block request_builder::metadata_headers(sdk::message_view message)
     headers.reserve(candidates.buffer().size);
     for (const sdk::metadata_entry header : candidates.view()) {
         if (is_custom(header.key())) continue;
-        if (header.value() != net::masked_value || !net::is_credential_name(header.key())) {
+        const bool is_masked = header.value() == net::masked_value && net::is_credential_name(header.key());
+        const bool restores_url = forwards_credentials_ && header.value().find("=***") != std::string_view::npos &&
+                                  metadata.get(sdk::join(keys::credential_prefix, header.key()));
+        if (!is_masked && !restores_url) {
             headers.entry(header);
             continue;
         }

@@ -24,10 +24,11 @@ std::string_view pop_parameter(std::string_view& query) noexcept {
 
 bool is_credential_name(std::string_view name) noexcept {
     static constexpr std::string_view names[] = {"token", "passwd", "jwt", "sig"};
-    static constexpr std::string_view endings[] = {
-        "authorization", "password",      "secret",           "api-key",        "apikey",        "auth-key",     "access-key", "secret-key",
-        "private-key",   "functions-key", "subscription-key", "access-token",   "accesstoken",   "api-token",    "auth-token", "authtoken",
-        "id-token",      "private-token", "refresh-token",    "security-token", "session-token", "amz-signature"};
+    static constexpr std::string_view endings[] = {"authorization",    "password",      "secret",        "api-key",       "apikey",
+                                                   "auth-key",         "access-key",    "secret-key",    "private-key",   "functions-key",
+                                                   "subscription-key", "access-token",  "accesstoken",   "api-token",     "auth-token",
+                                                   "authtoken",        "id-token",      "private-token", "refresh-token", "security-token",
+                                                   "session-token",    "amz-signature", "jwt-assertion"};
     const auto is_ending = [name](std::string_view ending) {
         return name.size() >= ending.size() && std::ranges::equal(name.substr(name.size() - ending.size()), ending, {}, normalized);
     };
