@@ -72,8 +72,10 @@ def drain(program: pathlib.Path, server: Server, work: Work, route_options: Conf
     subprocess.run([program, "check", "--connect", "routes.json"], cwd=server.folder, check=True, stdout=subprocess.DEVNULL)
     command = [str(program), "run", "--drain", "--log-level", "error", "--state-dir", name, "--summary", "summary", "routes.json"]
     start = time.monotonic()
-    subprocess.run(["/usr/bin/time", "-f", "%M", "-o", "peak", *command], cwd=server.folder, check=True)
+    process = subprocess.run(["/usr/bin/time", "-f", "%M", "-o", "peak", *command], cwd=server.folder, stderr=subprocess.PIPE, check=False)
     seconds = time.monotonic() - start
+    if process.returncode != 0:
+        sys.exit(process.stderr.decode())
     delivered = json.loads((server.folder / "summary").read_text())["routes"]["r"]["delivered"]
     if delivered != work.messages:
         sys.exit(f"{delivered} of {work.messages} messages were delivered")

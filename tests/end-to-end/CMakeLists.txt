@@ -30,14 +30,14 @@ foreach(entry IN ITEMS
         file_cases:file
         file_compression:file
         file_csv_output:file
-        file_disk_full:file
+        file_disk_full:file,dir_spool
         file_input:file
         file_parts:file
         file_places:file
         file_rolling:file
         file_templates:file
         filter_transform
-        first_use_abi
+        first_use_abi:all
         first_use_cli:all
         first_use_config:all
         first_use_dlq

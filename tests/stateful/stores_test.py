@@ -39,7 +39,7 @@ class Embedded(stateful.Lasting, routes.Case):
         first = self.host(r=route(through(self.append("a"), once("keys")), file("out")))
         self.until(self.lines)
         second = self.host("--drain", r=route(through(self.append("ab", "other"), once("keys")), file("second")))
-        self.assertTrue(second.wait_for(r"deduplication\.store: '.*/keys/store\.sqlite' is locked by another process"), second.text)
+        self.assertTrue(second.wait_for(r"deduplication\.store\.embedded: '.*/keys/store\.sqlite' is locked by another process"), second.text)
         self.stop(first)
         self.assertEqual((second.end(), self.lines("second")), (0, ["b"]))
 
