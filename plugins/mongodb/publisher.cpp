@@ -79,6 +79,16 @@ void publisher::end_turn() noexcept {
     client_.reset();
 }
 
+// A request or response needs its metadata, for which a raw document has no place.
+void publisher::warn_of_wrapping(sdk::message_view message) {
+    if (config_.format != form::raw || config_.request_reply || has_warned_of_wrapping_) return;
+    if (!message.metadata().get(broker::keys::correlation_id) && !message.metadata().get(broker::keys::reply_to)) return;
+    has_warned_of_wrapping_ = true;
+    host().warn(
+        "a message with the metadata correlation_id or reply_to is stored as {payload, metadata} despite format: raw; remove both with the "
+        "`metadata` middleware to store its fields");
+}
+
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (keeps_order_) require_no_gap();
     if (config_.looks_up() ? turn_.is_due(tick) || questions_.is_full() : bytes_ >= bulk_bytes || bulks_.size() >= max_bulks)
@@ -86,6 +96,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (config_.looks_up()) return look_up(number, message), true;
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {replies_, correlation_of(number)};
+    warn_of_wrapping(message);
     const value stored = writer_.of(message, address ? &*address : nullptr);
     const std::string& collection = collection_of(message);
     if (keeps_order_ && !bulks_.empty() && !bulks_.contains(collection)) {

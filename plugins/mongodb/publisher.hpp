@@ -40,6 +40,7 @@ private:
     void take_error(const std::string& collection, broker::ticket number, value said);
     bool exists(const std::string& collection, broker::ticket number, value error);
     void report_unapplied_change(sdk::message_view duplicate);
+    void warn_of_wrapping(sdk::message_view message);
     void written(broker::ticket number, bool is_new);
     void look_up(broker::ticket number, sdk::message_view message);
     void answer_with(broker::ticket number, value found, std::uint64_t as = MQB_DELIVERED);
@@ -49,7 +50,7 @@ private:
 
     config config_;
     const bool keeps_order_;
-    bool has_warned_of_changes_ = false;
+    bool has_warned_of_changes_ = false, has_warned_of_wrapping_ = false;
     broker::destination collections_{host(), "collection", config_.collection};
     broker::destination_cache<bool> prepared_{config_.max_destinations};
     const std::string replies_ = config_.collection + "_replies";

@@ -43,6 +43,14 @@ class Order(Case):
         self.assertEqual(self.counts(running).get("changes_not_applied"), 2)
         self.assertIn("discarded as a duplicate", running.text)
 
+    def test_a_raw_message_that_is_stored_with_its_metadata_is_reported(self):
+        self.append([json.dumps({"message_id": 1, "metadata": {"correlation_id": "a"}, "payload": '{"n":1}'})])
+        source, target = file("in", format="text"), self.server.output(self.name, format="raw")
+        self.assertIn("despite format: raw", self.drain(source, target).text)
+        remedy = {"middlewares": [{"metadata": {"remove": ["correlation_id", "reply_to"]}}]}
+        self.assertNotIn("despite format: raw", self.drain(source, target | remedy).text)
+        self.assertEqual(self.collection.count_documents({"n": 1}), 1)
+
     def test_N02_an_older_version_or_a_replay_never_wins(self):
         update = '{"$set": {"state": "${payload:state}", "v": ${payload:v}}, "$inc": {"writes": 1}}'
         target = self.server.output(self.name, find='{"order": 1}', update=update, version_field="v")
