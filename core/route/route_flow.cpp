@@ -344,13 +344,16 @@ void running_route::sent(flight& f, status answer) {
         fail(path + ": " + (text.empty() ? "cannot be written: " + std::string{to_text(answer)} : std::string{text}));
     }
     if (is_in_trouble_ && !is_undone) set_trouble({});
-    if (failed && f.first_failed_at == 0) {
+    const bool is_first_failure = failed && f.first_failed_at == 0;
+    if (is_first_failure) {
         f.first_failed_at = clock_.now_wall();
         ++f.slot->failed;
     }
-    // A send that only waited behind a failed one must not replace that one's reason in the status.
+    // A send that only waited behind a failed one must not hide that one's reason. Either of them may complete first.
     const auto is_unsent = [](const outcome& o) { return o.sent() == send_result::unsent; };
-    if (failed && !(gathers_ && std::ranges::all_of(f.outcomes, is_unsent))) tell_comes_again(why_left, failed, "sent again");
+    const bool may_precede_failure = keeps_order_ && is_first_failure;
+    const bool adds_no_reason = why_left.empty() ? gathers_ || may_precede_failure : gathers_ && is_in_trouble_;
+    if (failed && !(adds_no_reason && std::ranges::all_of(f.outcomes, is_unsent))) tell_comes_again(why_left, failed, "sent again");
     if (keeps_order_ && failed) gathers_ = true;
     if (hurries_ && failed && gap_ == order_gap::none) gap_ = order_gap::open;
     if (has_progress) f.tries = 0;

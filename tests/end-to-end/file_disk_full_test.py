@@ -51,6 +51,7 @@ class DiskFull(bridge.Case):
         self.write("routes.yaml", ROUTE % output)
         running = self.start("run", "routes.yaml")
         running.wait_for(r"cannot (write to|open) file target 'small/out.txt': No space left on device")
+        self.assertNotIn("will be sent again\n", running.text, "the first warning names the cause")
         return running
 
     def assert_whole(self, may_repeat):
