@@ -20,7 +20,7 @@ enum {
 };
 enum {
     /* Of a consumer: the sender of a received, unsettled message no longer waits for its reply. text: the id of the message, as a UUID
-       with hyphens. The host may cancel the send of that message. */
+       with hyphens. The host passes it on to outputs that respond. */
     MQB_SENDER_GONE = 6
 };
 

@@ -41,8 +41,10 @@ enum {
     MQB_IDEMPOTENT = 256,      /* the same message sent again has no further effect */
     MQB_TRANSACTIONAL = 512,   /* a send is done whole or not at all */
     MQB_UNCONFIRMED = 4096,    /* DONE says only that a message has left: nobody confirms it, and it may be lost on its way */
-    MQB_ORDERS_ON_REQUEST = 65536, /* behaves as ORDERED_RETRY if mqb_create.required_flags has that flag */
     /* both */
+    MQB_ORDERS_ON_REQUEST = 65536, /* keeps order if mqb_create.required_flags asks for it. A publisher with ORDERED then behaves as
+                                      ORDERED_RETRY; one without ORDERED gets one message of each lane or key at a time; a consumer
+                                      no longer REDELIVERS_LATE */
     MQB_EXACTLY_ONCE = 16384   /* can take part in a transaction with the other endpoints of its type: see mqb_create.transaction */
 };
 
