@@ -51,6 +51,16 @@ class Refusals(web.Case):
         self.outage(403, burst=40, state="reconnecting", path="/${message:id}")
         self.outage(401, burst=40, state="reconnecting", custom_headers={"authorization": "Bearer ${message:id}"})
 
+    def test_a_message_whose_own_credential_is_wrong_is_one_dead_letter(self):
+        stub = self.stub(lambda h: h.reply(401 if h.headers["authorization"] == "wrong" else 200))
+        target = {"http": {"url": stub.url, "custom_headers": {"authorization": "${payload:token}"}}}
+        running = self.host(r=route(self.append(['{"token":"wrong"}']), target))
+        self.until(lambda: len(stub.requests) >= 2)
+        self.append(['{"token":"right"}'])
+        self.until(lambda: [self.status(running)[name] for name in ("delivered", "dead_lettered")] == [1, 1])
+        self.listen(target)
+        self.assertEqual(self.post(b'{"token":"wrong"}').status, 422)
+
     def test_W13_a_route_that_is_held_up_names_the_option_that_releases_it(self):
         for status in (401, 403):
             statuses = [407]  # an earlier outage must not hide the advice

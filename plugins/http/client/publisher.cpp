@@ -215,13 +215,13 @@ void publisher::decide_refused_login(const delivery& failed) {
     return_unsent(failed, reason);
 }
 
-// The credentials came from the message, so other messages may succeed, and a caller must not be able to suspend the output.
+// The credentials came from the message, so other messages may succeed. A caller that waits is told that its request was refused.
 void publisher::decide_refused_own_login(const delivery& failed) {
+    const bool blames_message = has_callers_ || breaker_.is_singled_out(failed.first_id());
+    if (blames_message) return conclude(failed.messages, refused_outcome(describe_failure(failed)));
     const std::string reason = describe_with_remedy(failed);
-    if (!has_callers_) {
-        note_failure(failed, false);
-        report_disconnected(failed.response.status, reason);
-    }
+    note_failure(failed, false);
+    report_disconnected(failed.response.status, reason);
     return_unsent(failed, reason);
 }
 
