@@ -1,5 +1,7 @@
 #include "capture.hpp"
 
+#include "oplog_mark.hpp"
+
 #include <mqb/sdk/broker/guarantee.hpp>
 
 namespace mqb::mongodb {
@@ -74,10 +76,35 @@ void capture::load_position() {
     if (static_cast<std::uint64_t>(time_in(settled_["token"]).value_or(0)) < expected)
         broker::report_gap(host_, sdk::join("the checkpoint of ", config_.name(), settled_.is_empty() ? " is gone" : " has gone back",
                                             "; if the database was dropped, replaced or restored, changes may be missing"));
+    else if (expected != 0)
+        oplog_mark_ = saved_time_.number("oplog_mark");
     remember_saved(settled_["token"]);
 }
 
-void capture::remember_saved(value token) { saved_time_.save(sdk::join(R"({"time":)", time_in(token).value_or(0), '}')); }
+void capture::check_history() try {
+    if (oplog_mark_ == 0 || !has_lost_oplog_mark(*client_, oplog_mark_)) return;
+    oplog_mark_ = 0;
+    has_reported_restore_ = true;
+    broker::report_gap(host_, sdk::join("the server of ", config_.name(), " has gone back to an earlier state, as after a restore; ",
+                                        "delivered changes may be undone, and unread changes may be missing"));
+} catch (const server_error& error) {
+    can_read_oplog_ = false;
+    host_.info("a restore of the server can go unnoticed, because local.oplog.rs cannot be read: ", error.what());
+}
+
+// The driver reconnects by itself, so the previous mark is checked each time.
+void capture::mark_history() {
+    if (config_.reading() == mode::snapshot || !can_read_oplog_) return;
+    const std::int64_t mark = current_oplog_mark(*client_);
+    if (mark == oplog_mark_) return;
+    check_history();
+    if (mark != 0) oplog_mark_ = mark;
+    if (store_ && is_saved_ && !settled_["index"].exists()) remember_saved(settled_["token"]);
+}
+
+void capture::remember_saved(value token) {
+    saved_time_.save(sdk::join(R"({"time":)", time_in(token).value_or(0), R"(,"oplog_mark":)", oplog_mark_, '}'));
+}
 
 void capture::open(const client& with) {
     client_ = &with;
@@ -94,6 +121,8 @@ void capture::open(const client& with) {
     }
     rewind();
     flush();
+    can_read_oplog_ = true;
+    mark_history();
 }
 
 sdk::checkpoint_reports capture::handle_checkpoint(sdk::checkpoint_request request) {
@@ -168,6 +197,7 @@ bool capture::read_change() {
         if (!has_event) require_working(changes_.get());
         if (const bson_t* token = mongoc_change_stream_get_resume_token(changes_.get())) read_ = document{{"token", value(token)}};
         if (!has_event) return false;
+        has_reported_restore_ = false;
         const value event(raw);
         const std::string_view operation = event["operationType"].bytes();
         if (operation == "invalidate") {
@@ -210,8 +240,13 @@ void capture::lose_history(const server_error& why) {
                               context_.route, " ROUTE_FILE` to start over, or set ", "on_history_lost: start_from_now; ", why.what());
     changes_.reset();
     read_ = position_now(*client_);
-    broker::report_gap(
-        host_, sdk::join("there is a gap in the changes of ", config_.name(), "; capturing continues from the current time: ", why.what()));
+    const std::string description =
+        sdk::join("there is a gap in the changes of ", config_.name(), "; capturing continues from the current time: ", why.what());
+    if (std::exchange(has_reported_restore_, false))
+        host_.warning(description);
+    else
+        broker::report_gap(host_, description);
+    oplog_mark_ = 0;
     settle_gap();
 }
 
@@ -223,7 +258,9 @@ void capture::settle_gap() {
 }
 
 void capture::serve() {
-    if (idle_.is_due(std::chrono::seconds(10))) settle_gap();
+    if (!idle_.is_due(std::chrono::seconds(10))) return;
+    settle_gap();
+    mark_history();
 }
 
 // An answer without events may also mean that the server is still on its way through the oplog.

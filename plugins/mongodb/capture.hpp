@@ -39,6 +39,8 @@ private:
     stream watch(value token) const;
     void read_collation();
     void load_position();
+    void check_history();
+    void mark_history();
     void remember_saved(value token);
     document position_now(const client& server) const;
     void rewind() noexcept;
@@ -68,6 +70,9 @@ private:
     std::uint64_t lane_ = 0;
     std::optional<std::int64_t> end_time_;  // of a drain
     std::int64_t last_time_ = 0, ordinal_ = 0;
+    std::int64_t oplog_mark_ = 0;
+    bool can_read_oplog_ = true;         // on this connection
+    bool has_reported_restore_ = false;  // and no change has been read since
     broker::pace idle_;
 };
 

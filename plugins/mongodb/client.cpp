@@ -89,10 +89,9 @@ client::collection_handle client::collection(const std::string& name) const {
     return collection_handle(mongoc_client_get_collection(handle_, database_.c_str(), name.c_str()));
 }
 
-document client::read(const document& command) const {
+document client::read_in(const char* database, const document& command) const {
     reply_room answer;
-    if (bson_error_t error; !mongoc_client_command_simple(handle_, database_.c_str(), command.get(), nullptr, &answer.raw, &error))
-        fail(error);
+    if (bson_error_t error; !mongoc_client_command_simple(handle_, database, command.get(), nullptr, &answer.raw, &error)) fail(error);
     return document::copy_of(value(&answer.raw));
 }
 

@@ -42,7 +42,8 @@ public:
     // Its failure names the servers.
     void reach() const;
     collection_handle collection(const std::string& name) const;
-    document read(const document& command) const;
+    document read(const document& command) const { return read_in(database_.c_str(), command); }
+    document read_in(const char* database, const document& command) const;
     // With the write concern. The first error of a document is thrown too.
     document write(const document& command) const;
     // On the primary, whatever the read preference of the URL: a secondary may not yet have what was just written or reported.

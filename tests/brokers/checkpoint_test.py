@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import subprocess
 
 import bridge
 import databases
@@ -203,6 +204,24 @@ class MongoDb(Commands):
         for store in (None, HOST_STORES[0]):
             source = self.server.input(self.name, consume="snapshot", cursor_id="c", checkpoint_store=store)
             self.assert_round_trip(source, ['{"_id":1}', '{"_id":2}'], '{"index":1,"after":1}')
+
+    def test_a_restore_behind_an_idle_position_is_one_gap(self):
+        collection, data = self.database[self.name], self.server.folder / "data"
+        collection.insert_one({"_id": 1})
+        self.use(self.server.input(self.name, consume="capture_new", cursor_id="c", checkpoint_store=f"file://{self.folder}/position.json"))
+        self.read()
+        with self.server.down("kill"):
+            subprocess.run(["cp", "-a", "--sparse=always", data, self.folder / "backup"], check=True)
+        self.database.other.insert_one({})
+        self.assertEqual(self.read(), [])
+        self.assertNotIn("may be missing", self.log)
+        collection.insert_one({"_id": 2})
+        with self.server.down("kill"):
+            shutil.rmtree(data)
+            shutil.move(self.folder / "backup", data)
+        collection.insert_one({"_id": 3})
+        self.assertEqual((self.read(), self.log.count("may be missing")), (['{"_id":3}'], 1))
+        self.assertEqual((self.read(), self.log.count("may be missing")), ([], 0))
 
     def test_a_position_that_goes_back_or_vanishes_with_its_database_is_one_gap(self):
         collection, cursors = self.database[self.name], self.database["mqb_cursors_" + self.name]
