@@ -44,7 +44,7 @@ def columns(s):
 QUEUE_TABLE = (["id", "payload", "locked_until", "created_at"], "BLOB", [("idx_rows_locked_until",)], IN)
 CURSOR = (
     ['{"id":1,"name":"a","v":1.5}', '{"id":2,"name":null,"v":null}', '{"id":3,"name":"c","v":2.0}'],
-    {"mqb_checkpoint": 1, "source": "sqlx:t:id", "value": "int:3"},
+    {"mqb_checkpoint": 1, "source": "sqlx:t:id", "identity": "database g30.db", "value": "int:3"},
 )
 COLUMNS = [(int(row.pop("id")), float(row.pop("amount")), row) for row in map(json.loads, IN)]
 
