@@ -52,7 +52,7 @@ WORKS = {
     "amqp": Work("servers.Rabbit", 10_000),
     "amqp-stream": Work("servers.Rabbit", 50_000, output_options={"queue_type": "stream"}),
     "mqtt": Work("servers.Mosquitto", 100_000, "set_tcp_nodelay true"),
-    "mqtt-v3": Work("servers.Mosquitto", 100_000, "set_tcp_nodelay true", {"protocol": "v3"}),
+    "mqtt-v3": Work("servers.Mosquitto", 100_000, "set_tcp_nodelay true", {"protocol": "v3", "envelope": True}),
     "redis_streams": Work("databases.Redis", 200_000, "appendfsync everysec"),
     "mongodb": Work("servers.MongoDb", 50_000),
     "ibmmq": Work("servers.QueueManager", 20_000),
