@@ -2,9 +2,7 @@
 
 namespace mqb::mongodb {
 
-std::int64_t current_oplog_mark(const client& server) {
-    return server.read({{"isMaster", 1}})["lastWrite.majorityOpTime.ts"].number();
-}
+std::int64_t current_oplog_mark(const client& server) { return server.read({{"isMaster", 1}})["lastWrite.majorityOpTime.ts"].number(); }
 
 bool has_lost_oplog_mark(const client& server, std::int64_t mark) {
     const auto first_entry = [&server](const document& filter) {
