@@ -62,6 +62,17 @@ class Tooling(bridge.Case):
         self.assertEqual(set(re.findall(r"-o plugins/libmqb_(\w+)\.so", commands)), {"file"})
         self.assertNotIn("conformance", commands)
 
+    def test_each_tier_exits_with_the_status_of_ctest(self):
+        self.copy_dev()
+        self.write("packages/install.sh", "all_plugins() { ls plugins; }\n")
+        for name in ("cmake", "install_packages", "install_node_tools", "manifest_field"):
+            self.write(name, "#!/bin/sh\n").chmod(0o755)
+        for status in (0, 8):
+            self.write("ctest", f"#!/bin/sh\nmkdir -p build/release\ntouch build/release/tests.log\nexit {status}\n").chmod(0o755)
+            for tier in ([], ["--all"], ["nats"]):
+                done = self.call("./dev", "test", *tier, PATH=f"{self.folder}:/usr/bin:/bin")
+                self.assertEqual(done.returncode, status, (tier, done.stderr))
+
     def test_a_prefix_that_cannot_be_written_is_refused_before_the_build(self):
         self.copy_dev()
         self.write("a file", "")
