@@ -26,7 +26,9 @@ class Embedded(stateful.Lasting, routes.Case):
             return store.execute(statement).fetchall()
 
     def surroundings(self):
-        self.enterContext(unittest.mock.patch.dict(os.environ, LD_PRELOAD=str(bridge.BUILD / "tests/stateful/libsurroundings.so")))
+        library = self.folder / "libsurroundings.so"  # LD_PRELOAD cannot name a build directory with a space
+        library.symlink_to(bridge.BUILD / "tests/stateful/libsurroundings.so")
+        self.enterContext(unittest.mock.patch.dict(os.environ, LD_PRELOAD=str(library)))
 
     def refusal(self, store="keys"):
         """What a host says that cannot use it. Its messages are not lost."""
