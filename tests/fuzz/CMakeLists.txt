@@ -74,11 +74,11 @@ mqb_add_fuzz(pgoutput SOURCES pgoutput.cpp ../../plugins/sqlx/capture/pgoutput.c
 mqb_add_fuzz(sql_text LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_text.cpp ../../plugins/sqlx/output/json_fields.cpp
     ../../plugins/sqlx/output/query_template.cpp ../../plugins/sqlx/value.cpp)
 if(TARGET plugin_ibmmq)
-    mqb_add_fuzz(code_pages RUNS 20000 SOURCES code_pages.cpp ../../plugins/ibmmq/code_page.cpp)
+    mqb_add_fuzz(code_pages RUNS 20000 SOURCES code_pages.cpp LIBS mqb::code_page)
     find_package(pugixml REQUIRED)
-    mqb_add_fuzz(ibmmq_headers RUNS 20000 LIBS mqb::sdk mqb_mqi pugixml::pugixml SOURCES ibmmq_headers.cpp ../../plugins/ibmmq/code_page.cpp
+    mqb_add_fuzz(ibmmq_headers RUNS 20000 LIBS mqb::sdk mqb_mqi pugixml::pugixml mqb::code_page SOURCES ibmmq_headers.cpp
         ../../plugins/ibmmq/header_chain.cpp ../../plugins/ibmmq/map_message.cpp ../../plugins/ibmmq/rfh2.cpp)
-    mqb_add_fuzz(ibmmq_payloads LIBS mqb::sdk mqb_mqi pugixml::pugixml SOURCES ibmmq_payloads.cpp ../../plugins/ibmmq/code_page.cpp
+    mqb_add_fuzz(ibmmq_payloads LIBS mqb::sdk mqb_mqi pugixml::pugixml mqb::code_page SOURCES ibmmq_payloads.cpp
         ../../plugins/ibmmq/rfh2.cpp ../../plugins/ibmmq/rpc/parameters.cpp ../../plugins/ibmmq/rpc/protocol.cpp ../../plugins/ibmmq/rpc/xml.cpp
         ../../plugins/ibmmq/rpc/charset.cpp ../../plugins/ibmmq/rpc/record.cpp ../../plugins/ibmmq/rpc/reply_address.cpp)
 endif()

@@ -1,4 +1,4 @@
-"""Prints plugins/ibmmq/code_page_tables.inc, by comparing glibc's iconv with IBM's Java classes and with IBM's tables in ICU.
+"""Prints sdk/lib/code_page/code_page_tables.inc, by comparing glibc's iconv with IBM's Java classes and with IBM's tables in ICU.
 
 A page that release 0.1.0 converted keeps glibc's reading of a code unless Java and ICU agree on another. Other pages follow Java.
 """

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace mqb::ibmmq {
+namespace mqb::code_pages {
 
 // The name of a code page in an XML declaration.
 std::string charset_of(int ccsid);
@@ -64,4 +64,4 @@ private:
     bool had_byte_order_mark_ = false;
 };
 
-}  // namespace mqb::ibmmq
+}  // namespace mqb::code_pages

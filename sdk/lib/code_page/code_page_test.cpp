@@ -4,7 +4,7 @@
 
 #include <ostream>
 
-using namespace mqb::ibmmq;
+using namespace mqb::code_pages;
 using namespace std::string_literals;
 
 namespace {

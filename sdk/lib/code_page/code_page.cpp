@@ -12,7 +12,7 @@
 #include <stdexcept>
 #include <vector>
 
-namespace mqb::ibmmq {
+namespace mqb::code_pages {
 
 namespace transcoding {
 
@@ -381,4 +381,4 @@ void converter::transcode(std::string_view text, const conversion& request) {
     writer.finish(state_->result);
 }
 
-}  // namespace mqb::ibmmq
+}  // namespace mqb::code_pages

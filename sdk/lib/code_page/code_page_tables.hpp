@@ -5,7 +5,7 @@
 #include <span>
 #include <utility>
 
-namespace mqb::ibmmq::code_page_tables {
+namespace mqb::code_pages::code_page_tables {
 
 enum direction : std::uint8_t { both, read, write };
 enum page_family : std::uint8_t { ascii, ebcdic, utf8, utf16 };
@@ -32,4 +32,4 @@ using variant = std::pair<char32_t, char32_t>;
 // Defines three sorted arrays: `pages`, `variants`, and `pages_with_lf`, the EBCDIC CCSIDs in which IBM's classes end a line with LF.
 #include "code_page_tables.inc"
 
-}  // namespace mqb::ibmmq::code_page_tables
+}  // namespace mqb::code_pages::code_page_tables
