@@ -1,6 +1,6 @@
 #include "config.hpp"
 
-#include "code_pages.hpp"
+#include "code_page.hpp"
 #include "field.hpp"
 
 #include <mqb/sdk/broker/url.hpp>

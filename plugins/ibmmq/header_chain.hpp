@@ -1,7 +1,7 @@
 // The chain of IBM MQ headers at the start of a body. The MQMD describes the first header, and each header describes what follows it.
 #pragma once
 
-#include "code_pages.hpp"
+#include "code_page.hpp"
 #include "properties.hpp"
 
 namespace mqb::ibmmq {

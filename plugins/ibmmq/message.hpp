@@ -1,7 +1,7 @@
 // message: between the descriptor and properties of the MQI, and id and metadata.
 #pragma once
 
-#include "code_pages.hpp"
+#include "code_page.hpp"
 #include "notice.hpp"
 #include "user_exit.hpp"
 

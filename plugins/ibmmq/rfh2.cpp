@@ -1,6 +1,6 @@
 #include "rfh2.hpp"
 
-#include "code_pages.hpp"
+#include "code_page.hpp"
 
 #include <pugixml.hpp>
 

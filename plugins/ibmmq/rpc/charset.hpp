@@ -1,7 +1,7 @@
 // Finds the code page of a received body that the message reader has not converted. Errors are thrown as rejected.
 #pragma once
 
-#include "../code_pages.hpp"
+#include "../code_page.hpp"
 #include "config.hpp"
 
 namespace mqb::ibmmq::rpc {
