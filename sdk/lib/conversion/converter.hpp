@@ -1,0 +1,20 @@
+// The interface of one direction of a format, such as XML to JSON.
+#pragma once
+
+#include <mqb/sdk/status.hpp>
+
+#include <string>
+#include <string_view>
+
+namespace mqb::conversion {
+
+// Threads: one at a time. The result depends only on the payload.
+class converter {
+public:
+    virtual ~converter() = default;
+
+    // Writes the converted payload to `result`, which is empty. Throws sdk::rejected for a payload that cannot be converted.
+    virtual void convert(std::string_view payload, std::string& result) = 0;
+};
+
+}  // namespace mqb::conversion

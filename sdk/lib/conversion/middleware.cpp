@@ -1,0 +1,181 @@
+#include "conversion/middleware.hpp"
+
+#include <strings.h>
+
+#include <algorithm>
+
+namespace mqb::conversion {
+
+namespace {
+
+// Copies the bytes into blocks that never move.
+mqb_buffer stored_copy(std::string_view bytes, std::vector<payload::byte_block>& storage) {
+    constexpr std::size_t max_shared_block = 64 << 10;
+    if (storage.empty() || storage.back().room().size() < bytes.size()) {
+        const std::size_t grown_size = storage.empty() ? 0 : std::min(4 * storage.back().size(), max_shared_block);
+        storage.emplace_back().reserve(std::max(bytes.size(), grown_size));
+    }
+    payload::byte_block& block = storage.back();
+    block.append(bytes);
+    return sdk::borrowed(block.text().substr(block.size() - bytes.size()));
+}
+
+bool is_content_type(const sdk::metadata_entry& entry) noexcept {
+    constexpr std::string_view header = "content-type";
+    const std::string_view key = entry.key();
+    return key == "content_type" || (key.size() == header.size() && strncasecmp(key.data(), header.data(), header.size()) == 0);
+}
+
+std::uint64_t count_lines(std::string_view text) noexcept {
+    return text.empty() ? 0 : 1 + static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
+}
+
+// Outputs that identify a record by its id or source position must not take the records of one message for repeats.
+void distinguish_record(mqb_message& message, std::uint64_t number, std::vector<payload::byte_block>& storage) {
+    const sdk::message_view source(&message);
+    if (source.has_id()) std::ranges::copy(payload::member_id(message.id, number), message.id);
+    const sdk::metadata_view entries = source.metadata();
+    const auto is_position = [](const sdk::metadata_entry& entry) { return entry.key().starts_with("mqb.src."); };
+    if (std::ranges::none_of(entries, is_position)) return;
+    sdk::metadata_block metadata(entries);
+    metadata.number("mqb.src.split_index", static_cast<std::int64_t>(number));
+    message.metadata = stored_copy(sdk::view(metadata.buffer()), storage);
+}
+
+}  // namespace
+
+std::optional<std::string> message_converter::convert(std::string_view payload) {
+    constexpr std::size_t max_kept_bytes = 1 << 20;
+    if (payload.size() > max_bytes_) return sdk::join("the payload has ", payload.size(), " bytes, more than max_bytes (", max_bytes_, ")");
+    result_.clear();
+    if (result_.capacity() > max_kept_bytes) result_.shrink_to_fit();
+    try {
+        converter_->convert(payload, result_);
+    } catch (const sdk::failure& failure) { return failure.what(); }
+    return std::nullopt;
+}
+
+void message_converter::update_content_type(mqb_message& message, std::vector<payload::byte_block>& storage) {
+    const sdk::metadata_view entries(message.metadata);
+    if (std::ranges::none_of(entries, is_content_type)) return;
+    metadata_.clear();
+    for (const sdk::metadata_entry entry : entries) {
+        if (is_content_type(entry))
+            metadata_.text(entry.key(), content_type_);
+        else
+            metadata_.entry(entry);
+    }
+    message.metadata = stored_copy(sdk::view(metadata_.buffer()), storage);
+}
+
+// While `is_converted`, the converter holds the result of message `next`. No other batch can replace it, because part_consumer finishes
+// one batch before it reads another. After a rollback the message is converted again, and continues at `position`.
+struct consumer::converted_batch final : payload::expanding_batch {
+    struct record_position {
+        std::uint64_t number = 0;
+        std::size_t offset = 0;
+    };
+
+    using expanding_batch::expanding_batch;
+    void mark() noexcept override {
+        expanding_batch::mark();
+        marked_position = position;
+    }
+    void go_back() noexcept override {
+        expanding_batch::go_back();
+        position = marked_position;
+        is_converted = false;
+    }
+    void finish_message() noexcept {
+        ++next;
+        position = {};
+        is_converted = false;
+    }
+
+    record_position position;
+    record_position marked_position;
+    bool is_converted = false;
+};
+
+std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_list& messages) {
+    return std::make_unique<converted_batch>(batch, messages);
+}
+
+// Returns the settlement of a message that yields no record.
+std::optional<payload::left_out> consumer::convert_next(converted_batch& batch, const mqb_message& message) {
+    if (batch.is_converted) return std::nullopt;
+    std::uint64_t records = 1;
+    if (message.payload.data) {
+        if (const auto error = converter_.convert(sdk::view(message.payload))) return refused(batch.next, *error);
+        if (converter_.splits()) records = count_lines(converter_.result());
+    }
+    if (records == 0) return payload::left_out{batch.next, MQB_ACK, "filtered", {}};
+    if (batch.position.number == 0) {
+        batch.tallies[batch.next].count = records;
+        batch.tallies[batch.next].left = records;
+    }
+    batch.is_converted = true;
+    return std::nullopt;
+}
+
+void consumer::take_record(converted_batch& batch, mqb_message& message, payload::part& part) {
+    std::string_view record = converter_.result().substr(batch.position.offset);
+    if (batch.tallies[batch.next].count > 1) {
+        record = record.substr(0, record.find('\n'));
+        batch.position.offset += record.size() + 1;
+        distinguish_record(message, batch.position.number, part.bytes);
+    }
+    message.payload = stored_copy(record, part.bytes);
+    converter_.update_content_type(message, part.bytes);
+}
+
+void consumer::fill(const sdk::receive_call& call, payload::source_batch& source, payload::part& part,
+                    std::vector<payload::left_out>& omitted) {
+    constexpr std::uint64_t max_part_bytes = 4 << 20;  // the last record may exceed it
+    auto& batch = static_cast<converted_batch&>(source);
+    part.messages.reserve(batch.messages.count - batch.next);
+    part.index.reserve(batch.messages.count - batch.next);
+    std::uint64_t bytes = 0;
+    while (batch.next < batch.messages.count && part.messages.size() < call.max_messages() && bytes < max_part_bytes) {
+        mqb_message message;
+        mqb_message_copy(&batch.messages, batch.next, &message);
+        if (auto settlement = convert_next(batch, message)) {
+            omitted.push_back(std::move(*settlement));
+            batch.finish_message();
+            continue;
+        }
+        if (message.payload.data) take_record(batch, message, part);
+        bytes += message.payload.size + message.metadata.size;
+        part.messages.push_back(message);
+        part.index.push_back(batch.next);
+        ++batch.position.number;
+        if (batch.position.number == batch.tallies[batch.next].count) batch.finish_message();
+    }
+}
+
+// Without splitting, each entry is passed on as it is, with its reply.
+sdk::status consumer::settle(sdk::settle_call& call) {
+    if (converter_.splits()) return expanding_consumer::settle(call);
+    const payload::part* const part = known(call.batch());
+    if (!part) return sdk::status::rejected;
+    std::vector<mqb_entry> entries(call.size());
+    for (std::uint32_t i = 0; i < call.size(); ++i) {
+        mqb_entry& entry = entries[i];
+        entry = *mqb_entry_at(&call.raw().entries, i);
+        entry.index = entry.index < part->index.size() ? part->index[entry.index] : UINT32_MAX;
+    }
+    settle_inner(part->of->batch, mqb_list_of(entries.data(), call.size(), sizeof(mqb_entry)), call.raw().outcomes);
+    return sdk::status::done;
+}
+
+std::optional<std::string> publisher::examine(mqb_message& message, std::vector<payload::byte_block>& storage) {
+    if (auto error = converter_.convert(sdk::view(message.payload))) return error;
+    const std::uint64_t records = converter_.splits() ? count_lines(converter_.result()) : 1;
+    if (records != 1)
+        return sdk::join("the payload has ", records, " records, and an output cannot split a message; convert it on the input");
+    message.payload = stored_copy(converter_.result(), storage);
+    converter_.update_content_type(message, storage);
+    return std::nullopt;
+}
+
+}  // namespace mqb::conversion

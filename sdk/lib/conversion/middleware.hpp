@@ -1,0 +1,111 @@
+// The input and output middlewares that apply a converter to each payload. A null payload stays null.
+#pragma once
+
+#include "conversion/converter.hpp"
+#include "payload/expanding_consumer.hpp"
+#include "payload/selective_publisher.hpp"
+
+#include <mqb/sdk/metadata_writer.hpp>
+
+namespace mqb::conversion {
+
+enum class direction { to_json, from_json };
+
+// The options of every format. A plugin's configuration derives from it, and adds:
+//   static constexpr std::string_view name, content_type;   of the format
+//   std::unique_ptr<converter> make_converter() const;
+struct common_config {
+    direction to = direction::to_json;
+    std::uint64_t max_bytes = 0;
+    payload::on_error policy = payload::on_error::fail;
+
+    static constexpr auto direction_option(std::string_view format) {
+        return sdk::options(sdk::option("to", &common_config::to)
+                                .required()
+                                .value("json", direction::to_json)
+                                .value(format, direction::from_json)
+                                .doc("The format that each payload is converted to."));
+    }
+    static constexpr auto limit_options() {
+        return sdk::options(
+            sdk::option("max_bytes", &common_config::max_bytes)
+                .by_default(16 << 20)
+                .size()
+                .at_least(1)
+                .doc("The maximum size of a payload before conversion. A larger one is handled by `on_error`."),
+            sdk::option("on_error", &common_config::policy)
+                .by_default("fail")
+                .value("fail", payload::on_error::fail)
+                .value("drop", payload::on_error::drop)
+                .doc("What happens to a message that cannot be converted. `fail` applies the route's error policy. `drop` discards and "
+                     "counts it."));
+    }
+
+    // A configuration hides this to return true if its converter writes one line for each record, without a final line feed. An input then
+    // passes on each line as a message. An output cannot, so it rejects a payload that has other than one record.
+    bool splits() const noexcept { return false; }
+};
+
+// A converter with the limit and the metadata handling that both sides need.
+class message_converter {
+public:
+    template <class Config>
+    explicit message_converter(const Config& config)
+        : converter_(config.make_converter()), content_type_(config.to == direction::to_json ? "application/json" : Config::content_type),
+          max_bytes_(config.max_bytes), splits_(config.splits()) {}
+
+    // Returns the reason for a failure, or nothing.
+    std::optional<std::string> convert(std::string_view payload);
+    std::string_view result() const noexcept { return result_; }
+    bool splits() const noexcept { return splits_; }
+    // Corrects the content type, if the message has one. Adding one would make some outputs add headers or an envelope.
+    void update_content_type(mqb_message& message, std::vector<payload::byte_block>& storage);
+
+private:
+    std::unique_ptr<converter> converter_;
+    std::string_view content_type_;
+    std::uint64_t max_bytes_;
+    bool splits_;
+    std::string result_;
+    sdk::metadata_block metadata_;
+};
+
+class consumer final : public payload::expanding_consumer {
+public:
+    template <class Config>
+    consumer(const sdk::context& context, const Config& config)
+        : expanding_consumer(context, Config::name, config.policy), converter_(config) {}
+
+    template <class Config>
+    static void promise(const Config& config, sdk::promises& inner) noexcept {
+        if (config.splits()) drop_replies(inner);
+    }
+    sdk::status settle(sdk::settle_call& call);
+
+private:
+    struct converted_batch;
+    std::unique_ptr<payload::source_batch> open(void* batch, const mqb_list& messages) override;
+    void fill(const sdk::receive_call& call, payload::source_batch& source, payload::part& part,
+              std::vector<payload::left_out>& omitted) override;
+    std::optional<payload::left_out> convert_next(converted_batch& batch, const mqb_message& message);
+    void take_record(converted_batch& batch, mqb_message& message, payload::part& part);
+
+    message_converter converter_;
+};
+
+class publisher final : public payload::selective_publisher {
+public:
+    template <class Config>
+    publisher(const sdk::context& context, const Config& config)
+        : selective_publisher(context, Config::name, config.policy), converter_(config) {}
+
+    // Only a part of a batch may reach the output.
+    static void promise(const common_config&, sdk::promises& inner) noexcept { inner.clear(MQB_TRANSACTIONAL); }
+
+private:
+    std::optional<std::string> examine(mqb_message& message, std::vector<payload::byte_block>& storage) override;
+
+    message_converter converter_;
+};
+
+}  // namespace mqb::conversion
