@@ -10,6 +10,7 @@ find_package(fmt REQUIRED)
 find_package(simdjson REQUIRED)
 find_package(date CONFIG REQUIRED) # time zones; GCC 12 has none in <chrono>
 find_package(SQLite3 3.35 REQUIRED)
+find_package(OpenSSL 3 REQUIRED COMPONENTS Crypto)
 
 # mqb::yaml: yaml-cpp under one name; its releases export different ones.
 add_library(mqb_yaml INTERFACE)

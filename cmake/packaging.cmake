@@ -27,7 +27,8 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "The plugin SDK, and the static libraries and headers for embedding routes in an application.")
 set(boost "${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}")
 string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "mqbridge (= ${PROJECT_VERSION})" "cmake (>= 3.25)" make
-    libboost${boost}-dev libboost-json${boost}-dev libhowardhinnant-date-dev libre2-dev libsimdjson-dev libsqlite3-dev libyaml-cpp-dev)
+    libboost${boost}-dev libboost-json${boost}-dev libhowardhinnant-date-dev libre2-dev libsimdjson-dev libsqlite3-dev libssl-dev
+    libyaml-cpp-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS g++)
 
 foreach(name IN LISTS mqb_all_plugins)

@@ -6,6 +6,7 @@ add_library(mqb_core STATIC
     message_view.cpp
     metadata_edit.cpp
     owned_message.cpp
+    random_id.cpp
     route.cpp
     sha256_sum.cpp
     source_lag.cpp
@@ -162,7 +163,7 @@ add_library(mqb_core STATIC
 add_library(mqb::core ALIAS mqb_core)
 target_compile_features(mqb_core PUBLIC cxx_std_20)
 target_include_directories(mqb_core PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/mqbridge>)
-target_link_libraries(mqb_core PUBLIC mqb::asio PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz)
+target_link_libraries(mqb_core PUBLIC mqb::asio PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz OpenSSL::Crypto)
 set_target_properties(mqb_core PROPERTIES EXPORT_NAME core)
 # tests/chaos links an object of its own in the place of this one.
 set_source_files_properties(ledger/ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
