@@ -5,6 +5,7 @@
 #include "core/expressions/program.hpp"
 #include "core/expressions/value.hpp"
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -52,12 +53,18 @@ enum class op : std::uint8_t {
     not_in,
     coalesce,
     conditional,
-    join,     // a template
-    call,     // data: of the functions
-    match,    // matches, extract: kids: text; data: of patterns; flag: extract
-    closure,  // kids: list, body; data: of the closures
-    method    // kids: of what, arguments; data: of the methods
+    join,            // a template
+    call,            // data: of the functions
+    match,           // matches, extract: kids: text; data: of patterns; flag: extract
+    closure,         // kids: list, body; data: of the closures
+    method,          // kids: of what, arguments; data: of the methods
+    message_part,    // data: a message_part
+    lambda,          // kids: a local for each parameter, then the body
+    computed_object  // kids: keys and values in turn
 };
+
+enum class message_part : std::uint8_t { text, bytes, id, tombstone, metadata };
+inline constexpr std::array<std::string_view, 5> message_part_names = {"$text", "$bytes", "$id", "$tombstone", "$meta"};
 
 struct node {
     op what = op::constant;
@@ -66,6 +73,7 @@ struct node {
     std::uint32_t offset = 0, length = 0;
     std::uint32_t first = 0, count = 0;  // of kids
     std::uint32_t data = 0;
+    std::uint32_t prepared = 0;  // call, method: index into code::prepared
 };
 
 // A step of a path into the payload: a key, or an index.
@@ -94,7 +102,9 @@ struct code {
     std::vector<std::string> names;
     std::vector<std::unique_ptr<re2::RE2>> patterns;
     bool reads_payload = false;
-    arena memory{4u << 20};  // what constants point to
+    arena memory{4u << 20};                                      // what constants point to
+    std::vector<std::shared_ptr<const void>> prepared{nullptr};  // results of function::prepare; the first stands for none
+    std::vector<mistake> warnings;
 
     [[nodiscard]] std::span<const std::uint32_t> kids_of(const node& n) const noexcept { return {kids.data() + n.first, n.count}; }
 };

@@ -44,6 +44,13 @@ value lifted(const json_document& in, const value& v, arena& memory) {
     return value::of(std::span<const member>{to});
 }
 
+kind plain_kind(const value& v) noexcept {
+    if (v.is_number()) return kind::number;
+    if (v.is_text()) return kind::text;
+    if (v.is_list()) return kind::list;
+    return v.is_object() ? kind::object : v.what;
+}
+
 value state_of(std::string_view json, workspace& work) {
     if (json.empty()) return {};
     if (!work.document.read(json).empty()) throw mistake{0, 1, "the stored state is not valid JSON"};
@@ -52,10 +59,9 @@ value state_of(std::string_view json, workspace& work) {
 
 // What the evaluation answers, or why it has none. Exceptions end here.
 template <class T, class Work>
-outcome<T> evaluated(const program& p, workspace& work, const buffer& payload, const buffer& metadata, std::string_view state,
-                     Work result_of) {
+outcome<T> evaluated(const program& p, workspace& work, const message& input, std::string_view state, Work result_of) {
     const code& c = p.internal();
-    const subject of{payload, metadata};
+    const subject of{input.payload, input.metadata, input.id};
     work.memory.reset();
     ++work.evaluation;
     try {
@@ -88,7 +94,11 @@ evaluator::evaluator(evaluator&&) noexcept = default;
 evaluator& evaluator::operator=(evaluator&&) noexcept = default;
 
 outcome<bool> evaluator::holds(const program& p, const buffer& payload, const buffer& metadata) {
-    const auto result = evaluated<bool>(p, *work_, payload, metadata, {}, [&](machine& m, const value& v) -> outcome<bool> {
+    return holds(p, message{.payload = payload, .metadata = metadata});
+}
+
+outcome<bool> evaluator::holds(const program& p, const message& input) {
+    const auto result = evaluated<bool>(p, *work_, input, {}, [&](machine& m, const value& v) -> outcome<bool> {
         if (v.what == kind::boolean) return {boost::system::in_place_value, v.flag};
         const node& whole = p.internal().nodes[p.internal().start];
         if (v.is_null() && is_computed(whole.what)) return {boost::system::in_place_value, false};
@@ -100,15 +110,41 @@ outcome<bool> evaluator::holds(const program& p, const buffer& payload, const bu
 }
 
 outcome<std::string_view> evaluator::json(const program& p, const buffer& payload, const buffer& metadata, std::string_view state) {
+    return json(p, message{.payload = payload, .metadata = metadata}, state);
+}
+
+outcome<std::string_view> evaluator::json(const program& p, const message& input, std::string_view state) {
     if (out_.capacity() > kept_result) std::string{}.swap(out_);
     out_.clear();
-    auto result =
-        evaluated<std::string_view>(p, *work_, payload, metadata, state, [&](machine& m, const value& v) -> outcome<std::string_view> {
-            m.append_json(out_, v);
-            return std::string_view{out_};
-        });
+    auto result = evaluated<std::string_view>(p, *work_, input, state, [&](machine& m, const value& v) -> outcome<std::string_view> {
+        m.append_json(out_, v);
+        return std::string_view{out_};
+    });
     work_->document.shrink();
     return result;
+}
+
+outcome<typed_result> evaluator::evaluate(const program& p, const message& input) {
+    if (out_.capacity() > kept_result) std::string{}.swap(out_);
+    out_.clear();
+    auto result = evaluated<typed_result>(p, *work_, input, {}, [&](machine& m, const value& v) -> outcome<typed_result> {
+        if (v.is_text() || v.is_bytes()) {
+            out_ += m.text_of(v);
+        } else if (v.what == kind::date) {
+            out_ += m.text_form(p.internal().nodes[p.internal().start], v);
+        } else {
+            m.append_json(out_, v);
+        }
+        return typed_result{plain_kind(v), out_};
+    });
+    work_->document.shrink();
+    return result;
+}
+
+const mistake* evaluator::take_warning() noexcept {
+    if (!work_->warning || work_->is_warning_taken) return nullptr;
+    work_->is_warning_taken = true;
+    return &*work_->warning;
 }
 
 }  // namespace mqb::core::expressions

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/expressions/program.hpp"
+#include "core/expressions/value.hpp"
 #include "core/message.hpp"
 
 #include <memory>
@@ -12,6 +13,12 @@ namespace mqb::core::expressions {
 
 class json_document;
 struct workspace;
+
+struct typed_result {
+    kind what = kind::null;  // never a raw kind or a range
+    // A string, bytes or a date without quotes or escapes, and any other value as JSON. Valid until the next evaluation.
+    std::string_view bytes;
+};
 
 class evaluator {
 public:
@@ -29,6 +36,14 @@ public:
     // `state`: JSON, for a fold; empty: null.
     [[nodiscard]] outcome<std::string_view> json(const program& p, const buffer& payload, const buffer& metadata,
                                                  std::string_view state = {});
+
+    // These also give the expression the message id.
+    [[nodiscard]] outcome<bool> holds(const program& p, const message& input);
+    [[nodiscard]] outcome<std::string_view> json(const program& p, const message& input, std::string_view state = {});
+    [[nodiscard]] outcome<typed_result> evaluate(const program& p, const message& input);
+
+    // The first warning of any evaluation, or null. It is returned only once.
+    [[nodiscard]] const mistake* take_warning() noexcept;
 
 private:
     std::unique_ptr<workspace> work_;

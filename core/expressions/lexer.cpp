@@ -14,7 +14,7 @@ bool begins_name(char c) noexcept {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '$' || static_cast<unsigned char>(c) >= 0x80;
 }
 
-constexpr std::array<std::string_view, 9> two_letters = {"==", "!=", "<=", ">=", "??", "..", "&&", "||", "**"};
+constexpr std::array<std::string_view, 10> two_letters = {"==", "!=", "<=", ">=", "??", "..", "&&", "||", "**", "=>"};
 constexpr std::string_view one_letter = "()[]{},:;?.+-*/%^<>=!#";
 
 // Templates in the holes of templates; the parser has a bound of its own.
@@ -132,8 +132,30 @@ token lexer::sign() {
     throw mistake{from, 1, "unexpected character \"" + std::string(1, c) + '"' + hint};
 }
 
+// After a value, `//` is more likely the operator of jq or Python, and must not silently hide the rest of the line.
+void lexer::skip_blanks_and_comments() {
+    bool allows_line_comment = at_ == 0 || std::string_view{",;([{"}.find(source_[at_ - 1]) != std::string_view::npos;
+    while (at_ < to_) {
+        const std::string_view rest = source_.substr(at_, to_ - at_);
+        if (is_blank(rest.front())) {
+            if (rest.front() == '\n') allows_line_comment = true;
+            ++at_;
+        } else if (rest.starts_with("/*")) {
+            const std::size_t end = rest.find("*/", 2);
+            if (end == std::string_view::npos) unclosed(at_, to_, "the comment");
+            at_ += static_cast<std::uint32_t>(end) + 2;
+        } else if (rest.starts_with("//")) {
+            if (!allows_line_comment)
+                throw mistake{at_, 2, "there is no operator \"//\"; write a ?? b for a default, or /* … */ for a comment after a value"};
+            while (at_ < to_ && peek() != '\n') ++at_;
+        } else {
+            return;
+        }
+    }
+}
+
 token lexer::next() {
-    while (at_ < to_ && is_blank(source_[at_])) ++at_;
+    skip_blanks_and_comments();
     if (at_ >= to_) return {word::end, to_, 0, {}};
     const char c = source_[at_];
     if (is_digit(c)) return number();

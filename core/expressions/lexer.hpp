@@ -3,6 +3,7 @@
 //   number := digit+ ["." digit+] [("e" | "E") ["+" | "-"] digit+]        name := (letter | "_" | "$") (letter | digit | "_" | "$")*
 //   text   := "'" … "'" | '"' … '"'      with \\ \' \" \` \n \r \t \uHHHH; any other \ is itself
 //   template := "`" (character | "${" expression "}")* "`"      with \$ too
+//   comment := "/*" … "*/" | "//" … end of line      "//" only at the start of a line or after one of , ; ( [ {
 #pragma once
 
 #include "core/expressions/mistake.hpp"
@@ -36,6 +37,7 @@ public:
 private:
     [[nodiscard]] token made(word what, std::uint32_t from) const noexcept;
     [[nodiscard]] char peek(std::uint32_t ahead = 0) const noexcept { return at_ + ahead < to_ ? source_[at_ + ahead] : '\0'; }
+    void skip_blanks_and_comments();
     void skip_digits() noexcept;
     token number();
     token in_quotes(char quote);

@@ -1,13 +1,18 @@
 #include "core/expressions/machine.hpp"
 
 #include "core/expressions/functions.hpp"
+#include "core/expressions/repeated_keys.hpp"
 
 namespace mqb::core::expressions {
 
 void machine::fail(const node& at, std::string text) const { throw mistake{at.offset, at.length, std::move(text)}; }
 
+void machine::warn_once(const node& at, std::string_view text) {
+    if (!work_.warning) work_.warning = mistake{at.offset, at.length, std::string{text}};
+}
+
 void machine::too_deep(const node& at) const {
-    fail(at, "the nesting of a value is deeper than " + std::to_string(json_document::deepest));
+    throw limit_exceeded{{at.offset, at.length, "the nesting of a value is deeper than " + std::to_string(json_document::deepest)}};
 }
 
 std::string machine::described(const node& n) const {
@@ -20,7 +25,7 @@ std::string machine::described(const node& n) const {
 }
 
 void machine::takes_too_long(const node& at) const {
-    fail(at, "the expression takes more than " + std::to_string(work_.step_limit) + " steps");
+    throw limit_exceeded{{at.offset, at.length, "the expression takes more than " + std::to_string(work_.step_limit) + " steps"}};
 }
 
 value machine::no_value(const node& n, std::size_t i) const {
@@ -92,6 +97,9 @@ value machine::work_out(const node& n) {
         case op::match: return match(n);
         case op::closure: return each_element(n);
         case op::method: return call_function(n, date_methods()[n.data]);
+        case op::message_part: return read_part(n);
+        case op::lambda: return kid(n, n.count - 1);
+        case op::computed_object: return computed_object(n);
     }
     return {};
 }
@@ -101,24 +109,26 @@ value machine::call_function(const node& n, const function& f) {
     value fixed[few];
     const std::span<value> arguments = n.count <= few ? std::span<value>{fixed, n.count} : memory().array<value>(n.count);
     for (std::size_t i = 0; i < n.count; ++i) {
+        if (f.is_lazy || (i != 0 && i == f.body.position)) continue;
         arguments[i] = kid(n, i);
         if (arguments[i].is_null() && !f.takes_null) return no_value(n, i);
     }
-    return f.run({*this, n, arguments});
+    return f.run({*this, n, arguments, code_.prepared[n.prepared].get()});
 }
 
 value machine::join(const node& n) {
     std::string out;
     for (std::size_t i = 0; i < n.count; ++i) {
         const value v = kid(n, i);
+        const std::size_t size_before = out.size();
         if (v.is_text()) {
             out += text_of(v);
         } else {
             out += text_form(n, v);
         }
         if (out.size() > workspace::most_memory) throw arena::exhausted{};
+        spend(n, (out.size() - size_before) / 64);
     }
-    spend(n, out.size() / 64);
     return value::of(memory().copy(out));
 }
 
@@ -132,6 +142,17 @@ value machine::object(const node& n) {
     const std::span<member> out = memory().array<member>(n.count);
     for (std::size_t i = 0; i < n.count; ++i) out[i] = {code_.names[n.data + i], kid(n, i)};
     return value::of(std::span<const member>{out});
+}
+
+value machine::computed_object(const node& n) {
+    const std::span<member> out = memory().array<member>(n.count / 2);
+    for (std::size_t i = 0; i < out.size(); ++i) {
+        const value key = kid(n, 2 * i);
+        if (key.is_null()) return no_value(n, 2 * i);
+        out[i].key = key_of(kid_node(n, 2 * i), key);
+        out[i].what = kid(n, 2 * i + 1);
+    }
+    return value::of(std::span<const member>{out.first(without_repeated(out, memory()))});
 }
 
 value machine::range(const node& n) {

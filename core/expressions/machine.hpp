@@ -19,7 +19,11 @@ struct function;
 struct subject {
     buffer payload;
     buffer metadata;
+    std::array<std::uint8_t, 16> id{};  // all zero: none
 };
+
+// An error that `try` does not catch.
+struct limit_exceeded : mistake {};
 
 // What evaluations use again: its memory stays between them.
 struct workspace {
@@ -43,6 +47,9 @@ struct workspace {
     std::vector<slot> fields, metadata;
     std::vector<value> locals;
     std::uint64_t evaluation = 0;
+    std::string scratch;  // for short strings on their way into the arena
+    std::optional<mistake> warning;
+    bool is_warning_taken = false;
 };
 
 class machine {
@@ -68,7 +75,7 @@ public:
     [[nodiscard]] std::span<const value> elements_of(const node& at, const value& list);
     [[nodiscard]] std::span<const member> members_of(const value& object);
     [[nodiscard]] bool are_equal(const node& at, const value& a, const value& b);
-    // Both are numbers, or both are dates.
+    // Of two numbers, strings, byte strings or dates.
     [[nodiscard]] int order(const node& at, const value& a, const value& b);
     // Counts work that grows with the message.
     void spend(const node& at, std::uint64_t steps) {
@@ -78,6 +85,20 @@ public:
     void append_json(std::string& to, const value& v);
     [[nodiscard]] std::string text_form(const node& at, const value& v);
     [[nodiscard]] std::string described(const node& n) const;
+    [[nodiscard]] const node& argument_node(const node& at, std::size_t i) const { return kid_node(at, i); }
+    // Null if the member is missing, or if `of` is not an object.
+    value member_of(const node& n, const value& of, std::string_view key);
+    // A string, number, boolean or date as the key of an object.
+    [[nodiscard]] std::string_view key_of(const node& at, const value& key);
+    // Fails unless the bytes are UTF-8.
+    [[nodiscard]] std::string_view utf8_of(const node& at, std::string_view bytes);
+    // Evaluates a closure with at least as many values as it has parameters. One without named parameters gets the first as `#`.
+    [[nodiscard]] value apply(const node& body, std::initializer_list<value> parameters);
+    // The same for a condition.
+    [[nodiscard]] bool satisfies(const node& body, std::initializer_list<value> parameters);
+    [[nodiscard]] value run(const node& n) { return run(static_cast<std::uint32_t>(&n - code_.nodes.data())); }
+    // See evaluator::take_warning.
+    void warn_once(const node& at, std::string_view text);
 
     // While it lives, the machine is one step deeper in a value; a mistake where that is deeper than a payload may be.
     class deeper {
@@ -110,12 +131,15 @@ private:
     value metadata(const node& n);
     value follow(const node& n, const path& p);
     std::uint32_t place_of_member(const node& n, std::uint32_t object, std::string_view key);
-    value member_of(const node& n, const value& of, std::string_view key);
     value element_of(const node& n, const value& of, std::uint64_t index);
     value index(const node& n);
     value slice(const node& n);
     value list(const node& n);
     value object(const node& n);
+    value computed_object(const node& n);
+    value read_part(const node& n);
+    std::int64_t length_of(const node& n, const value& sequence);
+    void bind(const node& body, std::initializer_list<value> parameters);
     value range(const node& n);
     value negate(const node& n);
     value calculate(const node& n);
@@ -137,6 +161,8 @@ private:
     std::uint64_t steps_ = 0;
     std::uint32_t depth_ = 0;  // of what is compared, merged or written
     bool has_payload_ = false;
+    bool is_payload_utf8_ = false;          // false until checked
+    std::span<const member> all_metadata_;  // empty until read
     // The elements of the list of the payload that was taken apart last: closures in closures ask for the same one again and again.
     std::optional<std::span<const value>> lifted_;
     std::uint32_t lifted_at_ = 0;

@@ -1,5 +1,8 @@
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/machine.hpp"
+#include "core/text/encoding.hpp"
+
+#include <simdjson.h>
 
 #include <algorithm>
 
@@ -9,8 +12,59 @@ void machine::read_payload(const node& n) {
     if (has_payload_) return;
     if (!of_ || of_->payload.is_null()) fail(n, "the message has no payload");
     const std::string_view wrong = work_.document.read(of_->payload.text());
-    if (!wrong.empty()) fail(n, "the payload is not structured JSON: " + std::string{wrong});
+    if (!wrong.empty()) {
+        spend(n, of_->payload.size / 64);  // `try` can repeat the attempt
+        fail(n, "the payload is not structured JSON: " + std::string{wrong});
+    }
     has_payload_ = true;
+}
+
+value machine::read_part(const node& n) {
+    if (!of_) return {};
+    const buffer& payload = of_->payload;
+    switch (static_cast<message_part>(n.data)) {
+        case message_part::tombstone: return value::of(payload.is_null());
+        case message_part::bytes: return payload.is_null() ? value{} : value::of(payload.text(), kind::bytes);
+        case message_part::text:
+            if (payload.is_null()) return {};
+            if (!is_payload_utf8_) {
+                spend(n, payload.size / 64);
+                if (!simdjson::validate_utf8(payload.text())) fail(n, "the payload is not UTF-8 text; read it with $bytes");
+                is_payload_utf8_ = true;
+            }
+            return value::of(payload.text());
+        case message_part::id: {
+            if (of_->id == decltype(subject::id){}) return {};
+            work_.scratch.clear();
+            encode_uuid(work_.scratch, of_->id);
+            return value::of(memory().copy(work_.scratch));
+        }
+        case message_part::metadata:
+            if (all_metadata_.empty()) {
+                spend(n, of_->metadata.size / 64);
+                all_metadata_ = metadata_members(of_->metadata, memory());
+            }
+            return value::of(all_metadata_);
+    }
+    return {};
+}
+
+std::string_view machine::utf8_of(const node& at, std::string_view bytes) {
+    spend(at, bytes.size() / 64);
+    if (!simdjson::validate_utf8(bytes))
+        fail(at, "the bytes in \"" + described(at) + "\" are not UTF-8 text; encode them as base64 or hex");
+    return bytes;
+}
+
+std::string_view machine::key_of(const node& at, const value& key) {
+    if (key.is_text()) {
+        spend(at, key.text.size / 16);
+        return text_of(key);
+    }
+    if (!key.is_number() && key.what != kind::boolean && key.what != kind::date)
+        fail(at, "a key must be a string, a number, a boolean or a date, but \"" + described(at) + "\" gives a key of type " +
+                     std::string{type_name(key.what)});
+    return memory().copy(text_form(at, key));
 }
 
 value machine::field(const node& n) {
@@ -84,6 +138,7 @@ value machine::element_of(const node& n, const value& of, std::uint64_t index) {
         return work_.document.element_of(of.at, index);
     }
     if (of.what == kind::list) return index < of.items.size ? of.items.data[index] : value{};
+    if (of.is_bytes()) return index < of.text.size ? value::of(decimal::of(static_cast<unsigned char>(of.text.data[index]))) : value{};
     if (!of.is_text()) return {};
     const std::string_view text = text_of(of);
     spend(n, text.size() / 16);
@@ -144,32 +199,50 @@ std::span<const member> machine::members_of(const value& object) {
     return object.what == kind::object ? object.members_view() : work_.document.members_of(object.at, memory());
 }
 
+// 0 for a value that cannot be indexed.
+std::int64_t machine::length_of(const node& n, const value& sequence) {
+    if (sequence.is_list()) return std::ssize(elements_of(n, sequence));
+    if (sequence.is_bytes()) return std::ssize(sequence.view());
+    if (!sequence.is_text()) return 0;
+    spend(n, sequence.text.size / 16);
+    return std::ranges::count_if(text_of(sequence), [](unsigned char byte) { return (byte & 0xc0) != 0x80; });
+}
+
 value machine::index(const node& n) {
     const value of = kid(n, 0), which = kid(n, 1);
     if (which.is_text()) return member_of(n, of, text_of(which));
     if (which.is_null()) return no_value(n, 1);
     const auto i = which.is_number() ? whole(number_of(kid_node(n, 1), which)) : std::nullopt;
-    if (!i || *i < 0) fail(kid_node(n, 1), "an index must be a non-negative integer or a string");
-    return element_of(n, of, static_cast<std::uint64_t>(*i));
+    if (!i) fail(kid_node(n, 1), "an index must be an integer or a string");
+    const std::int64_t position = *i < 0 ? *i + length_of(n, of) : *i;
+    return position < 0 ? value{} : element_of(n, of, static_cast<std::uint64_t>(position));
 }
 
 value machine::slice(const node& n) {
     const value of = kid(n, 0);
-    const auto end = [&](std::size_t which, std::size_t standard) -> std::size_t {
+    const auto end = [&](std::size_t which, std::int64_t standard) -> std::int64_t {
         const value v = kid(n, which);
         if (v.is_null()) return standard;
         const auto i = v.is_number() ? whole(number_of(kid_node(n, which), v)) : std::nullopt;
-        if (!i || *i < 0) fail(kid_node(n, which), "a slice bound must be a non-negative integer");
-        return static_cast<std::size_t>(*i);
+        if (!i) fail(kid_node(n, which), "a slice bound must be an integer");
+        return *i < 0 ? *i + length_of(n, of) : *i;
     };
-    const std::size_t from = end(1, 0), to = end(2, INT64_MAX);
+    const std::int64_t lower = std::max<std::int64_t>(end(1, 0), 0);
+    const std::int64_t upper = end(2, INT64_MAX);
+    // A slice that ends before the first element is empty, like [1:0].
+    const auto from = static_cast<std::size_t>(upper < 0 ? 1 : lower);
+    const auto to = static_cast<std::size_t>(upper < 0 ? 0 : upper);
     if (of.is_null()) return no_value(n, 0);
+    if (of.is_bytes()) {
+        const bool is_empty = from >= of.text.size || to < from;
+        return value::of(is_empty ? std::string_view{""} : of.view().substr(from, to - from + 1), kind::bytes);
+    }
     if (of.is_list()) {
         const auto all = elements_of(n, of);
         if (from >= all.size() || to < from) return value::of(std::span<const value>{});
         return value::of(all.subspan(from, std::min(to, all.size() - 1) - from + 1));
     }
-    if (!of.is_text()) fail(kid_node(n, 0), "only an array or a string can be sliced, not " + std::string{type_name(of.what)});
+    if (!of.is_text()) fail(kid_node(n, 0), "only an array, a string or bytes can be sliced, not " + std::string{type_name(of.what)});
     const std::string_view text = text_of(of);
     std::size_t at = 0, count = 0, first = text.size();
     for (; at < text.size() && count <= to; ++count) {

@@ -21,14 +21,44 @@ struct element_guard {
 
 }  // namespace
 
+void machine::bind(const node& body, std::initializer_list<value> parameters) {
+    if (body.what != op::lambda) {
+        element_ = *parameters.begin();
+        return;
+    }
+    for (std::size_t i = 0; i + 1 < body.count && i < parameters.size(); ++i) work_.locals[kid_node(body, i).data] = parameters.begin()[i];
+}
+
+value machine::apply(const node& body, std::initializer_list<value> parameters) {
+    const element_guard guard{element_};
+    bind(body, parameters);
+    return run(body);
+}
+
+bool machine::satisfies(const node& body, std::initializer_list<value> parameters) {
+    const value result = apply(body, parameters);
+    if (result.what == kind::boolean) return result.flag;
+    if (result.is_null() && is_filter()) return false;
+    fail(body, "the condition \"" + described(body) + "\" must be true or false, but is " +
+                   (result.is_null() ? "missing or null" : "of type " + std::string{type_name(result.what)}));
+}
+
 value machine::each_element(const node& n) {
     const auto what = static_cast<closure>(n.data);
     const value list = kid(n, 0);
     if (list.is_null()) return no_value(n, 0);
     const auto elements = elements_of(kid_node(n, 0), list);
     const element_guard guard{element_};
+    const node& body = kid_node(n, 1);
+    const auto select = [&](const value& element) {
+        if (body.what == op::lambda) {
+            bind(body, {element, value::of(decimal::of(&element - elements.data()))});
+        } else {
+            element_ = element;
+        }
+    };
     const auto holds = [&](const value& e) {
-        element_ = e;
+        select(e);
         return truth(n, 1, name_of(what));
     };
     switch (what) {
@@ -48,7 +78,7 @@ value machine::each_element(const node& n) {
     }
     const std::span<value> out = memory().array<value>(elements.size());
     for (std::size_t i = 0; i < out.size(); ++i) {
-        element_ = elements[i];
+        select(elements[i]);
         out[i] = kid(n, 1);
     }
     if (what == closure::map) return value::of(std::span<const value>{out});

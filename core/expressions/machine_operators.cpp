@@ -7,13 +7,22 @@ namespace mqb::core::expressions {
 namespace {
 
 bool is_field(op what) noexcept {
-    return what == op::field || what == op::metadata || what == op::element || what == op::member || what == op::index;
+    return what == op::field || what == op::metadata || what == op::element || what == op::local || what == op::member || what == op::index;
 }
+
+// Two strings of characters or two of bytes.
+bool are_strings(const value& a, const value& b) noexcept { return (a.is_text() && b.is_text()) || (a.is_bytes() && b.is_bytes()); }
 
 std::string_view trimmed(std::string_view t) noexcept {
     constexpr std::string_view blanks = " \t\r\n";
     const std::size_t from = t.find_first_not_of(blanks);
     return from == std::string_view::npos ? std::string_view{} : t.substr(from, t.find_last_not_of(blanks) - from + 1);
+}
+
+const char* addition_hint(const value& a, const value& b) noexcept {
+    if (a.is_text() || b.is_text()) return "; convert with string(x) or number(x)";
+    if (a.is_list()) return "; use concat(a, b) or append(a, x)";
+    return a.is_object() ? "; use merge(a, b)" : "";
 }
 
 std::string_view sign_of(op what) noexcept {
@@ -42,18 +51,18 @@ value machine::add_texts(const value& a, const value& b) {
     const std::string_view first = text_of(a), second = text_of(b);
     const std::span<char> to = memory().array<char>(first.size() + second.size());
     std::ranges::copy(second, std::ranges::copy(first, to.begin()).out);
-    return value::of(std::string_view{to.data(), to.size()});
+    return value::of(std::string_view{to.data(), to.size()}, a.is_bytes() ? kind::bytes : kind::text);
 }
 
 value machine::calculate(const node& n) {
     const value a = kid(n, 0), b = kid(n, 1);
     if (a.is_null()) return no_value(n, 0);
     if (b.is_null()) return no_value(n, 1);
-    if (n.what == op::add && a.is_text() && b.is_text()) return add_texts(a, b);
+    if (n.what == op::add && are_strings(a, b)) return add_texts(a, b);
     if (!a.is_number() || !b.is_number()) {
-        const bool is_mixed = n.what == op::add && (a.is_text() || b.is_text());
+        const char* const hint = n.what == op::add ? addition_hint(a, b) : "";
         fail(n, "\"" + std::string{sign_of(n.what)} + "\" does not work with the types " + std::string{type_name(a.what)} + " and " +
-                    std::string{type_name(b.what)} + (is_mixed ? "; convert with string(x) or number(x)" : ""));
+                    std::string{type_name(b.what)} + hint);
     }
     const decimal x = number_of(kid_node(n, 0), a), y = number_of(kid_node(n, 1), b);
     std::optional<decimal> r;
@@ -80,7 +89,7 @@ value machine::calculate(const node& n) {
 
 bool machine::are_equal(const node& at, const value& a, const value& b) {
     if (a.is_number() && b.is_number()) return expressions::compare(number_of(at, a), number_of(at, b)) == 0;
-    if (a.is_text() && b.is_text()) {
+    if ((a.is_text() || a.is_bytes()) && (b.is_text() || b.is_bytes())) {
         spend(at, std::min(a.text.size, b.text.size) / 64);
         return text_of(a) == text_of(b);
     }
@@ -98,7 +107,7 @@ bool machine::are_equal(const node& at, const value& a, const value& b) {
         const auto x = members_of(a), y = members_of(b);
         if (x.size() != y.size()) return false;
         for (const member& m : x) {
-            spend(at, y.size());
+            spend(at, y.size() + m.key.size() / 64);
             const auto other = std::ranges::find(y, m.key, &member::key);
             if (other == y.end() || !are_equal(at, m.what, other->what)) return false;
         }
@@ -108,7 +117,7 @@ bool machine::are_equal(const node& at, const value& a, const value& b) {
     switch (a.what) {
         case kind::null: return true;
         case kind::boolean: return a.flag == b.flag;
-        case kind::date: return a.flag == b.flag && (!a.flag || a.date.time == b.date.time);
+        case kind::date: return a.flag == b.flag && (!a.flag || order(at, a, b) == 0);
         case kind::range:
             return a.flag == b.flag && are_equal(at, a.items.data[0], b.items.data[0]) && are_equal(at, a.items.data[1], b.items.data[1]);
         default: return false;
@@ -119,9 +128,14 @@ int machine::order(const node& at, const value& a, const value& b) {
     if (a.is_number() && b.is_number()) return expressions::compare(number_of(at, a), number_of(at, b));
     if (a.what == kind::date && b.what == kind::date) {
         if (!a.flag || !b.flag) fail(at, "an invalid date cannot be compared");
+        if (a.date.time == b.date.time) return (a.date.nanoseconds > b.date.nanoseconds) - (a.date.nanoseconds < b.date.nanoseconds);
         return (a.date.time > b.date.time) - (a.date.time < b.date.time);
     }
-    fail(at, "only two numbers or two dates can be ordered, not the types " + std::string{type_name(a.what)} + " and " +
+    if (are_strings(a, b)) {
+        spend(at, std::min(a.text.size, b.text.size) / 64);
+        return std::clamp(text_of(a).compare(text_of(b)), -1, 1);
+    }
+    fail(at, "only two numbers, two strings or two dates can be ordered, not the types " + std::string{type_name(a.what)} + " and " +
                  std::string{type_name(b.what)});
 }
 

@@ -30,6 +30,8 @@ void machine::append_json(std::string& to, const value& v) {
     if (to.size() > workspace::most_memory) throw arena::exhausted{};
     std::optional<deeper> inside;
     if (v.is_list() || v.is_object()) inside.emplace(*this, code_.nodes[code_.start]);
+    // The memory limit bounds output that is kept. Output that fails can be repeated under `try`, so it costs steps.
+    const auto charge_lost_output = [&] { spend(code_.nodes[code_.start], to.size() / 8); };
     switch (v.what) {
         case kind::null: to += "null"; break;
         case kind::boolean: to += v.flag ? "true" : "false"; break;
@@ -50,8 +52,16 @@ void machine::append_json(std::string& to, const value& v) {
             });
             break;
         case kind::list: append_all(to, '[', ']', v.elements_view(), [&](const value& e) { append_json(to, e); }); break;
-        case kind::range: cannot_be_written("a range cannot be written as JSON; map([1..3], #) converts one to an array");
-        case kind::date: to.append(1, '"').append(date_form(v)).append(1, '"'); break;
+        case kind::range:
+            charge_lost_output();
+            cannot_be_written("a range cannot be written as JSON; map([1..3], #) converts one to an array");
+        case kind::bytes:
+            charge_lost_output();
+            cannot_be_written("bytes cannot be written as JSON; convert them with string(x), or encode them as base64 or hex");
+        case kind::date:
+            if (!v.flag) charge_lost_output();
+            to.append(1, '"').append(date_form(v)).append(1, '"');
+            break;
     }
 }
 
@@ -70,6 +80,7 @@ std::string machine::date_form(const value& date) const {
 
 std::string machine::text_form(const node& at, const value& v) {
     if (v.is_text()) return std::string{text_of(v)};
+    if (v.is_bytes()) return std::string{utf8_of(at, v.view())};
     if (v.what == kind::date) return date_form(v);
     std::string out;
     if (v.what == kind::raw_number) {

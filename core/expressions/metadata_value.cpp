@@ -1,5 +1,7 @@
 #include "core/expressions/metadata_value.hpp"
 
+#include "core/expressions/mistake.hpp"
+#include "core/expressions/repeated_keys.hpp"
 #include "core/metadata_edit.hpp"
 
 #include <simdjson.h>
@@ -54,10 +56,22 @@ std::string_view time_text(std::string_view bytes, arena& memory) {
     return memory.copy({text.data(), static_cast<std::size_t>(size) + 1});
 }
 
-}  // namespace
+// Stops at an entry that is cut short. The layout is in metadata_edit.hpp.
+template <class Visit>
+void each_metadata_entry(std::string_view block, Visit visit) {
+    constexpr std::size_t header_size = 8;
+    while (block.size() >= header_size) {
+        const int type = static_cast<unsigned char>(block.front());
+        const std::size_t key_size = little_endian(block.substr(2, 2));
+        const std::size_t value_size = little_endian(block.substr(4, 4));
+        block.remove_prefix(header_size);
+        if (key_size + value_size > block.size()) return;
+        visit(block.substr(0, key_size), metadata_entry{type, block.substr(key_size, value_size)});
+        block.remove_prefix(key_size + value_size);
+    }
+}
 
-value metadata_value(const buffer& block, std::string_view key, arena& memory, bool& is_text) {
-    const metadata_entry e = last_entry(block, key);
+value entry_value(const metadata_entry& e, arena& memory, bool& is_text) {
     is_text = true;
     switch (e.type) {
         case type_none:
@@ -83,6 +97,26 @@ value metadata_value(const buffer& block, std::string_view key, arena& memory, b
     }
     is_text = false;
     return {};
+}
+
+}  // namespace
+
+value metadata_value(const buffer& block, std::string_view key, arena& memory, bool& is_text) {
+    return entry_value(last_entry(block, key), memory, is_text);
+}
+
+std::span<const member> metadata_members(const buffer& block, arena& memory) {
+    std::size_t capacity = 0;
+    each_metadata_entry(block.text(), [&](std::string_view, const metadata_entry&) { ++capacity; });
+    const std::span<member> members = memory.array<member>(capacity);
+    std::size_t count = 0;
+    each_metadata_entry(block.text(), [&](std::string_view key, const metadata_entry& item) {
+        if (!simdjson::validate_utf8(key)) throw mistake{0, 1, "$meta cannot be read because a metadata key is not UTF-8"};
+        bool is_readable = true;
+        const value content = entry_value(item, memory, is_readable);
+        members[count++] = {key, is_readable ? content : value::of(item.value, kind::bytes)};
+    });
+    return members.first(without_repeated(members, memory));
 }
 
 }  // namespace mqb::core::expressions

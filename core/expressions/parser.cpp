@@ -42,7 +42,10 @@ void parser::run() {
     if (code_.source.size() > longest_expression)
         throw mistake{0, 1, "the expression is longer than " + std::to_string(longest_expression) + " bytes"};
     begin(0, static_cast<std::uint32_t>(code_.source.size()));
+    for (std::uint32_t local = 0; local < code_.locals.size(); ++local) scope_.push_back(local);
     code_.start = statements();
+    (void)takes(";");
+    if (words_->now.what != word::end) unexpected("an operator or the end");
 }
 
 void parser::begin(std::uint32_t from, std::uint32_t to) {
@@ -82,26 +85,30 @@ void parser::enter(std::uint32_t at) {
     if (++brackets_ > deepest_brackets) throw mistake{at, 1, "the nesting of brackets is deeper than " + std::to_string(deepest_brackets)};
 }
 
+// Each declaration has a slot of its own. There is no recursion, so a slot never holds two values at once.
+std::uint32_t parser::declare(const token& variable) {
+    if (variable.is("meta") || variable.is("true") || variable.is("false") || variable.is("null") || variable.text.starts_with('$'))
+        throw mistake{variable.offset, variable.length, "\"" + std::string{variable.text} + "\" cannot be assigned to"};
+    scope_.push_back(static_cast<std::uint32_t>(code_.locals.size()));
+    code_.locals.emplace_back(variable.text);
+    return scope_.back();
+}
+
 std::uint32_t parser::statements() {
     const std::uint32_t from = words_->now.offset;
+    const std::size_t outer_scope = scope_.size();
     std::vector<std::uint32_t> all;
     while (words_->now.what == word::name && words_->next.is("=")) {
         const token name = take();
         const token sign = take();
         if (code_.meant_for == purpose::filter)
             throw mistake{sign.offset, 1, "\"=\" is an assignment, which a filter does not allow (did you mean \"==\"?)"};
-        if (name.is("meta") || name.is("true") || name.is("false") || name.is("null") || name.text.starts_with('$'))
-            throw mistake{name.offset, name.length, "\"" + std::string{name.text} + "\" cannot be assigned to"};
         const std::uint32_t what = expression(weakest);
-        const auto known = std::ranges::find(code_.locals, name.text);
-        const auto local = static_cast<std::uint32_t>(known - code_.locals.begin());
-        if (known == code_.locals.end()) code_.locals.emplace_back(name.text);
-        all.push_back(add(op::assign, name.offset, {what}, local));
+        all.push_back(add(op::assign, name.offset, {what}, declare(name)));
         if (!takes(";")) throw mistake{sign.offset, 1, "an assignment must be followed by \";\" and an expression (did you mean \"==\"?)"};
     }
     all.push_back(expression(weakest));
-    (void)takes(";");
-    if (words_->now.what != word::end) unexpected("an operator or the end");
+    scope_.resize(outer_scope);
     return all.size() == 1 ? all.front() : add(op::sequence, from, all);
 }
 
@@ -167,7 +174,7 @@ std::uint32_t parser::prefix() {
     return postfix(of, t.offset);
 }
 
-std::uint32_t parser::add(op what, std::uint32_t from, std::span<const std::uint32_t> kids, std::uint32_t data) {
+std::uint32_t parser::add(op what, std::uint32_t from, std::span<const std::uint32_t> kids, std::uint32_t data, std::uint32_t prepared) {
     node n;
     n.what = what;
     n.offset = from;
@@ -175,6 +182,7 @@ std::uint32_t parser::add(op what, std::uint32_t from, std::span<const std::uint
     n.first = static_cast<std::uint32_t>(code_.kids.size());
     n.count = static_cast<std::uint32_t>(kids.size());
     n.data = data;
+    n.prepared = prepared;
     for (const std::uint32_t k : kids) n.depth = std::max<std::uint16_t>(n.depth, static_cast<std::uint16_t>(code_.nodes[k].depth + 1));
     if (n.depth > deepest_tree) throw mistake{from, n.length, "the nesting of operations is deeper than " + std::to_string(deepest_tree)};
     code_.kids.insert(code_.kids.end(), kids.begin(), kids.end());

@@ -5,9 +5,11 @@
 //   program  := (name "=" expression ";")* expression [";"]
 //   postfix  := operand ("." name | "[" expression "]" | "[" [expression] ":" [expression] "]" | "." name "(" arguments ")")*
 //   operand  := number | text | template | true | false | null | name | "meta" "." name | "meta" "[" text "]" | "$root" | "#"
-//             | name "(" arguments ")" | "(" expression ")" | "[" [expression ("," expression)*] "]"
+//             | name "(" arguments ")" | "(" program ")" | "[" [expression ("," expression)*] "]"
 //             | "{" [key ":" expression ("," key ":" expression)*] "}"
-//             | ("[" | "(") expression ".." expression ("]" | ")")
+//             | ("[" | "(") expression ".." expression ("]" | ")") | "$text" | "$bytes" | "$id" | "$tombstone" | "$meta"
+//   key      := name | text | template | "[" expression "]"
+//   closure  := [(name | "(" name ("," name)* ")") "=>"] expression
 #pragma once
 
 #include "core/expressions/code.hpp"
@@ -53,7 +55,12 @@ private:
     std::uint32_t closure_call(const token& t, closure c);
     std::uint32_t pattern_call(const token& t);
     std::uint32_t method(std::uint32_t of, const token& name, std::uint32_t from);
-    std::vector<std::uint32_t> arguments(std::string_view of);
+    std::vector<std::uint32_t> arguments(std::string_view of, const function* callee = nullptr);
+    [[nodiscard]] bool is_at_parameters() const;
+    std::uint32_t closure_body(std::string_view of, const closure_argument& shape, bool binds_element);
+    std::uint32_t declare(const token& variable);
+    std::uint32_t prepare(const function& f, std::span<const std::uint32_t> given);
+    std::uint32_t object_key();
     void check_count(const function& f, std::size_t given, std::uint32_t from) const;
     std::uint32_t round_bracket(const token& t);
     std::uint32_t square_bracket(const token& t);
@@ -61,7 +68,7 @@ private:
     std::uint32_t object(const token& t);
     std::uint32_t template_of(const token& t);
 
-    std::uint32_t add(op what, std::uint32_t from, std::span<const std::uint32_t> kids, std::uint32_t data = 0);
+    std::uint32_t add(op what, std::uint32_t from, std::span<const std::uint32_t> kids, std::uint32_t data = 0, std::uint32_t prepared = 0);
     std::uint32_t add(op what, std::uint32_t from, std::initializer_list<std::uint32_t> kids, std::uint32_t data = 0) {
         return add(what, from, std::span{kids.begin(), kids.size()}, data);
     }
@@ -79,6 +86,7 @@ private:
     std::uint32_t end_ = 0;  // of the word taken last
     int brackets_ = 0;
     int closures_ = 0;
+    std::vector<std::uint32_t> scope_;  // the visible locals, innermost last
 };
 
 // Evaluates what needs no message; later nodes are constants then. What fails stays, and fails when it is evaluated.

@@ -54,10 +54,14 @@ std::uint32_t parser::name(const token& t) {
     if (t.is("null")) return constant(t.offset, value{});
     if (t.is("meta")) return metadata(t);
     if (t.is("$root")) return add(op::root, t.offset, {});
+    if (const auto part = std::ranges::find(message_part_names, t.text); part != message_part_names.end())
+        return add(op::message_part, t.offset, {}, static_cast<std::uint32_t>(part - message_part_names.begin()));
     if (t.text.starts_with('$'))
-        throw mistake{t.offset, t.length, in_quotes(t.text) + " is not defined (did you mean \"$root\", the whole payload?)"};
-    if (const auto known = std::ranges::find(code_.locals, t.text); known != code_.locals.end())
-        return add(op::local, t.offset, {}, static_cast<std::uint32_t>(known - code_.locals.begin()));
+        throw mistake{
+            t.offset, t.length,
+            in_quotes(t.text) + " is not defined; the message is $root (the JSON payload), $text, $bytes, $meta, $id and $tombstone"};
+    const auto local = std::find_if(scope_.rbegin(), scope_.rend(), [&](std::uint32_t slot) { return code_.locals[slot] == t.text; });
+    if (local != scope_.rend()) return add(op::local, t.offset, {}, *local);
     return field(t.offset, {{std::string{t.text}}});
 }
 
@@ -72,7 +76,8 @@ std::uint32_t parser::metadata(const token& t) {
                 "a metadata key that contains a dot must be written as meta[\"" + key + '.' + std::string{words_->next.text} + "\"]"};
     } else {
         if (!words_->now.is("[") || words_->next.what != word::text)
-            throw mistake{t.offset, t.length, "\"meta\" must be followed by a key: meta.key or meta[\"a.key\"]"};
+            throw mistake{t.offset, t.length,
+                          "\"meta\" must be followed by a key: meta.key or meta[\"a.key\"]; $meta is all metadata as an object"};
         (void)take();
         const token text = take();
         key = unquoted(between_quotes(text), text.offset + 1);
@@ -126,8 +131,8 @@ std::uint32_t parser::bracket(std::uint32_t of, std::uint32_t from) {
         }
         if (v.what == kind::number) {
             const auto i = whole(v.number);
-            if (!i || *i < 0) throw mistake{n.offset, n.length, "an index must be a non-negative integer"};
-            if (*i <= INT32_MAX)
+            if (!i) throw mistake{n.offset, n.length, "an index must be an integer"};
+            if (*i >= 0 && *i <= INT32_MAX)
                 if (const auto path = longer(of, from, static_cast<std::uint32_t>(*i))) return *path;
         }
     }
@@ -146,12 +151,16 @@ std::optional<std::uint32_t> parser::longer(std::uint32_t of, std::uint32_t from
     return field(from, std::move(p));
 }
 
-std::vector<std::uint32_t> parser::arguments(std::string_view of) {
+std::vector<std::uint32_t> parser::arguments(std::string_view of, const function* callee) {
     std::vector<std::uint32_t> out;
     enter(words_->now.offset);
     expect("(", in_quotes(of));
     while (!words_->now.is(")")) {
-        out.push_back(expression(weakest));
+        const bool is_closure = callee && !out.empty() && out.size() == callee->body.position;
+        if (!is_closure && is_at_parameters())
+            throw mistake{words_->now.offset, words_->now.length,
+                          "argument " + std::to_string(out.size() + 1) + " of " + in_quotes(of) + " must be a value, not a closure"};
+        out.push_back(is_closure ? closure_body(of, callee->body, !callee->is_lazy) : expression(weakest));
         if (!takes(",")) break;
     }
     expect(")", "the arguments of " + in_quotes(of));
@@ -175,9 +184,57 @@ std::uint32_t parser::called(const token& t) {
     const auto all = all_functions();
     const auto found = std::ranges::find(all, t.text, &function::name);
     if (found == all.end()) throw mistake{t.offset, t.length, "there is no function " + in_quotes(t.text) + near_function(t.text)};
-    const auto given = arguments(t.text);
+    const auto given = arguments(t.text, &*found);
     check_count(*found, given.size(), t.offset);
-    return add(op::call, t.offset, given, static_cast<std::uint32_t>(found - all.begin()));
+    return add(op::call, t.offset, given, static_cast<std::uint32_t>(found - all.begin()), prepare(*found, given));
+}
+
+std::uint32_t parser::prepare(const function& f, std::span<const std::uint32_t> given) {
+    if (!f.prepare) return 0;
+    code_.prepared.push_back(f.prepare({code_, given}));
+    return static_cast<std::uint32_t>(code_.prepared.size() - 1);
+}
+
+bool parser::is_at_parameters() const {
+    if (words_->now.what == word::name) return words_->next.is("=>");
+    if (!words_->now.is("(") || words_->next.what != word::name) return false;
+    lexer ahead = words_->words;
+    const token third = ahead.next();
+    return third.is(",") || (third.is(")") && ahead.next().is("=>"));
+}
+
+std::uint32_t parser::closure_body(std::string_view of, const closure_argument& shape, bool binds_element) {
+    if (!is_at_parameters()) {
+        if (shape.min_parameters > 1) unexpected("a closure such as (total, x) => total + x in " + in_quotes(of));
+        if (binds_element) ++closures_;
+        const std::uint32_t body = expression(weakest);
+        if (binds_element) --closures_;
+        return body;
+    }
+    const std::uint32_t from = words_->now.offset;
+    const std::size_t outer_scope = scope_.size();
+    std::vector<std::uint32_t> kids;
+    const bool has_parentheses = takes("(");
+    do {
+        if (words_->now.what != word::name) unexpected("a parameter name");
+        const token parameter = take();
+        if (kids.size() == shape.max_parameters)
+            throw mistake{
+                parameter.offset, parameter.length,
+                "too many parameters: the closure of " + in_quotes(of) + " takes at most " + std::to_string(shape.max_parameters)};
+        for (std::size_t i = outer_scope; i < scope_.size(); ++i)
+            if (code_.locals[scope_[i]] == parameter.text)
+                throw mistake{parameter.offset, parameter.length, "the parameter " + in_quotes(parameter.text) + " appears twice"};
+        kids.push_back(add(op::local, parameter.offset, {}, declare(parameter)));
+    } while (takes(","));
+    if (has_parentheses) expect(")", "the parameters");
+    if (kids.size() < shape.min_parameters)
+        throw mistake{from, end_ - from,
+                      "too few parameters: the closure of " + in_quotes(of) + " takes at least " + std::to_string(shape.min_parameters)};
+    expect("=>", "the parameters");
+    kids.push_back(expression(weakest));
+    scope_.resize(outer_scope);
+    return add(op::lambda, from, kids);
 }
 
 std::uint32_t parser::closure_call(const token& t, closure c) {
@@ -185,9 +242,7 @@ std::uint32_t parser::closure_call(const token& t, closure c) {
     expect("(", in_quotes(t.text));
     const std::uint32_t list = expression(weakest);
     if (!takes(",")) unexpected("\",\" and an expression using \"#\" in " + in_quotes(t.text));
-    ++closures_;
-    const std::uint32_t body = expression(weakest);
-    --closures_;
+    const std::uint32_t body = closure_body(t.text, {}, true);
     expect(")", "the arguments of " + in_quotes(t.text));
     leave();
     return add(op::closure, t.offset, {list, body}, static_cast<std::uint32_t>(c));
@@ -200,7 +255,7 @@ std::uint32_t parser::method(std::uint32_t of, const token& name, std::uint32_t 
     std::vector<std::uint32_t> kids = arguments(name.text);
     check_count(*found, kids.size(), name.offset);
     kids.insert(kids.begin(), of);
-    return add(op::method, from, kids, static_cast<std::uint32_t>(found - all.begin()));
+    return add(op::method, from, kids, static_cast<std::uint32_t>(found - all.begin()), prepare(*found, kids));
 }
 
 std::uint32_t parser::pattern_call(const token& t) {
@@ -226,7 +281,7 @@ std::uint32_t parser::pattern_call(const token& t) {
 std::uint32_t parser::round_bracket(const token& t) {
     (void)take();
     enter(t.offset);
-    const std::uint32_t inside = expression(weakest);
+    const std::uint32_t inside = statements();
     if (words_->now.is("..")) return range(t, inside);
     expect(")", "the expression in parentheses");
     leave();
@@ -256,25 +311,39 @@ std::uint32_t parser::range(const token& t, std::uint32_t from) {
     return add(op::range, t.offset, {from, to}, is_open ? 1 : 0);
 }
 
+std::uint32_t parser::object_key() {
+    const token key = words_->now;
+    if (key.what == word::name) return text_constant(key.offset, take().text);
+    if (key.what == word::text || key.what == word::pattern) return operand();
+    if (!takes("[")) unexpected("a key (a name, a string or [expression])");
+    const std::uint32_t computed = expression(weakest);
+    expect("]", "the computed key");
+    return computed;
+}
+
 std::uint32_t parser::object(const token& t) {
     (void)take();
     enter(t.offset);
     std::vector<std::uint32_t> kids;
-    std::vector<std::string> keys;
+    std::vector<std::uint32_t> keys_and_values;
+    std::vector<std::string> keys;  // the constant ones
     while (!words_->now.is("}")) {
-        const token key = words_->now;
-        if (key.what != word::name && key.what != word::text) unexpected("a key");
-        (void)take();
-        std::string text = key.what == word::name ? std::string{key.text} : unquoted(between_quotes(key), key.offset + 1);
-        if (std::ranges::find(keys, text) != keys.end())
-            throw mistake{key.offset, key.length, "the key " + in_quotes(text) + " appears twice"};
-        keys.push_back(std::move(text));
+        keys_and_values.push_back(object_key());
+        const node key = code_.nodes[keys_and_values.back()];
+        if (key.what == op::constant && code_.constants[key.data].what == kind::text) {
+            const std::string_view text = code_.constants[key.data].view();
+            if (std::ranges::find(keys, text) != keys.end())
+                throw mistake{key.offset, key.length, "the key " + in_quotes(text) + " appears twice"};
+            keys.emplace_back(text);
+        }
         expect(":", "the key");
         kids.push_back(expression(weakest));
+        keys_and_values.push_back(kids.back());
         if (!takes(",")) break;
     }
     expect("}", "the members of the object");
     leave();
+    if (keys.size() != kids.size()) return add(op::computed_object, t.offset, keys_and_values);
     const auto first = static_cast<std::uint32_t>(code_.names.size());
     code_.names.insert(code_.names.end(), keys.begin(), keys.end());
     return add(op::object, t.offset, kids, first);

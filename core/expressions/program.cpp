@@ -32,6 +32,8 @@ bool is_foldable(const code& c, const node& n) {
         case op::assign:
         case op::sequence:
         case op::closure:
+        case op::message_part:
+        case op::lambda:
         case op::method: return false;
         case op::call:
             if (!all_functions()[n.data].is_pure) return false;
@@ -60,7 +62,10 @@ value kept(code& c, const value& v) {
             out.entries = {all.data(), all.size()};
             return out;
         }
-        default: return out;
+        case kind::null:
+        case kind::boolean:
+        case kind::number: return out;
+        default: throw mistake{0, 1, "the value cannot be written as a literal"};
     }
 }
 
@@ -68,6 +73,28 @@ value kept(code& c, const value& v) {
 
 code::code() = default;
 code::~code() = default;
+
+const value* call_site::literal(std::size_t i) const noexcept {
+    if (i >= size()) return nullptr;
+    const node& argument = program.nodes[arguments[i]];
+    return argument.what == op::constant ? &program.constants[argument.data] : nullptr;
+}
+
+std::optional<std::string_view> call_site::literal_text(std::size_t i) const noexcept {
+    const value* const constant = literal(i);
+    if (!constant || constant->what != kind::text) return std::nullopt;
+    return constant->view();
+}
+
+void call_site::fail(std::size_t i, std::string text) const {
+    const node& argument = program.nodes[arguments[i]];
+    throw mistake{argument.offset, argument.length, std::move(text)};
+}
+
+void call_site::warn(std::size_t i, std::string text) const {
+    const node& argument = program.nodes[arguments[i]];
+    program.warnings.push_back({argument.offset, argument.length, std::move(text)});
+}
 
 void fold(code& c, std::uint32_t at) {
     node& n = c.nodes[at];
@@ -106,6 +133,20 @@ outcome<program> compile(std::string_view source, purpose meant_for) {
 const std::string& program::source() const noexcept { return code_->source; }
 purpose program::meant_for() const noexcept { return code_->meant_for; }
 const std::vector<std::string>& program::metadata_keys() const noexcept { return code_->metadata; }
+
+const std::vector<mistake>& program::warnings() const noexcept { return code_->warnings; }
+
+bool program::reads_message() const noexcept {
+    if (code_->reads_payload || !code_->metadata.empty()) return true;
+    return std::ranges::any_of(code_->nodes, [](const node& n) { return n.what == op::message_part; });
+}
+
+bool program::generates() const noexcept {
+    return std::ranges::any_of(code_->nodes, [](const node& n) {
+        if (n.what == op::method) return !date_methods()[n.data].is_pure;
+        return n.what == op::call && !all_functions()[n.data].is_pure;
+    });
+}
 
 bool program::needs_payload() const noexcept { return code_->reads_payload; }
 

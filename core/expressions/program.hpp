@@ -22,7 +22,13 @@ class program {
 public:
     [[nodiscard]] const std::string& source() const noexcept;
     [[nodiscard]] purpose meant_for() const noexcept;
-    // False: an evaluation never looks at the payload.
+    // Whether it reads any part of the message: the payload in any form, the metadata or the id.
+    [[nodiscard]] bool reads_message() const noexcept;
+    // Whether it calls a function whose result can change between calls, such as the time or a random number.
+    [[nodiscard]] bool generates() const noexcept;
+    // Probable errors that do not prevent compilation.
+    [[nodiscard]] const std::vector<mistake>& warnings() const noexcept;
+    // False: an evaluation never parses the payload as JSON.
     [[nodiscard]] bool needs_payload() const noexcept;
     // What it reads of the payload, each once: `a.b`, `items[0]`; `$root` where it takes all of it.
     [[nodiscard]] std::vector<std::string> payload_paths() const;

@@ -102,6 +102,21 @@ struct printer {
         for (std::size_t i = 0; i < n.count; ++i) out += (i == 0 ? "" : ", ") + key_text(c.names[n.data + i]) + ": " + kid(n, i);
         return "{" + out + "}";
     }
+    [[nodiscard]] std::string computed_object(const node& n) const {
+        std::string out;
+        for (std::size_t i = 0; i < n.count; i += 2) out += (i == 0 ? "[" : ", [") + kid(n, i) + "]: " + kid(n, i + 1);
+        return "{" + out + "}";
+    }
+    [[nodiscard]] std::string lambda(const node& n) const {
+        std::string out;
+        for (std::size_t i = 0; i + 1 < n.count; ++i) out += (i == 0 ? "(" : ", ") + kid(n, i);
+        return out + ") => " + kid(n, n.count - 1);
+    }
+    [[nodiscard]] std::string field(const path& p) const {
+        const auto* const first = std::get_if<std::string>(&p.steps.front());
+        const bool may_be_hidden = first && is_name(*first) && std::ranges::find(c.locals, *first) != c.locals.end();
+        return may_be_hidden ? "$root." + p.text() : p.text();
+    }
     [[nodiscard]] std::string joined(const node& n) const {
         std::string out;
         for (std::size_t i = 0; i < n.count; ++i) out += "${" + kid(n, i) + "}";
@@ -110,13 +125,16 @@ struct printer {
     [[nodiscard]] std::string text(const node& n) const {
         switch (n.what) {
             case op::constant: return constant_text(c.constants[n.data]);
-            case op::field: return c.fields[n.data].text();
+            case op::field: return field(c.fields[n.data]);
+            case op::message_part: return std::string{message_part_names[n.data]};
+            case op::lambda: return lambda(n);
+            case op::computed_object: return computed_object(n);
             case op::metadata: return "meta[" + in_quotes(c.metadata[n.data]) + "]";
             case op::root: return "$root";
             case op::element: return "#";
             case op::local: return c.locals[n.data];
             case op::assign: return c.locals[n.data] + " = " + kid(n, 0);
-            case op::sequence: return all(n, 0, "; ");
+            case op::sequence: return &n == &c.nodes[c.start] ? all(n, 0, "; ") : "(" + all(n, 0, "; ") + ")";
             case op::member: return kid(n, 0) + "[" + in_quotes(c.names[n.data]) + "]";
             case op::index: return kid(n, 0) + "[" + kid(n, 1) + "]";
             case op::slice: return kid(n, 0) + "[" + kid(n, 1) + ":" + kid(n, 2) + "]";

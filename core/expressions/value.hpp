@@ -11,11 +11,28 @@
 namespace mqb::core::expressions {
 
 // The raw ones stand in the payload as they came and are written as they came.
-enum class kind : std::uint8_t { null, boolean, number, text, list, object, range, date, raw_number, raw_text, raw_list, raw_object };
+enum class kind : std::uint8_t {
+    null,
+    boolean,
+    number,
+    text,
+    list,
+    object,
+    range,
+    date,
+    raw_number,
+    raw_text,
+    raw_list,
+    raw_object,
+    bytes
+};
 
 struct member;
 
 struct value {
+    // GCC 12 deletes the implicit constructor, because `moment` has default member initialisers.
+    constexpr value() noexcept : number{} {}
+
     kind what = kind::null;
     bool flag = false;     // boolean: true; range: both ends belong to it; date: there is such a moment
     std::uint32_t at = 0;  // raw_list, raw_object: where in the document
@@ -33,12 +50,14 @@ struct value {
         std::size_t size;
     };
     struct moment {
-        std::int64_t time;  // milliseconds since 1970 in UTC
-        const void* zone;   // dates.hpp
+        std::int64_t time;             // milliseconds since 1970 in UTC
+        const void* zone;              // dates.hpp
+        std::int32_t nanoseconds = 0;  // beyond `time`, 0 to 999999
+        bool is_precise = false;       // the date has nanosecond resolution, even if `nanoseconds` is 0
     };
     union {
-        decimal number{};
-        characters text;  // text; raw_number and raw_text as in JSON, without quotes
+        decimal number;
+        characters text;  // text, bytes; raw_number and raw_text as in JSON, without quotes
         elements items;   // list; range: its two ends
         members entries;  // object, in its order, each key once
         moment date;
@@ -51,6 +70,7 @@ struct value {
     [[nodiscard]] bool is_null() const noexcept { return what == kind::null; }
     [[nodiscard]] bool is_number() const noexcept { return what == kind::number || what == kind::raw_number; }
     [[nodiscard]] bool is_text() const noexcept { return what == kind::text || what == kind::raw_text; }
+    [[nodiscard]] bool is_bytes() const noexcept { return what == kind::bytes; }
     [[nodiscard]] bool is_list() const noexcept { return what == kind::list || what == kind::raw_list; }
     [[nodiscard]] bool is_object() const noexcept { return what == kind::object || what == kind::raw_object; }
 
@@ -115,6 +135,7 @@ inline std::span<const member> value::members_view() const noexcept { return {en
         case kind::raw_object: return "object";
         case kind::range: return "range";
         case kind::date: return "date";
+        case kind::bytes: return "bytes";
     }
     return "";
 }
