@@ -4,6 +4,7 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -22,6 +23,18 @@ boost::json::value option_of(const core::middleware_definition& middleware, cons
     return found ? *found : nullptr;
 }
 
+bool stores_windows(const core::middleware_definition& middleware) {
+    return middleware.type == "window" && option_of(middleware, "in_memory") != true;
+}
+
+// A replay drains, but its end is not the end of the route's input.
+void keep_windows_open(core::middleware_definition& middleware) {
+    if (option_of(middleware, "on_drain").is_null()) return;
+    boost::json::value config = boost::json::parse(middleware.config);
+    config.as_object()["on_drain"] = "keep";
+    middleware.config = boost::json::serialize(config);
+}
+
 // Release 0.1.0 did not mark unreadable records. These are the errors that its file input stored with them.
 bool is_old_file_error(std::string_view error) { return error.starts_with("file source '") || error.starts_with("csv: file source '"); }
 
@@ -33,6 +46,7 @@ replay_screen::replay_screen(const core::route_definition& route, bool is_route_
         const bool counts = middleware.type == "aggregate" && option_of(middleware, "read_only") != true;
         stages_.push_back({middleware.type + ": ", counts});
         if (counts && is_route_running && option_of(middleware, "consistency") == "single_writer") has_other_writer_ = true;
+        if (is_route_running && stores_windows(middleware)) has_running_windows_ = true;
     }
 }
 
@@ -79,6 +93,7 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     if (std::any_of(names_stage ? std::next(failed) : stages_.begin(), stages_.end(), [](const stage& s) { return s.counts; }))
         return "the input's aggregate middleware may have counted it already (use --force to count it again, or --unchanged to bypass "
                "the input middlewares)";
+    if (has_running_windows_) return "the running route is the only writer of its windows (stop the host and replay with the route file)";
     if (has_other_writer_)
         return "the running route is the single_writer of its aggregate state (stop the host and replay with the route file)";
     return {};
@@ -95,6 +110,8 @@ core::route_definition replay_of(const core::route_definition& route, letter_fil
     replay.name = replay_name(route.name);
     replay.replayed_route = route.name;
     replay.input = {type, to_config(which), "input", route.input.middlewares, {}};
+    for (core::middleware_definition& middleware : replay.input.middlewares)
+        if (stores_windows(middleware)) keep_windows_open(middleware);
     replay.drain = true;
     replay.requires_exactly_once = false;  // the store of dead letters takes no part in a transaction
     replay.on_error = core::error_policy::reject;
