@@ -117,6 +117,7 @@ add_library(mqb_core STATIC
     route/route_flow.cpp
     route/route_lifecycle.cpp
     route/route_worker.cpp
+    route/state_path.cpp
     stateful/aggregate.cpp
     stateful/aggregate_fields.cpp
     stateful/aggregate_stage.cpp

@@ -3,6 +3,7 @@
 #include "host/config/document.hpp"
 #include "host/config/scalar.hpp"
 
+#include <algorithm>
 #include <optional>
 
 namespace mqb::bindings {
@@ -43,15 +44,20 @@ core::result<embedding::endpoint> read_endpoint(const std::string& text, const s
     if (!root) return core::failure{core::status::bad_config, found.sorted().front().line()};
     const node* const chosen = select(*root, name);
     if (chosen == nullptr) return mistake("no entry of endpoints is named \"" + name + '"');
-    const config::entry* const middlewares = chosen->find("middlewares");
+    const bool has_steps = chosen->entries.size() > 1 && chosen->find("middlewares") == nullptr;
+    const config::entry* const middlewares = chosen->find(has_steps ? "steps" : "middlewares");
+    if (!has_steps && chosen->entries.size() > 2 && chosen->find("steps") != nullptr)
+        return mistake("steps: cannot be combined with middlewares on the same endpoint");
     if (chosen->entries.size() != (middlewares != nullptr ? 2 : 1) || chosen->find("endpoints") != nullptr)
         return mistake("expected one endpoint, such as {file: {path: out.jsonl}}, or the name of an entry of endpoints");
     const config::entry& type = chosen->entries[middlewares == chosen->entries.data() ? 1 : 0];
     embedding::endpoint out{type.key, json_of(*type.value)};
     if (middlewares == nullptr) return out;
-    if (middlewares->value->what != shape::list) return mistake("middlewares: must be a list");
-    for (const config::node_ptr& one : middlewares->value->items) {
-        if (one->entries.size() != 1) return mistake("middlewares: each item must be a map with one key, such as {retry: {}}");
+    if (middlewares->value->what != shape::list) return mistake(middlewares->key + ": must be a list");
+    std::vector<config::node_ptr> items = middlewares->value->items;
+    if (has_steps) std::ranges::reverse(items);
+    for (const config::node_ptr& one : items) {
+        if (one->entries.size() != 1) return mistake(middlewares->key + ": each item must be a map with one key, such as {retry: {}}");
         out.with(embedding::middleware{one->entries[0].key, json_of(*one->entries[0].value)});
     }
     return out;

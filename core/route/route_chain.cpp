@@ -1,6 +1,7 @@
 #include "core/route/route_chain.hpp"
 
 #include "core/route/nested_chain.hpp"
+#include "core/route/state_path.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -54,9 +55,10 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.longest_pause_ns = nanoseconds(d.reconnect_interval);
     out.inner = inner;
     out.nested = nested_of(parts, path, nested);
+    const std::string identity = state_path(d, path);
     // What workers have of their own has a folder of its own too.
     if (parts.directories && *parts.directories)
-        out.directory = (*parts.directories)(d.name, parts.worker == 0 ? path : path + '#' + std::to_string(parts.worker));
+        out.directory = (*parts.directories)(d.name, parts.worker == 0 ? identity : identity + '#' + std::to_string(parts.worker));
     out.links = parts.links;
     out.keeps_order = d.keep_order || d.order_by;
     out.max_deliveries = d.max_deliveries;
@@ -64,7 +66,8 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.shutdown_timeout_ms = static_cast<std::uint32_t>(std::min<std::int64_t>(d.shutdown_timeout.count(), UINT32_MAX));
     out.send_window = d.send_window;
     out.plugin_route = d.replayed_route;
-    if (!d.replayed_route.empty()) out.plugin_path = "replay." + path;
+    if (identity != path) out.plugin_path = identity;
+    if (!d.replayed_route.empty()) out.plugin_path = "replay." + identity;
     if (const auto input =
             promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(consumer_side)))
         out.input_flags = input->top.flags;

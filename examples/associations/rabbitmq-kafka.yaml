@@ -4,7 +4,7 @@ routes:
       amqp: {url: "${AMQP_URL:-amqp://localhost}", queue: prices}
     output:
       kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: prices}
-      middlewares:
+      steps:
         - association:
             store: &index "sqlite://index.db?table=prices&durable=true"
             reply_queue: prices.replies
@@ -15,5 +15,5 @@ routes:
       kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: prices.replies, group_id: bridge}
     output:
       amqp: *requester
-      middlewares:
+      steps:
         - association_reply: {store: *index}

@@ -11,5 +11,5 @@ answer:
   input: { memory: { topic: questions } }
   output:
     response: {}
-    middlewares:
+    steps:
       - transform: { mapping: { order: id, customer: customer } }

@@ -4,7 +4,7 @@ orders:
   exit_on_empty: true
   input:
     file: { path: orders.csv, format: csv }
-    middlewares:
-      - transform: { schema: { properties: { id: { type: integer }, total: { type: number } } } }
+  steps:
+    - transform: { schema: { properties: { id: { type: integer }, total: { type: number } } } }
   output:
     file: { path: orders.jsonl, format: raw, max_message_bytes: 120 }

@@ -74,8 +74,8 @@ void add_outlines(CLI::App& app, command_actions& to) {
 
 void add_new_route(CLI::App& beginnings, command_actions& to) {
     const auto into = std::make_shared<new_route_options>();
-    CLI::App& command = add_command(beginnings, "route", "Create a route file with a test and every endpoint option as a comment",
-                                    "mqbridge new route orders --from dir_spool --to file");
+    CLI::App& command =
+        add_command(beginnings, "route", "Create a route file with a test", "mqbridge new route orders --from dir_spool --to file");
     command.add_option("name", into->name, "The name of the route")->required()->type_name("NAME");
     command.add_option("file", into->file, "The file to create, or - for standard output (default: NAME.yaml)")->type_name("FILE");
     command.add_option("--from", into->from, "The endpoint type of the input (default: file); `mqbridge plugins` lists the types")

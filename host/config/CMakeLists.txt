@@ -7,8 +7,11 @@ add_library(mqb_config STATIC
     endpoint_planner.cpp
     endpoint_shape.cpp
     environment.cpp
+    equivalents.cpp
     exactly_once.cpp
     exclusive.cpp
+    field_effects.cpp
+    field_warnings.cpp
     finding.cpp
     guarantee.cpp
     isolation.cpp
@@ -20,7 +23,6 @@ add_library(mqb_config STATIC
     overrides.cpp
     plan.cpp
     references.cpp
-    removed_fields.cpp
     rotated_secrets.cpp
     route_file.cpp
     route_options.cpp
@@ -31,6 +33,7 @@ add_library(mqb_config STATIC
     schema_validator.cpp
     secret_file.cpp
     settings.cpp
+    steps.cpp
     store_shape.cpp
     syntax_hints.cpp
     test_schema.cpp

@@ -62,6 +62,7 @@ std::size_t first_wildcard(const endpoint_address& input, const std::string& fil
 
 // Of a template only the text before its first token is known. One that begins with a token is taken to match wildcards only.
 bool receives(const endpoint_address& input, const std::string& filter, const std::string& name) {
+    if (name == "${metadata:mqb.src.association_to}") return false;  // the reply address of a requester
     const std::size_t wildcard = first_wildcard(input, filter), token = name.find("${");
     if (token != name.npos) {
         if (wildcard == filter.npos) return token != 0 && !input.names_files && filter.starts_with(name.substr(0, token));

@@ -4,9 +4,11 @@
 #include "core/handlers/handler_stage.hpp"
 #include "core/route/route_chain.hpp"
 #include "host/config/content_warnings.hpp"
+#include "host/config/equivalents.hpp"
+#include "host/config/field_warnings.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/option_warnings.hpp"
-#include "host/config/removed_fields.hpp"
+#include "host/config/steps.hpp"
 #include "host/config/store_shape.hpp"
 
 #include <algorithm>
@@ -82,13 +84,16 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     for (const core::side which : {core::consumer_side, core::publisher_side})
         if (route.definition.asks_for_order(which)) ordered_sides_ |= which;
     out_ = {};
-    answered input = plan(route.input, core::consumer_side, {}, 0);
-    answered output = plan(route.output, core::publisher_side, {}, 0);
+    endpoint_shape input_shape = route.input;
+    endpoint_shape output_shape = route.output;
+    assign_route_steps(route.options.steps, types_.middlewares, input_shape, output_shape, to_);
+    answered input = plan(std::move(input_shape), core::consumer_side, {}, 0);
+    answered output = plan(std::move(output_shape), core::publisher_side, {}, 0);
     if (route.options.handler) plan_handler(*route.options.handler, output);
     out_.lacks_output = output.is_omitted && !route.options.handler;
     if (route.options.handler) input.steps.push_back({"handler", {}, nullptr, {}});
     input.steps.insert(input.steps.end(), output.steps.begin(), output.steps.end());
-    if (!wanted_) warn_of_removed_fields(input.steps, to_);
+    if (!wanted_) warn_of_missing_fields(input.steps, to_);
     out_.input = std::move(input.definition);
     out_.output = std::move(output.definition);
     out_.has_one_stack = output.middlewares_write_alone || output.one_for_all_workers;
@@ -150,6 +155,7 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
     out.definition.type = what.type;
     out.is_omitted = shape.is_omitted;
     out.steps.assign(shape.middlewares.rbegin(), shape.middlewares.rend());
+    if (which == core::publisher_side) warn_of_dlq_below_retry(out.steps, to_);
     const auto factory =
         find(types_.endpoints, what, types_.broken_endpoints, types_.missing_endpoints, "endpoint", &type_names::endpoints);
     if (factory) {
@@ -198,7 +204,9 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
             out_.is_complete = false;
         }
         if (step > 0 && which == core::consumer_side && factory->stands_next_to_source()) {
-            to_.error(what.at, what.path, "must be the last entry of the list, because on an input it must run first");
+            to_.error(what.at, what.path,
+                      what.is_step ? "must be the first step of the input"
+                                   : "must be the last entry of the list, because on an input it must run first");
             out_.is_complete = false;
         }
         if (what.type == "metrics")
@@ -247,7 +255,7 @@ endpoint_planner::inside endpoint_planner::plan_nested(std::vector<nested_value>
         if (shape.what.type.empty()) out_.is_complete = false;
         const core::side which = n.side == 0 ? around : static_cast<core::side>(n.side);
         answered one = plan(std::move(shape), which, open, depth + 1);
-        if (!wanted_) warn_of_removed_fields(one.steps, to_);
+        if (!wanted_) warn_of_missing_fields(one.steps, to_);
         out.definitions.push_back({n.where, std::move(one.definition)});
         if (of == owner::asks && !one.chain.empty() && !one.chain.back().has.has(core::promises::responds))
             to_.error(n.at, n.path, "returns no responses; use an endpoint that does");
@@ -265,8 +273,12 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given) 
     typed_config what = read_store(given, to_);
     const auto factory = find(types_.stores, what, types_.broken_stores, types_.missing_stores, "store", &type_names::stores);
     if (!factory) return {};
-    const int number = ++stores_[given.store];
-    const std::string table = "mqb_" + given.store + (number == 1 ? "" : std::to_string(number)) + '_' + route_;
+    if (what.type == "memory" && !given.why_durable.empty()) to_.error(given.at, given.path, given.why_durable);
+    std::string table = given.default_table;
+    if (table.empty()) {
+        const int number = ++stores_[given.store];
+        table = "mqb_" + given.store + (number == 1 ? "" : std::to_string(number)) + '_' + route_;
+    }
     if (const auto schema = schema_of(factory->schema())) what.config = fields_of_store(what, **schema, table, to_);
     core::nested_definition out{given.where, {what.type, "{}", inside_route(given.path), {}, {}}, factory};
     if (to_.error_count() == before) out.endpoint.config = config(what, "", factory->schema(), core::consumer_side, core::consumer_side);
@@ -318,6 +330,7 @@ std::shared_ptr<Factory> endpoint_planner::find(const core::factory_registry<Fac
     if (wanted_ && where == missing.end()) (wanted_->*wanted).insert(what.type);
     std::string text = where != missing.end() ? where->second : std::string{"no plugin offers the "} + kind + " \"" + what.type + '"';
     if (text.find("did you mean") == std::string::npos) text += did_you_mean(what.type, in.names());  // those of the host itself
+    text = unknown_type_text(kind, what.type, std::move(text));
     if (is_enabled_) {
         to_.error(what.at, what.path, std::move(text));
     } else {

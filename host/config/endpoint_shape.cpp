@@ -1,8 +1,10 @@
 #include "host/config/endpoint_shape.hpp"
 
+#include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/schema_validator.hpp"
 
+#include <algorithm>
 #include <array>
 #include <map>
 
@@ -56,26 +58,16 @@ std::vector<node_ptr> items_of(const entry& list, const std::string& path, findi
     return out;
 }
 
-void read_middlewares(const entry& list, endpoint_shape& out, findings& to) {
-    const std::string path = joined(out.path, list.key);
-    const std::vector<node_ptr> items = items_of(list, path, to);
-    for (std::size_t i = 0; i < items.size(); ++i) {
-        const node& item = *items[i];
-        const std::string item_path = path + '[' + std::to_string(i) + ']';
-        if (item.what != shape::map || item.entries.size() != 1) {
-            to.error(item.at, item_path, "must be a map with one key, the name of the middleware");
-            out.middlewares.push_back({{}, item.at, nullptr, item_path});
-        } else {
-            out.middlewares.push_back(read_typed(item.entries.front(), item_path, to));
-        }
-        out.middlewares.back().place = item_path;
-    }
-    add_schema_validators(out.middlewares);
+// Without another key that names a type, `steps` is the type: a plugin may have that name.
+const entry* steps_of(const node& endpoint) {
+    const auto names_type = [](const entry& member) { return member.key != list_key && member.key != "steps"; };
+    return std::ranges::any_of(endpoint.entries, names_type) ? endpoint.find("steps") : nullptr;
 }
 
 void too_many_types(const entry& first, const entry& other, const endpoint_shape& out, findings& to) {
-    static const std::array<std::string, 1> known{std::string{list_key}};
-    const std::string hint = did_you_mean(other.key, known);
+    static const std::array<std::string, 2> known{std::string{list_key}, "steps"};
+    std::string hint = did_you_mean(other.key, known);
+    if (hint.empty()) hint = equivalent_key_hint(other.key, known);
     if (!hint.empty()) return to.error(other.at, joined(out.path, other.key), "unknown key" + hint);
     to.error(
         other.at, out.path,
@@ -83,6 +75,28 @@ void too_many_types(const entry& first, const entry& other, const endpoint_shape
 }
 
 }  // namespace
+
+std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to) {
+    const std::string path = joined(owner, list.key);
+    const std::vector<node_ptr> items = items_of(list, path, to);
+    const bool are_steps = list.key == "steps";
+    std::vector<typed_config> middlewares;
+    for (std::size_t i = 0; i < items.size(); ++i) {
+        const node& item = *items[i];
+        const std::string item_path = path + '[' + std::to_string(i) + ']';
+        if (item.what != shape::map || item.entries.size() != 1) {
+            to.error(item.at, item_path, "must be a map with one key, the name of the middleware");
+            middlewares.push_back({{}, item.at, nullptr, item_path});
+        } else {
+            middlewares.push_back(read_typed(item.entries.front(), item_path, to));
+        }
+        middlewares.back().place = item_path;
+        middlewares.back().is_step = are_steps;
+    }
+    if (are_steps) std::ranges::reverse(middlewares);
+    add_schema_validators(middlewares);
+    return middlewares;
+}
 
 endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to) {
     endpoint_shape out;
@@ -100,10 +114,14 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
         to.error(value.at, out.path, "an endpoint must be a map such as \"TYPE: {…}\", or null");
         return out;
     }
+    const entry* const steps = steps_of(value);
+    if (steps && value.find(list_key))
+        to.error(steps->at, joined(out.path, steps->key),
+                 "cannot be combined with \"middlewares\" on the same endpoint; move those entries here, in reverse order");
     const entry* type = nullptr;
     for (const entry& e : value.entries) {
-        if (e.key == list_key) {
-            read_middlewares(e, out, to);
+        if (e.key == list_key || &e == steps) {
+            out.middlewares = read_middlewares(e, out.path, to);
         } else if (type) {
             too_many_types(*type, e, out, to);
         } else {

@@ -16,6 +16,7 @@ struct typed_config {
     node_ptr config;         // null: nothing was said
     std::string path;        // in the file: "orders.input.file"
     std::string place = {};  // of a middleware, as its list is written: "orders.input.middlewares[0]"
+    bool is_step = false;    // it is written in a `steps` list
 };
 
 struct endpoint_shape {
@@ -27,6 +28,9 @@ struct endpoint_shape {
     bool has_to_be_said = false;  // set by who reads it: to discard by being empty would be a mistake here
     bool is_omitted = false;      // empty, and not spelled out as `null`
 };
+
+// Reads a `middlewares` or `steps` list of the endpoint or route at `owner`. A message passes the result from last to first.
+[[nodiscard]] std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to);
 
 // Reads the value of `input` or `output`. `key_at` is the place of that key.
 [[nodiscard]] endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to);

@@ -4,6 +4,7 @@
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/settings.hpp"
+#include "host/config/steps.hpp"
 #include "host/config/test_schema.hpp"
 
 #include <boost/json/object.hpp>
@@ -161,7 +162,23 @@ json::object custom() {
             {"additionalProperties", false}};
 }
 
-// `middlewares` and one key that names a type.
+// Each type takes the options of either side, because the steps before it decide on which one it runs.
+json::object route_step(const known_types& types, const json::object& defs) {
+    json::object properties{{"custom", custom()}};
+    for (const std::string& name : types.middlewares.names()) {
+        json::array forms;
+        for (const std::string& definition : {"input-middleware-" + name, "output-middleware-" + name})
+            if (defs.contains(view(definition))) forms.emplace_back(reference(definition));
+        if (!forms.empty() && !needs_explicit_side(name)) properties[view(name)] = json::object{{"anyOf", std::move(forms)}};
+    }
+    return {{"type", "object"},
+            {"properties", std::move(properties)},
+            {"additionalProperties", false},
+            {"minProperties", 1},
+            {"maxProperties", 1}};
+}
+
+// `steps` or `middlewares`, and one key that names a type.
 void add_side(const known_types& types, const std::string& name, std::uint32_t side, json::object& defs) {
     json::object steps{{"custom", custom()}};
     add_types(types.middlewares, name + "-middleware-", side, defs, steps);
@@ -177,11 +194,23 @@ void add_side(const known_types& types, const std::string& name, std::uint32_t s
     // One type, and beside it only middlewares; an output may say nothing at all.
     json::object by_itself{{"maxProperties", 1}};
     if (side == core::consumer_side) by_itself["minProperties"] = 1;
+    json::object step_list{{"type", "array"},
+                           {"description", "The endpoint's middlewares. A message passes through them from top to bottom."},
+                           {"items", reference(name + "-middleware")}};
+    json::object with_steps{{"required", json::array{"steps"}}};
+    json::object with_list{{"minProperties", 2}, {"maxProperties", 2}};
+    if (const json::value* plugin_type = keys.if_contains("steps")) {
+        step_list = json::object{{"anyOf", json::array{step_list, *plugin_type}}};
+        with_steps["minProperties"] = 2;
+    } else {
+        with_list["not"] = json::object{{"required", json::array{"middlewares", "steps"}}};
+    }
+    keys["steps"] = std::move(step_list);
     json::object endpoint{{"type", "object"},
                           {"properties", std::move(keys)},
                           {"additionalProperties", false},
-                          {"if", json::object{{"required", json::array{"middlewares"}}}},
-                          {"then", json::object{{"minProperties", 2}, {"maxProperties", 2}}},
+                          {"if", json::object{{"anyOf", json::array{json::object{{"required", json::array{"middlewares"}}}, with_steps}}}},
+                          {"then", std::move(with_list)},
                           {"else", std::move(by_itself)}};
     if (side == core::consumer_side) {
         defs[view(name)] = std::move(endpoint);
@@ -228,7 +257,9 @@ std::string json_schema(const known_types& types) {
     json::object defs;
     add_side(types, "input", core::consumer_side, defs);
     add_side(types, "output", core::publisher_side, defs);
-    const json::object route = writer{3}.write(route_schema());
+    defs["step"] = route_step(types, defs);
+    json::object route = writer{3}.write(route_schema());
+    route["properties"].at("steps").as_object()["items"] = reference("step");
     defs["route"] = route;
 
     const json::object settings = setting_keys();

@@ -1,3 +1,4 @@
+#include "host/config/document.hpp"
 #include "host/config/planned_text.hpp"
 
 #include <doctest/doctest.h>
@@ -390,4 +391,11 @@ TEST_CASE("U24: an omitted output is warned of, unless it is spelled out or a ha
         "d: {input: {queue: {}}, handler: {name: work}}\n");
     CHECK(out.omitted_outputs == lines{"a.output", "b.output"});
     CHECK(out.lines == lines{});
+}
+
+TEST_CASE("an endpoint type may be named steps") {
+    findings found;
+    for (const char* text : {"{steps: [1]}", "{steps: {a: 1}, middlewares: []}"})
+        CHECK(read_endpoint(*read_document("f.yaml", text, found), {}, "input", found).what.type == "steps");
+    CHECK_FALSE(found.has_errors());
 }

@@ -1,6 +1,7 @@
 #include "host/config/route_file.hpp"
 
 #include "core/text/readable.hpp"
+#include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/settings.hpp"
@@ -11,6 +12,12 @@
 namespace mqb::config {
 
 namespace {
+
+// For a top-level section of another tool's file, such as `sources`. A route may have the same name.
+std::string section_hint(const entry& section) {
+    if (section.value->find("input") || section.value->find("output")) return {};
+    return equivalent_key_hint(section.key, route_schema().names());
+}
 
 // The forms of a file: {routes: {NAME: route}}, {NAME: route}, or one route by itself.
 class reader {
@@ -59,6 +66,8 @@ private:
             const bool is_route = e.key == "coordinator" && e.value->find("input");
             if (is_setting(e.key) && !is_route) {
                 setting(e);
+            } else if (const std::string hint = section_hint(e); !hint.empty()) {
+                to_.error(e.at, joined(path_, e.key), "unknown key" + hint + "; a route is a map with an input, steps and an output");
             } else if (e.value->what != shape::map) {
                 to_.error(e.at, joined(path_, e.key),
                           "unknown key" + did_you_mean(e.key, setting_names()) + "; a route is a map with an input and an output");

@@ -21,6 +21,7 @@ constexpr std::string_view schema_text = R"({
   "type": "object",
   "properties": {
     "input": {"x-mqb-endpoint": "consumer", "description": "The endpoint that the route reads from."},
+    "steps": {"type": "array", "description": "The middlewares that each message passes between the input and the output, from top to bottom."},
     "output": {"x-mqb-endpoint": "publisher", "description": "The endpoint that the route writes to. Without one, messages are acknowledged and discarded."},
     "description": {"type": "string", "default": "", "description": "A free-form description of the route."},
     "enabled": {"type": "boolean", "default": true, "description": "Whether the route runs. A disabled route is still validated."},
@@ -162,10 +163,13 @@ void read_handler(const entry& given, const std::string& path, route_options& ou
 
 route_options read_route_options(const node& value, const place& where, core::route_definition& definition, validation& checks,
                                  findings& to) {
+    node without_steps = value;  // each step is validated against the schema of its own type
+    std::erase_if(without_steps.entries, [](const entry& member) { return member.key == "steps"; });
     json::error_code failed;
-    const json::value parsed = json::parse(checks.check(value, route_schema(), where), failed);
+    const json::value parsed = json::parse(checks.check(without_steps, route_schema(), where), failed);
     route_options out;
     out.endpoints = checks.take_nested();
+    if (const entry* steps = value.find("steps")) out.steps = read_middlewares(*steps, where.path, to);
     if (failed || !parsed.is_object()) return out;
     if (const entry* e = value.find("handler")) read_handler(*e, joined(where.path, e->key), out);
 

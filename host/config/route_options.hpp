@@ -31,6 +31,7 @@ struct route_options {
     std::optional<place> exclusive;  // of `exclusive: true`
     std::optional<place> isolate;    // of `isolate: true`
     std::optional<place> order_by;
+    std::vector<typed_config> steps;  // from the last to the first, like the middlewares of an endpoint
     isolation limits;
     std::string json;  // the options that have an effect, with their defaults and without the endpoints
 };

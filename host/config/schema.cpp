@@ -114,6 +114,15 @@ warning_rule read_warning(const json::object& from) {
     return rule;
 }
 
+// The rules about a store never warn.
+void read_rule(const json::object& rule, schema& to) {
+    const json::value* table = rule.if_contains("default_table");
+    const bool is_durable = is_set(rule, "durable");
+    if (table) to.default_table = text_of(*table);
+    if (is_durable) to.why_durable = text_of(rule.at("text"));
+    if (!table && !is_durable) to.warnings.push_back(read_warning(rule));
+}
+
 void read_extensions(const json::object& from, schema& to) {
     to.is_secret = is_set(from, "x-mqb-secret");
     to.is_size = is_set(from, "x-mqb-size");
@@ -140,7 +149,7 @@ void read_extensions(const json::object& from, schema& to) {
         to.send_window = static_cast<std::uint32_t>(std::clamp<std::int64_t>(value->get_int64(), 0, 65536));
     if (const json::value* value = from.if_contains("x-mqb-suggested")) to.suggested = text_of(*value);
     if (const json::value* rules = from.if_contains("x-mqb-warnings"))
-        for (const json::value& one : rules->as_array()) to.warnings.push_back(read_warning(one.as_object()));
+        for (const json::value& one : rules->as_array()) read_rule(one.as_object(), to);
     to.rereads_secrets = is_set(from, "x-mqb-secret-files");
 }
 

@@ -81,6 +81,8 @@ struct schema {
     std::optional<std::string> suggested;  // for a generated route
     bool rereads_secrets = false;
     std::vector<std::string> own_schemes = {};  // of a checkpoint store: URLs that the plugin opens by itself
+    std::string default_table = {};             // of a store; empty: one for each route and purpose
+    std::string why_durable = {};               // of a store: the error if it is in memory; empty: it may be
 
     [[nodiscard]] bool takes(std::uint32_t type) const noexcept { return types == 0 || (types & type) != 0; }
     // A list of [name, value] pairs, which a route file may also write as a map.

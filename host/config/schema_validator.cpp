@@ -33,7 +33,8 @@ node_ptr validator_options(const typed_config& middleware) {
 void add_schema_validators(std::vector<typed_config>& middlewares) {
     std::vector<typed_config> expanded;
     for (typed_config& one : middlewares) {
-        if (node_ptr options = validator_options(one)) expanded.push_back({"json_schema", one.at, std::move(options), one.path, one.place});
+        if (node_ptr options = validator_options(one))
+            expanded.push_back({"json_schema", one.at, std::move(options), one.path, one.place, one.is_step});
         expanded.push_back(std::move(one));
     }
     middlewares = std::move(expanded);

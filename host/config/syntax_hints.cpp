@@ -93,4 +93,14 @@ std::string_view lookalike_in(std::string_view scalar) {
     return starts_with_curly_quote(scalar) ? "typographic quotes are read as part of this key or value; use straight quotes (\")" : "";
 }
 
+bool is_cut_by_comment(std::string_view scalar, std::string_view source) {
+    if (!source.starts_with(scalar)) return false;
+    const std::size_t next = source.find_first_not_of(", \t", scalar.size());
+    if (next == nowhere || source[next] != '#') return false;
+    const auto count = [&](char character) { return std::ranges::count(scalar, character); };
+    const bool is_in_brackets = count('(') > count(')') || count('[') > count(']') || count('{') > count('}');
+    const bool is_in_single_quotes = count('\'') % 2 == 1 && scalar.find(" '") != nowhere;
+    return is_in_brackets || is_in_single_quotes || count('"') % 2 == 1;
+}
+
 }  // namespace mqb::config

@@ -18,4 +18,7 @@ namespace mqb::config {
 // A warning about an unquoted YAML scalar that contains what looks like syntax but is not; empty if there is none.
 [[nodiscard]] std::string_view lookalike_in(std::string_view scalar);
 
+// Whether a comment starts inside the brackets or quotes of an unquoted scalar. `source` is the file from the scalar on.
+[[nodiscard]] bool is_cut_by_comment(std::string_view scalar, std::string_view source);
+
 }  // namespace mqb::config

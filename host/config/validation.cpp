@@ -1,6 +1,7 @@
 #include "host/config/validation.hpp"
 
 #include "core/templates/text_template.hpp"
+#include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/secret_file.hpp"
@@ -152,7 +153,8 @@ std::string validation::check(const node& value, const schema& against, const pl
     }
     if (!against.store.empty() && !is_opened_by_plugin(value, against)) {
         collect_password(value.text, secrets_);
-        nested_.push_back({where.pointer, std::make_shared<const node>(value), where.at, where.path, 0, against.store});
+        nested_.push_back({where.pointer, std::make_shared<const node>(value), where.at, where.path, 0, against.store,
+                           against.default_table, against.why_durable});
         return against.own_schemes.empty() ? "null" : "{}";
     }
     if (against.is_template && value.what == shape::scalar && !is_template(value, against, where)) return "null";
@@ -225,7 +227,8 @@ std::string validation::object(const node& value, const schema& against, const p
 
 void validation::unknown_key(const entry& given, const schema& against, const place& where) {
     const std::vector<std::string> names = against.names();
-    std::string text = "unknown key" + did_you_mean(given.key, names);
+    std::string text = "unknown key" + equivalent_key_hint(given.key, names);
+    if (!text.ends_with(')')) text += did_you_mean(given.key, names);
     if (!text.ends_with(')')) text += foreign_key_hint(given.key, against);
     if (!text.ends_with(')')) text += names.empty() ? "; no keys are allowed here" : "; expected " + listed(names);
     to_.error(given.at, joined(where.path, given.key), std::move(text));

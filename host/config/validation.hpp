@@ -29,6 +29,8 @@ struct nested_value {
     std::string path;
     std::uint32_t side = 0;  // 0: the schema does not say
     std::string store = {};  // as in the schema
+    std::string default_table = {};
+    std::string why_durable = {};
 };
 
 // A name of something that one publisher has to itself.

@@ -76,6 +76,9 @@ public:
         if (const std::string_view problem = lookalike_in(text);
             !problem.empty() && !is_text(mark, tag) && !std::exchange(has_warned_, true))
             warnings_.warning(place_of(mark), "", std::string{problem});
+        if (!is_text(mark, tag) && is_cut_by_comment(text, from_.from(mark)))
+            warnings_.warning(place_of(mark), "",
+                              "\" #\" starts a YAML comment, which cuts this value short; put the whole value in quotes");
         to_.scalar(place(mark), text, is_text(mark, tag));
         remember(mark, anchor, shape::scalar, text, is_text(mark, tag));
     }

@@ -213,7 +213,20 @@ std::vector<std::string> plugin_catalogue::near_matches(offer_kind kind, std::st
             if (o.kind == kind) known.push_back(o.name);
         if (!c.is_described) known.push_back(name_in_file_name(c.found.file));
     }
-    return core::nearest_of(name, std::move(known));
+    std::vector<std::string> near = core::nearest_of(name, known);
+    if (!near.empty()) return near;
+    // Other tools qualify a type with a role, a vendor or a client library, as in TYPE_server.
+    const std::string words = '_' + std::string{name} + '_';
+    const std::size_t separator = name.find('_');
+    const bool has_stem = separator != name.npos && separator >= 3;
+    std::ranges::sort(known);
+    known.erase(std::unique(known.begin(), known.end()), known.end());
+    for (const std::string& type : known)
+        if (type != name && words.find('_' + type + '_') != words.npos) near.push_back(type);
+    if (!near.empty() || !has_stem) return near;
+    for (const std::string& type : known)
+        if (type != name && type.starts_with(name.substr(0, separator))) near.push_back(type);
+    return near;
 }
 
 core::result<void> plugin_catalogue::register_into(core::CustomEndpointFactory& endpoints, core::CustomMiddlewareFactory& middlewares,

@@ -212,6 +212,7 @@ struct config : server_settings {
         return sdk::options(
             option("columns", &config::columns)
                 .value("auto")
+                .suggested("auto")
                 .publisher_only()
                 .doc("`auto` writes each JSON field to the column of the same name."),
             option("key", &config::key)

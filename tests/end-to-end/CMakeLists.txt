@@ -73,6 +73,7 @@ foreach(entry IN ITEMS
         stage_backlog
         state_directory
         state_docs:all
+        steps:all
         stream_buffer:memory
         switch
         templates

@@ -10,5 +10,5 @@ routes:
       dir_spool: {path: spool}
     output:
       kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: readings}
-      middlewares:
+      steps:
         - limiter: {messages_per_second: 500}

@@ -5,11 +5,11 @@ tests:
       - {payload: {id: 2, customer_id: ada}, at_ms: 59000}
       - payload: {id: 3, customer_id: nobody}
     mocks:
-      input.middlewares[0].lookup.from:
+      steps[0].lookup.from:
         - {reply: {payload: {tier: gold}}, times: 1}
     expect:
       sent:
-        input.middlewares[0].lookup.from: [payload: ada, payload: nobody]
+        steps[0].lookup.from: [payload: ada, payload: nobody]
         output.switch.cases.true:
           - payload: {id: 1, customer_id: ada, customer: {tier: gold}}
           - payload: {id: 2, customer_id: ada, customer: {tier: gold}}

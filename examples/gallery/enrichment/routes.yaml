@@ -2,17 +2,17 @@ routes:
   orders:
     input:
       nats: {url: "${NATS_URL:-nats://localhost:4222}", stream: placed, subject: placed.orders}
-      middlewares:
-        - lookup:
-            from:
-              mongodb:
-                url: "${MONGODB_URL:-mongodb://localhost:27017}"
-                database: shop
-                collection: customers
-                find: '{"_id": {"$in": ["${message:payload}"]}}'
-            payload: "${payload:customer_id}"
-            into: customer
-            cache_ttl_ms: 60000
+    steps:
+      - lookup:
+          from:
+            mongodb:
+              url: "${MONGODB_URL:-mongodb://localhost:27017}"
+              database: shop
+              collection: customers
+              find: '{"_id": {"$in": ["${message:payload}"]}}'
+          payload: "${payload:customer_id}"
+          into: customer
+          cache_ttl_ms: 60000
     output:
       switch:
         metadata_key: lookup.found

@@ -2,14 +2,14 @@ routes:
   orders:
     input:
       file: {path: orders.csv, format: csv}
-      middlewares:                # run from the last entry to the first
-        - transform:
-            mapping: {id: id, customer.name: customer, total: total}
-            schema:
-              type: object
-              required: [id, total]
-              properties: {id: {type: integer}, total: {type: number}}
-        - filter: status != "cancelled"
+    steps:
+      - filter: status != "cancelled"
+      - transform:
+          mapping: {id: id, customer.name: customer, total: total}
+          schema:
+            type: object
+            required: [id, total]
+            properties: {id: {type: integer}, total: {type: number}}
     output:
       file: {path: orders.jsonl, format: raw}
     dead_letters:

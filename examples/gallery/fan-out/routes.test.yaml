@@ -16,4 +16,4 @@ tests:
       sent:
         output.fanout[0]: *order
         output.fanout[1]: []
-        output.fanout[1].middlewares[2].dlq.endpoint: *order
+        output.fanout[1].steps[0].dlq.endpoint: *order

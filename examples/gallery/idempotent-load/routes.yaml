@@ -5,7 +5,7 @@ routes:
       kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: invoices, group_id: load}
     output:
       mongodb: {url: "${MONGODB_URL:-mongodb://localhost:27017}", database: shop, collection: invoices, format: raw, id_field: number}
-      middlewares:
+      steps:
         - transform:
             schema:
               type: object

@@ -8,7 +8,7 @@ routes:
         queue: quotes
     output:
       kafka: {url: &kafka "${KAFKA_URL:-localhost:9092}", topic: quotes}
-      middlewares:
+      steps:
         - association:
             store: &index "sqlite://index.db?table=quotes&durable=true"
             reply_queue: quotes.replies
@@ -23,5 +23,5 @@ routes:
       kafka: {url: *kafka, topic: quotes.replies, group_id: jms-bridge}
     output:
       amqp1: *requester
-      middlewares:
+      steps:
         - association_reply: {store: *index}

@@ -16,6 +16,6 @@ routes:
             request_timeout_ms: 30000
         forward_to:
           kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: transfer-results}
-          middlewares:
+          steps:
             - retry: {max_attempts: 100}
         on_error: fail

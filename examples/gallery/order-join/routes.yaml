@@ -2,8 +2,8 @@ routes:
   checkout:
     input:
       file: {path: events.jsonl, format: json}
-      middlewares:
-        - weak_join: {group_by: order_id, branch_by: type, required: [order, payment], expected_count: 2, timeout_ms: 300000}
+    steps:
+      - weak_join: {group_by: order_id, branch_by: type, required: [order, payment], expected_count: 2, timeout_ms: 300000}
     output:
       switch:
         metadata_key: join_complete

@@ -3,8 +3,8 @@ routes:
     require: [at_least_once]
     input:
       postgres: {url: "${POSTGRES_URL:-postgres://localhost/shop}", table: outbox, delete_after_read: true}
-      middlewares:   # on an input, the last one runs first
-        - transform: {expression: event}
-        - metadata: {set: {topic: "${payload:topic}", key: "${payload:order_id}"}}
+    steps:
+      - metadata: {set: {topic: "${payload:topic}", key: "${payload:order_id}"}}
+      - transform: {expression: event}
     output:
       kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: "shop-${metadata:topic}"}

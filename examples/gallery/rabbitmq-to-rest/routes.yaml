@@ -9,6 +9,6 @@ routes:
         bearer_token: "${API_TOKEN:-example-token}"
         request_timeout_ms: 5000
         ignore_response: true   # the orders expect no reply
-      middlewares:
+      steps:
         - retry: {max_attempts: 5, initial_interval_ms: 500}
     max_deliveries: 1   # when `retry` gives up, store a dead letter

@@ -8,8 +8,8 @@ routes:
         hmac: {secret: "${WEBHOOK_SECRET:-example-secret}"}
         message_id_header: x-github-delivery   # a redelivered webhook keeps its id
         max_body_bytes: 25 MiB
-      middlewares:
-        - filter: "meta['x-github-event'] != 'ping'"
+    steps:
+      - filter: "meta['x-github-event'] != 'ping'"
     output:
       kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: github-events, partition_key: "${payload:repository.full_name}"}
     require: [at_least_once]

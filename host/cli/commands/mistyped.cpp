@@ -5,6 +5,8 @@
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
+
 namespace mqb::host {
 
 namespace {
@@ -21,6 +23,36 @@ const command_node* find(const command_node& root, const CLI::App* app) {
     for (const command_node* c : all_commands(root))
         if (c->path == path) return c;
     return nullptr;
+}
+
+// What to type instead of a word that other tools have. Empty if nothing is known.
+std::string usual_word_hint(const command_node& command, const std::string& word, const std::vector<std::string>& known) {
+    const auto is_among = [&](std::string_view words) { return words.find(' ' + word + ' ') != words.npos; };
+    if (is_among(" -c -f --config --config-file --config-dir --file ")) {
+        if (command.path == "mqbridge") return " (a route file is an argument: mqbridge run FILE)";
+        for (const char* name : {"run", "check", "test", "explain", "graph"})
+            if (command.name == name) return " (a route file is an argument: " + command.path + " FILE)";
+    }
+    const bool is_route_file = word.ends_with(".yaml") || word.ends_with(".yml") || word.ends_with(".json");
+    if (is_route_file && command.path == "mqbridge") return " (to run a route file: mqbridge run FILE)";
+    constexpr std::pair<std::string_view, std::string_view> synonyms[] = {
+        {" lint verify ", "check"},
+        {" list ls components ", "plugins"},
+        {" start serve up streams ", "run"},
+        {" create init generate ", "new"},
+        {" blobl vrl ", "eval"},
+        {" ps stats ", "status"},
+        {" restart ", "reload"},
+        {" cp cat ", "copy"},
+        {" tail ", "tap"},
+        {" ls ", "list"},
+        {" get inspect ", "show"},
+        {" rm delete clear ", "purge"},
+        {" retry redrive requeue ", "replay"},
+    };
+    for (const auto& [words, name] : synonyms)
+        if (is_among(words) && std::ranges::count(known, name) != 0) return " (did you mean \"" + std::string{name} + "\"?)";
+    return {};
 }
 
 }  // namespace
@@ -40,8 +72,11 @@ std::string mistyped(const CLI::App& app, const CLI::ParseError& mistake) {
     for (const command_node& c : at->commands)
         if (!is_option) known.push_back(c.name);
     if (!is_option && known.empty()) return "";
-    return at->path + ": unknown " + (is_option ? "option" : "command") + " \"" + word + '"' + config::did_you_mean(word, known) +
-           "\nRun " + at->path + " --help for more information.\n";
+    std::string hint = usual_word_hint(*at, word, known);
+    const bool is_one_letter = is_option && word.size() == 2;  // it is near every other short option
+    if (hint.empty() && !is_one_letter) hint = config::did_you_mean(word, known);
+    return at->path + ": unknown " + (is_option ? "option" : "command") + " \"" + word + '"' + hint + "\nRun " + at->path +
+           " --help for more information.\n";
 }
 
 }  // namespace mqb::host

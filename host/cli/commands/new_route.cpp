@@ -1,5 +1,6 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/route_tools.hpp"
+#include "host/config/equivalents.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
 #include "host/loading/factories.hpp"
@@ -43,7 +44,7 @@ public:
         }
     }
 
-    // The options that are set, and then all others as comments.
+    // The options that are set, and then, as comments, those that select one of several modes.
     [[nodiscard]] std::string yaml() const {
         std::string set, others;
         for (const config::property& one : of_.properties) {
@@ -54,10 +55,11 @@ public:
                 set += line(one.name + ':', one.what);
                 for (const config::property& inner : one.what.properties)
                     set += inner.name == "escape_formulas" ? line("  escape_formulas: true", inner.what) : comments(inner, "  # ");
-            } else {
+            } else if (!one.what.choices.empty()) {
                 others += comments(one, "# ");
             }
         }
+        others += "        # All options: mqbridge describe " + type_ + '\n';
         const bool is_lossy = capabilities() && !is_reliable();
         return "      " + type_ + (is_lossy ? ":  # at most once with these options: a crash can lose messages\n" : ":\n") + set + others;
     }
@@ -95,7 +97,7 @@ private:
     }
 
     [[nodiscard]] std::string comments(const config::property& one, const std::string& prefix) const {
-        if (!is_shown(one)) return {};
+        if (!is_shown(one) || one.what.description.find("has no effect") != std::string::npos) return {};
         const bool is_block = !one.what.properties.empty();
         std::string out = line(prefix + one.name + ':' + (one.what.standard && !is_block ? ' ' + *one.what.standard : ""), one.what);
         for (const config::property& inner : one.what.properties) out += comments(inner, prefix + "  ");
@@ -108,7 +110,11 @@ private:
     core::side which_;
 };
 
-constexpr const char* starter_rest = R"(      middlewares:                         # applied from the last to the first
+constexpr const char* starter_steps = R"(    # steps:                               # run from top to bottom
+    #   - filter: id > 0
+)";
+
+constexpr const char* starter_rest = R"(      steps:
         - retry: {max_attempts: 5}
 
 tests:
@@ -142,12 +148,13 @@ int new_route(const new_route_options& options) {
         const auto schema = config::read_schema(factory ? (*factory)->schema() : "{}");
         if (!factory || !schema || ((*factory)->sides() & which) == 0) {
             std::cerr << (is_input ? "--from: " : "--to: ")
-                      << (!factory  ? factory.error().text
+                      << (!factory  ? config::unknown_type_text("endpoint", type, factory.error().text)
                           : !schema ? schema.error().text
                                     : type + (is_input ? " cannot be used as an input" : " cannot be used as an output"))
                       << '\n';
             return exit_bad_input;
         }
+        if (!is_input) text += starter_steps;
         text += (is_input ? "    input:\n" : "    output:\n") +
                 starter_endpoint{**factory, **schema, type, options.name + (is_input ? "_in" : "_out"), which}.yaml();
     }

@@ -22,14 +22,17 @@ std::string size_text(std::uint64_t bytes) {
 }
 
 // copies: how many instances there are of each middleware of the output.
-void add_costs(const station_line& line, std::uint64_t copies, route_facts& to) {
+void add_costs(const station_line& line, const core::endpoint_definition& output, std::uint64_t copies, route_facts& to) {
     for (const station& one : line.stations) {
         const std::string who = one.type + " at " + one.path;
-        const std::uint64_t bytes = one.costs.most_bytes * (one.path.starts_with("output.middlewares") ? copies : 1);
+        const auto contains_station = [&](const core::middleware_definition& entry) {
+            return entry.path.ends_with(']') && one.path.starts_with(entry.path);
+        };
+        const std::uint64_t bytes = one.costs.most_bytes * (std::ranges::any_of(output.middlewares, contains_station) ? copies : 1);
         to.most_bytes += bytes;
         if (bytes != 0) to.memory.push_back(size_text(bytes) + " for " + who);
         if (!one.costs.after_a_crash.empty()) to.crash.push_back(who + ": " + one.costs.after_a_crash);
-        for (const station_line& branch : one.branches) add_costs(branch, copies, to);
+        for (const station_line& branch : one.branches) add_costs(branch, output, copies, to);
     }
 }
 
@@ -80,7 +83,7 @@ route_facts facts_of(const route_outline& outline, const config::known_types& ty
                             " is being sent at a time");
     if (source.has(promises::redelivers_late))
         out.crash.emplace_back("redelivered messages may arrive behind later ones, so an old value can overwrite a newer one");
-    add_costs(outline.main, d.has_workers() ? d.concurrency : 1, out);
+    add_costs(outline.main, d.output, d.has_workers() ? d.concurrency : 1, out);
     return out;
 }
 

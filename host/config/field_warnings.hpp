@@ -1,4 +1,4 @@
-// Warns about a filter that reads a payload field which an earlier mapping has removed.
+// Warns about a step that reads a payload field which messages probably lack at that point.
 #pragma once
 
 #include "host/config/endpoint_shape.hpp"
@@ -8,6 +8,6 @@
 namespace mqb::config {
 
 // `steps` are middlewares in the order in which a message passes them.
-void warn_of_removed_fields(const std::vector<typed_config>& steps, findings& to);
+void warn_of_missing_fields(const std::vector<typed_config>& steps, findings& to);
 
 }  // namespace mqb::config

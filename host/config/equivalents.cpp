@@ -1,0 +1,84 @@
+#include "host/config/equivalents.hpp"
+
+#include <algorithm>
+
+namespace mqb::config {
+
+namespace {
+
+struct equivalent {
+    std::string_view names;  // separated by spaces
+    std::string_view replacement;
+
+    [[nodiscard]] bool covers(std::string_view name) const {
+        const std::string padded = ' ' + std::string{names} + ' ';
+        return padded.find(' ' + std::string{name} + ' ') != std::string::npos;
+    }
+};
+
+constexpr equivalent endpoint_equivalents[] = {
+    {"stdin stdout console", R"(file: {path: "-", format: raw})"},
+    {"csv", "file: {path: FILE, format: csv}"},
+    {"drop blackhole", "null: {}"},
+    {"generate demo_logs cron schedule", R"("timer" or "static")"},
+    {"broker fan_out", R"("fanout" for several outputs, and one route for each input)"},
+    {"fallback", R"(a "dlq" step on the output)"},
+    {"inproc", R"("memory")"},
+    {"resource", R"("ref")"},
+    {"sync_response", R"("response")"},
+    {"steps", R"("steps" beside the type of an endpoint, or on the route)"},
+};
+
+constexpr equivalent middleware_equivalents[] = {
+    {"mapping mutation bloblang remap jq jmespath map", R"("transform")"},
+    {"dedupe dedup", R"("deduplication")"},
+    {"rate_limit throttle", R"("limiter")"},
+    {"sleep", R"("delay")"},
+    {"compress decompress", R"("compression")"},
+    {"encrypt decrypt", R"("encryption")"},
+    {"unarchive", R"("split")"},
+    {"archive", R"("pack")"},
+    {"batch batching", R"("buffer")"},
+    {"branch enrich", R"("lookup")"},
+    {"switch route", R"(the output "switch")"},
+    {"schema_registry_decode schema_registry_encode", R"("schema_registry")"},
+};
+
+// The first row whose replacement is a known key applies.
+constexpr equivalent key_equivalents[] = {
+    {"middlewares middleware pipeline processors transforms filter transform", "steps"},
+    {"source sources from inputs", "input"},
+    {"sink sinks to destination outputs", "output"},
+    {"threads workers", "concurrency"},
+    {"consumer_group group group.id", "group_id"},
+    {"consumer_group group_id", "group"},
+    {"consumer_group group group_id durable_name", "durable"},
+    {"topic topics", "subject"},
+    {"paths include filename", "path"},
+    {"codec scanner", "format"},
+    {"user", "username"},
+    {"verb", "method"},
+};
+
+}  // namespace
+
+std::string unknown_type_text(std::string_view kind, std::string_view name, std::string fallback) {
+    std::span<const equivalent> table;
+    if (kind == "endpoint") table = endpoint_equivalents;
+    if (kind == "middleware") table = middleware_equivalents;
+    for (const equivalent& row : table)
+        if (row.covers(name))
+            return "no plugin offers the " + std::string{kind} + " \"" + std::string{name} + "\"; use " + std::string{row.replacement};
+    return fallback;
+}
+
+std::string equivalent_key_hint(std::string_view key, std::span<const std::string> known) {
+    for (const equivalent& row : key_equivalents) {
+        if (!row.covers(key) || std::ranges::find(known, row.replacement) == known.end()) continue;
+        if (row.replacement == "steps") return R"( (list the middlewares under "steps", which runs from top to bottom))";
+        return " (did you mean \"" + std::string{row.replacement} + "\"?)";
+    }
+    return {};
+}
+
+}  // namespace mqb::config

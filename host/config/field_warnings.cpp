@@ -1,0 +1,109 @@
+#include "host/config/field_warnings.hpp"
+
+#include "host/config/field_effects.hpp"
+
+#include <algorithm>
+
+namespace mqb::config {
+
+namespace {
+
+std::string dotted_prefix(const std::string& path) { return path.substr(0, path.find('[')) + '.'; }
+
+// Whether `field` is one of `paths` or lies inside one.
+bool is_within(const std::string& field, const std::vector<std::string>& paths) {
+    return std::ranges::any_of(paths, [&](const std::string& path) { return dotted_prefix(field).starts_with(dotted_prefix(path)); });
+}
+
+bool overlaps(const std::string& field, const std::vector<std::string>& paths) {
+    const auto is_inside_field = [&](const std::string& path) { return dotted_prefix(path).starts_with(dotted_prefix(field)); };
+    return is_within(field, paths) || std::ranges::any_of(paths, is_inside_field);
+}
+
+class field_flow {
+public:
+    explicit field_flow(const std::vector<typed_config>& steps) : steps_(steps) {
+        for (const typed_config& step : steps)
+            for (field_effect& effect : field_effects_of(step)) changes_.push_back({&step, std::move(effect)});
+    }
+
+    void warn(findings& to) const {
+        std::size_t budget = max_fields;
+        for (std::size_t reader = 0; reader < changes_.size(); ++reader) {
+            const auto& [step, effect] = changes_[reader];
+            for (const std::string& field : effect.read) {
+                if (--budget == 0) return;
+                const std::string problem = problem_with(field, reader);
+                if (problem.empty()) continue;
+                std::string text = "reads the field \"" + field + "\", ";
+                text += problem;
+                to.warning(step->at, step->path, std::move(text));
+                break;
+            }
+        }
+    }
+
+private:
+    static constexpr std::size_t max_fields = 1000;  // each one is compared with every step
+
+    struct change {
+        const typed_config* step;
+        field_effect effect;
+    };
+
+    [[nodiscard]] std::string problem_with(const std::string& field, std::size_t reader) const {
+        if (field.starts_with('$')) return {};
+        const auto writes_field = [&](const change& earlier) { return overlaps(field, earlier.effect.written); };
+        const bool was_written = std::any_of(changes_.data(), changes_.data() + reader, writes_field);
+        if (!was_written && field.starts_with("this."))
+            return "but \"this\" is an ordinary field name; write \"" + field.substr(5) + "\" for a field of the message";
+        if (!was_written && field == "this") return "which is an ordinary field name; write $root for the whole payload";
+        if (changes_[reader].step->type != "filter") return {};
+
+        if (const change* remover = remover_before(field, reader))
+            return "which the " + std::string{remover->effect.option} + " of " + remover->step->path + " has already removed. " + order() +
+                   ". Run the filter before the transform, or keep the field";
+        if (was_written || changes_[reader].effect.tests_for_null) return {};
+        if (const change* creator = creator_after(field, reader))
+            return "which " + creator->step->path + " creates later. " + order() +
+                   ". Unless messages arrive with this field, run the filter after the " + creator->step->type;
+        return {};
+    }
+
+    [[nodiscard]] const change* remover_before(const std::string& field, std::size_t reader) const {
+        for (std::size_t index = reader; index > 0; --index) {
+            const change& earlier = changes_[index - 1];
+            if (overlaps(field, earlier.effect.written)) break;
+            if (earlier.effect.rest == field_effect::others::removed || is_within(field, earlier.effect.omitted)) return &earlier;
+            if (earlier.effect.rest == field_effect::others::unknown) break;
+        }
+        return nullptr;
+    }
+
+    // A transform that reads the field shows that messages already have it.
+    [[nodiscard]] const change* creator_after(const std::string& field, std::size_t reader) const {
+        for (std::size_t index = reader + 1; index < changes_.size(); ++index) {
+            const change& later = changes_[index];
+            if (later.step->type != "filter" && overlaps(field, later.effect.read)) break;
+            if (is_within(field, later.effect.computed)) return &later;
+        }
+        return nullptr;
+    }
+
+    [[nodiscard]] std::string order() const {
+        std::string types;
+        for (const typed_config& step : steps_) types += (types.empty() ? "" : " -> ") + step.type;
+        const auto is_listed_in_reverse = [](const typed_config& step) { return !step.is_step && !step.place.empty(); };
+        if (std::ranges::none_of(steps_, is_listed_in_reverse)) return "The order is " + types;
+        return "A \"middlewares\" list, unlike \"steps\", runs from last to first, so the order is " + types;
+    }
+
+    const std::vector<typed_config>& steps_;
+    std::vector<change> changes_;
+};
+
+}  // namespace
+
+void warn_of_missing_fields(const std::vector<typed_config>& steps, findings& to) { field_flow{steps}.warn(to); }
+
+}  // namespace mqb::config

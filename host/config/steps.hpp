@@ -1,0 +1,22 @@
+// Assigns the steps of a route to its input and output, and checks the order of steps.
+#pragma once
+
+#include "core/registry.hpp"
+#include "host/config/endpoint_shape.hpp"
+
+#include <vector>
+
+namespace mqb::config {
+
+// Steps join the input up to the first one that needs an output; that one and the rest join the output. A step that fits neither is
+// reported and left out. All three lists run from last to first.
+void assign_route_steps(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types, endpoint_shape& input,
+                        endpoint_shape& output, findings& to);
+
+// Whether the middleware does different things on an input and on an output, so that it cannot be a step of a route.
+[[nodiscard]] bool needs_explicit_side(std::string_view type);
+
+// Warns of a `dlq` step below a `retry` step. `steps` are those of an output, in the order in which a message passes them.
+void warn_of_dlq_below_retry(const std::vector<typed_config>& steps, findings& to);
+
+}  // namespace mqb::config
