@@ -1,5 +1,7 @@
 #include "store.hpp"
 
+#include "plain_keys.hpp"
+
 #include <mqb/sdk/broker/secrets.hpp>
 
 #include <set>
@@ -87,6 +89,7 @@ void store::connect() try {
 void store::apply(sdk::apply_call& call) {
     constexpr std::size_t max_together = 512;  // a script blocks the server
     if (!server_) throw sdk::disconnected("the store is not connected");
+    if (config_.plain) return apply_to_plain_keys(*server_, call);
     std::vector<sdk::store_entry> keyed;
     for (const sdk::store_entry entry : call) entry.verb() == MQB_SCAN ? scan(entry) : keyed.push_back(entry);
     for (std::size_t at = 0; at < keyed.size(); at += max_together)

@@ -1,4 +1,5 @@
 // Redis as a store. An entry is the string TABLE:KEY, whose value begins with the version as 16 hexadecimal digits.
+// With `plain`, it is the string KEY and has no version.
 #pragma once
 
 #include "connection.hpp"
@@ -11,13 +12,20 @@ namespace mqb::redis_streams {
 
 struct store_config : server_settings {
     std::string table;
+    bool plain = false;
 
     static constexpr auto options() {
         return sdk::options(sdk::option("url", &store_config::url)
                                 .required()
                                 .uri_driver()
                                 .doc("`redis://HOST[:PORT][/DB]`, or `rediss://…` for TLS."),
-                            sdk::option("table", &store_config::table).by_default("mqb_store").not_empty().doc("The prefix of the keys.")) +
+                            sdk::option("table", &store_config::table)
+                                .by_default("mqb_store")
+                                .not_empty()
+                                .doc("The prefix of the keys, unless `plain` is set."),
+                            sdk::option("plain", &store_config::plain)
+                                .by_default(false)
+                                .doc("Uses keys and values exactly as given, so that `cache` can share them with other applications.")) +
                server_options();
     }
     void check(std::uint32_t /*side*/) const { static_cast<void>(servers()); }

@@ -1,0 +1,126 @@
+// The options of the window middleware.
+#pragma once
+
+#include "event_time.hpp"
+#include "layout.hpp"
+
+#include <mqb/sdk/option.hpp>
+
+namespace mqb::windowing {
+
+enum class policy { fail, drop };
+enum class drain_policy { close, keep };
+
+struct config {
+    std::string size;
+    std::optional<sdk::name_field> time;
+    time_unit unit = time_unit::automatic;
+    std::vector<std::string> group_by;
+    sdk::name_field key;
+    sdk::json_value fields;
+    std::string start_field;
+    std::string end_field;
+    sdk::child_field store;
+    bool in_memory = false;
+    std::string allowed_lateness;
+    std::string max_future;
+    std::string idle_timeout;
+    std::optional<std::uint32_t> partitions;
+    std::string partition_timeout;
+    policy on_late = policy::fail;
+    policy on_error = policy::fail;
+    policy on_rejected = policy::fail;
+    drain_policy on_drain = drain_policy::close;
+    std::uint64_t max_bytes = 0;
+    std::uint32_t max_ids = 0;
+
+    static constexpr auto policy_option(std::string_view name, policy config::*member) {
+        return sdk::option(name, member).by_default("fail").value("fail", policy::fail).value("drop", policy::drop);
+    }
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(
+            option("size", &config::size).required().doc("The length of a window, such as `500ms`, `10s`, `1m`, `1h` or `1d`."),
+            option("time", &config::time)
+                .doc("The event time, as a payload field or a template such as `${metadata:timestamp}`. It holds an RFC 3339 time or a "
+                     "number since 1970. If unset, the time of arrival is used."),
+            option("time_unit", &config::unit)
+                .by_default("auto")
+                .value("auto", time_unit::automatic)
+                .value("s", time_unit::seconds)
+                .value("ms", time_unit::milliseconds)
+                .value("us", time_unit::microseconds)
+                .value("ns", time_unit::nanoseconds)
+                .doc("The unit of a numeric `time`. `auto` infers it from the magnitude, which works for times from 1974 on."),
+            option("group_by", &config::group_by)
+                .doc("Payload fields, as dotted paths. Each combination of their values has its own windows. A result has each value under "
+                     "the last name of its path."),
+            option("key", &config::key).doc("A template to group by, such as `${metadata:key}`. A result has its text in the field `key`."),
+            option("fields", &config::fields)
+                .required()
+                .schema(R"("type":"object","additionalProperties":{"type":"string"})")
+                .doc("Maps result names to functions, such as `total: sum(amount)`."),
+            option("start_field", &config::start_field)
+                .by_default("start")
+                .doc("The result field for the start of the window. An empty name omits it."),
+            option("end_field", &config::end_field)
+                .by_default("")
+                .doc("The result field for the end of the window, which is exclusive. An empty name omits it."),
+            option("store", &config::store)
+                .child_store()
+                .warns(R"([{"durable":true,"text":"this store loses the windows at a restart; use a directory, or in_memory: true"}])")
+                .doc("The store for the windows: a directory path or a store URL. Required unless `in_memory` is set."),
+            option("in_memory", &config::in_memory)
+                .by_default(false)
+                .warns(R"([{"is":"true","loss":true,"text":"open windows are lost when the route stops; set `store` to keep them"}])")
+                .doc("Keeps the windows only in memory, which makes the route at most once."),
+            option("allowed_lateness", &config::allowed_lateness)
+                .by_default("0s")
+                .doc("How long a window stays open after its end, in event time."),
+            option("max_future", &config::max_future)
+                .by_default("1h")
+                .doc("An event that is further ahead of the host's clock is an error."),
+            option("idle_timeout", &config::idle_timeout)
+                .by_default("1m")
+                .doc("After this time without events, the clock closes the windows that are due. `0s` turns this off."),
+            option("partitions", &config::partitions)
+                .at_least(1)
+                .doc("The number of partitions of the source, or 1 for a file. Once that many have delivered an event, windows wait for no "
+                     "others."),
+            option("partition_timeout", &config::partition_timeout)
+                .by_default("30s")
+                .doc("How long windows wait for a partition that delivers no events."),
+            policy_option("on_late", &config::on_late)
+                .doc("What happens to an event whose window has closed. `fail` applies the route's error policy, and `drop` discards and "
+                     "counts it."),
+            policy_option("on_error", &config::on_error)
+                .doc("What happens to an event that cannot be aggregated. `fail` applies the route's error policy, and `drop` discards and "
+                     "counts it."),
+            policy_option("on_rejected", &config::on_rejected)
+                .doc("What happens to a result that a later step or the output rejects. `fail` keeps it in the store and fails the route, "
+                     "and `drop` discards and counts it."),
+            option("on_drain", &config::on_drain)
+                .by_default("close")
+                .value("close", drain_policy::close)
+                .value("keep", drain_policy::keep)
+                .doc("Whether the end of the input closes the open windows, or keeps them in the store for the next run."),
+            option("max_bytes", &config::max_bytes)
+                .size()
+                .by_default("64 MiB")
+                .at_least(1024)
+                .doc("The maximum size of the open windows. An event that would exceed it is an error."),
+            option("max_ids", &config::max_ids)
+                .by_default(100'000)
+                .at_least(1)
+                .at_most(100'000'000)
+                .warns(R"([{"limit":true,"text":"window detects a redelivered event among the last {} ids"}])")
+                .doc("The number of recent message ids that are kept, so that a redelivered event is not counted twice."));
+    }
+
+    void check(std::uint32_t side) const;
+    // Throws bad_config.
+    layout parse_layout() const;
+};
+
+}  // namespace mqb::windowing

@@ -1,0 +1,101 @@
+#include "decimal.hpp"
+
+#include "stateful/json_index.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+namespace mqb::windowing {
+
+namespace {
+
+constexpr int128 ten_to_27 = int128{1'000'000'000'000'000'000} * 1'000'000'000;
+constexpr int128 ten_to_37 = ten_to_27 * 10'000'000'000;
+constexpr int max_scale = 400;  // covers every double
+
+int128 magnitude(int128 value) { return value < 0 ? -value : value; }
+
+}  // namespace
+
+std::optional<decimal> decimal::parse(std::string_view text) {
+    if (text.size() > 2 * max_scale || !stateful::is_json_number(text)) return {};
+    decimal number;
+    const std::string_view mantissa = text.substr(0, text.find_first_of("eE"));
+    for (const char digit : mantissa) {
+        if (digit == '-' || digit == '.') continue;
+        if (number.coefficient >= ten_to_37) return {};
+        number.coefficient = number.coefficient * 10 + (digit - '0');
+    }
+    if (text.starts_with('-')) number.coefficient = -number.coefficient;
+    if (const std::size_t point = mantissa.find('.'); point != mantissa.npos) number.scale = static_cast<int>(mantissa.size() - point - 1);
+    if (mantissa.size() < text.size()) {
+        text.remove_prefix(mantissa.size() + 1);
+        if (text.starts_with('+')) text.remove_prefix(1);
+        std::int16_t exponent = 0;
+        if (std::from_chars(text.data(), text.data() + text.size(), exponent).ec != std::errc{}) return {};
+        number.scale -= exponent;
+    }
+    if (magnitude(number.scale) > max_scale) return {};
+    if (number.scale >= 0) return number;
+    const auto integer = number.at_scale(0);
+    if (!integer) return {};
+    return decimal{*integer, 0};
+}
+
+std::string decimal::text() const {
+    std::string digits;
+    int128 rest = magnitude(coefficient);
+    for (int place = 0; rest != 0 || place <= scale; ++place) {
+        if (place == scale && place != 0) digits += '.';
+        digits += static_cast<char>('0' + rest % 10);
+        rest /= 10;
+    }
+    if (coefficient < 0) digits += '-';
+    std::ranges::reverse(digits);
+    return digits;
+}
+
+std::optional<int128> decimal::at_scale(int wanted) const {
+    int128 result = coefficient;
+    for (int current = scale; current < wanted; ++current) {
+        if (magnitude(result) >= ten_to_37) return {};
+        result *= 10;
+    }
+    for (int current = scale; current > wanted; --current) result = (result < 0 ? result - 9 : result) / 10;
+    return result;
+}
+
+std::optional<decimal> decimal::plus(const decimal& other) const {
+    decimal sum{0, std::max(scale, other.scale)};
+    const auto left = at_scale(sum.scale);
+    const auto right = other.at_scale(sum.scale);
+    if (!left || !right) return {};
+    const bool has_same_sign = (*left < 0) == (*right < 0);
+    if (has_same_sign && magnitude(*left) >= 10 * ten_to_37 - magnitude(*right)) return {};
+    sum.coefficient = *left + *right;
+    return sum;
+}
+
+// A number that does not fit the common scale has the larger magnitude.
+bool decimal::is_less_than(const decimal& other) const {
+    const auto left = at_scale(std::max(scale, other.scale));
+    const auto right = other.at_scale(std::max(scale, other.scale));
+    if (!left) return coefficient < 0;
+    if (!right) return other.coefficient > 0;
+    return *left < *right;
+}
+
+decimal decimal::divided_by(std::int64_t count) const {
+    decimal quotient{magnitude(coefficient) / count, scale};
+    int128 remainder = magnitude(coefficient) % count;
+    while (remainder != 0 && quotient.coefficient < ten_to_27) {
+        quotient.coefficient = quotient.coefficient * 10 + remainder * 10 / count;
+        remainder = remainder * 10 % count;
+        ++quotient.scale;
+    }
+    if (2 * remainder >= count) ++quotient.coefficient;
+    if (coefficient < 0) quotient.coefficient = -quotient.coefficient;
+    return quotient;
+}
+
+}  // namespace mqb::windowing

@@ -1,0 +1,112 @@
+#include "event_reader.hpp"
+
+#include <mqb/sdk/message.hpp>
+
+namespace mqb::windowing {
+
+namespace {
+
+// Removes the quotes and escapes of a string. The result may be in `buffer`.
+std::string_view unquote(std::string_view json, std::string& buffer) {
+    if (!json.starts_with('"')) return json;
+    if (json.find('\\') == json.npos) return json.substr(1, json.size() - 2);
+    try {
+        buffer = sdk::parse_json(json).text;
+    } catch (const sdk::json_error& error) { throw sdk::rejected("a string cannot be read: ", std::string_view(error.what())); }
+    return buffer;
+}
+
+}  // namespace
+
+const event& event_reader::read(const mqb_message& message, std::int64_t wall_ms) {
+    is_parsed_ = false;
+    event_.time = read_time(message, wall_ms);
+    event_.window.first = layout_.start_of(event_.time.ms);
+    read_group(message);
+    event_.values.clear();
+    for (const field& aggregate : layout_.fields) {
+        event::value& value = event_.values.emplace_back();
+        value.json = aggregate.kind == function::count && aggregate.path.empty() ? "1" : find(message, aggregate.path);
+        if (value.json.empty() || !aggregate.is_numeric()) continue;
+        const auto number = decimal::parse(unquote(value.json, rendered_));
+        if (!number) throw sdk::rejected(aggregate.path.empty() ? "the payload" : aggregate.path, " is not a number of at most 38 digits");
+        value.number = *number;
+    }
+    event_.fingerprint = fingerprint(message);
+    return event_;
+}
+
+std::string_view event_reader::find(const mqb_message& message, std::string_view path) {
+    if (!is_parsed_ && !json_.read(sdk::view(message.payload))) throw sdk::rejected("the payload is not valid JSON");
+    is_parsed_ = true;
+    return json_.find(path);
+}
+
+std::string_view event_reader::render(std::string_view option, const sdk::name_field& text, const mqb_message& message) {
+    if (!host_.render({text.number}, message, rendered_)) throw sdk::rejected(option, ": ", host_.why_not_rendered({text.number}, message));
+    return rendered_;
+}
+
+event_time event_reader::read_time(const mqb_message& message, std::int64_t wall_ms) {
+    if (!config_.time) return {wall_ms, 0};
+    const sdk::name_field& source = *config_.time;
+    const std::string_view text = source.has_tokens() ? render("time", source, message) : unquote(find(message, source), rendered_);
+    const auto time = parse_event_time(text, config_.unit);
+    if (!time)
+        throw sdk::rejected("time: ", source.has_tokens() ? "the value" : std::string_view(source),
+                            text.empty() ? " is missing" : " is not a valid RFC 3339 time or number since 1970");
+    if (time->ms > wall_ms + layout_.max_future)
+        throw sdk::rejected("the event time ", format_time(time->ms), " is more than max_future ahead of the clock, ",
+                            format_time(wall_ms));
+    return *time;
+}
+
+// Strings are escaped anew, so that "ä" and its escaped form are one group.
+void event_reader::read_group(const mqb_message& message) {
+    std::string& members = event_.window.second;
+    members.clear();
+    if (config_.key.is_set()) {
+        const std::string_view key = render("key", config_.key, message);
+        if (!sdk::is_utf8(key)) throw sdk::rejected("key: the value is not UTF-8");
+        members += "\"key\":";
+        sdk::append_json_text(members, key);
+        members += ',';
+    }
+    for (const field& group : layout_.groups) {
+        const std::string_view json = find(message, group.path);
+        if (json.empty()) throw sdk::rejected("group_by: ", group.path, " is missing or null");
+        if (json.starts_with('{') || json.starts_with('['))
+            throw sdk::rejected("group_by: ", group.path, " is not a string, number or boolean");
+        sdk::append_json_text(members, group.name);
+        members += ':';
+        if (json.starts_with('"'))
+            sdk::append_json_text(members, unquote(json, rendered_));
+        else
+            members += json;
+        members += ',';
+    }
+}
+
+// Producers can give different messages the same id, so the content counts too. Fingerprints are stored: do not change the hash.
+std::uint64_t event_reader::fingerprint(const mqb_message& message) const {
+    if (!sdk::message_view(&message).has_id()) return 0;
+    std::uint64_t hash = 0;
+    const auto mix = [&](std::uint64_t word) {
+        hash = (hash ^ word) * 0x9e37'79b9'7f4a'7c15;
+        hash ^= hash >> 29;
+    };
+    const auto mix_text = [&](std::string_view text) {
+        mix(text.size());
+        for (const char byte : text) mix(static_cast<unsigned char>(byte));
+    };
+    mix_text(sdk::view(sdk::byte_view(message.id)));
+    mix_text(event_.window.second);
+    for (const event::value& value : event_.values) mix_text(value.json);
+    if (config_.time) {
+        mix(static_cast<std::uint64_t>(event_.time.ms));
+        mix(static_cast<std::uint64_t>(event_.time.ns));
+    }
+    return hash;
+}
+
+}  // namespace mqb::windowing

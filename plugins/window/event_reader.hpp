@@ -1,0 +1,35 @@
+// Extracts from a message what the windows need.
+#pragma once
+
+#include "config.hpp"
+#include "window_table.hpp"
+
+#include "stateful/json_index.hpp"
+
+namespace mqb::windowing {
+
+// Threads: one.
+class event_reader {
+public:
+    event_reader(const sdk::host_ref& host, const config& settings, const layout& shape) : host_(host), config_(settings), layout_(shape) {}
+
+    // The event is valid until the next call. Throws sdk::failure for a message that is not a valid event.
+    const event& read(const mqb_message& message, std::int64_t wall_ms);
+
+private:
+    std::string_view find(const mqb_message& message, std::string_view path);
+    std::string_view render(std::string_view option, const sdk::name_field& text, const mqb_message& message);
+    event_time read_time(const mqb_message& message, std::int64_t wall_ms);
+    void read_group(const mqb_message& message);
+    std::uint64_t fingerprint(const mqb_message& message) const;
+
+    const sdk::host_ref host_;
+    const config& config_;
+    const layout& layout_;
+    stateful::json_index json_;
+    bool is_parsed_ = false;
+    std::string rendered_;
+    event event_;
+};
+
+}  // namespace mqb::windowing

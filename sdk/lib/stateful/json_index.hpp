@@ -1,0 +1,35 @@
+// Finds and replaces the fields of a JSON text by dotted path, without changing the text of any other value.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace mqb::stateful {
+
+bool is_json_number(std::string_view text) noexcept;
+// Throws bad_config, naming `option`, unless `path` consists of names separated by dots.
+void check_path(std::string_view option, std::string_view path);
+// Appends valid JSON without its line breaks, which would split a record in a line-based output.
+void append_on_one_line(std::string& output, std::string_view json);
+
+// The last of repeated keys counts. Views are valid until the next read(). Threads: one.
+class json_index {
+public:
+    json_index();
+    ~json_index();
+
+    // False if the text is not valid JSON, or is nested more than 128 levels deep. The other functions require a successful read.
+    bool read(std::string_view text);
+    // The JSON text at a path of member names and array indexes. Empty if the field is missing or null.
+    std::string_view find(std::string_view path) const;
+    // The document with `json` at the path, creating missing objects. Nothing if the path leads through another kind of value.
+    std::optional<std::string> with_field(std::string_view path, std::string_view json) const;
+
+private:
+    struct document;
+    std::unique_ptr<document> document_;
+};
+
+}  // namespace mqb::stateful
