@@ -18,6 +18,7 @@ add_library(mqb_core STATIC
     expressions/decimal.cpp
     expressions/decimal_text.cpp
     expressions/evaluator.cpp
+    expressions/foreign_syntax.cpp
     expressions/functions.cpp
     expressions/functions_date.cpp
     expressions/functions_list.cpp
@@ -27,6 +28,13 @@ add_library(mqb_core STATIC
     expressions/json_document.cpp
     expressions/json_text.cpp
     expressions/lexer.cpp
+    expressions/library/arrays.cpp
+    expressions/library/collections.cpp
+    expressions/library/control.cpp
+    expressions/library/field_path.cpp
+    expressions/library/objects.cpp
+    expressions/library/paths.cpp
+    expressions/library/sorting.cpp
     expressions/machine.cpp
     expressions/machine_access.cpp
     expressions/machine_closures.cpp
@@ -175,7 +183,7 @@ mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reco
     reconnect/reconnecting_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/near_match_test.cpp text/utf8_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
     expressions/compile_test.cpp expressions/date_test.cpp expressions/decimal_test.cpp expressions/evaluator_test.cpp
-    expressions/golden_test.cpp expressions/json_document_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
+    expressions/golden_test.cpp expressions/json_document_test.cpp expressions/library_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
 mqb_add_test(core_templates THREADED_CASES "a counter begins*" LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_route_chain LABEL unit SOURCES route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)

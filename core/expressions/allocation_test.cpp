@@ -13,9 +13,11 @@ using namespace mqb::core::expressions;
 TEST_CASE("an evaluation allocates nothing once its memory is there") {
     const auto block = block_of({{"k", "v"}, {"n", "7"}});
     const std::string payload = R"({"amount":"150","l":[1,2,3],"o":{"x":[{"y":2}]},"t":"\u00e4","s":"aab"})";
-    for (const char* expression : {"meta.k == 'v' and meta.n > 3 and meta.none == null", "amount > 100", "o.x[0].y == 2 or missing > 1",
-                                   "some(l, # > 2) and len(l) == 3", "t == 'ä' and upper(t) == 'Ä'",
-                                   "matches(s, '^a+b') and startsWith(s, 'a')", "sum(map(l, # * 1.5)) == 9 and {a: l} == {a: [1, 2, 3]}"}) {
+    for (const char* expression :
+         {"meta.k == 'v' and meta.n > 3 and meta.none == null", "amount > 100", "has(rename(omit($root, 'o.x.y'), 's', 'r'), 'r')",
+          "len(merge($root, {[s]: $text})) == 6", "reduce(groupBy(l, # % 2), 0, (n, g) => n + len(g)) == 3", "o.x[0].y == 2 or missing > 1",
+          "some(l, # > 2) and len(l) == 3", "t == 'ä' and upper(t) == 'Ä'", "matches(s, '^a+b') and startsWith(s, 'a')",
+          "sum(map(l, # * 1.5)) == 9 and {a: l} == {a: [1, 2, 3]}"}) {
         const auto p = compile(expression, purpose::filter);
         REQUIRE_MESSAGE(p.has_value(), expression);
         evaluator e;

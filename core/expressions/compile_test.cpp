@@ -35,7 +35,7 @@ struct generator {
     std::string made(int depth) {
         if (depth == 0) return leaf();
         const auto sub = [&] { return made(depth - 1); };
-        switch (below(14)) {
+        switch (below(18)) {
             case 0: return "(" + sub() + ")";
             case 1: return sub() + one_of({" + ", " - ", " * ", " / ", " % ", " ^ ", "-"}) + sub();
             case 2: return sub() + one_of({" == ", " != ", "<", ">", " <= ", " >= ", " in ", " not in "}) + sub();
@@ -49,6 +49,10 @@ struct generator {
             case 10: return one_of({"len", "sum", "upper", "string", "number", "keys", "type", "round"}) + "(" + sub() + ")";
             case 11: return sub() + one_of({".x", "[0]", "[\"k\"]", "[1:2]", "[:1]"});
             case 12: return one_of({"[1..", "(1.."}) + sub() + (below(2) == 0 ? "]" : ")");
+            case 13: return one_of({"map", "sortBy", "walk", "try"}) + "(" + sub() + ", a => " + sub() + ")";
+            case 14: return "{[" + sub() + "]: " + sub() + "}";
+            case 15: return "(a = " + sub() + "; [$root.a, " + sub() + "])";
+            case 16: return one_of({"$text", "$meta", "items[-1]", "omit($root, 'b.c')", "sort(items)"});
             default: return "`x${" + sub() + "}y`";
         }
     }
@@ -124,14 +128,14 @@ TEST_CASE("a mistake says where it is, and what was probably meant") {
         {"count(a)", 7, 1, "expected \",\" and an expression using \"#\" in \"count\", but found \")\""},
         {"matches(a, '(')", 11, 3, "invalid regular expression: missing ): ("},
         {"matches(a, b)", 11, 1, "the pattern of \"matches\" must be a string literal"},
-        {"meta == 1", 0, 4, "\"meta\" must be followed by a key: meta.key or meta[\"a.key\"]"},
+        {"meta == 1", 0, 4, "\"meta\" must be followed by a key: meta.key or meta[\"a.key\"]; $meta is all metadata as an object"},
         {"meta.a.b", 0, 8, "a metadata key that contains a dot must be written as meta[\"a.b\"]"},
-        {"a[-1]", 2, 2, "an index must be a non-negative integer"},
+        {"a[0.5]", 2, 3, "an index must be an integer"},
         {"{a: 1, a: 2}", 7, 1, "the key \"a\" appears twice"},
         {"2 ** 3", 2, 2, "there is no operator \"**\" (did you mean \"^\"?)"},
         {"a & b", 2, 1, "unexpected character \"&\" (did you mean \"and\"?)"},
         {"1x", 0, 2, "\"1x\" is neither a number nor a name"},
-        {"$foo", 0, 4, "\"$foo\" is not defined (did you mean \"$root\", the whole payload?)"},
+        {"$foo", 0, 4, "\"$foo\" is not defined; the message is $root (the JSON payload), $text, $bytes, $meta, $id and $tombstone"},
         {"", 0, 1, "expected a value, but the expression ends"},
         {"a = 1", 2, 1, "an assignment must be followed by \";\" and an expression (did you mean \"==\"?)"},
         {"true = 1; 2", 0, 4, "\"true\" cannot be assigned to"},

@@ -1,5 +1,7 @@
 #include "core/expressions/functions.hpp"
 
+#include "core/expressions/foreign_syntax.hpp"
+#include "core/expressions/library/collections.hpp"
 #include "core/text/near_match.hpp"
 
 #include <algorithm>
@@ -14,8 +16,9 @@ namespace {
 constexpr std::array<std::string_view, 8> closure_names = {"all", "none", "some", "one", "filter", "map", "flatMap", "count"};
 std::vector<function> made() {
     std::vector<function> out;
-    for (const auto part :
-         {functions::of_texts(), functions::of_numbers(), functions::of_lists(), functions::of_types(), functions::of_dates()})
+    for (const auto part : {functions::of_texts(), functions::of_numbers(), functions::of_lists(), functions::of_types(),
+                            collections::array_functions(), collections::control_functions(), collections::object_functions(),
+                            collections::path_functions(), collections::sorting_functions(), functions::of_dates()})
         out.insert(out.end(), part.begin(), part.end());
     return out;
 }
@@ -44,16 +47,34 @@ std::string near(std::string_view name, std::vector<std::string> known) {
     return found.empty() ? std::string{} : " (did you mean \"" + found.front() + "\"?)";
 }
 
-}  // namespace
-
-std::string near_function(std::string_view name) {
+std::vector<std::string> function_names() {
     std::vector<std::string> known{"matches", "extract"};
     for (const function& f : all_functions()) known.emplace_back(f.name);
     known.insert(known.end(), closure_names.begin(), closure_names.end());
-    return near(name, std::move(known));
+    return known;
+}
+
+// Empty if there is none.
+std::string function_spelled_like(std::string_view name) {
+    for (const std::string& candidate : function_names())
+        if (is_same_name(candidate, name)) return candidate;
+    return {};
+}
+
+}  // namespace
+
+std::string near_function(std::string_view name) {
+    if (const std::string own = function_spelled_like(name); !own.empty()) return " (did you mean \"" + own + "\"?)";
+    if (const std::string_view equivalent = equivalent_of(name); !equivalent.empty()) return "; use " + std::string{equivalent};
+    return near(name, function_names());
 }
 
 std::string near_method(std::string_view name) {
+    for (const function& f : date_methods())
+        if (is_same_name(f.name, name)) return " (did you mean \"" + std::string{f.name} + "\"?)";
+    const std::string advice = "; only dates have methods, so use ";
+    if (const std::string own = function_spelled_like(name); !own.empty()) return advice + own + "(x, …)";
+    if (const std::string_view equivalent = equivalent_of(name); !equivalent.empty()) return advice + std::string{equivalent};
     std::vector<std::string> known;
     for (const function& f : date_methods()) known.emplace_back(f.name);
     return near(name, std::move(known));

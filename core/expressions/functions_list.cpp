@@ -1,5 +1,6 @@
 // Functions about lists and objects: len contains flatten merge mergeDeep keys values.
 #include "core/expressions/functions.hpp"
+#include "core/expressions/library/collections.hpp"
 #include "core/expressions/machine.hpp"
 
 #include <algorithm>
@@ -24,6 +25,7 @@ value len(const call& c) {
         return number(static_cast<std::size_t>(
             std::ranges::count_if(text, [](char letter) { return (static_cast<unsigned char>(letter) & 0xc0) != 0x80; })));
     }
+    if (c[0].is_bytes()) return number(c[0].text.size);
     if (c[0].is_object()) return number(c.by.members_of(c[0]).size());
     if (!c[0].is_list() && c[0].what != kind::range) wrong_type(c, c[0], "a string, an array or an object");
     return number(c.by.elements_of(c.at, c[0]).size());
@@ -63,17 +65,35 @@ value flatten(const call& c) {
 }
 
 // What is merged: the elements of the one argument that is a list, or the arguments.
-std::span<const value> merged(const call& c) { return c.size() == 1 && c[0].is_list() ? c.by.elements_of(c.at, c[0]) : c.arguments; }
+std::span<const value> merged(const call& c) { return c.size() == 1 && c[0].is_list() ? collections::elements(c, c[0]) : c.arguments; }
 
 std::span<const member> members(const call& c, const value& v) {
     if (!v.is_object()) wrong_type(c, v, "objects");
-    const auto all = c.by.members_of(v);
-    c.by.spend(c.at, all.size());
-    return all;
+    return collections::fields(c, v);
+}
+
+// The usual merge($root, {…}) needs no hash table, and so no heap allocation.
+value merge_few(const call& c) {
+    const auto base = members(c, c[0]);
+    const auto additions = members(c, c[1]);
+    collections::builder<member> result{c, base.size() + additions.size()};
+    for (const member& item : base) result.add(item);
+    const std::span<member> existing = result.items();
+    for (const member& item : additions) {
+        const auto match = std::ranges::find(existing, item.key, &member::key);
+        if (match == existing.end()) {
+            result.add(item);
+        } else {
+            match->what = item.what;
+        }
+    }
+    return collections::object_value(result.items());
 }
 
 // A key keeps the place where it came first, with what came last.
 value merge(const call& c) {
+    constexpr std::size_t max_linear_keys = 16;
+    if (c.size() == 2 && c[1].what == kind::object && c[1].entries.size <= max_linear_keys) return merge_few(c);
     std::vector<member> out;
     std::unordered_map<std::string_view, std::size_t> places;
     for (const value& v : merged(c))

@@ -1,5 +1,6 @@
-// Functions about what a value is: isNumeric string number bool type.
+// Functions about the type of a value, and conversions.
 #include "core/expressions/functions.hpp"
+#include "core/expressions/library/collections.hpp"
 #include "core/expressions/machine.hpp"
 
 #include <array>
@@ -9,7 +10,7 @@ namespace mqb::core::expressions {
 namespace {
 
 [[noreturn]] void no_conversion(const call& c, std::string_view to) {
-    const std::string text = c[0].is_text() ? "the string \"" + std::string{c.by.text_of(c[0]).substr(0, 40)} + '"'
+    const std::string text = c[0].is_text() ? "the string \"" + collections::abbreviated(c.by.text_of(c[0]), 40) + '"'
                                             : "a value of type " + std::string{type_name(c[0].what)};
     c.by.fail(c.at, text + " cannot be converted to a " + std::string{to});
 }
@@ -47,11 +48,38 @@ value boolean(const call& c) {
 
 value type(const call& c) { return value::of(type_name(c[0].what)); }
 
-constexpr std::array<function, 5> all = {{{"isNumeric", 1, 1, true, true, &is_numeric},
-                                          {"string", 1, 1, true, true, &string},
-                                          {"number", 1, 1, false, true, &number},
-                                          {"bool", 1, 1, false, true, &boolean},
-                                          {"type", 1, 1, true, true, &type}}};
+value bytes_of_string(const call& c) {
+    if (!c[0].is_text() && !c[0].is_bytes()) collections::reject_argument(c, 0, "a string or bytes");
+    return value::of(c.by.text_of(c[0]), kind::bytes);
+}
+
+template <kind Kind>
+value has_kind(const call& c) {
+    return value::of(type_name(c[0].what) == type_name(Kind));
+}
+
+value is_integer_argument(const call& c) {
+    if (!c[0].is_number()) return value::of(false);
+    const decimal exact = c.by.number_of(c.at, c[0]);
+    const auto truncated = rounded(exact, 0, rounding::to_zero);
+    return value::of(truncated && compare(exact, *truncated) == 0);
+}
+
+value is_empty_argument(const call& c) { return value::of(collections::is_empty_value(c, c[0])); }
+
+constexpr std::array<function, 13> all = {{{"bytes", 1, 1, false, true, &bytes_of_string},
+                                           {"isArray", 1, 1, true, true, &has_kind<kind::list>},
+                                           {"isBool", 1, 1, true, true, &has_kind<kind::boolean>},
+                                           {"isEmpty", 1, 1, true, true, &is_empty_argument},
+                                           {"isInteger", 1, 1, true, true, &is_integer_argument},
+                                           {"isNumber", 1, 1, true, true, &has_kind<kind::number>},
+                                           {"isObject", 1, 1, true, true, &has_kind<kind::object>},
+                                           {"isString", 1, 1, true, true, &has_kind<kind::text>},
+                                           {"isNumeric", 1, 1, true, true, &is_numeric},
+                                           {"string", 1, 1, true, true, &string},
+                                           {"number", 1, 1, false, true, &number},
+                                           {"bool", 1, 1, false, true, &boolean},
+                                           {"type", 1, 1, true, true, &type}}};
 
 }  // namespace
 

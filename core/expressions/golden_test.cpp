@@ -43,11 +43,11 @@ TEST_CASE("operators of a transform") {
 }
 
 TEST_CASE("what is an error of a transform") {
-    for (const char* expression : {"s + a", "t + 1", "missing + 1", R"("a" in s)", R"(number("x"))", "l[-1]", "t > 4", R"("a" < "b")",
-                                   R"(1 < "2")", "min([])", "1 / 0", "a % 0", R"(bool(""))", R"(bool("abc"))", "missing > 1"})
+    for (const char* expression : {"s + a", "t + 1", "missing + 1", R"("a" in s)", R"(number("x"))", "l[0.5]", "t > 4", R"(1 < "2")",
+                                   "min([])", "1 / 0", "a % 0", R"(bool(""))", R"(bool("abc"))", "missing > 1"})
         CHECK_MESSAGE((fails(transformed(expression, payload)) || transformed(expression, payload).starts_with("compile: an index")),
                       expression << " is " << transformed(expression, payload));
-    CHECK(transformed("sort(l)", payload).starts_with("compile: there is no function \"sort\""));
+    CHECK(transformed("shuffle(l)", payload).starts_with("compile: there is no function \"shuffle\""));
     CHECK(transformed("1 / 0", payload) == "error: division by zero");
 }
 

@@ -18,6 +18,9 @@ void machine::too_deep(const node& at) const {
 std::string machine::described(const node& n) const {
     const std::string_view text = std::string_view{code_.source}.substr(n.offset, n.length);
     constexpr std::size_t most = 60;
+    // Errors reach logs and dead letters, and the arguments of hmac include a secret.
+    if (const std::size_t keyed = text.substr(0, most).find("hmac("); keyed != std::string_view::npos)
+        return std::string{text.substr(0, keyed)} + "hmac(…";
     if (text.size() <= most) return std::string{text};
     std::size_t end = most;
     while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;

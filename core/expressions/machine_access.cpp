@@ -1,6 +1,7 @@
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/machine.hpp"
 #include "core/text/encoding.hpp"
+#include "core/tombstone.hpp"
 
 #include <simdjson.h>
 
@@ -22,11 +23,12 @@ void machine::read_payload(const node& n) {
 value machine::read_part(const node& n) {
     if (!of_) return {};
     const buffer& payload = of_->payload;
+    if (payload.size == 0) spend(n, of_->metadata.size / 64);  // for is_tombstone
     switch (static_cast<message_part>(n.data)) {
-        case message_part::tombstone: return value::of(payload.is_null());
-        case message_part::bytes: return payload.is_null() ? value{} : value::of(payload.text(), kind::bytes);
+        case message_part::tombstone: return value::of(is_tombstone(payload, of_->metadata));
+        case message_part::bytes: return is_tombstone(payload, of_->metadata) ? value{} : value::of(payload.text(), kind::bytes);
         case message_part::text:
-            if (payload.is_null()) return {};
+            if (is_tombstone(payload, of_->metadata)) return {};
             if (!is_payload_utf8_) {
                 spend(n, payload.size / 64);
                 if (!simdjson::validate_utf8(payload.text())) fail(n, "the payload is not UTF-8 text; read it with $bytes");

@@ -1,5 +1,7 @@
 #include "core/expressions/parser.hpp"
 
+#include "core/expressions/foreign_syntax.hpp"
+
 #include <algorithm>
 #include <array>
 
@@ -77,7 +79,10 @@ void parser::unexpected(std::string_view wanted) {
     const token& t = words_->now;
     std::string text = t.what == word::end ? "expected " + std::string{wanted} + ", but the expression ends"
                                            : "expected " + std::string{wanted} + ", but found \"" + std::string{t.text.substr(0, 40)} + '"';
-    if (t.is("=")) text += " (did you mean \"==\"?)";
+    const std::string_view source = code_.source;
+    const std::string_view hint = syntax_hint(source.substr(0, end_), source.substr(t.offset));
+    text += hint;
+    if (t.is("=") && hint.empty()) text += " (did you mean \"==\"?)";
     throw mistake{t.offset, std::max(t.length, 1u), std::move(text)};
 }
 
@@ -105,6 +110,8 @@ std::uint32_t parser::statements() {
             throw mistake{sign.offset, 1, "\"=\" is an assignment, which a filter does not allow (did you mean \"==\"?)"};
         const std::uint32_t what = expression(weakest);
         all.push_back(add(op::assign, name.offset, {what}, declare(name)));
+        if (name.is("root") && !words_->now.is(";"))
+            throw mistake{name.offset, name.length, "root cannot be assigned to" + std::string{syntax_hint("root", "=")}};
         if (!takes(";")) throw mistake{sign.offset, 1, "an assignment must be followed by \";\" and an expression (did you mean \"==\"?)"};
     }
     all.push_back(expression(weakest));

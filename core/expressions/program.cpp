@@ -44,6 +44,18 @@ bool is_foldable(const code& c, const node& n) {
     return std::ranges::all_of(c.kids_of(n), [&](std::uint32_t k) { return c.nodes[k].what == op::constant; });
 }
 
+// Date functions are impure so that they are not folded, but they read the clock only if the message gives them no date.
+bool is_generator(const code& c, const node& n) noexcept {
+    if (n.what == op::method) {
+        const std::string_view name = date_methods()[n.data].name;
+        return name == "isToday" || name == "isTomorrow" || name == "isYesterday";
+    }
+    if (n.what != op::call || all_functions()[n.data].is_pure) return false;
+    const auto date_functions = functions::of_dates();
+    if (std::ranges::find(date_functions, all_functions()[n.data].name, &function::name) == date_functions.end()) return true;
+    return n.count == 0 || all_functions()[n.data].name == "now" || c.nodes[c.kids_of(n).front()].what == op::constant;
+}
+
 // A copy whose parts all are the program's.
 value kept(code& c, const value& v) {
     value out = v;
@@ -142,10 +154,7 @@ bool program::reads_message() const noexcept {
 }
 
 bool program::generates() const noexcept {
-    return std::ranges::any_of(code_->nodes, [](const node& n) {
-        if (n.what == op::method) return !date_methods()[n.data].is_pure;
-        return n.what == op::call && !all_functions()[n.data].is_pure;
-    });
+    return std::ranges::any_of(code_->nodes, [this](const node& n) { return is_generator(*code_, n); });
 }
 
 bool program::needs_payload() const noexcept { return code_->reads_payload; }

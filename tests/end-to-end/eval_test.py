@@ -1,4 +1,4 @@
-"""mqbridge eval: the examples of docs/expressions.md, exit codes and carets, and decimals against those of Python."""
+"""mqbridge eval: the commands of docs/expressions.md, exit codes and carets, and decimals against those of Python."""
 import decimal
 import json
 import os
@@ -22,25 +22,6 @@ class Eval(bridge.Case):
         self.assertEqual((done.returncode, done.stderr), (0, ""), arguments)
         self.assertTrue(done.stdout.endswith("\n"))
         return done.stdout[:-1]
-
-    def test_each_example_of_the_page_gives_what_the_page_says(self):
-        payload = re.search(r"```json\n(.*?)\n```", PAGE, flags=re.S)[1]
-        examples = [line.split(" => ") for block in re.findall(r"```text\n(.*?)```", PAGE, flags=re.S) for line in block.splitlines() if " => " in line]
-        self.assertGreater(len(examples), 80)
-        for expression, expected in examples:
-            with self.subTest(expression):
-                done = self.evaluated("--", expression, payload)
-                said = "error: " + done.stderr.split("\n")[0] if done.returncode else done.stdout[:-1]
-                self.assertEqual(said, expected)
-
-    def test_each_function_and_method_has_an_example(self):
-        for name in ("len contains flatten merge mergeDeep upper lower trim startsWith endsWith matches extract fuzzyMatch split abs sum avg min max rand "
-                     "median mode floor ceil round trunc isNumeric string number bool type keys values all none some one filter map flatMap count d date "
-                     "time duration year dayOfWeek dayOfMonth dayOfYear weekOfYear monthOfYear monthString dateString weekdayString startOf endOf").split():
-            self.assertRegex(PAGE, rf"(?m)^{name}\(.* => ", name)
-        for name in ("add sub set format startOf endOf diff tz isSame isBefore isAfter isSameOrBefore isSameOrAfter second minute hour day dayOfYear week "
-                     "weekday month quarter year timestamp offsetName isValid isYesterday isToday isTomorrow isLeapYear").split():
-            self.assertRegex(PAGE, rf"(?m)^d\(.*\.{name}\(.* => ", name)
 
     def test_the_commands_of_the_page_run(self):
         lines = [line for block in re.findall(r"```sh\n(.*?)```", PAGE, flags=re.S) for line in block.splitlines()]

@@ -1,6 +1,5 @@
 """Section 4 of behaviour.md: expressions, each as that of a transform. Two rows here are one line of its table."""
-from rows import Row, error, saying
-from scratch import file
+from rows import Row, error
 
 PAYLOAD = '{"a":7,"b":2,"s":"ab","t":"5","n":null,"l":[3,1,2],"o":{"x":1,"y":{"z":2}}}'
 
@@ -10,11 +9,6 @@ def row(results, begins=None, differs=""):
     def observe(s):
         return {text: s.through({"transform": {"expression": text.replace("${", "$${")}}, PAYLOAD) for text in results}
     return Row(begins or next(iter(results)), observe, results, differs)
-
-
-def refused(text, words):
-    """Of an expression with which no route starts."""
-    return Row(text, lambda s: s.attempt(file("in.jsonl", {"transform": {"expression": text}}), None), (2, saying(words)))
 
 
 ROWS = [
@@ -54,7 +48,7 @@ ROWS = [
     row({"keys(o)": '["x","y"]', "values(o)": '[1,{"z":2}]'}),
     row({"o.y.z": "2", 'o["x"]': "1"}),
     row({"l[0]": "3", "l[9]": "null"}),
-    refused("l[-1]", "an index must be a non-negative integer"),
+    row({"l[-1]": "2"}, differs="the last element"),
     row({"l[0:1]": "[3,1]", "s[0:0]": '"a"'}),
     row({'split("a,b", ",")': '["a","b"]'}),
     row({'extract("a1b2","([0-9]).*([0-9])")': '["1b2","1","2"]'}),
@@ -63,7 +57,8 @@ ROWS = [
     row({"1 / 3": "0." + "3" * 28}, differs="28 digits, because numbers are [decimals](decisions/0019-decimals-of-our-own.md)"),
     row({"1/0": error("division by zero")}, differs="an error"),
     row({'a == "7"': "false", "t == 5": "false"}),
-    row(dict.fromkeys(["t > 4", '"a" < "b"', '1 < "2"'], error("only two numbers or two dates can be ordered"))),
+    row(dict.fromkeys(["t > 4", '"a" < "b"', '1 < "2"'], error("only two numbers, two strings or two dates can be ordered")) | {'"a" < "b"': "true"},
+        differs="two strings can be ordered"),
     row({"{k: a, j: b}": '{"k":7,"j":2}'}, differs='the order is kept, `{"k":7,"j":2}`'),
     row({"$root.a": "7"}),
     row({'d("2026-01-31").add(1,"month").format("%Y-%m-%d")': '"2026-02-28"'}),
@@ -76,6 +71,6 @@ ROWS = [
     row({"min([])": error("is undefined for an empty array")}),
     row({'isNumeric("1.0")': "true", "contains(l, 3)": "true"}),
     row({"null == missing": "true"}),
-    refused("sort(l)", 'there is no function "sort"'),
+    row({"sort(l)": "[1,2,3]"}, differs="the sorted array"),
     row({"flatMap([[1],[2]], #)": "[1,2]"}),
 ]

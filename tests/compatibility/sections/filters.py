@@ -32,7 +32,7 @@ ROWS = [
     row(("{}", "not (amount > 100)", KEEP), differs="keep"),
     row(("{}", "amount > 100 or true", KEEP), differs="keep"),
     row(('{"a":1,"b":"1"}', "a == b", DROP),
-        ('{"a":1,"b":"1"}', "a > b", error("only two numbers or two dates can be ordered"))),
+        ('{"a":1,"b":"1"}', "a > b", error("only two numbers, two strings or two dates can be ordered"))),
     row(('{"zip":"01234"}', 'zip == "01234"', KEEP),
         ('{"zip":"01234"}', "zip == 1234", KEEP)),
     row(('{"x":1}', "x", error("must be a boolean")),

@@ -1,0 +1,51 @@
+"""Runs the examples of the expression manual, and checks that it covers every function."""
+
+import re
+import unittest
+from pathlib import Path
+
+from oracle import evaluate_text
+
+ROOT = Path(__file__).resolve().parents[2]
+PAGES = [path.read_text() for path in [ROOT / "docs/expressions.md", *sorted(ROOT.glob("docs/functions/*.md"))]]
+PAYLOAD = re.search(r"```json\n(.*?)\n```", PAGES[0], flags=re.S)[1]
+BLOCKS = re.findall(r"```text\n(.*?)```", "\n".join(PAGES), flags=re.S)
+EXAMPLES = [line.rsplit(" => ", 1) for block in BLOCKS for line in block.splitlines() if " => " in line]
+
+
+def existing(names, form):
+    replies = evaluate_text([(form.format(name), "{}") for name in names])
+    return [
+        name
+        for name, reply in zip(names, replies, strict=True)
+        if not re.match('invalid: (there is no |expected a value, but found "[a-z])', reply)
+    ]
+
+
+class Manual(unittest.TestCase):
+    def test_each_example_gives_its_result(self):
+        self.assertGreater(len(EXAMPLES), 200)
+        self.assertIn(PAYLOAD, (ROOT / "docs/functions/README.md").read_text())
+        replies = evaluate_text([(expression, PAYLOAD) for expression, _ in EXAMPLES])
+        for (expression, expected), reply in zip(EXAMPLES, replies, strict=True):
+            with self.subTest(expression):
+                self.assertEqual(re.sub("^invalid:", "error:", reply.split("\n")[0]), expected)
+
+    def test_each_function_and_method_has_an_example(self):
+        sources = "".join(path.read_text() for path in ROOT.glob("core/expressions/**/*.cpp"))
+        words = sorted(set(re.findall(r'"([a-z][a-zA-Z0-9]*)"', sources)))
+        expressions = "\n".join(expression for expression, _ in EXAMPLES)
+        for form, prefix, minimum in (("{}()", r"(?<![\w.])", 100), ("x.{}()", r"\.", 25)):
+            names = existing(words, form)
+            self.assertGreater(len(names), minimum)
+            self.assertEqual([name for name in names if not re.search(rf"{prefix}{name}\(", expressions)], [])
+
+    def test_each_function_that_a_hint_recommends_exists(self):
+        hints = re.findall(r'\{"[\w ]+",\s+"(.*)"\}', (ROOT / "core/expressions/foreign_syntax.cpp").read_text())
+        names = sorted(set(re.findall(r"(\w+)\(", " ".join(hints))))
+        self.assertGreater(len(names), 50)
+        self.assertEqual(set(existing(names, "{}()")), set(names))
+
+
+if __name__ == "__main__":
+    unittest.main()
