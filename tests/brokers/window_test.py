@@ -5,6 +5,7 @@ import datetime
 import decimal
 import json
 import random
+import struct
 
 import bridge
 import databases
@@ -130,6 +131,22 @@ class Results(StepCase):
         self.assertEqual(self.lines(), results([1]))
         self.assertEqual(self.run_steps(events(62), window()), results([61, 62]))
 
+    def test_results_pass_through_steps_that_hold_messages(self):
+        hourly = window(size="1h", time="${metadata:window.start}", fields={"v": "collect(v)"})
+        unique = {"deduplication": {"store": "memory://", "key": "${message:id}", "ttl_seconds": 600}}
+        lines = self.run_steps(events(1, 2, 61, 3600), window(), unique, hourly, batch_size=1)
+        self.assertEqual(lines, results([[1, 2], [61]], [[3600]]))
+
+    def test_a_full_store_leaves_events_at_their_source(self):
+        source = self.append([compact({"at": EPOCH, "v": "x" * 3 * 10**6})])
+        running = self.host(r=route(with_steps(source, window(store="windows?max_bytes=1MiB")), file("out")))
+        self.assertTrue(running.wait_for("max_bytes"), running.text)
+        self.stop(running, code=1)
+        ledger = running.ledgers()["r"]
+        self.assertEqual((ledger["state"], ledger["returned"]), ("stopped", 1))
+        self.drain(with_steps(source, window()), file("out"))
+        self.assertEqual([len(line) for line in self.lines()], [3 * 10**6 + len('{"v":[""]}')])
+
     def test_check_states_the_guarantee(self):
         spool = {"dir_spool": {"path": "spool"}}
         for source, step, guarantee in (
@@ -211,6 +228,17 @@ class Crashes(StepCase):
         link.rewrite = cut_after_first_write
         self.assertEqual(self.run_steps(events(1, 2), window(store=self.redis_store(link.port))), results([1, 2]))
         self.assertEqual(link.accepted, 2)
+
+    def test_version_1_of_the_stored_format_opens(self):
+        def encode(*values):
+            return b"".join(struct.pack("<q", v) if isinstance(v, int) else struct.pack("<q", len(v)) + v for v in values)
+
+        part = b"L" + encode(b"60000 1(v) 7(v)") + b"C" + encode(EPOCH * 1000) + b"I" + encode(9)
+        tail = b"W" + encode(EPOCH * 1000, b"", 2) + encode(1, b"1.5", 0, 0, 0, b"") + encode(1, b"0", 0, 0, 0, b"1.5")
+        for key, value in (("head", b"mqb.window.1" + encode(7, 1, tail)), ("part/7/1000000000", part)):
+            self.redis.command("SET", f"{self.name}:window/{key}", b"%016x" % 1 + value)
+        step = window(store=self.redis_store(), fields={"sum": "sum(v)", "all": "collect(v)"})
+        self.assertEqual(self.run_steps(events(2), step), ['{"sum":3.5,"all":[1.5,2]}'])
 
     def test_an_outdated_writer_acknowledges_nothing(self):
         step = window(store=self.redis_store(), on_drain="keep", idle_timeout="0s")
