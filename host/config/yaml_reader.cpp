@@ -17,6 +17,8 @@ namespace mqb::config {
 
 namespace {
 
+constexpr const char* cut_by_comment = "\" #\" starts a YAML comment, which cuts this value short; put the whole value in quotes";
+
 position place_of(const YAML::Mark& mark) {
     return {static_cast<std::uint32_t>(mark.line + 1), static_cast<std::uint32_t>(mark.column + 1)};
 }
@@ -76,9 +78,7 @@ public:
         if (const std::string_view problem = lookalike_in(text);
             !problem.empty() && !is_text(mark, tag) && !std::exchange(has_warned_, true))
             warnings_.warning(place_of(mark), "", std::string{problem});
-        if (!is_text(mark, tag) && is_cut_by_comment(text, from_.from(mark)))
-            warnings_.warning(place_of(mark), "",
-                              "\" #\" starts a YAML comment, which cuts this value short; put the whole value in quotes");
+        if (!is_text(mark, tag) && is_cut_by_comment(text, from_.from(mark))) warnings_.warning(place_of(mark), "", cut_by_comment);
         to_.scalar(place(mark), text, is_text(mark, tag));
         remember(mark, anchor, shape::scalar, text, is_text(mark, tag));
     }
@@ -133,6 +133,20 @@ private:
     std::vector<YAML::anchor_t> open_;
 };
 
+// Inside {…} or […], a comment also takes the closing bracket, and the parser fails before it reports the value.
+void warn_of_swallowed_bracket(std::string_view text, findings& warnings) {
+    for (std::uint32_t number = 1; !text.empty(); ++number) {
+        const std::string_view line = text.substr(0, text.find('\n'));
+        text.remove_prefix(std::min(line.size() + 1, text.size()));
+        const std::string_view before = line.substr(0, line.find('#'));
+        const auto count = [&](char character) { return std::ranges::count(before, character); };
+        const bool has_comment = before.size() < line.size() && before.ends_with(' ') && count('"') % 2 == 0 && count('\'') % 2 == 0;
+        const bool is_in_flow = count('[') > count(']') || count('{') > count('}');
+        if (has_comment && is_in_flow && count('(') > count(')'))
+            return warnings.warning({number, static_cast<std::uint32_t>(before.size() + 1)}, "", cut_by_comment);
+    }
+}
+
 }  // namespace
 
 void read_yaml(const std::string& text, tree_builder& to, findings& warnings) {
@@ -148,7 +162,13 @@ void read_yaml(const std::string& text, tree_builder& to, findings& warnings) {
         if (parser.HandleNextDocument(ignored))
             throw unreadable(second.root() ? second.root()->at : position{},
                              "more than one document; remove the \"---\" or use separate files");
-    } catch (const YAML::Exception& e) { throw explain_yaml_error(text, static_cast<std::size_t>(e.mark.pos), e.msg); }
+    } catch (const YAML::Exception& e) {
+        warn_of_swallowed_bracket(text, warnings);
+        throw explain_yaml_error(text, static_cast<std::size_t>(e.mark.pos), e.msg);
+    } catch (const unreadable&) {
+        warn_of_swallowed_bracket(text, warnings);
+        throw;
+    }
 }
 
 }  // namespace mqb::config

@@ -277,6 +277,13 @@ class Extensions(Case):
         with self.assertRaisesRegex(mqbridge.BridgeError, "already provided by the plugin"):
             mqbridge.register_endpoint("file", Sink)
 
+    def test_the_steps_of_an_endpoint_run_from_top_to_bottom(self):
+        channel = {"memory": {"topic": "steps"}, "steps": [{"transform": {"expression": f"$root * 10 + {digit}"}} for digit in (1, 2)]}
+        with Consumer.from_config(channel) as consumer, Publisher.from_config(channel) as publisher:
+            publisher.send_json(9)
+            self.assertEqual([message.json() for message in consumer.poll(timeout_ms=PATIENCE * 1000)], [91212])
+            consumer.commit()
+
     def test_through_a_real_broker(self):
         source, target = json.loads(os.environ["MQB_TEST_ENDS"])
         self.route(map(str, range(100)), output=target).with_handler(lambda message: {"n": message.json()}).run()

@@ -44,7 +44,7 @@ public:
         }
     }
 
-    // The options that are set, and then, as comments, those that select one of several modes.
+    // The options that are set, and then, as comments, those that select or configure a mode.
     [[nodiscard]] std::string yaml() const {
         std::string set, others;
         for (const config::property& one : of_.properties) {
@@ -55,7 +55,7 @@ public:
                 set += line(one.name + ':', one.what);
                 for (const config::property& inner : one.what.properties)
                     set += inner.name == "escape_formulas" ? line("  escape_formulas: true", inner.what) : comments(inner, "  # ");
-            } else if (!one.what.choices.empty()) {
+            } else if (is_about_mode(one)) {
                 others += comments(one, "# ");
             }
         }
@@ -66,6 +66,13 @@ public:
 
 private:
     [[nodiscard]] bool is_shown(const config::property& one) const { return (one.what.sides & which_) != 0 && !one.what.is_deprecated; }
+
+    // An enumeration, or a block that is named after a value of one.
+    [[nodiscard]] bool is_about_mode(const config::property& option) const {
+        const auto selects_it = [&](const config::property& other) { return std::ranges::count(other.what.choices, option.name) != 0; };
+        const bool is_block = !option.what.properties.empty();
+        return !option.what.choices.empty() || (is_block && std::ranges::any_of(of_.properties, selects_it));
+    }
 
     [[nodiscard]] core::result<core::promises> capabilities() const {
         std::string json;
