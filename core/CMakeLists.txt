@@ -28,13 +28,29 @@ add_library(mqb_core STATIC
     expressions/json_document.cpp
     expressions/json_text.cpp
     expressions/lexer.cpp
+    expressions/library/addresses.cpp
     expressions/library/arrays.cpp
+    expressions/library/case_styles.cpp
     expressions/library/collections.cpp
     expressions/library/control.cpp
+    expressions/library/digests.cpp
+    expressions/library/encodings.cpp
     expressions/library/field_path.cpp
+    expressions/library/hashes.cpp
+    expressions/library/html.cpp
+    expressions/library/ids.cpp
+    expressions/library/json.cpp
+    expressions/library/logs.cpp
+    expressions/library/math.cpp
+    expressions/library/number_formats.cpp
     expressions/library/objects.cpp
     expressions/library/paths.cpp
+    expressions/library/patterns.cpp
+    expressions/library/records.cpp
     expressions/library/sorting.cpp
+    expressions/library/strings.cpp
+    expressions/library/text_support.cpp
+    expressions/library/urls.cpp
     expressions/machine.cpp
     expressions/machine_access.cpp
     expressions/machine_closures.cpp
@@ -202,8 +218,3 @@ mqb_add_test(core_handlers LABEL unit SOURCES handlers/function_handlers_test.cp
                      handlers/json_binding_test.cpp handlers/typed_handlers_test.cpp owned_message_test.cpp
              LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_buffer SINGLE_THREADED LABEL unit SOURCES middlewares/buffer/buffer_consumer_test.cpp middlewares/buffer/buffer_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
-
-# `mqbridge plugins` hashes every plugin, which takes about 50 times as long without optimisation.
-if(CMAKE_BUILD_TYPE STREQUAL "Debug")
-    set_source_files_properties(sha256_sum.cpp PROPERTIES COMPILE_OPTIONS -O2 SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
-endif()

@@ -2,6 +2,7 @@
 
 #include "core/expressions/foreign_syntax.hpp"
 #include "core/expressions/library/collections.hpp"
+#include "core/expressions/library/text_library.hpp"
 #include "core/text/near_match.hpp"
 
 #include <algorithm>
@@ -20,6 +21,7 @@ std::vector<function> made() {
                             collections::array_functions(), collections::control_functions(), collections::object_functions(),
                             collections::path_functions(), collections::sorting_functions(), functions::of_dates()})
         out.insert(out.end(), part.begin(), part.end());
+    text_library::append_functions(out);
     return out;
 }
 

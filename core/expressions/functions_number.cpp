@@ -83,8 +83,28 @@ value avg(const call& c) {
 
 bool is_less(const decimal& a, const decimal& b) noexcept { return compare(a, b) < 0; }
 
-value min(const call& c) { return value::of(*std::ranges::min_element(numbers(c, false), is_less)); }
-value max(const call& c) { return value::of(*std::ranges::max_element(numbers(c, false), is_less)); }
+// `direction` is -1 for the least and 1 for the greatest.
+value extreme_operand(const call& c, int direction) {
+    const auto operands = c.size() == 1 && c[0].is_list() ? c.by.elements_of(c.at, c[0]) : c.arguments;
+    if (operands.empty() || (!operands[0].is_text() && operands[0].what != kind::date)) {
+        const auto decimals = numbers(c, false);
+        return value::of(direction < 0 ? *std::ranges::min_element(decimals, is_less) : *std::ranges::max_element(decimals, is_less));
+    }
+    c.by.spend(c.at, operands.size());
+    value best = operands[0];
+    for (const value& operand : operands) {
+        decimal parsed;
+        // As text, "9" would be greater than "10".
+        if (operand.is_text() && c.by.read_number(c.at, c.by.text_of(operand), parsed) != reading::not_a_number)
+            c.by.fail(c.at,
+                      '"' + c.by.described(c.at) + "\" has a number in a string; convert it with number(x), or use sort to order text");
+        if (c.by.order(c.at, operand, best) * direction > 0) best = operand;
+    }
+    return best;
+}
+
+value min(const call& c) { return extreme_operand(c, -1); }
+value max(const call& c) { return extreme_operand(c, 1); }
 
 value median(const call& c) {
     const auto all = numbers(c, false);

@@ -1,6 +1,7 @@
 // Functions about texts: upper lower trim startsWith endsWith split fuzzyMatch.
 #include "core/expressions/functions.hpp"
 #include "core/expressions/json_text.hpp"
+#include "core/expressions/library/text_support.hpp"
 #include "core/expressions/machine.hpp"
 #include "core/expressions/text_case.hpp"
 
@@ -21,6 +22,7 @@ std::size_t place_of(std::string_view part, std::string_view text, std::size_t f
 namespace {
 
 std::string_view text(const call& c, std::size_t i) {
+    if (c[i].is_bytes()) return text_library::read_text(c, i);
     if (!c[i].is_text())
         c.by.fail(c.at, "argument " + std::to_string(i + 1) + " of \"" + c.by.described(c.at) + "\" must be a string, but is of type " +
                             std::string{type_name(c[i].what)});
@@ -41,23 +43,31 @@ value each_letter(const call& c) {
 
 value trim(const call& c) {
     const std::string_view t = text(c, 0);
+    if (c.size() > 1) {
+        const std::string_view characters = text(c, 1);
+        return value::of(text_library::strip_end(c, text_library::strip_start(c, t, characters), characters));
+    }
     constexpr std::string_view blanks = " \t\r\n\f\v";
     const std::size_t from = t.find_first_not_of(blanks);
     return value::of(from == std::string_view::npos ? std::string_view{} : t.substr(from, t.find_last_not_of(blanks) - from + 1));
 }
 
-value starts_with(const call& c) { return value::of(text(c, 0).starts_with(text(c, 1))); }
-value ends_with(const call& c) { return value::of(text(c, 0).ends_with(text(c, 1))); }
+std::string_view text_or_bytes(const call& c, std::size_t i) { return c[i].is_bytes() ? text_library::read_bytes(c, i) : text(c, i); }
+
+value starts_with(const call& c) { return value::of(text_or_bytes(c, 0).starts_with(text_or_bytes(c, 1))); }
+value ends_with(const call& c) { return value::of(text_or_bytes(c, 0).ends_with(text_or_bytes(c, 1))); }
 
 value split(const call& c) {
     const std::string_view t = text(c, 0), by = text(c, 1);
     if (by.empty()) c.by.fail(c.at, "the separator must not be empty");
     std::size_t count = 1;
     for (std::size_t at = place_of(by, t); at != std::string_view::npos; at = place_of(by, t, at + by.size())) ++count;
+    count = std::min(count, text_library::read_count(c, 2, count));
+    if (count == 0) text_library::reject(c, 2, "must be at least 1");
     const std::span<value> out = c.by.memory().array<value>(count);
     std::size_t from = 0;
     for (value& v : out) {
-        const std::size_t to = place_of(by, t, from);
+        const std::size_t to = &v == &out.back() ? t.size() : place_of(by, t, from);
         v = value::of(t.substr(from, to - from));
         from = to + by.size();
     }
@@ -124,10 +134,10 @@ value fuzzy_match(const call& c) {
 
 constexpr std::array<function, 7> all = {{{"upper", 1, 1, false, true, &each_letter<&upper_case>},
                                           {"lower", 1, 1, false, true, &each_letter<&lower_case>},
-                                          {"trim", 1, 1, false, true, &trim},
+                                          {"trim", 1, 2, false, true, &trim},
                                           {"startsWith", 2, 2, false, true, &starts_with},
                                           {"endsWith", 2, 2, false, true, &ends_with},
-                                          {"split", 2, 2, false, true, &split},
+                                          {"split", 2, 3, false, true, &split},
                                           {"fuzzyMatch", 2, 2, false, true, &fuzzy_match}}};
 
 }  // namespace

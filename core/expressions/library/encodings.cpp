@@ -1,0 +1,132 @@
+// Functions that convert between bytes and text: base64, hex and character sets.
+#include "core/expressions/library/text_library.hpp"
+#include "core/expressions/library/text_support.hpp"
+
+#include <iconv.h>
+
+#include <cerrno>
+
+namespace mqb::core::expressions::text_library {
+
+namespace {
+
+constexpr std::string_view decoded_types[] = {"string", "bytes"};
+
+value decoded_value(const call& c, std::string_view bytes) {
+    if (decoded_types[read_choice(c, 1, decoded_types)] == "bytes") return value::of(bytes, kind::bytes);
+    if (!is_valid_utf8(bytes)) reject(c, 0, "does not decode to UTF-8 text; for binary data, pass \"bytes\" as the second argument");
+    return value::of(bytes);
+}
+
+constexpr std::uint8_t no_sextet = 64;
+constexpr auto base64_sextets = [] {
+    constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    std::array<std::uint8_t, 256> sextets{};
+    sextets.fill(no_sextet);
+    for (std::uint8_t i = 0; i < 64; ++i) sextets[static_cast<unsigned char>(alphabet[i])] = i;
+    sextets['-'] = sextets['+'];
+    sextets['_'] = sextets['/'];
+    return sextets;
+}();
+
+value decode_base64_text(const call& c) {
+    const std::string_view text = read_bytes(c, 0);
+    text_builder out{c, text.size() / 4 * 3 + 2};
+    std::uint32_t bits = 0;
+    std::size_t bit_count = 0;
+    std::size_t padding = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        if (text[at] == '\n' || text[at] == '\r') continue;
+        if (text[at] == '=') {
+            ++padding;
+            continue;
+        }
+        const std::uint8_t sextet = base64_sextets[static_cast<unsigned char>(text[at])];
+        if (sextet == no_sextet || padding != 0) reject_syntax(c, "base64", "unexpected character", at);
+        bits = bits << 6 | sextet;
+        bit_count += 6;
+        if (bit_count < 8) continue;
+        bit_count -= 8;
+        out.push(static_cast<char>(bits >> bit_count));
+    }
+    // Each "=" stands for two unused bits. Without padding, unused bits that are set show that the text was cut.
+    const bool is_complete = padding != 0 ? padding * 2 == bit_count : (bits & ((1u << bit_count) - 1)) == 0;
+    if (bit_count == 6 || !is_complete) reject(c, 0, "is not valid base64: it is cut short or wrongly padded");
+    return decoded_value(c, out.view());
+}
+
+value encode_hex_text(const call& c) {
+    if (c[0].is_number()) reject(c, 0, "is a number; use formatInt(x, 16)");
+    return hex_value(c, read_bytes(c, 0));
+}
+
+value decode_hex_text(const call& c) {
+    std::string_view rest = read_bytes(c, 0);
+    const std::string_view digits = take_digits(rest, 16);
+    if (!rest.empty()) reject_syntax(c, "hex", "unexpected character", digits.size());
+    if (digits.size() % 2 != 0) reject(c, 0, "is not valid hex: the number of digits is odd");
+    text_builder out{c, digits.size() / 2};
+    for (std::size_t at = 0; at < digits.size(); at += 2)
+        out.push(static_cast<char>(digit_value(digits[at]) << 4 | digit_value(digits[at + 1])));
+    return decoded_value(c, out.view());
+}
+
+using charset_converter = std::unique_ptr<void, int (*)(iconv_t)>;
+
+// Null if the character set is unknown.
+charset_converter open_charset(const std::string& name, bool is_decoding) {
+    iconv_t handle = is_decoding ? ::iconv_open("UTF-8", name.c_str()) : ::iconv_open(name.c_str(), "UTF-8");
+    return {reinterpret_cast<std::intptr_t>(handle) == -1 ? nullptr : handle, &::iconv_close};
+}
+
+// A converter has state, so each call opens its own. The one that the program holds keeps the C library's module loaded.
+prepared_data prepare_charset(const call_site& site) {
+    const std::string name{site.literal_text(1).value_or("")};
+    // iconv takes a name without letters for the locale's character set, and "/" for options that drop characters.
+    const bool is_plain_name = !name.empty() && digit_value(name[0]) != no_digit && name.find('/') == npos;
+    if (!is_plain_name) site.fail(1, "the character set must be a string literal such as \"ISO-8859-1\"");
+    auto converter = open_charset(name, true);
+    if (!converter) site.fail(1, "unknown character set; \"iconv -l\" lists the names");
+    return converter;
+}
+
+value convert_charset(const call& c, bool is_decoding) {
+    const std::string_view input = is_decoding ? read_bytes(c, 0) : read_text(c, 0);
+    const std::string name{read_text(c, 1)};
+    c.by.spend(c.at, 32);
+    const auto converter = open_charset(name, is_decoding);
+    if (!converter) reject(c, 1, "cannot be loaded");
+    text_builder out{c, input.size()};
+    char* next_input = const_cast<char*>(input.data());
+    std::size_t input_left = input.size();
+    for (bool is_flushing = false; !is_flushing;) {
+        is_flushing = input_left == 0;
+        char block[16384];
+        char* next_output = block;
+        std::size_t room = sizeof block;
+        const std::size_t status = ::iconv(converter.get(), is_flushing ? nullptr : &next_input, &input_left, &next_output, &room);
+        const bool is_block_full = status == npos && errno == E2BIG;
+        if (status != 0 && !is_block_full) reject_syntax(c, name, "unconvertible character", input.size() - input_left);
+        out.append({block, next_output});
+    }
+    if (!is_decoding) return value::of(out.view(), kind::bytes);
+    if (!is_valid_utf8(out.view())) reject(c, 0, "has a character outside Unicode");
+    return out.finish();
+}
+
+constexpr function encoding_table[] = {
+    {"base64", 1, 1, false, true, [](const call& c) { return base64_value(c, read_bytes_or_scalar(c, 0), false); }},
+    {"base64Url", 1, 1, false, true, [](const call& c) { return base64_value(c, read_bytes_or_scalar(c, 0), true); }},
+    {"decodeBase64", 1, 2, false, true, &decode_base64_text, &prepare_choice<1, decoded_types>},
+    {"decodeBase64Url", 1, 2, false, true, &decode_base64_text, &prepare_choice<1, decoded_types>},
+    {"hex", 1, 1, false, true, &encode_hex_text},
+    {"decodeHex", 1, 2, false, true, &decode_hex_text, &prepare_choice<1, decoded_types>},
+    {"encodeText", 2, 2, false, true, [](const call& c) { return convert_charset(c, false); }, &prepare_charset},
+    {"decodeText", 2, 2, false, true, [](const call& c) { return convert_charset(c, true); }, &prepare_charset},
+};
+
+}  // namespace
+
+std::span<const function> encoding_functions() noexcept { return encoding_table; }
+
+}  // namespace mqb::core::expressions::text_library
