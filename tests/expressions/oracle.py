@@ -68,12 +68,15 @@ def comparable(value: Any) -> Any:
     return ("bool", value) if isinstance(value, bool) else value
 
 
+def driver() -> Path:
+    """The driver that was built last."""
+    return max(Path(os.environ["MQB_TEST_BUILD"], "bin").glob("expression_driver*"), key=os.path.getmtime)
+
+
 def evaluate_text(cases: Sequence[tuple[str, str]]) -> list[str]:
     """The driver's output for each pair of an expression and a payload."""
-    drivers = Path(os.environ["MQB_TEST_BUILD"], "bin").glob("expression_driver*")
-    newest = max(drivers, key=os.path.getmtime)
     request = "".join(f"{expression}\0{payload}\0" for expression, payload in cases)
-    reply = subprocess.run([newest], input=request.encode(errors="surrogateescape"), stdout=subprocess.PIPE, check=True, timeout=600)
+    reply = subprocess.run([driver()], input=request.encode(errors="surrogateescape"), stdout=subprocess.PIPE, check=True, timeout=600)
     return reply.stdout.decode().split("\0")[:-1]
 
 

@@ -12,6 +12,7 @@ import json
 import logging.handlers
 import math
 import re
+import subprocess
 import time
 import unittest
 import uuid
@@ -21,7 +22,7 @@ from decimal import ROUND_HALF_EVEN, ROUND_HALF_UP, Decimal
 from functools import partial, reduce
 from urllib import parse
 
-from oracle import OracleTest, document, dumps, evaluate, loads, number, text
+from oracle import OracleTest, document, driver, dumps, evaluate, loads, number, text
 
 nonempty = partial(text, shortest=1)
 repetitive = partial(text, alphabet="aaé, ")
@@ -78,6 +79,9 @@ class Tasks(OracleTest):
         for expression in ("uuid()", "uuidV7()", "ulid()", "nanoid()", "hex(randomBytes(7))"):
             ids = evaluate(expression, [{}] * 200) + evaluate(expression, [{}] * 200)
             self.assertEqual(len({identifier[-14:] for identifier in ids}), 400, expression)
+
+    def test_TP5_a_forked_process_does_not_repeat_its_parent(self):
+        self.assertEqual(len(set(subprocess.check_output([driver(), "--fork"], input=b"", timeout=600).split())), 3)
 
 
 class Strings(OracleTest):

@@ -34,6 +34,7 @@ add_library(fuzz_mutations OBJECT EXCLUDE_FROM_ALL mutations.cpp)
 target_include_directories(fuzz_mutations PRIVATE "${PROJECT_SOURCE_DIR}")
 
 mqb_add_fuzz(expressions SOURCES expressions.cpp LIBS mqb::core)
+mqb_add_fuzz(text_functions SOURCES text_functions.cpp LIBS mqb::core RUNS 10000)
 mqb_add_fuzz(templates SOURCES templates.cpp LIBS mqb::core)
 mqb_add_fuzz(transform SOURCES transform.cpp LIBS mqb::core Boost::json)
 mqb_add_fuzz(metadata SOURCES metadata.cpp LIBS mqb::core mqb::sdk)

@@ -96,7 +96,8 @@ prepared_data prepare_replacement(const call_site& site) {
         part.literal = take_until(rest, "$");
         if (dollar == npos) break;
         const auto index = take_group_reference(rest, *plan->regex);
-        if (!index) site.fail(2, "the replacement refers to a group that the pattern does not have; write $$ for a dollar sign");
+        if (!index)
+            site.fail(2, "the replacement refers to a group that the pattern does not have; a dollar sign is $$, or $$$$ in a route file");
         part.group_index = *index;
     }
     return plan;

@@ -163,8 +163,8 @@ value object_of_pairs(const call& c, std::span<member> pairs) {
         }
         by_key[start]->what = repeats.finish();
     }
-    const auto removed = std::ranges::remove_if(pairs, [](const member& pair) { return pair.what.is_null(); });
-    return value::of(std::span<const member>{pairs.first(pairs.size() - removed.size())});
+    const auto last = std::remove_if(pairs.begin(), pairs.end(), [](const member& pair) { return pair.what.is_null(); });
+    return value::of(std::span<const member>{pairs.begin(), last});
 }
 
 bool is_valid_utf8(std::string_view bytes) noexcept {
