@@ -84,6 +84,9 @@ add_library(mqb_core STATIC
     ledger/ledger_departures.cpp
     ledger/ledger_lanes.cpp
     ledger/ledger_settle.cpp
+    middlewares/absent_fields/absent_field_watch.cpp
+    middlewares/absent_fields/field_search.cpp
+    middlewares/absent_fields/watched_fields.cpp
     middlewares/buffer/buffer.cpp
     middlewares/buffer/buffer_consumer.cpp
     middlewares/buffer/buffer_publisher.cpp
@@ -124,9 +127,11 @@ add_library(mqb_core STATIC
     middlewares/timed_send.cpp
     middlewares/timeout.cpp
     middlewares/timeout_publisher.cpp
+    middlewares/transform/payload_format.cpp
     middlewares/transform/transform.cpp
     middlewares/transform/transform_coercion.cpp
     middlewares/transform/transform_mapping.cpp
+    middlewares/transform/transform_metadata.cpp
     middlewares/transform/transform_schema.cpp
     reconnect/connection.cpp
     reconnect/reconnecting_consumer.cpp
@@ -178,6 +183,7 @@ add_library(mqb_core STATIC
     structural/switch.cpp
     structural/switch_choice.cpp
     structural/switch_publisher.cpp
+    templates/expression_token.cpp
     templates/renderer.cpp
     templates/template_parser.cpp
     templates/text_forms.cpp

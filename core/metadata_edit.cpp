@@ -1,5 +1,7 @@
 #include "core/metadata_edit.hpp"
 
+#include "core/metadata_entries.hpp"
+
 #include <algorithm>
 #include <atomic>
 #include <cstring>
@@ -113,6 +115,20 @@ std::vector<std::string_view> all_texts_of(const buffer& block, std::string_view
     while (next(rest, e))
         if (e.type == text_type && e.key == key) all.push_back(e.value);
     return all;
+}
+
+void list_keys(const buffer& block, std::vector<std::string_view>& keys) {
+    keys.clear();
+    std::string_view rest = block.text();
+    for (entry e; next(rest, e);) keys.push_back(e.key);
+}
+
+void mark_as_bytes(const counted_block& block, std::string_view key) noexcept {
+    constexpr std::uint8_t bytes_type = 1;
+    const metadata_entry found = last_entry(block.get(), key);
+    if (found.type < 0) return;
+    const auto value_offset = static_cast<std::size_t>(found.value.data() - block.get().text().data());
+    block.bytes()[value_offset - key.size() - head_size] = bytes_type;
 }
 
 counted_block edited(const buffer& block, std::span<const text_edit> edits) {

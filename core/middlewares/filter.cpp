@@ -1,6 +1,8 @@
 #include "core/middlewares/filter.hpp"
 
 #include "core/expressions/evaluator.hpp"
+#include "core/middlewares/absent_fields/absent_field_watch.hpp"
+#include "core/middlewares/expression_warnings.hpp"
 #include "core/middlewares/field_case_check.hpp"
 
 #include <boost/json/parse.hpp>
@@ -14,16 +16,29 @@ namespace {
 
 class filter_stage final : public message_stage {
 public:
-    filter_stage(expressions::program condition, bool discards) : condition_(std::move(condition)), discards_(discards) {}
+    filter_stage(expressions::program condition, bool discards) : condition_(std::move(condition)), discards_(discards) {
+        add_warnings(warnings_, condition_);
+    }
 
     staged apply(message& m, std::vector<counted_block>&, std::string& why) override {
         if (case_check_.is_due()) case_check_.inspect(m.payload.text(), condition_.internal().fields);
-        const auto holds = evaluator_.holds(condition_, m.payload, m.metadata);
+        if (watch_) watch_->observe(m);
+        const auto holds = evaluator_.holds(condition_, m);
         if (holds) return *holds ? staged::passes : staged::filtered;
         why = holds.error().text;
         return discards_ ? staged::discarded : staged::refused;
     }
-    std::string take_warning() override { return case_check_.take_warning(); }
+    std::string take_warning() override {
+        if (std::string text = case_check_.take_warning(); !text.empty()) return text;
+        if (watch_) add_warning(warnings_, watch_->take_warning());
+        return take_warnings(warnings_, evaluator_);
+    }
+    std::shared_ptr<absent_field_watch> make_field_watch() const override {
+        std::vector<watched_field> fields;
+        add_watched_fields(condition_, reliance::required, true, fields);
+        return std::make_shared<absent_field_watch>(std::move(fields));
+    }
+    void use_field_watch(const std::shared_ptr<absent_field_watch>& shared) override { watch_ = shared; }
     bool is_stateless() const noexcept override { return true; }
     void use_document(const std::shared_ptr<expressions::json_document>& shared) override { evaluator_ = expressions::evaluator{shared}; }
 
@@ -32,6 +47,8 @@ private:
     const bool discards_;
     expressions::evaluator evaluator_;
     field_case_check case_check_;
+    std::shared_ptr<absent_field_watch> watch_;
+    std::string warnings_;
 };
 
 }  // namespace

@@ -80,7 +80,7 @@ result<std::unique_ptr<message_stage>> id_factory::make(std::string_view config,
     const std::string_view text{source->get_string().data(), source->get_string().size()};
     auto made = templates::compile(text);
     if (!made) return failure{status::bad_config, made.error().text, expressions::excerpt(text, made.error())};
-    if (made->is_constant())
+    if (!made->reads_message() && !made->generates())
         return failure{status::bad_config, "would be the same for all messages: add a token such as ${payload:order.id}"};
     return std::unique_ptr<message_stage>{std::make_unique<id_stage>(std::move(*made))};
 }

@@ -1,5 +1,6 @@
 #include "core/middlewares/metadata.hpp"
 
+#include "core/metadata_entries.hpp"
 #include "core/middlewares/config_fields.hpp"
 #include "core/templates/renderer.hpp"
 
@@ -14,6 +15,7 @@ struct metadata_rules {
     std::vector<std::string> remove;
     std::map<std::string, std::string, std::less<>> rename;
     std::vector<std::pair<std::string, templates::text_template>> set;
+    bool computes_text_key = false;
 };
 
 class metadata_stage final : public message_stage {
@@ -26,12 +28,19 @@ public:
         for (std::size_t i = 0; i < values.size(); ++i) {
             const auto& [key, source] = rules_.set[i];
             const templates::rendering rendered = renderer_.append(values[i], source, m);
+            if (rendered.of == templates::lack::evaluation) {
+                why = '"' + key + "\": " + templates::why_not(source, rendered);
+                return staged::refused;
+            }
             if (rendered.is_whole())
                 edits.push_back({key, values[i]});
             else if (!std::exchange(has_warned_, true))
                 why = '"' + key + "\" is not set: " + templates::why_not(source, rendered) + "; further cases are not logged";
         }
-        counted_block block = rekeyed(m.metadata, [&](std::string_view key) { return key_for(key, m.metadata); });
+        const bool has_new_key = rules_.computes_text_key && std::ranges::find(edits, "key", &text_edit::key) != edits.end();
+        counted_block block = rekeyed(m.metadata, [&](std::string_view key) {
+            return has_new_key && describes_record_key(key) ? std::string_view{} : key_for(key, m.metadata);
+        });
         if (!block.get().is_null() && !edits.empty()) block = edited(block.get(), edits);
         if (block.get().is_null()) {
             why = "the metadata would exceed 4096 entries or 16 MiB";
@@ -57,7 +66,11 @@ private:
     bool has_warned_ = false;
 };
 
-bool is_metadata_key(std::string_view key) { return !key.empty() && key.size() <= UINT16_MAX && key.find('\0') == key.npos; }
+// Such a token gives base64, which an output decodes again if the old key was binary.
+bool may_encode_bytes(const templates::text_template& value) {
+    const auto& parts = value.internal().parts;
+    return parts.size() == 1 && (parts[0].from == templates::token_source::metadata || parts[0].through == templates::token_filter::base64);
+}
 
 }  // namespace
 
@@ -80,13 +93,14 @@ result<std::unique_ptr<message_stage>> metadata_factory::make(std::string_view c
     failure bad_key{status::bad_config, "a metadata key must be 1 to 65535 bytes long and must not contain U+0000"};
     metadata_rules rules{fields->texts("remove"), {}, {}};
     for (const auto& [from, to] : fields->text_map("rename")) {
-        if (!is_metadata_key(to)) return bad_key;
+        if (!is_valid_metadata_key(to)) return bad_key;
         rules.rename.emplace(from, to);
     }
     for (const auto& [key, source] : fields->text_map("set")) {
-        if (!is_metadata_key(key)) return bad_key;
+        if (!is_valid_metadata_key(key)) return bad_key;
         auto compiled = templates::compile(source);
         if (!compiled) return failure{status::bad_config, compiled.error().text, expressions::excerpt(source, compiled.error())};
+        if (key == "key") rules.computes_text_key = !may_encode_bytes(*compiled);
         rules.set.emplace_back(key, std::move(*compiled));
     }
     if (rules.remove.empty() && rules.rename.empty() && rules.set.empty())

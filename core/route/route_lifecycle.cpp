@@ -1,6 +1,7 @@
 // route_lifecycle: running_route from its creation to its final status.
 #include "core/route/running_route.hpp"
 
+#include "core/fallible_order_key.hpp"
 #include "core/ledger/endpoint_dead_letters.hpp"
 #include "core/middlewares/config_fields.hpp"
 #include "core/route/nested_chain.hpp"
@@ -30,10 +31,16 @@ std::uint64_t coarse_now() noexcept {
     ::clock_gettime(CLOCK_MONOTONIC_COARSE, &t);
     return static_cast<std::uint64_t>(t.tv_sec) * 1'000'000'000 + static_cast<std::uint64_t>(t.tv_nsec);
 }
+
+route_definition with_order_warning(route_definition definition, logger& log) {
+    if (auto* key = definition.order_by.target<fallible_order_key>())
+        key->warn = [&log, route = definition.name](const std::string& text) { log.write(log_level::warning, route, "order_by", text); };
+    return definition;
+}
 }  // namespace
 
 running_route::running_route(route_definition definition, const route_environment& in)
-    : definition_(std::move(definition)), in_(in), log_(definition_.borrows_output ? borrower_log_ : in.log),
+    : definition_(with_order_warning(std::move(definition), in.log)), in_(in), log_(definition_.borrows_output ? borrower_log_ : in.log),
       own_clock_(in.clock_for(box_)), since_(std::chrono::system_clock::now()), started_(std::chrono::steady_clock::now()) {
     receive_.self = this;
     receive_.done = [](call& c, status answer) noexcept {

@@ -141,14 +141,12 @@ bool aggregate_stage::fold_fields(const message& m, const aggregate_entry& entry
 
 bool aggregate_stage::fold_expression(const message& m, const aggregate_entry& entry, share& one, key_state& next) {
     const std::string& before = one.state->value.json;
-    auto made = evaluator_.json(*entry.expression, m.payload, m.metadata, before);
+    auto made = evaluator_.json(*entry.expression, m, before);
     if (made) {
         if (made->size() > largest_stored_value) return one.result = "the state for this key would be larger than 1 MiB", false;
         next.json = *made;
         const std::string_view shown = entry.emits_previous ? before : next.json;
-        made = entry.output && !shown.empty() ? evaluator_.json(*entry.output, m.payload, m.metadata, shown)
-               : shown.empty()                ? "null"
-                                              : shown;
+        made = entry.output && !shown.empty() ? evaluator_.json(*entry.output, m, shown) : shown.empty() ? "null" : shown;
     }
     one.result = made ? *made : made.error().text;
     return made.has_value();

@@ -65,8 +65,11 @@ lookup_stage::question lookup_stage::question_about(const message& m, const look
     std::vector<std::string> texts;
     texts.reserve(entry.metadata.size() + 1);
     bool fits = true;
+    std::string evaluation_error;
     const auto rendered = [&](const templates::text_template& from) -> std::string_view {
-        fits &= renderer_.append(texts.emplace_back(), from, m).what != templates::rendered::too_long;
+        const templates::rendering text = renderer_.append(texts.emplace_back(), from, m);
+        fits &= text.what != templates::rendered::too_long;
+        if (text.of == templates::lack::evaluation) evaluation_error = templates::why_not(from, text);
         return texts.back();
     };
     // What says where the message was going, and who waits for it, is not for the one who is asked.
@@ -76,6 +79,10 @@ lookup_stage::question lookup_stage::question_about(const message& m, const look
     question out{
         owned_message{message{m.id, m.lane, 0, 0, entry.payload ? buffer_of(rendered(*entry.payload)) : m.payload, metadata.get()}}};
     if (!fits || (metadata.get().is_null() && !entry.metadata.empty())) out.what = verdict::refused, out.why = "the request is too large";
+    if (!evaluation_error.empty()) {
+        out.what = verdict::refused;
+        out.why = std::move(evaluation_error);
+    }
     if (entry.cache_ns == 0 || out.what == verdict::refused) return out;
     out.key = entry.where;
     for (const std::string& text : texts) out.key += std::to_string(text.size()) + ':' + text;

@@ -43,7 +43,9 @@ std::optional<templates::text_template> config_part::key_template() const {
     auto made = has("key") ? template_of("key", text("key", {})) : std::nullopt;
     if (made && !made->reads_message()) complain("key", "does not depend on the message: use a token such as ${payload:order.id}");
     if (made && made->reads_message() && made->generates())
-        complain("key", "must not contain ${gen:…}, because a redelivered message would get a different key");
+        complain("key",
+                 "must not contain ${gen:…}, because a redelivered message would get a different key; the same applies to functions such "
+                 "as uuid() and now()");
     return made;
 }
 

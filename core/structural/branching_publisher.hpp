@@ -21,12 +21,12 @@ public:
         : branches_(std::move(all)), keeps_order_(keeps_order), failed_(branches_.size()), others_(branches_) {}
 
     status connect(call& c) final { return others_.connect(c); }
-    status close(call& c) final { return others_.close(c); }
+    status close(call& c) override { return others_.close(c); }
     status send(send_call& c) final;
     // The end of the input concerns all of them; whatever else is asked, several cannot answer as one.
     status control(control_call& c) final { return c.id == "input.ended" ? others_.control(c) : status::unsupported; }
     void cancel(call& c) final;
-    void listen(event_sink* sink) final;
+    void listen(event_sink* sink) override;
 
 protected:
     struct one_send;

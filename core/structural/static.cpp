@@ -106,8 +106,9 @@ public:
         if (template_.is_constant()) {
             batch->messages.resize(n);
             for (message& m : batch->messages) m.payload = body_.get();
-        } else {
-            render(*batch, n, c.max_bytes != 0 ? c.max_bytes : usual_bytes);
+        } else if (const auto rendered = render(*batch, n, c.max_bytes != 0 ? c.max_bytes : usual_bytes); !rendered) {
+            c.texts.set(whole_call, rendered.error().text);
+            return rendered.error().what;
         }
         batch->unsettled = batch->messages.size();
         ids_.start(static_cast<std::uint64_t>(std::chrono::nanoseconds{std::chrono::system_clock::now().time_since_epoch()}.count()));
@@ -135,11 +136,12 @@ public:
 
 private:
     // Up to n messages, each with a text of its own, in one block. There is no message that a token could look at.
-    void render(static_batch& batch, std::uint64_t n, std::uint64_t most_bytes) {
+    result<void> render(static_batch& batch, std::uint64_t n, std::uint64_t most_bytes) {
         texts_.clear();
         std::vector<std::size_t> ends;
         while (ends.size() < n && (ends.empty() || texts_.size() + texts_.size() / ends.size() <= most_bytes)) {
-            (void)renderer_.append(texts_, template_, {});
+            const templates::rendering body = renderer_.append(texts_, template_, {});
+            if (body.has_failed()) return failure{status::bad_config, "static: body: " + templates::why_not(template_, body)};
             ends.push_back(texts_.size());
         }
         batch.texts = block_of(texts_);
@@ -150,6 +152,7 @@ private:
             from = end;
         }
         if (texts_.capacity() > most_kept) std::string{}.swap(texts_);
+        return {};
     }
 
     const templates::text_template template_;
@@ -196,7 +199,7 @@ private:
         if (!template_.is_constant()) {
             text_.clear();
             const templates::rendering made = renderer_.append(text_, template_, asked);
-            if (made.what == templates::rendered::too_long) {
+            if (made.has_failed()) {
                 c.outcomes[i].set(send_result::refused);
                 c.texts.set(i, "static: body: " + templates::why_not(template_, made));
                 return false;

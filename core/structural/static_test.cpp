@@ -240,7 +240,7 @@ TEST_CASE("the mistake of a template is one of the configuration, what is no tok
     const auto why = static_factory{}.promise(R"("n=${gen:count}")", consumer_side);
     REQUIRE_FALSE(why.has_value());
     CHECK(why.error().what == status::bad_config);
-    CHECK(why.error().text == "body: unknown selector: ${gen:…} supports uuid, now, timestamp, counter and random(a,b)");
+    CHECK(why.error().text == "body: unknown selector: ${gen:…} supports uuid, uuid4, now, timestamp, counter and random(a,b)");
     CHECK(why.error().excerpt == "  n=${gen:count}\n          ^^^^^");
     made<publisher> text(R"({"body":"$${payload:x} ${other:x} $x","raw":true})");
     answered_send c(1);

@@ -55,8 +55,9 @@ boost::asio::awaitable<result<std::unique_ptr<publisher>>> switch_factory::make_
     auto making = make_branches(context);
     auto made = co_await std::move(making);
     if (!made) co_return made.error();
+    stage_log log{context.log, "switch", context.route, context.path};
     co_return std::unique_ptr<publisher>{
-        std::make_unique<switch_publisher>(std::move(*made), promised->has(promises::ordered_retry), std::move(*choice))};
+        std::make_unique<switch_publisher>(std::move(*made), promised->has(promises::ordered_retry), std::move(*choice), std::move(log))};
 }
 
 }  // namespace mqb::core

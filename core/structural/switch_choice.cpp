@@ -1,6 +1,8 @@
 #include "core/structural/switch_choice.hpp"
 
 #include "core/expressions/metadata_value.hpp"
+#include "core/middlewares/absent_fields/absent_field_watch.hpp"
+#include "core/middlewares/expression_warnings.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
@@ -69,11 +71,28 @@ std::optional<switch_choice> switch_choice::read(std::string_view config, const 
             mistakes.push_back({status::bad_config, compiled.error().text, expressions::excerpt(text, compiled.error()), place + "/if"});
     }
     if (!mistakes.empty()) return std::nullopt;
+    std::vector<watched_field> fields;
+    if (!out.key_.empty()) fields.push_back({{{out.key_}}, true, reliance::conditional});
+    for (const condition& rule : out.when_) {
+        add_watched_fields(rule.holds, reliance::conditional, false, fields);
+        add_warnings(out.warnings_, rule.holds);
+    }
+    out.watch_ = std::make_shared<absent_field_watch>(std::move(fields));
     return out;
 }
 
 std::optional<std::uint32_t> switch_choice::choose(const message& m, std::string& why) {
+    if (watch_) watch_->observe(m);
     return key_.empty() ? try_conditions(m, why) : look_up(m, why);
+}
+
+std::string switch_choice::take_warning() {
+    if (watch_) add_warning(warnings_, watch_->take_warning());
+    return take_warnings(warnings_, evaluator_);
+}
+
+void switch_choice::finish(event_sink* sink) {
+    if (watch_) watch_->finish(sink);
 }
 
 std::optional<std::uint32_t> switch_choice::look_up(const message& m, std::string& why) {
@@ -91,7 +110,7 @@ std::optional<std::uint32_t> switch_choice::look_up(const message& m, std::strin
 
 std::optional<std::uint32_t> switch_choice::try_conditions(const message& m, std::string& why) {
     for (std::size_t i = 0; i < when_.size(); ++i) {
-        const auto holds = evaluator_.holds(when_[i].holds, m.payload, m.metadata);
+        const auto holds = evaluator_.holds(when_[i].holds, m);
         if (!holds) {
             why = "switch: when[" + std::to_string(i) + "]: " + holds.error().text;
             return std::nullopt;

@@ -17,6 +17,9 @@
 
 namespace mqb::core {
 
+class absent_field_watch;
+class event_sink;
+
 // Used by one route.
 class switch_choice {
 public:
@@ -27,6 +30,10 @@ public:
 
     // The branch that a message takes. None: it takes no branch, and `why` says it.
     [[nodiscard]] std::optional<std::uint32_t> choose(const message& m, std::string& why);
+    // Empty unless there is something new for the log.
+    [[nodiscard]] std::string take_warning();
+    // At the end of the route: counts the fields that no message had, which may add a warning.
+    void finish(event_sink* sink);
 
 private:
     struct condition {
@@ -45,6 +52,8 @@ private:
     std::optional<std::uint32_t> default_;
     expressions::evaluator evaluator_;
     expressions::arena memory_{1u << 20};  // for what metadata say
+    std::shared_ptr<absent_field_watch> watch_;
+    std::string warnings_;
 };
 
 }  // namespace mqb::core

@@ -5,6 +5,22 @@
 
 namespace mqb::core {
 
+status switch_publisher::close(call& c) {
+    choice_.finish(events_);
+    log_warning();
+    return branching_publisher::close(c);
+}
+
+void switch_publisher::listen(event_sink* sink) {
+    events_ = sink;
+    branching_publisher::listen(sink);
+}
+
+void switch_publisher::log_warning() {
+    const std::string text = choice_.take_warning();
+    if (log_ && !text.empty()) log_->warn(text);
+}
+
 void switch_publisher::divide(one_send& s) {
     send_call& upper = *s.upper;
     auto& to = static_cast<places&>(*s.own).branch_of;
@@ -18,6 +34,7 @@ void switch_publisher::divide(one_send& s) {
         upper.outcomes[i].set(send_result::refused);
         upper.texts.set(i, why);
     }
+    log_warning();
     const auto is_first = [&](std::uint32_t branch) { return branch == to.front(); };
     if (to.front() != none && std::ranges::all_of(to, is_first)) {
         s.parts[to.front()].take_all(upper, upper.outcomes);

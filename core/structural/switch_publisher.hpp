@@ -1,6 +1,7 @@
 // switch_publisher: sends each message to one of several endpoints.
 #pragma once
 
+#include "core/middlewares/stage/stage_log.hpp"
 #include "core/structural/branching_publisher.hpp"
 #include "core/structural/switch_choice.hpp"
 
@@ -10,8 +11,11 @@ namespace mqb::core {
 // every message takes the same branch is given on as it is. Used by one route.
 class switch_publisher final : public branching_publisher {
 public:
-    switch_publisher(std::vector<branch> all, bool keeps_order, switch_choice choice)
-        : branching_publisher(std::move(all), keeps_order), choice_(std::move(choice)) {}
+    switch_publisher(std::vector<branch> all, bool keeps_order, switch_choice choice, std::optional<stage_log> log = {})
+        : branching_publisher(std::move(all), keeps_order), choice_(std::move(choice)), log_(std::move(log)) {}
+
+    status close(call& c) override;
+    void listen(event_sink* sink) override;
 
 private:
     struct places final : notes {
@@ -20,8 +24,11 @@ private:
     [[nodiscard]] std::unique_ptr<notes> make_notes() const override { return std::make_unique<places>(); }
     void divide(one_send& s) override;
     void collect(one_send& s) override;
+    void log_warning();
 
     switch_choice choice_;
+    std::optional<stage_log> log_;
+    event_sink* events_ = nullptr;
 };
 
 }  // namespace mqb::core

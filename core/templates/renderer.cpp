@@ -2,13 +2,14 @@
 
 #include "core/expressions/json_text.hpp"
 #include "core/metadata_edit.hpp"
+#include "core/random_id.hpp"
 #include "core/templates/text_forms.hpp"
+#include "core/wall_time.hpp"
 
 #include <simdjson.h>
 #include <algorithm>
 
 #include <charconv>
-#include <chrono>
 #include <new>
 #include <random>
 
@@ -23,11 +24,6 @@ constexpr std::size_t most_kept = 1u << 20;
 constexpr std::string_view no_memory = "out of memory";
 constexpr int type_bytes = 1;  // of metadata
 constexpr int type_json = 7;
-
-std::uint64_t system_clock_ns() noexcept {
-    return static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count());
-}
 
 // A token outside the quotes of a JSON template yields exactly one JSON value, unless it has a filter.
 bool is_json_value(const template_code& code, const template_part& part) noexcept {
@@ -58,6 +54,7 @@ struct renderer::task {
     std::string_view payload_fault = {};
     std::size_t name_begin = to.size();  // of a path: of the name that is being written
     std::uint32_t name_part = no_part;   // the first token in it
+    bool has_pinned_payload = false;     // so that all expressions share one parse
 
     static constexpr std::uint32_t no_part = UINT32_MAX;
     void lacks(lack what = lack::value, std::string_view reason = {}) noexcept { lacks_at(part, what, reason); }
@@ -73,7 +70,7 @@ struct renderer::task {
     }
 };
 
-renderer::renderer() : renderer(&system_clock_ns) {}
+renderer::renderer() : renderer(&wall_time_ns) {}
 
 renderer::renderer(wall_clock clock) : clock_(clock), random_(random_seed()), memory_(most_memory) {}
 
@@ -125,6 +122,11 @@ void renderer::write(task& t, const template_part& part) {
             append_uuid(scratch_, id);
             return put(t, part, scratch_);
         }
+        case token_source::random_uuid: {
+            const auto id = random_uuid_v4();
+            return put(t, part, {id.data(), id.size()});
+        }
+        case token_source::expression: return write_expression(t, part);
         case token_source::now:
             scratch_.clear();
             append_time(scratch_, static_cast<std::int64_t>(clock_() / 1'000'000'000), 0);
@@ -145,6 +147,31 @@ void renderer::write_generated(task& t, const template_part& part, std::uint64_t
     char digits[24];
     const char* const end = std::to_chars(digits, digits + sizeof digits, static_cast<std::int64_t>(number)).ptr;
     put(t, part, {digits, static_cast<std::size_t>(end - digits)}, true);
+}
+
+void renderer::write_expression(task& t, const template_part& part) {
+    if (t.result.has_failed()) return;
+    if (!evaluator_) {
+        expression_document_ = std::make_shared<expressions::json_document>();
+        evaluator_.emplace(expression_document_);
+    }
+    if (!t.has_pinned_payload) expression_document_->pin(t.of.payload.text());
+    t.has_pinned_payload = true;
+    const auto evaluation = evaluator_->evaluate(*part.expression, t.of);
+    if (!evaluation) return fail_evaluation(t, evaluation.error().text);
+    const auto [type, text] = *evaluation;
+    if (type == kind::null) return t.lacks();
+    if (type == kind::bytes && part.through != token_filter::base64 && !simdjson::validate_utf8(text))
+        return fail_evaluation(t, "the result is not UTF-8; encode it with hex() or base64()");
+    if (type != kind::text && type != kind::bytes && type != kind::date) return put(t, part, text, !part.is_in_quotes);
+    if (!is_json_value(t.code, part)) return put(t, part, text);
+    // An expression chooses its type, so a string of digits stays a string.
+    if (t.has_room(escaped_size(text) + 2)) expressions::append_json(t.to, text);
+}
+
+void renderer::fail_evaluation(task& t, std::string_view reason) {
+    evaluation_error_ = reason;
+    t.result = {rendered::partial, lack::evaluation, t.part, evaluation_error_};
 }
 
 void renderer::write_field(task& t, const template_part& part) {
@@ -307,6 +334,7 @@ std::string why_not(const text_template& from, const rendering& what) {
                                    : std::string{what.reason};
     const template_part& part = from.internal().parts[what.part];
     std::string out = from.source().substr(part.offset, part.length);
+    if (what.of == lack::evaluation) return out + " cannot be evaluated: " + std::string{what.reason};
     out += what.of == lack::file_name ? " cannot be used in a file path" : " has no value";
     if (what.reason.empty()) return out;
     return out + ": " + (what.of == lack::json ? "the payload is not structured JSON: " : "") + std::string{what.reason};

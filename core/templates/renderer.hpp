@@ -1,6 +1,7 @@
 // renderer: puts the values of messages into templates. It keeps its memory between them; one thread, any number of templates.
 #pragma once
 
+#include "core/expressions/evaluator.hpp"
 #include "core/expressions/json_document.hpp"
 #include "core/message.hpp"
 #include "core/message_ids.hpp"
@@ -17,16 +18,18 @@ namespace mqb::core::templates {
 // too_long: nothing is written.
 enum class rendered : std::uint8_t { whole, partial, too_long };
 
-// What a token lacks.
-enum class lack : std::uint8_t { value, json, file_name };
+// What a token lacks. evaluation: its expression failed, which takes precedence over the others.
+enum class lack : std::uint8_t { value, json, file_name, evaluation };
 
 struct rendering {
     rendered what = rendered::whole;
     lack of = lack::value;
     std::uint32_t part = 0;        // partial: the first such token
-    std::string_view reason = {};  // static; empty: there is nothing of that name
+    std::string_view reason = {};  // static, or for an evaluation valid until the next rendering; empty: there is nothing of that name
 
     [[nodiscard]] bool is_whole() const noexcept { return what == rendered::whole; }
+    // The text must not be used, even where a missing value is acceptable.
+    [[nodiscard]] bool has_failed() const noexcept { return what == rendered::too_long || of == lack::evaluation; }
 };
 
 class renderer {
@@ -51,6 +54,8 @@ private:
     void write_field(task& t, const template_part& part);
     void write_payload(task& t, const template_part& part);
     void write_metadata(task& t, const template_part& part);
+    void write_expression(task& t, const template_part& part);
+    void fail_evaluation(task& t, std::string_view reason);
     void write_generated(task& t, const template_part& part, std::uint64_t number);
     // As the part wants it. is_plain: it needs no escapes.
     void put(task& t, const template_part& part, std::string_view text, bool is_plain = false);
@@ -71,6 +76,10 @@ private:
     expressions::arena memory_;
     std::string scratch_;
     expressions::json_document value_;  // checks a string for put_json_value
+    // Both are created for the first expression.
+    std::shared_ptr<expressions::json_document> expression_document_;
+    std::optional<expressions::evaluator> evaluator_;
+    std::string evaluation_error_;
 };
 
 // What is wrong with a rendering that is not whole, for people.

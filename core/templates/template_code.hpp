@@ -1,9 +1,12 @@
 // template_code: what a text_template consists of.
 #pragma once
 
+#include "core/expressions/program.hpp"
+
 #include <atomic>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,7 +22,9 @@ enum class token_source : std::uint8_t {
     now,
     timestamp,
     counter,
-    random
+    random,
+    random_uuid,
+    expression
 };
 enum class token_filter : std::uint8_t { none, raw, base64 };
 
@@ -41,6 +46,7 @@ struct template_part {
     std::vector<path_step> path;  // none: the whole payload
     std::int64_t least = 0;       // of random
     std::int64_t most = 0;
+    std::optional<expressions::program> expression = {};
 };
 
 struct template_code {

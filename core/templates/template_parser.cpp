@@ -1,5 +1,6 @@
 #include "core/templates/template_parser.hpp"
 
+#include "core/templates/expression_token.hpp"
 #include "core/templates/text_forms.hpp"
 #include "core/templates/text_template.hpp"
 
@@ -47,9 +48,11 @@ void template_parser::run() {
             literal("${");
             at = dollar + 3;
         } else if (rest.starts_with("${")) {
-            const std::size_t end = source_.find('}', dollar);
+            const std::size_t brace = token_end(rest);
+            const std::size_t end = brace == std::string_view::npos ? brace : dollar + brace;
             token_at_ = dollar;
             token_size_ = end == std::string_view::npos ? 2 : end + 1 - dollar;
+            if (end == std::string_view::npos && starts_expression_token(rest)) fail({}, std::string{unclosed_expression_token});
             if (end == std::string_view::npos) fail({}, "\"${\" has no closing \"}\"; write \"$${\" for a literal \"${\"");
             token(dollar, end);
             at = end + 1;
@@ -61,13 +64,14 @@ void template_parser::run() {
 
 void template_parser::token(std::size_t from, std::size_t end) {
     const std::string_view inside = source_.substr(from + 2, end - from - 2);
-    const std::size_t bar = inside.find('|');
+    const bool is_expression = starts_expression_token(source_.substr(from));
+    const std::size_t bar = is_expression ? expression_filter_position(inside) : inside.find('|');
     const std::string_view what = trimmed(inside.substr(0, bar));
     const std::size_t colon = what.find(':');
     const std::string_view space = trimmed(what.substr(0, colon));
     const std::string_view selector = trimmed(what.substr(colon == std::string_view::npos ? what.size() : colon + 1));
     const bool is_known = space == "payload" || space == "metadata" || space == "message" || space == "gen" || space == "env";
-    if (!is_known) return literal(source_.substr(from, end + 1 - from));
+    if (!is_known && !is_expression) return literal(source_.substr(from, end + 1 - from));
     if (to_.parts.size() >= 2 * most_tokens) fail({}, "the template has more than " + std::to_string(most_tokens) + " tokens");
     template_part part;
     part.offset = static_cast<std::uint32_t>(token_at_);
@@ -76,6 +80,8 @@ void template_parser::token(std::size_t from, std::size_t end) {
     if (bar != std::string_view::npos) part.through = filter(trimmed(inside.substr(bar + 1)));
     if (space == "env") {
         if (environment(selector, part)) return;
+    } else if (is_expression) {
+        expression(selector, part);
     } else if (space == "payload") {
         payload(selector, part);
     } else if (space == "metadata") {
@@ -90,7 +96,8 @@ void template_parser::token(std::size_t from, std::size_t end) {
     // It would escape the first character of the value, and take the escape of a quote away.
     if (to_.escapes_json && is_behind_backslash_)
         fail({}, "a token in a JSON template must not follow a backslash; write \\\\ for a literal backslash");
-    (space == "gen" ? to_.generates : to_.reads_message) = true;
+    to_.generates |= is_expression ? part.expression->generates() : space == "gen";
+    to_.reads_message |= is_expression ? part.expression->reads_message() : space != "gen";
     to_.parts.push_back(std::move(part));
 }
 
@@ -148,8 +155,22 @@ void template_parser::message(std::string_view selector, template_part& part) co
         fail(selector, "unknown selector: ${message:…} supports id and payload");
 }
 
+void template_parser::expression(std::string_view text, template_part& part) const {
+    if (text.empty()) fail({}, "${expr:…} needs an expression");
+    auto compiled = expressions::compile(text, expressions::purpose::transform);
+    if (!compiled) {
+        // An error at the end of the expression marks the character after it.
+        const mistake& error = compiled.error();
+        const auto begin = static_cast<std::size_t>(text.data() - source_.data());
+        fail(source_.substr(begin + std::min<std::size_t>(error.offset, text.size()), std::max(error.length, 1u)), error.text);
+    }
+    part.from = token_source::expression;
+    part.expression = std::move(*compiled);
+}
+
 void template_parser::generated(std::string_view selector, template_part& part) const {
     constexpr std::pair<std::string_view, token_source> known[] = {{"uuid", token_source::uuid},
+                                                                   {"uuid4", token_source::random_uuid},
                                                                    {"now", token_source::now},
                                                                    {"timestamp", token_source::timestamp},
                                                                    {"counter", token_source::counter}};
@@ -161,7 +182,7 @@ void template_parser::generated(std::string_view selector, template_part& part) 
     const std::string_view arguments = selector.starts_with("random") ? trimmed(selector.substr(6)) : std::string_view{};
     if (arguments.starts_with('(') && arguments.ends_with(')')) return random(arguments.substr(1, arguments.size() - 2), part);
     if (selector.starts_with("random")) fail(selector, "random needs two integers, such as random(1,6)");
-    fail(selector, "unknown selector: ${gen:…} supports uuid, now, timestamp, counter and random(a,b)");
+    fail(selector, "unknown selector: ${gen:…} supports uuid, uuid4, now, timestamp, counter and random(a,b)");
 }
 
 void template_parser::random(std::string_view inside, template_part& part) const {

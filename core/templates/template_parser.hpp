@@ -23,6 +23,7 @@ private:
     bool environment(std::string_view name, template_part& part);
     void payload(std::string_view path, template_part& part) const;
     void message(std::string_view selector, template_part& part) const;
+    void expression(std::string_view text, template_part& part) const;
     void generated(std::string_view selector, template_part& part) const;
     void random(std::string_view inside, template_part& part) const;
     [[nodiscard]] token_filter filter(std::string_view name) const;

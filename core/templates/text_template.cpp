@@ -53,7 +53,7 @@ expressions::outcome<text_template> text_template::parse(std::string_view source
     try {
         template_parser{*made}.run();
     } catch (const expressions::mistake& why) { return why; }
-    if (!made->reads_message && !made->generates) {
+    if (std::ranges::all_of(made->parts, [](const template_part& part) { return part.from == token_source::literal; })) {
         if (!made->parts.empty()) made->constant = std::move(made->parts.front().text);
         made->parts.clear();
     }

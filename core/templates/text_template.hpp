@@ -2,7 +2,7 @@
 //
 //   template := (character | "$${" | "${" token "}")*                 "$${" is the text "${"
 //   token    := space [":" selector] ["|" filter]                     blanks around each part say nothing
-//   space    := "payload" | "metadata" | "message" | "gen" | "env"    another one: the token is text, as it is written
+//   space    := "payload" | "metadata" | "message" | "gen" | "env" | "expr"    another one: the token is text, as it is written
 //   filter   := "raw" | "base64"
 #pragma once
 
@@ -37,7 +37,7 @@ public:
     [[nodiscard]] const std::string& constant() const noexcept;
     // Whether something of the message is in it.
     [[nodiscard]] bool reads_message() const noexcept;
-    // Whether it has a `${gen:…}`, so that the same message may have another text the next time.
+    // Whether it has a `${gen:…}` or a function such as `uuid()`, so that the same message may have another text the next time.
     [[nodiscard]] bool generates() const noexcept;
 
     [[nodiscard]] const template_code& internal() const noexcept { return *code_; }

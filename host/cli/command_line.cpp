@@ -55,7 +55,9 @@ void add_run(CLI::App& app, run_options& into) {
     command.add_flag("--drain", into.drain, "Stop each route when its input has no more messages");
     command.add_option("--summary", into.summary, "Write each route's final message counts as JSON to this file, or - for standard output")
         ->type_name("FILE");
-    command.add_flag("--strict", into.strict, "Exit with code 3 if any message was dead-lettered or any CSV row lost cells");
+    command.add_flag(
+        "--strict", into.strict,
+        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a condition read a field that no message had");
     command
         .add_option("--state-dir", into.state_dir,
                     "The directory for dead letters and endpoint state (default: state_dir in the route file, MQB_STATE_DIR, or a per-user "
@@ -174,7 +176,7 @@ int run_command_line(int count, char** arguments) {
     CLI::App app{"Moves messages between messaging systems, databases, files and processes.", "mqbridge"};
     app.footer(
         "Example:\n  mqbridge run routes.yaml\nExit codes: 0 success; 1 failure or unsettled messages; 2 invalid configuration or command "
-        "line; 3 messages were dead-lettered or CSV cells were lost (only with --strict).");
+        "line; 3 messages were dead-lettered, CSV cells were lost or a field was always absent (only with --strict).");
     app.set_version_flag("--version", fmt::format("mqbridge {} (plugin ABI {})", MQB_VERSION, MQB_ABI_DRAFT));
     app.require_subcommand(1);
     words to;

@@ -35,7 +35,9 @@ void add_copy(CLI::App& app, command_actions& to) {
         .add_option("--state-dir", into->state_dir,
                     "Store dead letters and endpoint state here; without it, an undeliverable message stops the copy")
         ->type_name("DIR");
-    command.add_flag("--strict", into->strict, "Exit with code 3 if any message was dead-lettered or any CSV row lost cells");
+    command.add_flag(
+        "--strict", into->strict,
+        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a condition read a field that no message had");
     command.add_flag("--quiet", into->quiet, "Do not show progress on a terminal");
     add_log_options(command, into->log_level, into->log_format);
     to.push_back({&command, [into] { return copy(*into); }});
@@ -93,13 +95,18 @@ void add_eval(CLI::App& app, command_actions& to) {
         ->required()
         ->type_name("EXPRESSION");
     const CLI::Option* message =
-        command.add_option("message", into->message, "The payload: JSON text, @FILE, or - for standard input (default: no payload)")
+        command.add_option("message", into->message, "The payload: text, @FILE, or - for standard input (default: a tombstone)")
             ->type_name("MESSAGE");
     command.add_option("--metadata", into->metadata, "Add a metadata entry to the message (repeatable)")
         ->type_name("KEY=VALUE")
         ->allow_extra_args(false);
     CLI::Option* filter = command.add_flag("--filter", into->is_filter, "Evaluate the expression as a filter, which yields true or false");
     command.add_flag("--template", into->is_template, "Render EXPRESSION as a template, such as 'order ${payload:id}'")->excludes(filter);
+    command.add_option("--format", into->format, "Write the result as the transform option of this name does (default: json)")
+        ->type_name("FORMAT")
+        ->check(CLI::IsMember({"json", "text", "bytes"}))
+        ->excludes("--filter", "--template");
+    command.add_option("--id", into->id, "The message id (default: a new one)")->type_name("UUID");
     to.push_back({&command, [into, message] {
                       into->has_message = message->count() != 0;
                       return evaluate(*into);

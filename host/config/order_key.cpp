@@ -1,5 +1,6 @@
 #include "host/config/order_key.hpp"
 
+#include "core/fallible_order_key.hpp"
 #include "core/templates/renderer.hpp"
 
 #include <mqb/metadata.h>
@@ -31,10 +32,11 @@ std::uint64_t of_metadata(const core::message& m, const std::string& key) {
 // The text of a template, as a number.
 struct rendered_key {
     explicit rendered_key(core::templates::text_template t) : from(std::move(t)) {}
-    std::uint64_t of(const core::message& m) {
+    std::uint64_t of(const core::message& m, std::string& error) {
         text.clear();
-        const bool is_whole = by.append(text, from, m).is_whole();
-        const std::uint64_t out = is_whole ? hash(text.data(), text.size(), 1) : 0;
+        const auto rendered = by.append(text, from, m);
+        if (rendered.has_failed()) error = core::templates::why_not(from, rendered);
+        const std::uint64_t out = rendered.is_whole() ? hash(text.data(), text.size(), 1) : 0;
         if (text.capacity() > most_kept) std::string{}.swap(text);
         return out;
     }
@@ -62,13 +64,15 @@ core::result<order_key> read_order_key(std::string_view text) {
     if (text == "${lane}") return order_key{[](const core::message& m) { return hash(&m.lane, sizeof m.lane, 0); }};
     auto made = core::templates::compile(text);
     if (!made) return mistake(made.error().text, core::expressions::excerpt(text, made.error()));
-    if (made->generates()) return mistake("must give the same value when a message is redelivered, so it cannot use ${gen:…}");
+    if (made->generates())
+        return mistake("must give the same value when a message is redelivered, so it cannot use ${gen:…} or functions such as uuid()");
     if (!made->reads_message())
         return mistake("is the same for all messages; use ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}");
     if (text == "${message:id}") return order_key{[](const core::message& m) { return hash(m.id.data(), m.id.size(), 0); }};
     if (std::string key{metadata_key(text)}; !key.empty())
         return order_key{[name = std::move(key)](const core::message& m) { return of_metadata(m, name); }};
-    return order_key{[key = std::make_shared<rendered_key>(std::move(*made))](const core::message& m) { return key->of(m); }};
+    const auto key = std::make_shared<rendered_key>(std::move(*made));
+    return order_key{core::fallible_order_key{[key](const core::message& m, std::string& error) { return key->of(m, error); }}};
 }
 
 }  // namespace mqb::config

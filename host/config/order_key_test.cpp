@@ -112,7 +112,7 @@ TEST_CASE("what is no key is told") {
     for (const char* text : {"", "x", "$", "${other:x}", "$${payload:x}"})
         CHECK(why(text) == "is the same for all messages; use ${metadata:KEY}, ${payload:FIELD}, ${message:id} or ${lane}");
     for (const char* text : {"${gen:uuid}", "${metadata:k}${gen:counter}"})
-        CHECK(why(text) == "must give the same value when a message is redelivered, so it cannot use ${gen:…}");
+        CHECK(why(text) == "must give the same value when a message is redelivered, so it cannot use ${gen:…} or functions such as uuid()");
     CHECK(why("${metadata:}") == "${metadata:…} needs a key");
     CHECK(config::read_order_key("x${message:ids}").error().excerpt == "  x${message:ids}\n             ^^^");
 }

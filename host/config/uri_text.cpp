@@ -1,5 +1,7 @@
 #include "host/config/uri_text.hpp"
 
+#include "core/templates/expression_token.hpp"
+
 namespace mqb::host {
 
 namespace {
@@ -11,7 +13,7 @@ std::string in_quotes(std::string_view text) { return '"' + std::string{text} + 
 // The length of the `${…}` that the text begins with; 0: it does not begin with one.
 std::size_t variable_length(std::string_view text) noexcept {
     if (!text.starts_with("${")) return 0;
-    const std::size_t end = text.find('}');
+    const std::size_t end = core::templates::token_end(text);
     return end == std::string_view::npos ? 0 : end + 1;
 }
 

@@ -1,5 +1,6 @@
 #include "host/config/variables.hpp"
 
+#include "core/templates/expression_token.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/rotated_secrets.hpp"
 #include "host/config/secret_file.hpp"
@@ -135,6 +136,15 @@ private:
             if (rest.starts_with("$$")) {
                 made->text += '$';
                 at = dollar + 2;
+            } else if (core::templates::starts_expression_token(rest) && !rest.starts_with("${expr:-")) {
+                const std::size_t end = core::templates::token_end(rest);
+                if (end == std::string_view::npos) {
+                    to_.error(from->at, path, std::string{core::templates::unclosed_expression_token});
+                    return from;
+                }
+                warn_of_variable_in_expression(rest.substr(2, end - 2), *from, path);
+                made->text += rest.substr(0, end + 1);
+                at = dollar + end + 1;
             } else if (rest.starts_with("${")) {
                 const std::size_t end = rest.find('}');
                 if (end == std::string_view::npos) {
@@ -163,6 +173,8 @@ private:
                         '"' + std::string{as_written} + "\" is not a valid variable reference; write \"$${\" for a literal \"${\"");
         if (what.standard && what.standard->find("${") != std::string_view::npos)
             return fail(into, path, "the default of a variable cannot contain another variable");
+        if (as_written.starts_with("${expr:-") && !is_set("expr"))
+            to_.warning(into.at, path, "\"${expr:-\" starts the default of a variable; write \"${expr: -\" for an expression");
         into.is_quoted = true;
         const std::string name{what.name};
         std::string found;
@@ -176,7 +188,10 @@ private:
             if (!found.empty())
                 for (const file_span& one : own->second->files) into.files.push_back({one.path, into.text.size() + one.offset, one.size});
         } else if (!what.standard) {
-            return fail(into, path, "the variable " + name + " is not set and has no default" + near(name));
+            const bool is_in_backticks = std::ranges::count(into.text, '`') % 2 == 1;
+            const std::string hint =
+                is_in_backticks ? "; to read a field in a template string, write \"$" + std::string{as_written} + '"' : near(name);
+            return fail(into, path, "the variable " + name + " is not set and has no default" + hint);
         }
         return add(found.empty() && what.standard ? std::string{*what.standard} : found, into, path);
     }
@@ -210,8 +225,19 @@ private:
         return false;
     }
 
+    [[nodiscard]] bool is_set(std::string_view name) const { return from_.contains(name) || own_.contains(std::string{name}); }
+
+    void warn_of_variable_in_expression(std::string_view expression, const node& value, const std::string& path) {
+        for (std::size_t at = expression.find("${"); at != std::string_view::npos; at = expression.find("${", at + 2)) {
+            const std::string name{name_at(expression.substr(at + 2))};
+            if (name.empty() || !is_set(name)) continue;
+            return to_.warning(value.at, path,
+                               "the variable " + name + " is not expanded inside ${expr:…}; use env(), or put it outside the token");
+        }
+    }
+
     void warn_of(std::string_view name, const node& at, const std::string& path) {
-        if (name.empty() || (!from_.contains(name) && !own_.contains(std::string{name}))) return;
+        if (name.empty() || !is_set(name)) return;
         const std::string word{name};
         to_.warning(at.at, path,
                     "\"$" + word + "\" is not expanded, although " + word + " is set; write \"${" + word + "}\" to use the variable");

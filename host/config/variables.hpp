@@ -1,7 +1,8 @@
 // variables: puts values for `${NAME}`, `${NAME:-default}`, `${env:NAME}` and `${file:/path}` into the texts of a route file.
 //
 // After parsing, in values only and never again in what came out, so that no value can change the structure of the file. What
-// had a variable in it is a text, as if quoted. `$$` is `$`; `${other:…}` is left for templates.
+// had a variable in it is a text, as if quoted. `$$` is `$`; `${other:…}` is left for templates, and so is all
+// that a `${expr:…}` contains.
 #pragma once
 
 #include "host/config/environment.hpp"

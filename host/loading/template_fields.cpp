@@ -1,6 +1,7 @@
 // Where a configuration holds templates: they are compiled, and numbers stand for them in what the plugin gets.
 #include "core/expressions/json_document.hpp"
 #include "core/expressions/json_text.hpp"
+#include "core/templates/expression_token.hpp"
 #include "core/templates/renderer.hpp"
 #include "host/loading/services.hpp"
 
@@ -18,11 +19,16 @@ namespace {
 namespace json = boost::json;
 using core::expressions::json_document;
 using core::expressions::value;
-using templates_list = std::vector<core::templates::text_template>;
+
+struct numbered_template {
+    core::templates::text_template text;
+    bool accepts_null = false;
+};
+using templates_list = std::vector<numbered_template>;
 
 struct template_field {
     std::uint32_t place;            // in the document
-    std::string_view kind;          // "path", "url", "json", "optional", or empty
+    std::string_view kind;          // "path", "url", "json", "optional", "expressions", or empty
     const json::value* separators;  // null: it names no destination
     bool takes_any_name;
 };
@@ -38,6 +44,7 @@ public:
         if (const json::value* mark = s.if_contains("x-mqb-template"); mark && is_set(*mark) && v.is_text())
             found.push_back({place, mark->is_string() ? mark->get_string().c_str() : "", s.if_contains("x-mqb-separators"),
                              has_mark(s, "x-mqb-any-name")});
+        if (has_mark(s, "x-mqb-expressions") && v.is_text()) found.push_back({place, "expressions", nullptr, false});
         if (const json::value* items = s.if_contains("items"); items && v.is_list())
             in_.each_element(place, [&](std::uint32_t item) { look(*items, item); });
         if (!v.is_object()) return;
@@ -80,8 +87,9 @@ core::status render(const templates_list& all, std::uint32_t number, const core:
     thread_local workplace here;
     if (here.text.capacity() > most_kept) here.text = {};
     here.text.clear();
-    if (const auto result = here.by.append(here.text, all[number], m); !result.is_whole()) {
-        const std::string why = core::templates::why_not(all[number], result);
+    const auto result = here.by.append(here.text, all[number].text, m);
+    if (all[number].accepts_null ? result.has_failed() : !result.is_whole()) {
+        const std::string why = core::templates::why_not(all[number].text, result);
         if (why.size() < room.size()) size = why.copy(room.data(), why.size());
         return core::status::rejected;
     }
@@ -91,10 +99,34 @@ core::status render(const templates_list& all, std::uint32_t number, const core:
     return core::status::ok;
 }
 
+// For a plugin that reads the other tokens itself: replaces each `${expr:…}` with `${expr#N}`, where template N gives its value as JSON.
+core::result<std::string> number_expressions(std::string_view text, templates_list& templates) {
+    std::string numbered;
+    while (!text.empty()) {
+        if (!core::templates::starts_expression_token(text)) {
+            numbered += text.front();
+            text.remove_prefix(1);
+            continue;
+        }
+        const std::string_view token = text.substr(0, std::min(core::templates::token_end(text), text.size()) + 1);
+        auto compiled = core::templates::compile(token, core::templates::escaping::json);
+        if (!compiled)
+            return core::failure{core::status::bad_config, compiled.error().text, core::expressions::excerpt(token, compiled.error())};
+        if (compiled->internal().parts.front().through != core::templates::token_filter::none)
+            return core::failure{core::status::bad_config,
+                                 std::string{token} + " cannot have a filter here; use a function such as base64()"};
+        numbered += "${expr#" + std::to_string(templates.size()) + '}';
+        templates.push_back({std::move(*compiled), true});
+        text.remove_prefix(token.size());
+    }
+    return numbered;
+}
+
 }  // namespace
 
 core::result<prepared_config> prepare_templates(std::string_view schema, std::string_view config) {
-    if (schema.find("x-mqb-template") == schema.npos) return prepared_config{std::string{config}, {}};
+    if (schema.find("x-mqb-template") == schema.npos && schema.find("x-mqb-expressions") == schema.npos)
+        return prepared_config{std::string{config}, {}};
     boost::system::error_code failed;
     const json::value s = json::parse(json::string_view{schema.data(), schema.size()}, failed);
     if (failed) return core::failure{core::status::bad_config, "its schema is not valid JSON"};
@@ -107,19 +139,25 @@ core::result<prepared_config> prepare_templates(std::string_view schema, std::st
     std::size_t done = 0;
     for (const template_field& f : fields.found) {
         const std::string text = search::text_of(document.at(f.place));
-        auto made = f.separators && f.separators->is_string()
-                        ? core::templates::compile_destination(text, f.separators->get_string().c_str(), f.takes_any_name)
-                        : core::templates::compile(text, core::templates::escaping_named(f.kind));
-        if (!made) return core::failure{core::status::bad_config, made.error().text, core::expressions::excerpt(text, made.error())};
         const std::string_view raw = document.raw(f.place);
         const auto begin = static_cast<std::size_t>(raw.data() - config.data());
         out.json += config.substr(done, begin - done);
         done = begin + raw.size();
+        if (f.kind == "expressions") {
+            const auto numbered = number_expressions(text, *all);
+            if (!numbered) return numbered.error();
+            core::expressions::append_json(out.json, *numbered);
+            continue;
+        }
+        auto made = f.separators && f.separators->is_string()
+                        ? core::templates::compile_destination(text, f.separators->get_string().c_str(), f.takes_any_name)
+                        : core::templates::compile(text, core::templates::escaping_named(f.kind));
+        if (!made) return core::failure{core::status::bad_config, made.error().text, core::expressions::excerpt(text, made.error())};
         if ((f.kind == "path" || f.kind == "url" || f.kind == "optional") && made->is_constant()) {
             core::expressions::append_json(out.json, made->constant());
         } else {
             out.json += std::to_string(all->size());
-            all->push_back(std::move(*made));
+            all->push_back({std::move(*made)});
         }
     }
     out.json += config.substr(done);

@@ -32,8 +32,10 @@ std::string as_identifier(std::string_view text) {
 
 std::string rendered(sdk::host_ref host, std::string_view option, sdk::template_field field, sdk::message_view message) {
     std::string text;
-    if (!host.render(field, message.raw(), text) || text.empty())
-        throw sdk::rejected(option, ": the message has no value for the template");
+    if (!host.render(field, message.raw(), text) || text.empty()) {
+        const std::string why = host.why_not_rendered(field, message.raw());
+        throw sdk::rejected(option, ": the message has no value for the template", why.empty() ? "" : ": ", why);
+    }
     return as_identifier(text);
 }
 

@@ -54,7 +54,8 @@ std::string_view read_record(const rd_kafka_message_t& from, header_style style,
 std::string_view record_writer::key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form) {
     if (config_.partition_key && config_.partition_key->has_tokens()) {
         if (host_.render({config_.partition_key->number}, message.raw(), key_)) return key_;
-        throw sdk::rejected("partition_key: the message has no value for the template");
+        const std::string why = host_.why_not_rendered({config_.partition_key->number}, message.raw());
+        throw sdk::rejected("partition_key: the message has no value for the template", why.empty() ? "" : ": ", why);
     }
     if (const auto named = config_.partition_key ? message.metadata().get(*config_.partition_key) : std::nullopt) key = named, form = {};
     if (!key) return sdk::view(message.id());

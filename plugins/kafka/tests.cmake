@@ -7,3 +7,4 @@ mqb_add_python_test(clusters.kafka chaos/clusters_test.py -k test_kafka PLUGINS 
 mqb_add_python_test(chaos.kafka_exactly_once brokers/kafka_exactly_once_test.py PLUGINS kafka compression pack split COST 100)
 mqb_add_python_test(chaos.kafka_faults brokers/kafka_faults_test.py PLUGINS kafka COST 70)
 mqb_add_python_test(e2e.kafka_replies brokers/kafka_replies_test.py PLUGINS kafka association SHARED kafka)
+mqb_add_python_test(e2e.kafka_transform brokers/kafka_transform_test.py PLUGINS kafka SHARED kafka)

@@ -14,8 +14,11 @@ constexpr std::int64_t life_of_replies = 3600;  // seconds: who has asked may be
 
 parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json_value& number, sdk::message_view message) try {
     std::string text;
-    if (!host.render({number.as_integer<std::uint32_t>()}, message.raw(), text))
-        throw sdk::rejected("the message lacks a value that the template needs");
+    const sdk::template_field source{number.as_integer<std::uint32_t>()};
+    if (!host.render(source, message.raw(), text)) {
+        const std::string why = host.why_not_rendered(source, message.raw());
+        throw sdk::rejected("the message lacks a value that the template needs", why.empty() ? "" : ": ", why);
+    }
     return parsed_json(text);
 } catch (const sdk::failure& why) { throw sdk::rejected(field, ": ", why.what()); }
 

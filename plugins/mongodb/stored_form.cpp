@@ -54,8 +54,10 @@ value document_writer::of(sdk::message_view message, const broker::addressing* a
 
 void document_writer::add_id(sdk::message_view message, const std::optional<parsed_json>& parsed) {
     if (const auto number = config_.id_field.as_integer<std::uint32_t>()) {
-        if (!host_.render({number}, message.raw(), text_))
-            throw sdk::rejected("id_field: the message lacks a value that the template needs");
+        if (!host_.render({number}, message.raw(), text_)) {
+            const std::string why = host_.why_not_rendered({number}, message.raw());
+            throw sdk::rejected("id_field: the message lacks a value that the template needs", why.empty() ? "" : ": ", why);
+        }
         whole_.add("_id", text_);
     } else if (config::is_set(config_.id_field)) {
         const value id = parsed->object()[config_.id_field.text.c_str()];

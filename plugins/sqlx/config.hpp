@@ -208,7 +208,7 @@ struct config : server_settings {
     }
     static constexpr auto output_options() {
         using sdk::option;
-        constexpr std::string_view sql = R"("type":"string","minLength":1,"x-mqb-own-tokens":true)";
+        constexpr std::string_view sql = R"("type":"string","minLength":1,"x-mqb-own-tokens":true,"x-mqb-expressions":true)";
         return sdk::options(
             option("columns", &config::columns)
                 .value("auto")

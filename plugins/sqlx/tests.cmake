@@ -9,3 +9,4 @@ mqb_add_python_test(chaos.sqlx chaos/databases_test.py Sqlx PLUGINS sqlx CONFIGU
 mqb_add_python_test(chaos.postgres_cdc chaos/databases_test.py Capture PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.checkpoint_sqlx brokers/checkpoint_test.py Sqlx PLUGINS sqlx)
 mqb_add_python_test(e2e.sqlx_through_kafka brokers/sqlx_faults_test.py ThroughKafka PLUGINS sqlx kafka)
+mqb_add_python_test(e2e.sqlx_expressions end-to-end/sql_expressions_test.py PLUGINS sqlx)

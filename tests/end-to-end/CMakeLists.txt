@@ -37,6 +37,8 @@ foreach(entry IN ITEMS
         file_rolling:file
         file_templates:file
         filter_transform
+        filter_absent_fields
+        whole_message
         first_use_abi:all
         first_use_cli:all
         first_use_config:all

@@ -42,9 +42,9 @@ class Templates(bridge.Case):
 
     def test_each_token_of_the_page_is_one(self):
         tokens = re.findall(r"(?m)^\| `(\$\{.*?\})` \|", PAGE)
-        self.assertEqual(len(tokens), 10)
+        self.assertEqual(len(tokens), 12)
         for token in tokens:
-            made = self.evaluated(token.replace("(a,b)", "(1,2)").replace("NAME", "HOME"))
+            made = self.evaluated(token.replace("(a,b)", "(1,2)").replace("NAME", "HOME").replace("EXPRESSION", "1"))
             self.assertEqual(made.returncode, 0, made.stderr)
             self.assertNotIn("$", made.stdout)
 
@@ -93,7 +93,7 @@ class Templates(bridge.Case):
 
     def test_mistakes_are_told_with_place_and_excerpt(self):
         for route, said in (
-                ("input: {static: 'a ${gen:uid}'}", "r.yaml:1:21: r.input.static: unknown selector: ${gen:…} supports uuid, now, timestamp, counter and "
+                ("input: {static: 'a ${gen:uid}'}", "r.yaml:1:21: r.input.static: unknown selector: ${gen:…} supports uuid, uuid4, now, timestamp, counter and "
                                                     "random(a,b)\n  a ${gen:uid}\n          ^^^\n"),
                 ("input: {static: {body: '${env:NO_SUCH_VARIABLE_X}'}}", "r.yaml:1:28: r.input.static.body: the variable NO_SUCH_VARIABLE_X is not set and has no default\n"),
                 ("input: {static: {body: '$${env:NO_SUCH_VARIABLE_X}'}}",
@@ -102,7 +102,7 @@ class Templates(bridge.Case):
                  "r.yaml:1:47: r.input.middlewares[0].id: would be the same for all messages: add a token such as ${payload:order.id}\n"),
                 ("input: {memory: {topic: t}}, output: {null: {}, middlewares: [id: '${message:id}']}",
                  'r.yaml:1:67: r.output.middlewares[0].id: "id" cannot be used on an output: it is for inputs\n'),
-                ("input: {memory: {topic: t}}, order_by: '${gen:counter}'", "r.yaml:1:44: r.order_by: must give the same value when a message is redelivered, so it cannot use ${gen:…}\n")):
+                ("input: {memory: {topic: t}}, order_by: '${gen:counter}'", "r.yaml:1:44: r.order_by: must give the same value when a message is redelivered, so it cannot use ${gen:…} or functions such as uuid()\n")):
             with self.subTest(route):
                 self.write("r.yaml", f"r: {{{route}}}\n")
                 done = self.bridge("check", "r.yaml")

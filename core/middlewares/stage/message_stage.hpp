@@ -12,6 +12,8 @@
 
 namespace mqb::core {
 
+class absent_field_watch;
+
 namespace expressions {
 class json_document;
 }
@@ -40,6 +42,9 @@ public:
     [[nodiscard]] virtual bool is_stateless() const noexcept { return false; }
     // The document into which it parses payloads from now on. The stages of a chain share one.
     virtual void use_document(const std::shared_ptr<expressions::json_document>&) {}
+    // Of a stateless stage: a new watch for the fields that it reads, or null. All its instances then get the same one.
+    [[nodiscard]] virtual std::shared_ptr<absent_field_watch> make_field_watch() const { return nullptr; }
+    virtual void use_field_watch(const std::shared_ptr<absent_field_watch>&) {}
 };
 
 // The messages of one call behind a stage, and what became of the others. Used again and again.

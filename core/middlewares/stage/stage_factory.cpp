@@ -1,6 +1,7 @@
 #include "core/middlewares/stage/stage_factory.hpp"
 
 #include "core/call.hpp"
+#include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/middlewares/stage/parallel_stage.hpp"
 #include "core/middlewares/stage/stage_chain.hpp"
 #include "core/middlewares/stage/stage_consumer.hpp"
@@ -18,6 +19,7 @@ namespace {
 struct stage_recipe {
     stage_log::place place;
     std::function<result<std::unique_ptr<message_stage>>()> make;
+    std::shared_ptr<absent_field_watch> watch;  // may be null
 };
 using stage_recipes = std::vector<stage_recipe>;  // in the order in which a message passes them
 using stage_instances = std::vector<std::unique_ptr<message_stage>>;
@@ -27,10 +29,25 @@ using stage_instances = std::vector<std::unique_ptr<message_stage>>;
 template <class Wrapper, class Side>
 struct fusable final : Wrapper {
     template <class... Rest>
-    fusable(stage_recipes of, Side& inner, Rest&&... rest)
-        : Wrapper(inner, std::forward<Rest>(rest)...), recipes(std::move(of)), below(inner) {}
+    fusable(const instance_context& context, stage_recipes of, Side& inner, Rest&&... rest)
+        : Wrapper(inner, std::forward<Rest>(rest)...), recipes(std::move(of)), below(inner), route_log(context.log), route(context.route) {}
+
+    void listen(event_sink* sink) override { events = sink; }
+    status close(call& closing) override {
+        for (const stage_recipe& recipe : recipes) {
+            if (!recipe.watch) continue;
+            recipe.watch->finish(events);
+            if (const std::string text = recipe.watch->take_warning(); !text.empty())
+                route_log.write(log_level::warning, route, recipe.place.path, recipe.place.name + ": " + text);
+        }
+        return Wrapper::close(closing);
+    }
+
     const stage_recipes recipes;
     Side& below;
+    logger& route_log;
+    const std::string route;
+    event_sink* events = nullptr;
 };
 
 result<stage_instances> instances_of(const stage_recipes& recipes, unsigned count) {
@@ -40,6 +57,7 @@ result<stage_instances> instances_of(const stage_recipes& recipes, unsigned coun
         for (const stage_recipe& one : recipes) {
             auto made = one.make();
             if (!made) return made.error();
+            (*made)->use_field_watch(one.watch);
             members.push_back({one.place.name, std::move(*made)});
         }
         all.push_back(members.size() == 1 ? std::move(members[0].stage) : std::make_unique<stage_chain>(std::move(members)));
@@ -74,14 +92,16 @@ result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const ins
     stage_log log = log_of(recipes, context);
     std::unique_ptr<read_ahead> ahead;
     // A nested input has no ledger, and batches that are given back must be redelivered.
-    const bool is_on_route_input = context.path.starts_with("input.middlewares[") && context.path.find(']') == context.path.size() - 1;
+    const std::string list_path = context.path.substr(0, context.path.find('['));
+    const bool is_input_list = list_path == "input.middlewares" || list_path == "input.steps" || list_path == "steps";
+    const bool is_on_route_input = is_input_list && context.path.find(']') == context.path.size() - 1;
     if (helpers != 0 && context.links && is_on_route_input && context.inner.has(promises::acknowledges)) {
         auto more = instances_of(recipes, helpers + 1);
         if (!more) return more.error();
         ahead = std::make_unique<read_ahead>(source, *context.links, std::move(*more), log.name(), pool, read_ahead::limits{});
     }
     return std::unique_ptr<consumer>{
-        std::make_unique<wrapper>(std::move(recipes), source, std::move(*stage), context.box, std::move(log), std::move(ahead))};
+        std::make_unique<wrapper>(context, std::move(recipes), source, std::move(*stage), context.box, std::move(log), std::move(ahead))};
 }
 
 result<std::unique_ptr<publisher>> stateless_publisher(stage_recipe own, const instance_context& context, publisher& inner,
@@ -95,12 +115,21 @@ result<std::unique_ptr<publisher>> stateless_publisher(stage_recipe own, const i
     if (!stage) return stage.error();
     stage_log log = log_of(recipes, context);
     return std::unique_ptr<publisher>{
-        std::make_unique<wrapper>(std::move(recipes), next ? next->below : inner, std::move(*stage), std::move(log))};
+        std::make_unique<wrapper>(context, std::move(recipes), next ? next->below : inner, std::move(*stage), std::move(log))};
 }
 
 }  // namespace
 
 stage_factory::stage_factory(std::string name, removes what) : name_(std::move(name)), removes_(what) {}
+
+// After a reload, the watch of the previous route may still exist at the same place.
+std::shared_ptr<absent_field_watch> stage_factory::watch_of_workers(instance_context context, const std::string& config,
+                                                                    const message_stage& stage) {
+    const auto own = stage.make_field_watch();
+    if (!own) return nullptr;
+    for (context.path += config;; context.path += '+')
+        if (auto shared = watches_->get(context, own); !shared->has_finished()) return shared;
+}
 
 result<promises> stage_factory::promise(std::string_view config, side which, promises inner) const {
     if (const auto made = make(config, which); !made) return made.error();
@@ -120,7 +149,7 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> stage_factory::wrap(in
     auto made = make_at(context, config, consumer_side);
     if (!made) co_return made.error();
     if ((*made)->is_stateless()) {
-        stage_recipe own{{name_, context.path}, [this, config] { return make(config, consumer_side); }};
+        stage_recipe own{{name_, context.path}, [this, config] { return make(config, consumer_side); }, (*made)->make_field_watch()};
         co_return stateless_consumer(std::move(own), context, inner, pool);
     }
     co_return std::unique_ptr<consumer>{std::make_unique<stage_consumer>(
@@ -133,7 +162,8 @@ boost::asio::awaitable<result<std::unique_ptr<publisher>>> stage_factory::wrap(i
     auto made = make_at(context, config, publisher_side);
     if (!made) co_return made.error();
     if ((*made)->is_stateless()) {
-        stage_recipe own{{name_, context.path}, [this, config] { return make(config, publisher_side); }};
+        stage_recipe own{
+            {name_, context.path}, [this, config] { return make(config, publisher_side); }, watch_of_workers(context, config, **made)};
         co_return stateless_publisher(std::move(own), context, inner, pool);
     }
     co_return std::unique_ptr<publisher>{std::make_unique<stage_publisher>(

@@ -1,6 +1,7 @@
 // stage_factory: what the factories of stages have in common.
 #pragma once
 
+#include "core/middlewares/shared_by_place.hpp"
 #include "core/middlewares/stage/message_stage.hpp"
 #include "core/registry.hpp"
 
@@ -33,8 +34,12 @@ protected:
     }
 
 private:
+    [[nodiscard]] std::shared_ptr<absent_field_watch> watch_of_workers(instance_context context, const std::string& config,
+                                                                       const message_stage& stage);
+
     const std::string name_;
     const removes removes_;
+    std::shared_ptr<shared_by_place<absent_field_watch>> watches_ = std::make_shared<shared_by_place<absent_field_watch>>();
 };
 
 }  // namespace mqb::core

@@ -1,13 +1,20 @@
 #include "core/middlewares/transform/transform.hpp"
 
 #include "core/expressions/evaluator.hpp"
+#include "core/json_pointer.hpp"
+#include "core/metadata_entries.hpp"
+#include "core/middlewares/absent_fields/absent_field_watch.hpp"
+#include "core/middlewares/expression_warnings.hpp"
 #include "core/middlewares/field_case_check.hpp"
 #include "core/middlewares/text_pieces.hpp"
 #include "core/middlewares/transform/schema_keywords.hpp"
 #include "core/middlewares/transform/transform_failure.hpp"
 #include "core/middlewares/transform/transform_mapping.hpp"
+#include "core/middlewares/transform/transform_metadata.hpp"
 #include "core/middlewares/transform/transform_schema.hpp"
+#include "core/tombstone.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -31,49 +38,114 @@ constexpr std::size_t most_kept = 1u << 20;
 constexpr std::size_t shared_block_size = 4096;
 
 enum class at_failure { reject, pass_through, drop };
+enum class at_tombstone { transform, pass, filter };
 
 struct transform_config {
     std::optional<transform_mapping> mapping;
     std::optional<expressions::program> expression;
     std::unique_ptr<transform_schema> schema;
     at_failure then = at_failure::reject;
+    payload_format format = payload_format::json;
+    std::vector<metadata_assignment> metadata;
+    std::optional<expressions::program> tombstone;
+    at_tombstone on_tombstone = at_tombstone::transform;
 };
+
+// Whether it can turn JSON into something else, or the reverse.
+bool may_change_payload_type(const transform_config& config) {
+    if (!config.expression) return false;
+    const auto reads_raw_payload = [](const expressions::node& node) {
+        if (node.what != expressions::op::message_part) return false;
+        const auto part = static_cast<expressions::message_part>(node.data);
+        return part == expressions::message_part::text || part == expressions::message_part::bytes;
+    };
+    return config.format != payload_format::json || std::ranges::any_of(config.expression->internal().nodes, reads_raw_payload);
+}
 
 class transform_stage final : public message_stage {
 public:
     explicit transform_stage(transform_config config) : config_(std::move(config)) {
         if (config_.mapping) mapping_fields_ = config_.mapping->fields();
         if (config_.schema) schema_fields_ = config_.schema->fields();
+        if (config_.expression) add_warnings(warnings_, *config_.expression);
+        if (config_.tombstone) add_warnings(warnings_, *config_.tombstone);
+        for (const metadata_assignment& entry : config_.metadata) add_warnings(warnings_, entry.expression);
     }
 
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override {
+        if (config_.on_tombstone != at_tombstone::transform && is_tombstone(m.payload, m.metadata))
+            return config_.on_tombstone == at_tombstone::pass ? staged::passes : staged::filtered;
         try {
-            inspects_ = case_check_.is_due();
-            if (config_.mapping) map(m);
-            if (config_.mapping && !config_.expression && !config_.schema) {
-                mapped_.write(new_payload(m, mapped_.size(), made));
-                return staged::changed;
-            }
-            const std::string_view payload = m.payload.text();
-            const std::string_view result = transformed(m);
-            // Nothing that is configured has changed anything.
-            if (result.data() == payload.data() && !m.payload.is_null()) return staged::passes;
-            if (m.payload.is_null() && result.empty()) return staged::passes;
-            std::memcpy(new_payload(m, result.size(), made), result.data(), result.size());
-            return staged::changed;
+            if (watch_) watch_->observe(m);
+            const bool has_changed = edits_metadata_ ? rewrite_message(m, made) : rewrite_payload(m, made);
+            return has_changed ? staged::changed : staged::passes;
         } catch (const transform_failure& failed) { why = failed.text; } catch (const expressions::arena::exhausted&) {
             why = "failed: the message needs more than " + std::to_string(most_memory >> 20) + " MiB of memory";
         } catch (const std::bad_alloc&) { why = "failed: out of memory"; }
+        if (is_tombstone(m.payload, m.metadata)) why += "; to let tombstones pass or to filter them, set on_tombstone";
         return failed(m, made, why);
     }
-    std::string take_warning() override { return case_check_.take_warning(); }
+    std::string take_warning() override {
+        if (std::string text = case_check_.take_warning(); !text.empty()) return text;
+        if (watch_) add_warning(warnings_, watch_->take_warning());
+        return take_warnings(warnings_, evaluator_);
+    }
+    std::shared_ptr<absent_field_watch> make_field_watch() const override {
+        std::vector<watched_field> fields;
+        if (config_.tombstone) add_watched_fields(*config_.tombstone, reliance::expected, false, fields);
+        for (const metadata_assignment& entry : config_.metadata) add_watched_fields(entry.expression, reliance::expected, false, fields);
+        // After a mapping, the expression does not read the incoming payload.
+        if (config_.expression && !config_.mapping) add_watched_fields(*config_.expression, reliance::optional, true, fields);
+        return std::make_shared<absent_field_watch>(std::move(fields));
+    }
+    void use_field_watch(const std::shared_ptr<absent_field_watch>& shared) override { watch_ = shared; }
     bool is_stateless() const noexcept override { return true; }
     void use_document(const std::shared_ptr<expressions::json_document>& shared) override {
         document_ = shared;
+        is_in_chain_ = true;
         evaluator_ = expressions::evaluator{shared};
     }
 
 private:
+    // Every expression sees the incoming message, which stays unchanged if one of them fails.
+    bool rewrite_message(message& m, std::vector<counted_block>& blocks) {
+        if (!is_in_chain_) document_->pin(m.payload.text());
+        metadata_.evaluate(m, evaluator_);
+        message output = m;
+        bool has_changed = true;
+        if (writes_tombstone(m)) {
+            output.payload = {};
+            metadata_.describe_payload(std::nullopt, config_.format);
+        } else {
+            has_changed = rewrite_payload(output, blocks);
+            if (may_change_type_) metadata_.describe_payload(output.payload.text(), config_.format);
+        }
+        has_changed |= metadata_.write(output, blocks);
+        m = output;
+        return has_changed;
+    }
+
+    bool writes_tombstone(const message& m) {
+        if (!config_.tombstone) return false;
+        const auto holds = evaluator_.holds(*config_.tombstone, m);
+        if (!holds) throw transform_failure("tombstone", "expression", holds.error().text);
+        return *holds;
+    }
+
+    // False: nothing that is configured has changed anything.
+    bool rewrite_payload(message& m, std::vector<counted_block>& made) {
+        inspects_ = case_check_.is_due();
+        if (config_.mapping) map(m);
+        if (config_.mapping && !config_.expression && !config_.schema) {
+            mapped_.write(new_payload(m, mapped_.size(), made));
+            return true;
+        }
+        const std::string_view result = transformed(m);
+        if (!config_.expression && result.data() == m.payload.text().data()) return false;
+        std::memcpy(new_payload(m, result.size(), made), result.data(), result.size());
+        return true;
+    }
+
     // Small payloads share a block.
     char* new_payload(message& m, std::size_t size, std::vector<counted_block>& made) {
         if (4 * size > shared_block_size) {
@@ -108,9 +180,10 @@ private:
             is_there = true;
         }
         if (config_.expression) {
-            const buffer payload{is_there ? reinterpret_cast<const std::uint8_t*>(now.data()) : nullptr, now.size(), nullptr};
+            message input = m;
+            input.payload = {is_there ? reinterpret_cast<const std::uint8_t*>(now.data()) : nullptr, now.size(), nullptr};
             if (inspects_) case_check_.inspect(now, config_.expression->internal().fields);
-            const auto result = evaluator_.json(*config_.expression, payload, m.metadata);
+            const auto result = evaluate_payload(evaluator_, *config_.expression, input, config_.format);
             if (!result) throw transform_failure("$", "expression", result.error().text);
             now = *result;
             is_there = true;
@@ -153,14 +226,20 @@ private:
     }
 
     transform_config config_;
+    const bool may_change_type_ = may_change_payload_type(config_);
+    const bool edits_metadata_ = may_change_type_ || config_.tombstone || !config_.metadata.empty();
+    transform_metadata metadata_{config_.metadata};
+    bool is_in_chain_ = false;  // which pins the payload in document_
     std::shared_ptr<expressions::json_document> document_ = std::make_shared<expressions::json_document>();
     expressions::arena memory_{most_memory};
-    expressions::evaluator evaluator_;
+    expressions::evaluator evaluator_{document_};
     text_pieces mapped_;  // of the payload
     std::string joined_, checked_;
     counted_block block_;
     std::size_t used_ = 0;
     field_case_check case_check_;
+    std::shared_ptr<absent_field_watch> watch_;
+    std::string warnings_;
     std::vector<expressions::path> mapping_fields_, schema_fields_;
     bool inspects_ = false;  // the current message is in the sample of case_check_
 };
@@ -198,6 +277,43 @@ result<std::unique_ptr<transform_schema>> read_schema(const json_view& all, expr
     return made;
 }
 
+// `pointer`: the JSON pointer of the option.
+std::optional<expressions::program> read_expression(const json_view& source, expressions::purpose purpose, std::string pointer,
+                                                    std::vector<failure>& mistakes) {
+    const std::string text = source.is_text() ? source.text() : source.json();
+    auto compiled = expressions::compile(text, purpose);
+    if (compiled) return std::move(*compiled);
+    std::string reason = compiled.error().text;
+    if (text.find("${") != std::string::npos && text.find('`') == std::string::npos)
+        reason += "; this is an expression, not a template, so name fields without ${…}";
+    mistakes.push_back({status::bad_config, std::move(reason), expressions::excerpt(text, compiled.error()), std::move(pointer)});
+    return std::nullopt;
+}
+
+void read_message_options(const json_view& all, transform_config& config, std::vector<failure>& mistakes) {
+    if (const auto format = all.find_value("format"); format && format->is_text()) config.format = payload_format_named(format->text());
+    if (config.format != payload_format::json && !all.find_value("expression")) mistakes.push_back(mistake("format: needs expression"));
+    if (const auto policy = all.find_value("on_tombstone"); policy && policy->is_text()) {
+        if (policy->text() == "pass") config.on_tombstone = at_tombstone::pass;
+        if (policy->text() == "filter") config.on_tombstone = at_tombstone::filter;
+    }
+    if (const auto condition = all.find_value("tombstone")) {
+        config.tombstone = read_expression(*condition, expressions::purpose::filter, "/tombstone", mistakes);
+        const bool is_unconditional = config.tombstone && config.tombstone->source() == "true";
+        if (is_unconditional && (config.mapping || config.expression || config.schema))
+            mistakes.push_back(mistake("tombstone: true leaves no payload for mapping, expression or schema; use a condition"));
+    }
+    const auto entries = all.find_value("metadata");
+    if (!entries || !entries->is_object()) return;
+    for (const auto& [key, source] : entries->members()) {
+        if (!is_valid_metadata_key(key)) {
+            mistakes.push_back(mistake("metadata: a key must be 1 to 65535 bytes long and must not contain U+0000"));
+        } else if (auto value = read_expression(source, expressions::purpose::transform, "/metadata" + pointer_step(key), mistakes)) {
+            config.metadata.push_back({key, std::move(*value)});
+        }
+    }
+}
+
 // Of each part its first mistake is added.
 transform_config read(std::string_view config, std::vector<failure>& mistakes) {
     expressions::json_document document;
@@ -208,6 +324,10 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
         return out;
     }
     const json_view all{document, document.at(0), memory};
+    if (all.is_text()) {
+        out.expression = read_expression(all, expressions::purpose::transform, {}, mistakes);
+        return out;
+    }
     if (!all.is_object()) {
         mistakes.push_back(mistake("must be a map"));
         return out;
@@ -229,6 +349,7 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
         out.schema = std::move(*schema);
     else
         mistakes.push_back(schema.error());
+    read_message_options(all, out, mistakes);
     if (const auto then = all.find_value("on_error"); then && then->is_text())
         out.then = then->text() == "drop"           ? at_failure::drop
                    : then->text() == "pass_through" ? at_failure::pass_through
@@ -246,8 +367,8 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
 
 std::string_view transform_factory::schema() const noexcept {
     return R"({
-  "type": "object",
-  "description": "Rewrites the JSON payload of each message. It applies the mapping, then the expression, then the schema. Without any of them the payload is not parsed or changed.",
+  "type": ["string", "object"],
+  "description": "Rewrites the payload and the metadata of each message. The payload passes the mapping, then the expression, then the schema. Without any of them it is not changed. A plain string is taken as the expression.",
   "properties": {
     "mapping": {"type": "object", "default": {}, "description": "Maps each field of the new payload to a source path, such as `$.a.b`, `items[0]` or `$` for the whole payload. Dots in a field name create nested objects. Unmapped fields are removed.",
       "additionalProperties": {
@@ -262,6 +383,10 @@ std::string_view transform_factory::schema() const noexcept {
       }
     },
     "expression": {"type": "string", "description": "An expression whose result becomes the new payload. See docs/expressions.md."},
+    "format": {"type": "string", "enum": ["json", "text", "bytes"], "default": "json", "description": "How the result of `expression` is written. `text` writes a string without quotes or escapes. `bytes` also accepts data that is not UTF-8."},
+    "metadata": {"type": "object", "additionalProperties": {"type": ["string", "null"]}, "description": "The metadata keys to set, each with an expression that reads the incoming message. A null result removes the key."},
+    "tombstone": {"type": ["boolean", "string"], "description": "A condition on the incoming message, or `true`. If it holds, the message becomes a tombstone, which has metadata but no payload."},
+    "on_tombstone": {"type": "string", "enum": ["transform", "pass", "filter"], "default": "transform", "description": "Sets what happens to an incoming tombstone. `transform` treats it like any message, so reading a field fails. `pass` forwards it unchanged. `filter` counts it as filtered."},
     "schema": {"type": "object", "additionalProperties": {}, "description": "A JSON Schema for the payload. Without `validate`, only type, nullable, properties, required, default, items, enum, contentMediaType and contentSchema apply."},
     "schema_file": {"type": "string", "description": "The path of a JSON file that contains the schema. It cannot be combined with `schema`."},
     "validate": {"type": "boolean", "default": false, "description": "Whether to enforce the other keywords of the schema too, such as minimum, pattern and oneOf. It needs the json_schema plugin."},
@@ -279,7 +404,7 @@ std::vector<failure> transform_factory::mistakes(std::string_view config) const 
     std::vector<failure> all;
     (void)read(config, all);
     for (failure& one : all)
-        for (const std::string field : {"mapping", "expression", "schema_file", "validate"})
+        for (const std::string field : {"mapping", "expression", "schema_file", "validate", "format", "tombstone", "metadata"})
             if (one.where.empty() && one.text.starts_with(field + ": ")) {
                 one.text.erase(0, field.size() + 2);
                 one.where = '/' + field;

@@ -94,7 +94,7 @@ TEST_CASE("payloads that a transform cannot read fail, those of which it wants n
     trial t{R"({"mapping": {"x": "a"}})"};
     CHECK(t("notjson") == "failed at $ [parse]: the payload is not structured JSON: syntax error");
     CHECK(t("") == "failed at $ [parse]: the payload is not structured JSON: it is empty");
-    CHECK(t("", true) == "failed at $ [parse]: the message has no payload");
+    CHECK(t("", true) == "failed at $ [parse]: the message has no payload; to let tombstones pass or to filter them, set on_tombstone");
     trial nothing{"{}"};
     CHECK(nothing("notjson") == "same");
     CHECK(nothing("") == "same");

@@ -2,10 +2,12 @@
 
 #include "core/expressions/evaluator.hpp"
 #include "core/metadata_edit.hpp"
+#include "core/middlewares/transform/payload_format.hpp"
 #include "core/templates/renderer.hpp"
+#include "core/wall_time.hpp"
 #include "host/cli/commands/commands.hpp"
 
-#include <chrono>
+#include <charconv>
 #include <fstream>
 #include <iostream>
 #include <optional>
@@ -63,11 +65,32 @@ std::optional<core::counted_block> metadata_of(const std::vector<std::string>& e
     return block;
 }
 
+using message_id = decltype(core::message::id);
+
+std::optional<message_id> id_of(std::string uuid) {
+    message_id id{};
+    if (uuid.empty()) {
+        core::message_ids ids;
+        ids.start(core::wall_time_ns());
+        ids.write(id);
+        return id;
+    }
+    std::erase(uuid, '-');
+    if (uuid.size() != 2 * id.size() || uuid.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
+        std::cerr << "mqbridge eval: --id takes a UUID, such as 01890000-0000-7000-8000-000000000001\n";
+        return std::nullopt;
+    }
+    for (std::size_t i = 0; i < id.size(); ++i) std::from_chars(uuid.data() + 2 * i, uuid.data() + 2 * i + 2, id[i], 16);
+    return id;
+}
+
 struct message_given {
     std::string payload;
     bool has_payload;
     core::counted_block metadata;
+    message_id id;
 
+    [[nodiscard]] core::message whole() const { return {.id = id, .payload = bytes(), .metadata = metadata.get()}; }
     [[nodiscard]] core::buffer bytes() const {
         if (!has_payload) return {};
         return {reinterpret_cast<const std::uint8_t*>(payload.data()), payload.size(), nullptr};
@@ -78,8 +101,9 @@ struct message_given {
 std::optional<message_given> given_message(const eval_options& options) {
     auto payload = payload_of(options.message);
     auto metadata = metadata_of(options.metadata);
-    if (!payload || !metadata) return std::nullopt;
-    return message_given{std::move(*payload), options.has_message, std::move(*metadata)};
+    const auto id = id_of(options.id);
+    if (!payload || !metadata || !id) return std::nullopt;
+    return message_given{std::move(*payload), options.has_message, std::move(*metadata), *id};
 }
 
 int tell(const std::string& expression, const language::mistake& m, exit_code code) {
@@ -87,18 +111,18 @@ int tell(const std::string& expression, const language::mistake& m, exit_code co
     return code;
 }
 
-int render(const core::templates::text_template& from, const core::buffer& payload, const core::buffer& metadata) {
-    core::message of;
-    of.payload = payload;
-    of.metadata = metadata;
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    core::message_ids ids;
-    ids.start(static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(now).count()));
-    ids.write(of.id);
+void print_warnings(const language::program& expression, language::evaluator& evaluator) {
+    std::vector<language::mistake> warnings = expression.warnings();
+    if (const language::mistake* warning = evaluator.take_warning()) warnings.push_back(*warning);
+    for (const language::mistake& warning : warnings) std::cerr << "warning: " << language::with_caret(expression.source(), warning);
+}
+
+int render(const core::templates::text_template& from, const core::message& of) {
+    core::templates::renderer renderer;
     std::string text;
-    const auto made = core::templates::renderer{}.append(text, from, of);
+    const auto made = renderer.append(text, from, of);
     if (!made.is_whole()) std::cerr << core::templates::why_not(from, made) << '\n';
-    if (made.what == core::templates::rendered::too_long) return exit_failed;
+    if (made.has_failed()) return exit_failed;
     return std::cout << text << '\n' << std::flush ? exit_done : exit_failed;
 }
 
@@ -109,7 +133,7 @@ int evaluate(const eval_options& options) {
         const auto made = core::templates::compile(options.expression);
         if (!made) return tell(options.expression, made.error(), exit_bad_input);
         const auto given = given_message(options);
-        return given ? render(*made, given->bytes(), given->metadata.get()) : exit_bad_input;
+        return given ? render(*made, given->whole()) : exit_bad_input;
     }
     const auto compiled =
         language::compile(options.expression, options.is_filter ? language::purpose::filter : language::purpose::transform);
@@ -118,13 +142,16 @@ int evaluate(const eval_options& options) {
     if (!given) return exit_bad_input;
     language::evaluator evaluator;
     if (options.is_filter) {
-        const auto result = evaluator.holds(*compiled, given->bytes(), given->metadata.get());
+        const auto result = evaluator.holds(*compiled, given->whole());
+        print_warnings(*compiled, evaluator);
         if (!result) return tell(options.expression, result.error(), exit_failed);
         return std::cout << (*result ? "true\n" : "false\n") << std::flush ? exit_done : exit_failed;
     }
-    const auto result = evaluator.json(*compiled, given->bytes(), given->metadata.get());
+    const core::payload_format format = core::payload_format_named(options.format);
+    const auto result = core::evaluate_payload(evaluator, *compiled, given->whole(), format);
+    print_warnings(*compiled, evaluator);
     if (!result) return tell(options.expression, result.error(), exit_failed);
-    return std::cout << *result << '\n' << std::flush ? exit_done : exit_failed;
+    return std::cout << *result << (format == core::payload_format::bytes ? "" : "\n") << std::flush ? exit_done : exit_failed;
 }
 
 }  // namespace mqb::host

@@ -13,6 +13,8 @@ struct eval_options {
     std::vector<std::string> metadata;  // KEY=VALUE
     bool is_filter = false;
     bool is_template = false;
+    std::string format = "json";  // as in `transform`
+    std::string id;               // a UUID; empty: a new one
 };
 [[nodiscard]] int evaluate(const eval_options& options);
 

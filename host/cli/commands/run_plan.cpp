@@ -130,7 +130,7 @@ int tell_end(const std::vector<route_report>& routes, const end_options& options
                       ", accounted for " + std::to_string(r.snapshot.totals.accounted()));
     }
     const bool has_dead = std::ranges::any_of(routes, [](const route_report& r) {
-        const auto is_loss = [](const auto& count) { return count.first == "rows_with_lost_cells"; };
+        const auto is_loss = [](const auto& count) { return count.first == "rows_with_lost_cells" || count.first == "absent_fields"; };
         return r.snapshot.totals.dead_lettered != 0 || std::ranges::any_of(r.snapshot.counts, is_loss);
     });
     if (code == exit_done && options.strict && has_dead) code = exit_dead_lettered;

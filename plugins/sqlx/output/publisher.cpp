@@ -92,7 +92,7 @@ void publisher::try_permissions() {
 }
 
 values publisher::bind(sdk::message_view message) {
-    const values bound = query_.value().bind(message);
+    const values bound = query_.value().bind(host(), message);
     std::size_t bytes = 0;
     for (const value one : bound) bytes += one.data.size();
     if (bytes > database_->max_statement_bytes())

@@ -55,6 +55,12 @@ query_template::query_template(std::string_view option, std::string_view text, d
 }
 
 void query_template::add_token(std::string_view option, std::string_view token) {
+    // The host has replaced each expression with the number of a template that gives its value as JSON.
+    constexpr std::string_view compiled_prefix = "expr#";
+    if (token.starts_with(compiled_prefix)) {
+        const auto number = broker::number_in<std::uint32_t>(token.substr(compiled_prefix.size()));
+        if (number) return parameters_.push_back({.from = origin::expression, .expression = {number}});
+    }
     const std::size_t colon = std::min(token.find(':'), token.size());
     const std::string space = broker::split(token.substr(0, colon), '\0').front();
     const std::string selector = broker::split(token.substr(std::min(colon + 1, token.size())), '\0').front();
@@ -69,7 +75,7 @@ void query_template::add_token(std::string_view option, std::string_view token) 
         parameters_.push_back({origin::id});
     else
         throw sdk::bad_config(option, ": the token ${", token,
-                              "} is not ${payload:FIELD}, ${metadata:KEY}, ${message:id} or ${message:payload}");
+                              "} is not ${payload:FIELD}, ${metadata:KEY}, ${message:id}, ${message:payload} or ${expr:…}");
 }
 
 value query_template::field(parameter& wanted, std::span<const json_field> members, bool is_object) {
@@ -88,7 +94,18 @@ value query_template::field(parameter& wanted, std::span<const json_field> membe
     return {};
 }
 
-values query_template::bind(sdk::message_view message) {
+value query_template::evaluate(parameter& wanted, sdk::host_ref host, sdk::message_view message) {
+    std::string& json = wanted.scratch;
+    if (!host.render(wanted.expression, message.raw(), json))
+        throw sdk::rejected("query: ", host.why_not_rendered(wanted.expression, message.raw()));
+    json.insert(json.begin(), '[');
+    json += ']';
+    const value result = nested_->read(json).front().parsed;
+    wanted.scratch = result.data;
+    return {result.kind, wanted.scratch};
+}
+
+values query_template::bind(sdk::host_ref host, sdk::message_view message) {
     std::optional<std::span<const json_field>> members;
     bound_.clear();
     for (parameter& one : parameters_) {
@@ -98,6 +115,8 @@ values query_template::bind(sdk::message_view message) {
         } else if (one.from == origin::metadata) {
             const auto entry = message.metadata().get(one.path.front());
             bound_.push_back(entry && !entry->is_null() ? value{type::text, one.scratch = sdk::text_form(*entry)} : value{});
+        } else if (one.from == origin::expression) {
+            bound_.push_back(evaluate(one, host, message));
         } else if (one.from == origin::id) {
             bound_.push_back({type::text, one.scratch = sdk::uuid_text(message.id().data())});
         } else {

@@ -4,6 +4,7 @@
 #include "config.hpp"
 #include "json_fields.hpp"
 
+#include <mqb/sdk/host.hpp>
 #include <mqb/sdk/message.hpp>
 
 namespace mqb::sqlx {
@@ -16,19 +17,22 @@ public:
 
     const std::string& sql() const noexcept { return sql_; }
     std::size_t parameter_count() const noexcept { return parameters_.size(); }
-    // Valid until the next call. A missing value is NULL. Throws rejected if a token needs a JSON payload and there is none.
-    values bind(sdk::message_view message);
+    // Valid until the next call. A missing value is NULL. Throws rejected if a token needs a JSON payload and there is none,
+    // or if an expression fails.
+    values bind(sdk::host_ref host, sdk::message_view message);
 
 private:
-    enum class origin { field, metadata, id, payload };
+    enum class origin { field, metadata, id, payload, expression };
     struct parameter {
         origin from;
         std::vector<std::string> path = {};  // of a field; one element for a metadata key
         std::string scratch = {};
+        sdk::template_field expression = {};
     };
 
     void add_token(std::string_view option, std::string_view token);
     value field(parameter& wanted, std::span<const json_field> members, bool is_object);
+    value evaluate(parameter& wanted, sdk::host_ref host, sdk::message_view message);
 
     std::string sql_;
     std::vector<parameter> parameters_;

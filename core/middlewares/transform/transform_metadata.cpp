@@ -1,0 +1,91 @@
+#include "core/middlewares/transform/transform_metadata.hpp"
+
+#include "core/metadata_entries.hpp"
+#include "core/middlewares/transform/transform_failure.hpp"
+
+#include <algorithm>
+
+namespace mqb::core {
+
+namespace {
+
+constexpr std::size_t max_kept_value = 64u << 10;
+constexpr std::size_t max_computed_bytes = 16u << 20;
+
+char header_letter(char c) noexcept {
+    if (c == '_') return '-';
+    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+}
+
+bool is_content_type_key(std::string_view key) { return std::ranges::equal(key, std::string_view{"content-type"}, {}, header_letter); }
+
+bool is_json_media_type(std::string_view type) { return !std::ranges::search(type, std::string_view{"json"}, {}, header_letter).empty(); }
+
+transform_failure metadata_too_large() { return {"metadata", "expression", "the metadata would exceed 4096 entries or 16 MiB"}; }
+
+}  // namespace
+
+transform_metadata::transform_metadata(std::vector<metadata_assignment> assignments)
+    : assignments_(std::move(assignments)), values_(assignments_.size()) {}
+
+void transform_metadata::evaluate(const message& input, expressions::evaluator& evaluator) {
+    edits_.clear();
+    input_metadata_ = input.metadata;
+    list_keys(input.metadata, input_keys_);
+    std::size_t total_bytes = 0;
+    for (std::size_t i = 0; i < assignments_.size(); ++i) {
+        const auto& [key, expression] = assignments_[i];
+        const auto evaluation = evaluator.evaluate(expression, input);
+        if (!evaluation) throw transform_failure("metadata." + key, "expression", evaluation.error().text);
+        total_bytes += evaluation->bytes.size();
+        if (total_bytes > max_computed_bytes) throw metadata_too_large();
+        computed_value& computed = values_[i];
+        if (computed.bytes.capacity() > max_kept_value) std::string{}.swap(computed.bytes);
+        computed.bytes = evaluation->bytes;
+        computed.is_binary = evaluation->what == expressions::kind::bytes;
+        edits_.push_back(evaluation->what == expressions::kind::null ? text_edit{key} : text_edit{key, computed.bytes});
+    }
+    for (std::size_t i = 0; i < assignments_.size(); ++i) {
+        const text_edit assigned = edits_[i];
+        for (const std::string_view key : input_keys_) {
+            if (assigned.key == "key" && describes_record_key(key) && !values_[i].is_binary) add_implied_edit({key});
+            if (is_content_type_key(assigned.key) && is_content_type_key(key)) add_implied_edit({key, assigned.value});
+        }
+    }
+}
+
+void transform_metadata::describe_payload(std::optional<std::string_view> payload, payload_format format) {
+    for (const std::string_view key : input_keys_) {
+        if (!is_content_type_key(key)) continue;
+        const bool declares_json = is_json_media_type(last_entry(input_metadata_, key).value);
+        if (!payload) {
+            add_implied_edit({key});
+        } else if (format == payload_format::json) {
+            if (!declares_json) add_implied_edit({key, "application/json"});
+        } else if (declares_json && !is_json(*payload)) {
+            add_implied_edit({key, format == payload_format::text ? "text/plain; charset=utf-8" : "application/octet-stream"});
+        }
+    }
+}
+
+bool transform_metadata::write(message& output, std::vector<counted_block>& blocks) {
+    if (edits_.empty()) return false;
+    counted_block block = edited(input_metadata_, edits_);
+    if (block.get().is_null()) throw metadata_too_large();
+    for (std::size_t i = 0; i < assignments_.size(); ++i)
+        if (values_[i].is_binary) mark_as_bytes(block, assignments_[i].key);
+    output.metadata = blocks.emplace_back(std::move(block)).get();
+    return true;
+}
+
+void transform_metadata::add_implied_edit(text_edit edit) {
+    if (std::ranges::find(edits_, edit.key, &text_edit::key) == edits_.end()) edits_.push_back(edit);
+}
+
+bool transform_metadata::is_json(std::string_view payload) {
+    const bool is_valid = document_.read(payload).empty();
+    document_.shrink();
+    return is_valid;
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,66 @@
+"""A step that reads a field that no message has says so."""
+
+import bridge
+from message_case import Case
+
+ORDER = ('{"total":150,"card":{"cvv":"1"}}', {"region": "eu"})
+FILE = {"file": {"path": "out.jsonl"}}
+
+
+class AbsentFields(Case):
+    def assert_one_warning(self, pattern):
+        self.assertRegex(self.log, pattern)
+        self.assertEqual(self.log.count("was absent"), 1, self.log)
+
+    def test_N03_one_warning_names_the_field_and_strict_fails(self):
+        for condition, pattern in (
+            ("totl > 100", "field `totl` .*did you mean `total`"),
+            ("this.total > 100", "field `this.total` .*without `this.`"),
+            ("total > 1 and card.cv == '1'", "did you mean `card.cvv`"),
+            ("meta.regoin == 'eu'", "metadata key `regoin` .*did you mean `region`"),
+            ("amount > 100", "field `amount` was absent from all (2|100) messages so far;"),
+        ):
+            for count in (2, 2000):
+                with self.subTest(condition=condition, count=count):
+                    self.assertEqual(self.drain([ORDER] * count, {"filter": condition}, strict=True, code=3), [])
+                    self.assert_one_warning(pattern)
+
+    def test_N03_the_warning_comes_while_the_route_runs(self):
+        steps = [{"filter": "totl > 100"}, {"limiter": {"messages_per_second": 100}}]
+        self.route(input={"static": ORDER[0], "middlewares": steps}, batch_size=10)
+        running = self.start("run", "r.json")
+        self.assertTrue(running.wait_for("`totl` was absent"), running.text)
+        self.assertIsNone(running.process.poll())
+
+    def test_N03_workers_nested_outputs_and_switches_report_once(self):
+        filtered = FILE | {"middlewares": [{"transform": {"expression": "$root"}}, {"filter": "totl > 100"}]}
+        for options in (
+            {"output": filtered, "concurrency": 4, "batch_size": 1},
+            {"output": filtered, "isolate": True},
+            {"output": {"fanout": [filtered, {"null": {}}]}},
+            {"output": {"switch": {"when": [{"if": "totl > 100", "to": FILE}], "default": {"null": {}}}}},
+            {"output": {"switch": {"metadata_key": "Region", "cases": {"eu": FILE}, "default": {"null": {}}}}},
+        ):
+            with self.subTest(options):
+                self.drain([ORDER] * 8, strict=True, code=3, **options)
+                self.assert_one_warning("all 8 messages .*did you mean")
+
+    def test_N03_transform_warns_and_strict_passes(self):
+        for options, pattern in (
+            ('omit($root, "card.cvc")', "did you mean `card.cvv`"),
+            ("{n: this.total}", "without `this.`"),
+            ({"metadata": {"origin": "shop"}}, "field `shop`"),
+        ):
+            with self.subTest(options):
+                self.drain([ORDER], {"transform": options}, strict=True)
+                self.assert_one_warning(pattern)
+
+    def test_optional_and_rare_fields_are_no_error(self):
+        for condition in ("(amount ?? 0) > 1", "user != null and user.age > 1", "rare > 1"):
+            self.drain([ORDER] * 50 + ['{"rare":null}'], {"filter": condition}, strict=True)
+            self.assertNotIn("absent", self.log)
+        self.assertEqual(len(self.drain([ORDER] * 11_000 + ['{"rare":2}'], {"filter": "rare > 1"}, strict=True)), 1)
+
+
+if __name__ == "__main__":
+    bridge.main()
