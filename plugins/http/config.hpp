@@ -5,13 +5,14 @@
 #include "codec/compression.hpp"
 #include "http_client/oauth2.hpp"
 #include "net/listen_address.hpp"
+#include "net/path_pattern.hpp"
 #include "net/settings.hpp"
 
 namespace mqb::http {
 
 enum class input_mode { listen, poll, sse };
 enum class protocols { both, http1, http2 };
-enum class batch_format { none, ndjson, json_array };
+enum class batch_format { none, ndjson, json_array, lines };
 enum class signature_scheme { body, stripe, slack, standard_webhooks };
 
 struct hmac_settings {
@@ -103,7 +104,10 @@ struct config : net::settings {
                 .warns(url_rules.text())
                 .doc("For a listener, its address, such as `0.0.0.0:8080`. Otherwise the URL to request, which on an output may be a "
                      "template."),
-            option("path", &config::path).doc("The only path that a listener accepts, or the path to request if `url` has none."),
+            option("path", &config::path)
+                .warns(net::path_pattern_warnings)
+                .doc("The path that a listener accepts, in which `*` is any one segment and a final `**` is any rest. For a client, the "
+                     "path to request if `url` has none."),
             option("method", &config::method)
                 .doc("The only method that a listener accepts, or the method to send. The default is GET on an input. An output uses the "
                      "metadata `http_method`, or else POST."),
@@ -261,7 +265,9 @@ struct config : net::settings {
                 .value("none", batch_format::none)
                 .value("ndjson", batch_format::ndjson)
                 .value("json_array", batch_format::json_array)
-                .doc("Sends the JSON payloads of a batch in one request. With `none`, each message is a request."),
+                .value("lines", batch_format::lines)
+                .doc("Sends the payloads of a batch in one request. `lines` takes any text, and the other formats take JSON. With `none`, "
+                     "each message is a request."),
             output_option("compression", &config::compression)
                 .by_default("none")
                 .value("none", codec::compression::none)

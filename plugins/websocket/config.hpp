@@ -2,6 +2,7 @@
 #pragma once
 
 #include "net/listen_address.hpp"
+#include "net/path_pattern.hpp"
 #include "net/settings.hpp"
 
 namespace mqb::websocket {
@@ -42,7 +43,10 @@ struct config : net::settings {
                        .value("connect")
                        .consumer_only()
                        .doc("Whether an input is a server or a client. An output is always a client."),
-                   option("path", &config::path).doc("The only path that a server accepts, or the path to connect to if `url` has none."),
+                   option("path", &config::path)
+                       .warns(net::path_pattern_warnings)
+                       .doc("The path that a server accepts, in which `*` is any one segment and a final `**` is any rest. For a client, "
+                            "the path to connect to if `url` has none."),
                    option("subprotocol", &config::subprotocol)
                        .doc("The subprotocol that a client requests, or that a server confirms if it is requested."),
                    option("custom_headers", &config::custom_headers).secret().doc("Headers that are added to this side of the handshake."),

@@ -103,7 +103,7 @@ std::optional<refusal> hub::on_handshake(channel& of, const handshake& request) 
     refresh_secrets();
     const sdk::metadata_view headers = request.headers.view();
     const std::vector<std::string>& origins = settings_.allowed_origins;
-    if (!path_.empty() && request.path != path_) return refusal{404, "No route has this path", ""};
+    if (!net::matches_path(path_, request.path)) return refusal{404, "No route has this path", ""};
     if (!net::is_authorized(net::value_of(headers, "authorization"), authorizations_))
         return refusal{401, "The credentials are missing or wrong",
                        sdk::join("www-authenticate: ", net::challenge_for(authorizations_), "\r\n")};

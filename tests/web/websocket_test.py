@@ -121,6 +121,12 @@ class Server(Case):
         for message in ("", b"", "ü" * 70000, os.urandom(5 << 20)):
             self.assertTrue(self.ask(links[0], message) == message)
 
+    def test_G09_the_path_may_be_a_pattern(self):
+        self.listen(path="/rooms/*")
+        self.assertEqual(self.ask(self.dial("/rooms/7?q"), "x"), "x")
+        with self.assertRaisesRegex(websockets.InvalidStatusCode, "404"):
+            self.dial("/rooms/7/more")
+
     def test_handshakes_that_are_refused(self):
         self.listen(path="/ws", basic_auth=["ada", "pass"], allowed_origins=["https://a"], max_connections=1, subprotocol="v1")
         known = {"extra_headers": {"authorization": "Basic YWRhOnBhc3M="}}

@@ -82,6 +82,7 @@ std::uint32_t request_builder::build(const sdk::send_call& call, std::uint32_t b
         end = join_payloads(call, begin, end, to, storage);
         to.body = storage;
         content_type = settings_.batch == batch_format::ndjson ? "application/x-ndjson" : "application/json";
+        if (settings_.batch == batch_format::lines) content_type = "text/plain; charset=utf-8";
     }
     if (to.method != "GET" && to.method != "HEAD") {
         if (!is_custom("content-type"))
@@ -235,19 +236,26 @@ void request_builder::add_metadata(sdk::message_view message, sdk::metadata_bloc
 std::uint32_t request_builder::join_payloads(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end,
                                              const http_client::request& first, std::string& to) {
     const bool is_array = settings_.batch == batch_format::json_array;
+    const bool is_text = settings_.batch == batch_format::lines;
     http_client::request next;
     to.clear();
     std::uint32_t index = begin;
     for (; index < end; ++index) {
         const sdk::message_view message = call[index];
         try {
-            require_json(message.text());
+            if (!is_text) require_json(message.text());
+            if (message.is_null()) throw sdk::rejected("batch_format cannot send a null payload");
             if (index != begin) set_target(message, next);
         } catch (const sdk::failure&) {
             if (index == begin) throw;
             break;
         }
         if (index != begin && (next.url != first.url || sdk::view(next.headers.buffer()) != sdk::view(first.headers.buffer()))) break;
+        if (is_text) {
+            to += message.text();
+            if (!message.text().ends_with('\n')) to += '\n';
+            continue;
+        }
         if (is_array) to += index == begin ? '[' : ',';
         // In valid JSON, a line break can only be white space.
         std::ranges::replace_copy_if(

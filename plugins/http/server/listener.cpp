@@ -154,7 +154,7 @@ void listener::add(const std::shared_ptr<connection>& one) {
 
 void listener::on_closed() { --open_connections_; }
 
-// A route with this path hides those without one, and among the rest a route with this method hides the one without.
+// The routes with the most specific path hide the others, and among them a route with this method hides the one without.
 std::shared_ptr<exchange> listener::begin(const request_head& head, responder& to, std::int32_t stream) {
     const std::string_view target = without_origin(head.target);
     const std::size_t path_size = std::min(target.find('?'), target.size());
@@ -164,9 +164,13 @@ std::shared_ptr<exchange> listener::begin(const request_head& head, responder& t
     std::string allowed;
     {
         const std::lock_guard lock(services_mutex_);
-        const bool has_own_route = std::ranges::any_of(services_, [&](const auto& one) { return one->path() == path; });
+        std::string_view pattern;
+        for (const auto& candidate : services_) {
+            if (net::matches_path(candidate->path(), path) && net::is_more_specific(candidate->path(), pattern))
+                pattern = candidate->path();
+        }
         for (const auto& one : services_) {
-            if (one->path() != (has_own_route ? path : std::string_view())) continue;
+            if (one->path() != pattern) continue;
             const auto rank = [](const service& of) { return std::pair(!of.method().empty(), of.is_open()); };
             if (!one->method().empty() && one->method() != head.method)
                 allowed += (allowed.empty() ? "" : ", ") + one->method();
