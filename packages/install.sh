@@ -26,7 +26,11 @@ wanted_packages() {
 }
 
 # Debian 12's msgpack headers depend on Boost 1.74, which conflicts with Boost 1.81. They do not use Boost here, so they are unpacked.
-must_unpack() { [[ $1 == libmsgpack-cxx-dev ]] && grep -qs '^VERSION_CODENAME=bookworm' /etc/os-release; }
+# InfluxDB is unpacked so that no service is installed.
+must_unpack() {
+  [[ $1 == influxdb ]] && return
+  [[ $1 == libmsgpack-cxx-dev ]] && grep -qs '^VERSION_CODENAME=bookworm' /etc/os-release
+}
 
 unpack_package() {
   echo "dev: unpacking $1 into $cache/unpacked" >&2

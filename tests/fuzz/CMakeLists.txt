@@ -66,6 +66,12 @@ endif()
 if(TARGET avro_parts)
     mqb_add_fuzz(avro SOURCES avro.cpp LIBS avro_parts)
 endif()
+if(TARGET xml_parts)
+    mqb_add_fuzz(xml RUNS 30000 SOURCES xml.cpp LIBS xml_parts)
+endif()
+if(TARGET line_protocol_parts)
+    mqb_add_fuzz(line_protocol RUNS 30000 SOURCES line_protocol.cpp LIBS line_protocol_parts)
+endif()
 if(TARGET plugin_split)
     mqb_add_fuzz(split SOURCES split.cpp ../../plugins/split/elements.cpp LIBS simdjson::simdjson)
 endif()
@@ -83,7 +89,7 @@ if(TARGET plugin_ibmmq)
     find_package(pugixml REQUIRED)
     mqb_add_fuzz(ibmmq_headers RUNS 20000 LIBS mqb::sdk mqb_mqi pugixml::pugixml mqb::code_page SOURCES ibmmq_headers.cpp
         ../../plugins/ibmmq/header_chain.cpp ../../plugins/ibmmq/map_message.cpp ../../plugins/ibmmq/rfh2.cpp)
-    mqb_add_fuzz(ibmmq_payloads LIBS mqb::sdk mqb_mqi pugixml::pugixml mqb::code_page SOURCES ibmmq_payloads.cpp
+    mqb_add_fuzz(ibmmq_payloads LIBS mqb::sdk mqb_mqi mqb::xml SOURCES ibmmq_payloads.cpp
         ../../plugins/ibmmq/rfh2.cpp ../../plugins/ibmmq/rpc/parameters.cpp ../../plugins/ibmmq/rpc/protocol.cpp ../../plugins/ibmmq/rpc/xml.cpp
         ../../plugins/ibmmq/rpc/charset.cpp ../../plugins/ibmmq/rpc/record.cpp ../../plugins/ibmmq/rpc/reply_address.cpp)
 endif()

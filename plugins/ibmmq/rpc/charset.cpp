@@ -1,30 +1,18 @@
 #include "charset.hpp"
 
+#include "xml/syntax.hpp"
+
 namespace mqb::ibmmq::rpc {
 
 namespace {
 
-constexpr std::string_view declaration_start = "<?xml", ebcdic_declaration_start = "\x4c\x6f\xa7\x94\x93";
+using xml::declaration_start;
+using xml::ebcdic_declaration_start;
 
 bool is_utf16_ccsid(int ccsid) { return (ccsid >= 1200 && ccsid <= 1205) || ccsid == 13488 || ccsid == 17584; }
 
 bool is_ascii_text(std::string_view text) {
     return std::ranges::all_of(text, [](unsigned char byte) { return byte < 0x80; });
-}
-
-// Empty if the document declares no encoding.
-std::string declared_charset(std::string_view document) {
-    constexpr std::size_t max_declaration_size = 256;
-    constexpr int ccsid_ebcdic_us = 37;
-    converter tables;
-    std::string_view head = document.substr(0, max_declaration_size);
-    if (head.starts_with(ebcdic_declaration_start)) head = tables.convert(head, ccsid_ebcdic_us, ccsid_utf8).value_or("");
-    if (!head.starts_with(declaration_start)) return {};
-    head = head.substr(0, head.find("?>"));
-    const std::size_t quote = head.find_first_of("\"'", head.find("encoding"));
-    if (quote == std::string_view::npos) return {};
-    const std::string_view rest = head.substr(quote + 1);
-    return std::string(rest.substr(0, rest.find(head[quote])));
 }
 
 }  // namespace
@@ -60,7 +48,7 @@ int ccsid_of_unformatted(const encoded_text& body) {
 std::optional<int> ccsid_of_unformatted_xml(const encoded_text& body) {
     const bool has_wide_units = body.bytes.substr(0, 4).find('\0') != std::string_view::npos;
     if (has_wide_units || body.bytes.starts_with("\xef\xbb\xbf")) return {};
-    const std::string charset = declared_charset(body.bytes);
+    const std::string charset = xml::declared_charset(body.bytes);
     if (charset.empty()) return ccsid_of_unformatted(body);
     const std::optional<int> declared = ccsid_of_charset(charset);
     converter tables;

@@ -3,6 +3,7 @@
 
 #include <mqb/sdk/status.hpp>
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,9 @@ public:
 
     // Writes the converted payload to `result`, which is empty. Throws sdk::rejected for a payload that cannot be converted.
     virtual void convert(std::string_view payload, std::string& result) = 0;
+
+    // Logs a warning. A converter calls it only for the first case of each kind.
+    std::function<void(const std::string&)> warn = [](const std::string&) {};
 };
 
 }  // namespace mqb::conversion

@@ -50,9 +50,13 @@ struct common_config {
 class message_converter {
 public:
     template <class Config>
-    explicit message_converter(const Config& config)
+    message_converter(sdk::host_ref host, const Config& config)
         : converter_(config.make_converter()), content_type_(config.to == direction::to_json ? "application/json" : Config::content_type),
-          max_bytes_(config.max_bytes), splits_(config.splits()) {}
+          max_bytes_(config.max_bytes), splits_(config.splits()) {
+        converter_->warn = [host](const std::string& text) {
+            host.log(MQB_LOG_WARNING, sdk::join(Config::name, ": ", text, " (logged once)"));
+        };
+    }
 
     // Returns the reason for a failure, or nothing.
     std::optional<std::string> convert(std::string_view payload);
@@ -74,7 +78,7 @@ class consumer final : public payload::expanding_consumer {
 public:
     template <class Config>
     consumer(const sdk::context& context, const Config& config)
-        : expanding_consumer(context, Config::name, config.policy), converter_(config) {}
+        : expanding_consumer(context, Config::name, config.policy), converter_(host(), config) {}
 
     template <class Config>
     static void promise(const Config& config, sdk::promises& inner) noexcept {
@@ -97,7 +101,7 @@ class publisher final : public payload::selective_publisher {
 public:
     template <class Config>
     publisher(const sdk::context& context, const Config& config)
-        : selective_publisher(context, Config::name, config.policy), converter_(config) {}
+        : selective_publisher(context, Config::name, config.policy), converter_(host(), config) {}
 
     // Only a part of a batch may reach the output.
     static void promise(const common_config&, sdk::promises& inner) noexcept { inner.clear(MQB_TRANSACTIONAL); }

@@ -1,0 +1,10 @@
+// The line_protocol middleware. Its options are in config.hpp.
+#include "config.hpp"
+
+#include "payload/replayable.hpp"
+
+#include <mqb/sdk.hpp>
+
+MQB_PLUGIN("line_protocol", "0.1.0", "Apache-2.0",
+           mqb::sdk::offer_middleware<"line_protocol", mqb::line_protocol::config, mqb::conversion::consumer, mqb::conversion::publisher>,
+           mqb::sdk::offer_table<"mqb.support.line_protocol", mqb::payload::replayable>);

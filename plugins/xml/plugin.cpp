@@ -1,0 +1,10 @@
+// The xml middleware. Its options are in config.hpp.
+#include "config.hpp"
+
+#include "payload/replayable.hpp"
+
+#include <mqb/sdk.hpp>
+
+MQB_PLUGIN("xml", "0.1.0", "Apache-2.0",
+           mqb::sdk::offer_middleware<"xml", mqb::xml::config, mqb::conversion::consumer, mqb::conversion::publisher>,
+           mqb::sdk::offer_table<"mqb.support.xml", mqb::payload::replayable>);
