@@ -113,7 +113,7 @@ outcome<std::string_view> evaluator::json(const program& p, const buffer& payloa
     return json(p, message{.payload = payload, .metadata = metadata}, state);
 }
 
-outcome<std::string_view> evaluator::json(const program& p, const message& input, std::string_view state) {
+outcome<std::string_view> evaluator::json_of(const program& p, const message& input, std::string_view state) {
     if (out_.capacity() > kept_result) std::string{}.swap(out_);
     out_.clear();
     auto result = evaluated<std::string_view>(p, *work_, input, state, [&](machine& m, const value& v) -> outcome<std::string_view> {

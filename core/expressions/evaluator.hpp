@@ -5,6 +5,7 @@
 #include "core/expressions/value.hpp"
 #include "core/message.hpp"
 
+#include <concepts>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -39,13 +40,18 @@ public:
 
     // These also give the expression the message id.
     [[nodiscard]] outcome<bool> holds(const program& p, const message& input);
-    [[nodiscard]] outcome<std::string_view> json(const program& p, const message& input, std::string_view state = {});
+    template <std::same_as<message> Message>  // keeps json(p, {}, {}) unambiguous
+    [[nodiscard]] outcome<std::string_view> json(const program& p, const Message& input, std::string_view state = {}) {
+        return json_of(p, input, state);
+    }
     [[nodiscard]] outcome<typed_result> evaluate(const program& p, const message& input);
 
     // The first warning of any evaluation, or null. It is returned only once.
     [[nodiscard]] const mistake* take_warning() noexcept;
 
 private:
+    outcome<std::string_view> json_of(const program& p, const message& input, std::string_view state);
+
     std::unique_ptr<workspace> work_;
     std::string out_;
 };

@@ -15,11 +15,7 @@ EXAMPLES = [line.rsplit(" => ", 1) for block in BLOCKS for line in block.splitli
 
 def existing(names, form):
     replies = evaluate_text([(form.format(name), "{}") for name in names])
-    return [
-        name
-        for name, reply in zip(names, replies, strict=True)
-        if not re.match('invalid: (there is no |expected a value, but found "[a-z])', reply)
-    ]
+    return [name for name, reply in zip(names, replies, strict=True) if not reply.startswith("invalid: there is no ")]
 
 
 class Manual(unittest.TestCase):
@@ -33,7 +29,7 @@ class Manual(unittest.TestCase):
 
     def test_each_function_and_method_has_an_example(self):
         sources = "".join(path.read_text() for path in ROOT.glob("core/expressions/**/*.cpp"))
-        words = sorted(set(re.findall(r'"([a-z][a-zA-Z0-9]*)"', sources)))
+        words = sorted(set(re.findall(r'"([a-z][a-zA-Z0-9]*)"', sources)) - {"and", "or", "not", "in"})
         expressions = "\n".join(expression for expression, _ in EXAMPLES)
         for form, prefix, minimum in (("{}()", r"(?<![\w.])", 100), ("x.{}()", r"\.", 25)):
             names = existing(words, form)
