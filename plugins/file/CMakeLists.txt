@@ -13,7 +13,7 @@ add_library(file_parts OBJECT
     output/periodic_sync.cpp output/publisher.cpp output/rolled_files.cpp output/rolling.cpp output/source_position.cpp output/target.cpp
     output/target_files.cpp small_file.cpp utf8.cpp
     formats/csv/csv_layout.cpp formats/json/json_array_splitter.cpp formats/text_decoder.cpp input/csv_intake.cpp input/json_intake.cpp
-    output/background_target.cpp checkpoint/position_command.cpp)
+    output/background_target.cpp checkpoint/position_command.cpp formats/iconv_decoder.cpp formats/record_frame.cpp input/binary_intake.cpp)
 target_link_libraries(file_parts PUBLIC mqb::sdk mqb::codec Boost::json)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

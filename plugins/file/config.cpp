@@ -93,6 +93,19 @@ void check_array(const config& c, std::uint32_t side) {
     }
 }
 
+void check_framing(const config& settings, std::uint32_t side) {
+    const bool is_fixed = settings.format == record_format::fixed;
+    if (is_fixed && !settings.record_bytes) throw sdk::bad_config("format: fixed needs `record_bytes`, the length of a record");
+    if (!is_fixed && settings.record_bytes) throw sdk::bad_config("record_bytes: needs `format: fixed`");
+    if (settings.format != record_format::rdw && !settings.length_includes_rdw)
+        throw sdk::bad_config("length_includes_rdw: needs `format: rdw`");
+    if (!is_binary(settings.format)) return;
+    if (settings.delimiter) throw sdk::bad_config("delimiter: binary records have none; use `format: raw` for lines");
+    if (settings.encoding) throw sdk::bad_config("encoding: binary records are not converted; decode them with a `copybook` step");
+    if (side == MQB_SIDE_CONSUMER && settings.record_bytes > settings.max_record_bytes)
+        throw sdk::bad_config("record_bytes: is greater than `max_record_bytes`");
+}
+
 void check_tokens(const config& c, std::uint32_t side) {
     if (side == MQB_SIDE_CONSUMER) throw sdk::bad_config("path: the path of an input cannot be a template");
     if (c.is_parts()) throw sdk::bad_config("name_by: the path of a directory of parts cannot be a template");
@@ -108,6 +121,8 @@ config with_stream(config chosen, std::uint32_t side) {
 void config::check(std::uint32_t side) const {
     if (path == "-") return with_stream(*this, side).check(side);
     if (path.has_tokens()) check_tokens(*this, side);
+    check_framing(*this, side);
+    if (encoding) (void)decoder(encoding_of(*encoding));
     const auto byte = byte_of(delimiter.value_or("\n"));
     if (!byte) throw sdk::bad_config("delimiter: one byte, or 0xNN, was expected, not \"", *delimiter, '"');
     if (format != record_format::raw && !is_table(format) && is_json_syntax(*byte))
@@ -131,6 +146,24 @@ void config::check(std::uint32_t side) const {
 }
 
 char config::delimiter_byte() const { return delimiter ? byte_of(*delimiter).value_or('\n') : '\n'; }
+
+std::string config::stored_bytes_of(char letter) const {
+    return encoding_kind() == text_encoding::iconv ? iconv_decoder(*encoding).bytes_of(letter) : std::string(1, letter);
+}
+
+std::optional<text_encoding> config::encoding_kind() const {
+    if (!encoding) return std::nullopt;
+    return encoding_of(*encoding);
+}
+
+text_decoder config::decoder(text_encoding detected) const {
+    return detected == text_encoding::iconv ? text_decoder(*encoding) : text_decoder(detected);
+}
+
+std::optional<record_frame> config::frame() const {
+    if (!is_binary(format)) return std::nullopt;
+    return record_frame{record_bytes.value_or(0), length_includes_rdw};
+}
 
 packing config::packed() const {
     packing how{codec::compression::none, encryption.has_value()};

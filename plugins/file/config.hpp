@@ -7,6 +7,7 @@
 #include "formats/csv/csv_dialect.hpp"
 #include "formats/packing.hpp"
 #include "formats/record_format.hpp"
+#include "formats/record_frame.hpp"
 #include "formats/text_decoder.hpp"
 
 namespace mqb::file {
@@ -114,7 +115,9 @@ struct config {
     sdk::path_template path;  // with tokens: of the file that each message names
     std::string compression, name_by;
     std::optional<std::string> delimiter;
-    std::optional<text_encoding> encoding;
+    std::optional<std::string> encoding;
+    std::optional<std::uint64_t> record_bytes;
+    bool length_includes_rdw = true;
     record_format format = record_format::normal;
     read_mode mode = read_mode::consume;
     fsync_mode fsync = fsync_mode::off;
@@ -155,8 +158,11 @@ struct config {
                 .value("tsv", tsv)
                 .value("jsonl", jsonl)
                 .value("json_array", json_array)
+                .value("fixed", fixed)
+                .value("rdw", rdw)
                 .uri_query()
-                .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per line), or "
+                .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per line), "
+                     "`fixed` or `rdw` (binary records with a fixed length or a length prefix), or "
                      "an envelope with id and metadata (`normal`, `json`, `text`)."),
             sdk::option("mode", &config::mode)
                 .by_default("consume")
@@ -168,21 +174,25 @@ struct config {
                 .uri_query()
                 .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and `group_subscribe` "
                      "at the saved position of `group_id`."),
+            sdk::option("record_bytes", &config::record_bytes)
+                .size()
+                .at_least(1)
+                .uri_query()
+                .doc("The length of each record with `format: fixed`."),
+            sdk::option("length_includes_rdw", &config::length_includes_rdw)
+                .by_default(true)
+                .uri_query()
+                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to false "
+                     "for files of GnuCOBOL."),
             sdk::option("delimiter", &config::delimiter)
                 .uri_query()
                 .doc("The byte that ends a record: one character or `0xNN`. If unset, it is a line feed, and inputs other than `raw` also "
                      "detect CR line endings."),
             sdk::option("encoding", &config::encoding)
-                .value("utf-8", text_encoding::utf8)
-                .value("windows-1252", text_encoding::windows_1252)
-                .value("latin-1", text_encoding::latin1)
-                .value("iso-8859-1", text_encoding::latin1)
-                .value("utf-16", text_encoding::utf16)
-                .value("utf-16le", text_encoding::utf16le)
-                .value("utf-16be", text_encoding::utf16be)
                 .consumer_only()
                 .uri_query()
-                .doc("The encoding of a file without a byte order mark. If unset, it is UTF-8, and CSV cells that are not valid UTF-8 are "
+                .doc("The encoding of a file without a byte order mark: `utf-8`, `utf-16`, or a name of iconv such as `windows-1251`, "
+                     "`shift_jis` or `ibm037`. If unset, it is UTF-8, and CSV cells that are not valid UTF-8 are "
                      "read as Windows-1252."),
             sdk::option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`."),
             sdk::option("max_record_bytes", &config::max_record_bytes)
@@ -280,6 +290,12 @@ struct config {
 
     // Of a configuration that was checked.
     char delimiter_byte() const;
+    // The bytes that each stand for this character in the file's encoding.
+    std::string stored_bytes_of(char letter) const;
+    std::optional<text_encoding> encoding_kind() const;
+    text_decoder decoder(text_encoding detected) const;
+    // Of a binary format.
+    std::optional<record_frame> frame() const;
     csv_dialect dialect() const;
     bool has_csv_settings() const;
     bool detects_line_ends() const noexcept { return !delimiter && format != record_format::raw; }

@@ -75,7 +75,8 @@ file::config config::as_file() const {
                                                                             {"text", text},     {"envelope_text", text},
                                                                             {"raw", raw},       {"payload", raw},
                                                                             {"csv", csv},       {"tsv", tsv},
-                                                                            {"jsonl", jsonl},   {"json_array", json_array}};
+                                                                            {"jsonl", jsonl},   {"json_array", json_array},
+                                                                            {"fixed", fixed},   {"rdw", rdw}};
     const auto* const found = std::ranges::find_if(formats, [&](const auto& one) { return one.first == format_name; });
     if (found == std::end(formats)) throw sdk::bad_config("format: ", format_name, " is not supported yet; use jsonl or csv");
     file::config out;
@@ -83,6 +84,8 @@ file::config config::as_file() const {
     out.format = found->second;
     out.csv = this->csv;
     out.delimiter = delimiter;
+    out.record_bytes = record_bytes;
+    out.length_includes_rdw = length_includes_rdw;
     out.encoding = encoding;
     out.compression = compression;
     out.encryption = encryption;

@@ -41,7 +41,9 @@ struct config : aws::settings {
     sdk::name_field key_prefix;
     std::string format_name;
     file::csv_config csv;
-    std::optional<file::text_encoding> encoding;
+    std::optional<std::string> encoding;
+    std::optional<std::uint64_t> record_bytes;
+    bool length_includes_rdw = true;
     std::optional<file::encryption_config> encryption;
     std::optional<rolling_config> rolling;
     std::optional<std::string> delimiter, extension, cursor_id;
@@ -54,7 +56,6 @@ struct config : aws::settings {
 
     static constexpr auto format_options() {
         using sdk::option;
-        using enum file::text_encoding;
         return sdk::options(
             option("format", &config::format_name)
                 .by_default("normal")
@@ -70,21 +71,19 @@ struct config : aws::settings {
                 .value("tsv")
                 .value("jsonl")
                 .value("json_array")
+                .value("fixed")
+                .value("rdw")
                 .value("parquet")
                 .doc("The record format, as for `file`. Parquet is not supported yet."),
             option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."),
+            option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
+            option("length_includes_rdw", &config::length_includes_rdw)
+                .by_default(true)
+                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to false "
+                     "for files of GnuCOBOL."),
             option("delimiter", &config::delimiter)
                 .doc("The byte that ends a record: one character or `0xNN`. The default is a line feed."),
-            option("encoding", &config::encoding)
-                .value("utf-8", utf8)
-                .value("windows-1252", windows_1252)
-                .value("latin-1", latin1)
-                .value("iso-8859-1", latin1)
-                .value("utf-16", utf16)
-                .value("utf-16le", utf16le)
-                .value("utf-16be", utf16be)
-                .consumer_only()
-                .doc("The encoding of objects without a byte order mark, as for `file`."),
+            option("encoding", &config::encoding).consumer_only().doc("The encoding of objects without a byte order mark, as for `file`."),
             option("compression", &config::compression)
                 .by_default("none")
                 .value("none")

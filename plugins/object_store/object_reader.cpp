@@ -56,6 +56,7 @@ void object_reader::read_text() {
     } catch (const codec::broken& error) { throw undecodable(error.what()); }
     if (!size) return;
     is_at_end_ = *size == 0;
+    if (is_at_end_ && decoder_.held_back() > 0) host_.warning(url_, ": it ends inside a character, so it looks truncated");
     if (!decoder_.converts()) return text_.filled(*size);
     std::string decoded;
     decoder_.append({room.data(), *size}, decoded);
@@ -64,11 +65,11 @@ void object_reader::read_text() {
 
 bool object_reader::knows_start() {
     if (is_start_known_) return true;
-    const file::file_start start = file::look_at_start(text_.unread(), is_at_end_, formats_.format, formats_.encoding);
+    const file::file_start start = file::look_at_start(text_.unread(), is_at_end_, formats_.format, formats_.encoding_kind());
     if (!start.problem.empty()) throw undecodable("it " + start.problem);
     if (!start.known) return false;
     text_.drop(start.skip);
-    decoder_ = file::text_decoder(start.encoding);
+    decoder_ = formats_.decoder(start.encoding);
     if (decoder_.converts()) {
         std::string decoded;
         decoder_.append(text_.unread(), decoded);
@@ -86,13 +87,15 @@ void object_reader::keep_broken(const file::look& record) {
                                 : record.what == file::found::wrong_type
                                     ? intake_->why_wrong()
                                     : sdk::join("it has ", record.size, " bytes, more than max_record_bytes");
+    if (intake_->has_lost_boundaries()) throw undecodable(sdk::join("record ", records_ + 1, ": ", problem));
     if (!intake_->knows_columns()) throw undecodable("its header cannot be read: " + problem);
-    if (record.what == file::found::wrong_type) broken_.erase(broken_.find_last_not_of("\r\n") + 1);
+    if (record.what == file::found::wrong_type && !file::is_binary(formats_.format)) broken_.erase(broken_.find_last_not_of("\r\n") + 1);
     sdk::append_as_utf8(sdk::join(url_, ", record ", ++records_, ": ", problem), broken_reason_);
     host_.count("records_refused", 1);
 }
 
 void object_reader::report_notices() {
+    if (decoder_.take_first_invalid()) host_.warning(url_, ": ", file::invalid_bytes_warning);
     for (const file::intake::notice& one : intake_->take_notices())
         one.is_warning ? host_.warning(url_, ": ", one.text) : host_.debug(url_, ": ", one.text);
     if (const std::int64_t rows = intake_->take_lossy_rows(); rows > 0) host_.count(file::lossy_rows_counter, rows);
@@ -110,6 +113,7 @@ bool object_reader::read(sdk::batch& to, const sdk::receive_call& call) {
         records_ += to.size() - before;
         report_notices();
         if (seen.what == file::found::too_much || file::is_broken(seen.what)) keep_broken(seen);
+        decoder_.drop(seen.taken);
         text_.drop(seen.taken);
         if (!broken_reason_.empty()) continue;
         if (seen.what == file::found::record || is_at_end_) return seen.what != file::found::record;

@@ -18,10 +18,10 @@ std::string default_extension(const file::config& formats) {
     using codec::compression;
     const compression kind = formats.packed().compression;
     const file::record_format format = formats.format;
-    return sdk::join(format == file::record_format::raw   ? "bin"
-                     : format == file::record_format::csv ? "csv"
-                     : format == file::record_format::tsv ? "tsv"
-                                                          : "jsonl",
+    return sdk::join(format == file::record_format::raw || file::is_binary(format) ? "bin"
+                     : format == file::record_format::csv                          ? "csv"
+                     : format == file::record_format::tsv                          ? "tsv"
+                                                                                   : "jsonl",
                      kind == compression::gzip   ? ".gz"
                      : kind == compression::lz4  ? ".lz4"
                      : kind == compression::zstd ? ".zst"

@@ -48,7 +48,8 @@ auto elements_of(std::string_view text, std::size_t piece, std::size_t longest) 
     }
 }
 
-void check_decoder(std::string_view bytes, text_encoding encoding, std::size_t piece) {
+template <class Encoding>
+void check_decoder(std::string_view bytes, const Encoding& encoding, std::size_t piece) {
     text_decoder at_once(encoding), in_pieces(encoding);
     std::string whole, joined;
     at_once.append(bytes, whole);
@@ -66,6 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check(elements_of(text, size, longest) == elements_of(text, piece, longest));
     for (const text_encoding encoding : {text_encoding::windows_1252, text_encoding::utf16le, text_encoding::utf16be})
         check_decoder(text, encoding, piece);
+    if (data[0] % 16 == 0) check_decoder(text, std::string(data[0] < 128 ? "shift_jis" : "gb18030"), piece);
     static json_check json;
     if (!json.is_json(text)) check(!json.why_not(text).empty());
     return 0;

@@ -14,10 +14,12 @@ namespace {
 
 // The elements of an array have no delimiter by which this could be checked.
 bool follows_record(const config& settings, const input_file& file, std::uint64_t offset) {
+    if (const auto frame = settings.frame()) return frame->last_boundary(file.descriptor(), 0, offset).offset == offset;
     if (offset == 0 || offset == file.size() || settings.is_array()) return true;
+    const std::string delimiters = settings.stored_bytes_of(settings.delimiter_byte());
     const auto is_delimiter_at = [&](std::uint64_t place) {
         const std::string byte = bytes_at(file.descriptor(), place, 1);
-        return byte.ends_with(settings.delimiter_byte()) || (byte == "\r" && settings.detects_line_ends());
+        return byte.find_first_of(delimiters) == 0 || (byte == "\r" && settings.detects_line_ends());
     };
     const bool may_be_utf16 = offset % 2 == 0 && bytes_at(file.descriptor(), offset - 1, 1).ends_with('\0');
     return is_delimiter_at(offset - 1) || (may_be_utf16 && is_delimiter_at(offset - 2));
@@ -25,7 +27,7 @@ bool follows_record(const config& settings, const input_file& file, std::uint64_
 
 void open_at(const config& settings, input_file& file, const std::string& position) {
     file.open(true);
-    if (position == "end") return file.go_to_end_of_records(settings.delimiter_byte(), settings.detects_line_ends());
+    if (position == "end") return file.go_to_end_of_records(settings);
     const std::optional<std::uint64_t> offset = position_from(position);
     if (!offset || *offset > file.size())
         throw sdk::rejected("the position in '", file.path(), "' must be a byte offset from 0 to ", file.size(), ", or \"end\"");

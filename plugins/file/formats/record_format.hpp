@@ -5,8 +5,9 @@
 
 namespace mqb::file {
 
-enum class record_format { normal, json, text, raw, csv, tsv, jsonl, json_array };
+enum class record_format { normal, json, text, raw, csv, tsv, jsonl, json_array, fixed, rdw };
 
+constexpr bool is_binary(record_format format) noexcept { return format == record_format::fixed || format == record_format::rdw; }
 constexpr bool is_table(record_format format) noexcept { return format == record_format::csv || format == record_format::tsv; }
 constexpr bool is_envelope(record_format format) noexcept {
     return format == record_format::normal || format == record_format::json || format == record_format::text;

@@ -30,7 +30,7 @@ bool copy_and_find(std::string_view text, char wanted, char* to) noexcept {
 }  // namespace
 
 record_writer::record_writer(const config& of)
-    : format_(of.format), path_(of.path), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail") {
+    : format_(of.format), path_(of.path), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail"), frame_(of.frame()) {
     if (is_table(of.format))
         csv_.emplace(dialect_, of.csv.nested == "flatten", strict_);
     else if (is_envelope(of.format))
@@ -42,6 +42,7 @@ std::string_view record_writer::append(const sdk::message_view& message, bool is
     if (envelope_) {
         envelope_->append(message.raw(), to);
     } else if (!is_plain()) {
+        if (frame_) return why_ = frame_->append(message.text(), to);
         return append_json(message.text(), is_first, to);
     } else {
         const std::string_view payload = message.text();

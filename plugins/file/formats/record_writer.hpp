@@ -49,6 +49,7 @@ private:
     std::string path_;
     csv_dialect dialect_;
     bool strict_;
+    std::optional<record_frame> frame_;
     std::optional<envelope_writer> envelope_;
     std::optional<csv_writer> csv_;
     std::vector<std::string> warnings_;

@@ -19,6 +19,18 @@ void append_code_point(char32_t code, std::string& to) {
 
 }  // namespace
 
+text_encoding encoding_of(std::string_view name) {
+    using enum text_encoding;
+    constexpr std::pair<std::string_view, text_encoding> built_in[] = {
+        {"utf8", utf8},   {"windows1252", windows_1252}, {"cp1252", windows_1252}, {"latin1", latin1}, {"iso88591", latin1},
+        {"utf16", utf16}, {"utf16le", utf16le},          {"utf16be", utf16be}};
+    const std::string comparable = comparable_encoding_name(name);
+    for (const auto& [known_name, encoding] : built_in) {
+        if (comparable == known_name) return encoding;
+    }
+    return text_encoding::iconv;
+}
+
 void append_windows_1252(std::string_view text, std::string& to) {
     for (const char letter : text) {
         const auto byte = static_cast<unsigned char>(letter);
@@ -27,7 +39,10 @@ void append_windows_1252(std::string_view text, std::string& to) {
 }
 
 void text_decoder::append(std::string_view bytes, std::string& to) {
-    if (is_utf16()) {
+    if (iconv_) {
+        incomplete_.append(bytes);
+        incomplete_.erase(0, iconv_->append(incomplete_, to));
+    } else if (is_utf16()) {
         append_utf16(bytes, to);
     } else if (from_ == text_encoding::windows_1252) {
         append_windows_1252(bytes, to);
@@ -61,8 +76,9 @@ void text_decoder::append_utf16(std::string_view bytes, std::string& to) {
     incomplete_.erase(0, at);
 }
 
-std::size_t text_decoder::source_size(std::string_view decoded) const noexcept {
+std::size_t text_decoder::source_size(std::string_view decoded, std::size_t offset) const noexcept {
     if (!converts()) return decoded.size();
+    if (iconv_) return iconv_->source_size(offset, decoded.size());
     std::size_t units = 0;
     for (const char letter : decoded) {
         const auto byte = static_cast<unsigned char>(letter);

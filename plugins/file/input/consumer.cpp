@@ -86,17 +86,24 @@ void consumer::begin_file() {
 
 // Behind what the file begins with.
 void consumer::resume(std::uint64_t position) {
+    if (is_binary(config_.format)) {
+        // A last record that was rejected as truncated may have been completed since.
+        const std::uint64_t partial = position % config_.record_bytes.value_or(1);
+        begin_ = position - partial;
+        if (partial > 0) input().go_to(begin_);
+        return;
+    }
     constexpr std::size_t most_header = 1 << 20;
     const std::string first =
         input().first_bytes(std::min<std::uint64_t>(position, config_.format == record_format::raw ? 4 : most_header));
-    const file_start start = look_at_start(first, true, config_.format, config_.encoding);
+    const file_start start = look_at_start(first, true, config_.format, config_.encoding_kind());
     if (!start.problem.empty()) throw sdk::bad_config("file source '", config_.path, "' ", start.problem);
-    decoder_ = text_decoder(start.encoding);
+    decoder_ = config_.decoder(start.encoding);
     // The end of a file is found by its last line feed, which is the first byte of a UTF-16LE character.
     const bool splits_character = decoder_.is_utf16() && position % 2 != 0;
     if (splits_character) input().go_to(position + 1);
     std::string text;
-    text_decoder(start.encoding).append(std::string_view(first).substr(start.skip), text);
+    config_.decoder(start.encoding).append(std::string_view(first).substr(start.skip), text);
     if (splits_character && position <= most_header) text += config_.delimiter_byte();
     if (!intake_->resume(text))
         throw sdk::bad_config("file source '", config_.path, "' has no CSV header in its first ", first.size(), " bytes");
@@ -164,18 +171,21 @@ std::size_t consumer::read_into_block() {
 void consumer::decode_into_block(std::string_view bytes) {
     decoded_.clear();
     decoder_.append(bytes, decoded_);
+    if (decoder_.take_first_invalid()) host().warning("file source '", input().path(), "': ", invalid_bytes_warning);
     block_.append(decoded_);
     undecoded_size_ += bytes.size();
 }
 
 void consumer::drop_from_block(std::size_t size) {
     if (decoder_.converts()) undecoded_size_ -= decoder_.source_size(block_.unread().substr(0, size));
+    decoder_.drop(size);
     block_.drop(size);
 }
 
 // The line, from 1, of this offset in the block. Lines of raw records are not counted.
 std::uint64_t consumer::line_at(std::size_t offset) const {
-    return config_.format == record_format::raw ? 0 : 1 + lines_ + count_lines(block_.unread().substr(0, offset), intake_->line_end());
+    if (config_.format == record_format::raw || is_binary(config_.format)) return 0;
+    return 1 + lines_ + count_lines(block_.unread().substr(0, offset), intake_->line_end());
 }
 
 std::string consumer::line_name(std::uint64_t line) const {
@@ -196,7 +206,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (broken_.whole && !put_aside(to, ends, call)) return;
         look seen;
         const std::uint32_t before = to.size();
-        if (knows_start(at_end)) seen = take(at_end, to, ends, call);
+        if (knows_start(at_end)) seen = take(at_end && !leaves_partial_record(), to, ends, call);
         if (seen.what == found::too_much) keep(seen);
         if (is_broken(seen.what)) set_aside(seen);
         const bool has_only_messages = !intake_->took_extra_lines() && (seen.what == found::record || seen.what == found::more);
@@ -207,6 +217,9 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (at_end) {
             if (file_ended_ && to.size() > 0) return;
             if (!file_ended_) {
+                if (call.drains() && leaves_partial_record() && unfinished() > 0)
+                    host().warning("file source '", input().path(), "' ends with a partial record of ", unfinished(),
+                                   " bytes, which is left for the next run; the file is still being written or is truncated");
                 ended_ = call.drains() || input().is_over();  // else only the last record was
                 return;
             }
@@ -230,9 +243,13 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (!at_end) return;
         if (packed_) end_packed();
         if (decoder_.held_back() > 0)
-            host().warning("file source '", config_.path, "' ends inside a UTF-16 character; the file looks truncated");
+            host().warning("file source '", config_.path, "' ends inside a ", decoder_.is_utf16() ? "UTF-16" : "multibyte",
+                           " character; the file looks truncated");
     }
 }
+
+// A position saved inside a binary record would shift every later record.
+bool consumer::leaves_partial_record() const { return is_binary(config_.format) && !file_ended_ && (config_.is_group() || config_.remove); }
 
 // Of a file that was cut, what was unpacked of its last member may be half of a record that comes again.
 void consumer::end_packed() {
@@ -265,7 +282,7 @@ look consumer::take(bool at_end, sdk::batch& to, std::vector<std::uint64_t>& end
     std::size_t known = ends.size();
     const look seen = intake_->take(block_.unread(), at_end, to, call);
     for (std::uint64_t offset = 0, place = begin; known < ends.size(); ++known) {
-        place += decoder_.source_size(block_.unread().substr(offset, ends[known] - offset));
+        place += decoder_.source_size(block_.unread().substr(offset, ends[known] - offset), offset);
         offset = std::exchange(ends[known], place);
     }
     for (const intake::notice& one : intake_->take_notices()) {
@@ -296,7 +313,7 @@ void consumer::name_source(sdk::added_message message, std::uint64_t number) con
 // Whether what the file begins with has been seen and passed.
 bool consumer::knows_start(bool at_end) {
     if (start_known_) return true;
-    const file_start start = look_at_start(block_.unread(), at_end, config_.format, config_.encoding);
+    const file_start start = look_at_start(block_.unread(), at_end, config_.format, config_.encoding_kind());
     if (!start.problem.empty())
         throw sdk::bad_config(packed_ ? "the content of file source '" : "file source '", config_.path, "' ", start.problem);
     if (!start.known) return false;
@@ -304,7 +321,7 @@ bool consumer::knows_start(bool at_end) {
         host().warning("file source '", input().path(),
                        "' starts with a UTF-16 byte order mark, but `raw` splits it as bytes; set `encoding: utf-16` to read its lines");
     block_.drop(start.skip);
-    decoder_ = text_decoder(start.encoding);
+    decoder_ = config_.decoder(start.encoding);
     if (decoder_.converts()) {
         const std::string_view bytes = block_.unread();
         block_.clear();
@@ -339,13 +356,14 @@ void consumer::set_aside(const look& record) {
     else
         broken_.reason = sdk::join("file source '", input().path(), "': ", which, ", at byte ", broken_.begin, ", has ", record.size,
                                    " bytes, more than max_record_bytes (", config_.max_record_bytes, ')');
+    if (intake_->has_lost_boundaries()) throw sdk::bad_config(std::exchange(broken_, {}).reason);
     if (!intake_->knows_columns()) {
         const std::string reason = std::move(broken_.reason);
         broken_ = {};
         throw sdk::bad_config(reason, "; this record defines the columns, so the file cannot be read");
     }
     if (broken_.bytes.size() < record.size) broken_.reason += sdk::join("; only its first ", broken_.bytes.size(), " bytes are kept");
-    if (record.what == found::wrong_type) drop_line_end(broken_.bytes, intake_->line_end());
+    if (record.what == found::wrong_type && !is_binary(config_.format)) drop_line_end(broken_.bytes, intake_->line_end());
     broken_.whole = true;
     broken_.passed = 0;
     host().count("records_refused", 1);

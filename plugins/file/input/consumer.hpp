@@ -68,6 +68,7 @@ private:
     look take(bool at_end, sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);
     input_file& input() noexcept { return files_->current().bytes; }
     std::uint64_t reached() noexcept { return files_->current().removed + position() - unread_in_file(); }
+    bool leaves_partial_record() const;
     std::uint64_t unread_in_file() const noexcept { return decoder_.converts() ? undecoded_size_ : block_.unread().size(); }
     std::uint64_t place_of(std::size_t offset) noexcept { return reached() + decoder_.source_size(block_.unread().substr(0, offset)); }
     // What was read of a record that is not whole.

@@ -132,8 +132,8 @@ private:
 std::unique_ptr<intake> make_csv_intake(const config& chosen) { return std::make_unique<csv_intake>(chosen); }
 
 std::optional<std::size_t> csv_header_size(const config& chosen, std::string_view bytes) {
-    const file_start start = look_at_start(bytes, true, chosen.format, chosen.encoding);
-    text_decoder decoder(start.encoding);
+    const file_start start = look_at_start(bytes, true, chosen.format, chosen.encoding_kind());
+    text_decoder decoder = chosen.decoder(start.encoding);
     std::string text;
     decoder.append(bytes.substr(start.skip), text);
     const csv_layout layout = detect_layout(text, true, chosen.dialect(), detection_of(chosen));

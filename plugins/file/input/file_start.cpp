@@ -47,7 +47,7 @@ std::optional<text_encoding> unmarked_utf16(std::string_view bytes) {
 file_start look_at_start(std::string_view bytes, bool at_end, record_format format, std::optional<text_encoding> configured) {
     const bool is_sealed = looks_sealed(bytes);
     if (is_sealed && bytes.size() < longest_beginning && !at_end) return {};
-    const bool is_text = format != record_format::raw || configured;  // raw records may be of any encoding
+    const bool is_text = (format != record_format::raw && !is_binary(format)) || configured;  // raw records may be of any encoding
     if (bytes.size() < 4 && !at_end) {
         const auto undecided = [bytes](const magic& m) { return may_begin(bytes, m.bytes); };
         if (may_begin(bytes, utf8_mark) || std::ranges::any_of(compressed, undecided)) return {};
@@ -55,12 +55,15 @@ file_start look_at_start(std::string_view bytes, bool at_end, record_format form
                         may_begin(bytes, utf16be_mark) || std::ranges::any_of(not_text, undecided)))
             return {};
     }
+    // A binary record can start with gzip's two bytes, so the method byte must match too.
+    if (is_binary(format) && bytes.starts_with("\x1f\x8b") && !bytes.starts_with("\x1f\x8b\x08")) return {true, 0, {}};
     for (const magic& m : compressed)
         if (bytes.starts_with(m.bytes))
             return {true, 0,
                     "begins with a " + std::string(m.name) +
                         " magic header but no `compression` is configured; `compression: " + std::string(m.name) + "` reads it"};
     if (is_sealed && bytes.size() >= longest_beginning) return {true, 0, "looks encrypted but no `encryption` is configured"};
+    if (is_binary(format)) return {true, 0, {}};
     if (bytes.starts_with(utf8_mark)) return {true, utf8_mark.size(), {}};
     return is_text ? look_at_text(bytes, configured)
                    : file_start{true, 0, {}, text_encoding::utf8, bytes.starts_with(utf16le_mark) || bytes.starts_with(utf16be_mark)};

@@ -18,7 +18,7 @@ constexpr int most_attempts = 8;                            // while another pro
 constexpr std::uint64_t pause_between_lists = 100'000'000;  // ns, while there is no next file
 
 file_start start_of(int opened, const config& chosen) {
-    return look_at_start(bytes_at(opened, 0, 4), true, chosen.format, chosen.encoding);
+    return look_at_start(bytes_at(opened, 0, 4), true, chosen.format, chosen.encoding_kind());
 }
 
 }  // namespace
@@ -378,7 +378,7 @@ void followed_path::open_saved() {
     }
     const bool goes_on = start.offset && !start.is_other && !config_.remove;
     if (!start.offset && config_.read_from_tail && !was_missing_) {
-        first->bytes.go_to_end_of_records(config_.delimiter_byte(), config_.detects_line_ends());
+        first->bytes.go_to_end_of_records(config_);
         start.offset = first->bytes.position();
     }
     if (!start.offset) start.offset = 0;
@@ -437,7 +437,7 @@ void followed_path::open_unsaved() {
     open_first(*first);
     if (was_missing_ && beside_ && open_after(*beside_, nullptr)) return;
     if (config_.mode == read_mode::subscribe) {
-        if (!was_missing_) first->bytes.go_to_end_of_records(config_.delimiter_byte(), config_.detects_line_ends());
+        if (!was_missing_) first->bytes.go_to_end_of_records(config_);
         first->settled = first->bytes.position();
     }
     files_.push_back(std::move(first));

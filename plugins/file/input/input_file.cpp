@@ -115,18 +115,19 @@ std::uint64_t input_file::size() const {
     return static_cast<std::uint64_t>(is.st_size);
 }
 
-void input_file::go_to_end_of_records(char delimiter, bool or_cr) {
+void input_file::go_to_end_of_records(const config& settings) {
     go_to(size());
-    go_back(end_of_records(UINT64_MAX, delimiter, or_cr));
+    go_back(end_of_records(UINT64_MAX, settings));
 }
 
-std::uint64_t input_file::end_of_records(std::uint64_t before, char delimiter, bool or_cr) const {
+std::uint64_t input_file::end_of_records(std::uint64_t before, const config& settings) const {
     constexpr std::uint64_t most = 1 << 20;
     before = std::min(before, size());
+    if (const auto frame = settings.frame()) return frame->last_boundary(descriptor_, 0, before).offset;
     const std::uint64_t from = before - std::min(before, most);
     const std::string last = bytes_at(descriptor_, from, before - from);
-    std::size_t end = last.rfind(delimiter);
-    if (end == std::string::npos && or_cr) end = last.rfind('\r');
+    std::size_t end = last.find_last_of(settings.stored_bytes_of(settings.delimiter_byte()));
+    if (end == std::string::npos && settings.detects_line_ends()) end = last.rfind('\r');
     return end == std::string::npos ? (from == 0 ? 0 : before) : from + end + 1;
 }
 

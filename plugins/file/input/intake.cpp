@@ -1,5 +1,6 @@
 #include "intake.hpp"
 
+#include "binary_intake.hpp"
 #include "csv_intake.hpp"
 #include "json_intake.hpp"
 
@@ -45,6 +46,7 @@ void intake::warn_once(unsigned what, std::string text, const char* at) {
 
 std::unique_ptr<intake> make_intake(const config& c) {
     if (c.format == record_format::raw) return std::make_unique<raw_intake>(c);
+    if (is_binary(c.format)) return make_binary_intake(c);
     return is_table(c.format) ? make_csv_intake(c) : make_json_intake(c);
 }
 

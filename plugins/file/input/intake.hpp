@@ -31,6 +31,8 @@ public:
     // Whether a record can be told from what the file begins with: a CSV header.
     virtual bool knows_columns() const { return true; }
 
+    // After wrong_type: whether the start of the next record cannot be found.
+    virtual bool has_lost_boundaries() const { return false; }
     // After wrong_type: what is wrong with the record, for people.
     virtual std::string why_wrong() const { return {}; }
     // After wrong_type: the offset of the fault in its record.

@@ -12,6 +12,7 @@
 
 #include <mqb/sdk/status.hpp>
 
+#include "input/file_start.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file {
@@ -66,7 +67,9 @@ void output_file::sync_directory() const {
 void output_file::check_beginning() const {
     char bytes[longest_beginning];
     const ssize_t size = ::pread(descriptor_, bytes, sizeof bytes, 0);
-    const std::string why = why_not_appended(how_, {bytes, size > 0 ? static_cast<std::size_t>(size) : 0});
+    const std::string_view beginning(bytes, size > 0 ? static_cast<std::size_t>(size) : 0);
+    if (frame_ && how_.is_plain() && look_at_start(beginning, true, record_format::fixed).problem.empty()) return;
+    const std::string why = why_not_appended(how_, beginning);
     if (!why.empty()) throw sdk::bad_config("file target '", path_, "' ", why);
 }
 
@@ -97,8 +100,15 @@ output_file::opened output_file::claim_and_cut(const struct stat& is, char delim
         has_part_ = !how_.is_plain() && answer.uncut != 0;
         if (!has_part_) answer.unclaimed = claim_from(size, durable);
     }
+    if (frame_ && how_.is_plain()) {
+        const std::uint64_t end = frame_->last_boundary(descriptor_, 0, size).offset;
+        if (end != size)
+            throw sdk::bad_config("file target '", path_, "' has a partial or invalid record at byte ", end,
+                                  ", so appended records could not be read; check the format, or use another path");
+    }
     char last = delimiter;
-    answer.unended = how_.is_plain() && size > 0 && ::pread(descriptor_, &last, 1, static_cast<off_t>(size - 1)) == 1 && last != delimiter;
+    answer.unended =
+        !frame_ && how_.is_plain() && size > 0 && ::pread(descriptor_, &last, 1, static_cast<off_t>(size - 1)) == 1 && last != delimiter;
     begin_ = size;
     written_ = 0;
     if (size > 0) answer.modified_ms = std::int64_t{is.st_mtim.tv_sec} * 1000 + is.st_mtim.tv_nsec / 1000000;
@@ -107,6 +117,10 @@ output_file::opened output_file::claim_and_cut(const struct stat& is, char delim
 
 // Behind the last delimiter that is not before `from`; `from` if there is none, and the size where that cannot be seen.
 std::uint64_t output_file::end_of_records(std::uint64_t from, std::uint64_t size, char delimiter) const {
+    if (frame_) {
+        const record_frame::boundary last = frame_->last_boundary(descriptor_, from, size);
+        return last.is_damaged ? UINT64_MAX : last.offset;
+    }
     std::vector<char> piece(std::min<std::uint64_t>(size - from, 256 << 10));
     while (size > from) {
         const std::uint64_t at = size - std::min<std::uint64_t>(size - from, piece.size());

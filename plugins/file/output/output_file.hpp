@@ -18,7 +18,8 @@ namespace mqb::file {
 // closed -> open -> closed. One thread at a time.
 class output_file {
 public:
-    explicit output_file(std::string path, packing how = {}) : path_(std::move(path)), how_(how), claim_(path_) {}
+    explicit output_file(std::string path, packing how = {}, std::optional<record_frame> frame = {})
+        : path_(std::move(path)), how_(how), frame_(frame), claim_(path_) {}
     output_file(const output_file&) = delete;
     output_file& operator=(const output_file&) = delete;
     ~output_file() {
@@ -78,6 +79,7 @@ private:
 
     std::string path_;
     packing how_;
+    std::optional<record_frame> frame_;
     output_claim claim_;
     int descriptor_ = -1;
     bool regular_ = true;

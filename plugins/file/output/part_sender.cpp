@@ -10,6 +10,8 @@ namespace {
 
 std::string_view extension_of(record_format format) {
     switch (format) {
+        case record_format::fixed:
+        case record_format::rdw:
         case record_format::raw: return "bin";
         case record_format::csv: return "csv";
         case record_format::tsv: return "tsv";

@@ -50,8 +50,8 @@ constexpr std::string_view has_other_publisher = "is open in another publisher";
 }  // namespace
 
 publisher::publisher(const sdk::context& made, config chosen)
-    : sdk::publisher(made), config_(with_stream(std::move(chosen), MQB_SIDE_PUBLISHER)), output_(config_.path, config_.packed()),
-      delimiter_(config_.delimiter_byte()), records_(config_) {
+    : sdk::publisher(made), config_(with_stream(std::move(chosen), MQB_SIDE_PUBLISHER)),
+      output_(config_.path, config_.packed(), config_.frame()), delimiter_(config_.delimiter_byte()), records_(config_) {
     if (config_.is_parts()) parts_.emplace(config_, records_);
     if (config_.fsync == fsync_mode::periodic && output_.is_synced() && !parts_)
         periodic_.emplace(std::chrono::milliseconds(config_.fsync_interval_ms));
@@ -103,7 +103,7 @@ void publisher::open_file() {
     if (packer_) check_packed(is);
     mend_ = is.unended;
     starts_ = false;
-    if (!packer_ && config_.path != standard_output) check_text();
+    if (!packer_ && config_.path != standard_output && !is_binary(config_.format)) check_text();
     if (config_.is_array()) reopen_array(is);
     if (rolling_) rolling_->opened(is.modified_ms);
     if (is.cut != 0) host().warning("file target '", config_.path, "': ", is.cut, " bytes of a partial record were removed from its end");
@@ -420,10 +420,13 @@ sdk::status publisher::fail(const sdk::send_call& call, std::uint32_t first, int
         const std::uint32_t next = packer_ || unsynced != 0 ? first : first + static_cast<std::uint32_t>(whole);
         answer(call, first, next);
         if (next < call.size()) call.uncertain(next, why + "; a part of the record may be in the file");
-        mend_ = !packer_;
+        mend_ = !packer_ && !is_binary(config_.format);
     } else {
         mark_unwritten(call, first, error, why + "; the batch was rolled back");
     }
+    // No binary record can follow a partial one. Opening a file again removes it, but a stream cannot be repaired.
+    if (!taken_back && is_binary(config_.format))
+        return call.fail(config_.path == standard_output ? sdk::status::bad_config : sdk::status::disconnected, why);
     if (has_no_reader) return call.fail(sdk::status::bad_config, why);
     const bool is_wait = error == ENOSPC || error == EDQUOT || error == EFBIG || error == EINTR || error == EAGAIN;
     // A packed file that keeps a part of a batch is opened again, which cuts it.

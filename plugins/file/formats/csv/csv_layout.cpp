@@ -36,6 +36,7 @@ struct split_line {
     bool has_number = false, starts_with_number = false;
     bool has_plain_number = false;  // unlike `4k` or `2nd`
     bool has_padding = false;       // as prose has after a comma
+    bool is_labelled = false;       // as in `Account:,12345`: only the first cell ends with a colon
 };
 
 class layout_detector {
@@ -126,6 +127,7 @@ private:
         split_line result;
         for (const std::string& cell : csv_fields(lines_[index].text, dialect_)) {
             if (result.width++ == 0) result.starts_with_number = starts_like_number(cell);
+            if (cell.ends_with(':') || cell.ends_with(": ")) result.is_labelled = result.width == 1;
             result.filled += cell.empty() ? 0 : 1;
             if (!cell.empty()) result.used = result.width;
             result.has_number = result.has_number || starts_like_number(cell);
@@ -133,6 +135,15 @@ private:
             result.has_padding = result.has_padding || cell.starts_with(' ');
         }
         return result;
+    }
+
+    // Whether the default separator is outside quotes when the line is read with `separator`, and also splits the line itself.
+    bool has_default_separator(std::size_t index, char separator) {
+        csv_dialect search = dialect_;
+        search.delimiter = separators_[0];
+        search.any_line_end = false;
+        const bool is_unquoted = csv_row_end(std::string_view(&separator, 1), search).find(lines_[index].text).has_value();
+        return is_unquoted && split(index, separators_[0]).width > 1;
     }
 
     // Excel's `sep=;`.
@@ -161,8 +172,9 @@ private:
         if (first.filled > 1 && !first.starts_with_number && text_.find_first_not_of("\r\n", layout_.skip) < lines_[0].begin)
             layout_.skip = lines_[0].begin;  // empty spreadsheet rows
         if (detect_.header_only) return certainty::settled;
-        if (first.filled > 1 && !lines_[0].is_comment() && has_line(1) && split(1, layout_.separator).width == first.width)
-            return certainty::settled;
+        const bool is_name_and_number = first.used == 2 && first.has_plain_number && !first.starts_with_number;
+        const bool may_be_title = first.filled <= 1 || lines_[0].is_comment() || first.is_labelled || is_name_and_number;
+        if (!may_be_title && has_line(1) && split(1, layout_.separator).width == first.width) return certainty::settled;
         return find_table();
     }
 
@@ -172,7 +184,7 @@ private:
         const std::size_t usual_width = split(0, usual).width;
         std::string in_header, even;
         for (const char other : separators_.substr(1))
-            if (split(0, other).width >= std::max<std::size_t>(usual_width, 2)) in_header += other;
+            if (split(0, other).width >= (has_default_separator(0, other) ? usual_width : 2)) in_header += other;
         if (in_header.empty() || dialect_.columns.size() == 1) return true;
         const bool needs_row = dialect_.header && !detect_.header_only;
         if (needs_row && !has_line(1)) return is_complete_;
@@ -180,7 +192,7 @@ private:
             const std::size_t width = split(0, other).width;
             if (needs_row ? split(1, other).width == width : dialect_.header || dialect_.columns.size() == width) even += other;
         }
-        if (usual_width == 1 && even.size() == 1) {
+        if (even.size() == 1 && !has_default_separator(0, even[0])) {
             use_separator(even[0]);
         } else if (usual_width == 1 || !even.empty()) {
             std::string names;
@@ -202,9 +214,10 @@ private:
     bool follows_titles(std::size_t index, char separator) {
         const split_line header = split(index, separator);
         if (header.filled < 2 || header.starts_with_number || lines_[index].is_comment()) return false;
-        if (separator != separators_[0] && split(index, separators_[0]).width > 1) return false;
+        if (separator != separators_[0] && has_default_separator(index, separator)) return false;
         for (std::size_t above = 0; above < index; ++above) {
             const split_line title = split(above, separator);
+            if (title.is_labelled && title.used < header.used) continue;
             if (title.filled > 1 && !(lines_[above].is_comment() && title.width != header.width) &&
                 !(lines_[index].follows_blank && title.width < header.width))
                 return false;
@@ -218,6 +231,7 @@ private:
     bool outweighs_first_line(std::size_t index, char separator, std::size_t titles) {
         const split_line first = split(0, layout_.separator);
         if (split(index, layout_.separator).used > first.width) return true;
+        if (first.is_labelled && first.used > 1 && lines_[index].follows_blank) return true;
         if (first.used > 1 && !lines_[0].is_comment()) return false;
         const split_line header = split(index, separator);
         const bool contrasts = !header.has_number && has_line(index + 1) && split(index + 1, separator).has_plain_number;
