@@ -29,7 +29,9 @@ iconv_decoder::iconv_decoder(const std::string& name) {
     if (single_bytes_[0x15].text == "\u0085") single_bytes_[0x15].text = "\n";
 
     const auto is_shift = [](const character& code) { return code.state == character::valid && code.text.empty(); };
-    const bool has_shifts = std::ranges::any_of(single_bytes_, is_shift) || single_bytes_[0x1b].state == character::incomplete;
+    // ISO 2022 shifts with ESC, and UTF-7 with a plus sign.
+    const bool has_escapes = single_bytes_[0x1b].state == character::incomplete || single_bytes_['+'].state == character::incomplete;
+    const bool has_shifts = std::ranges::any_of(single_bytes_, is_shift) || has_escapes;
     if (has_shifts || bytes_of('\n').empty())
         throw sdk::bad_config("encoding: ", name, " is not supported, because it has ",
                               bytes_of('\n').empty() ? "no one-byte line feed" : "shift states", "; convert the file with `iconv -f ", name,

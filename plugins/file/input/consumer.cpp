@@ -7,6 +7,7 @@
 #include "checkpoint/position_command.hpp"
 #include "file_start.hpp"
 #include "line_counter.hpp"
+#include "path_pattern.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file {
@@ -87,7 +88,7 @@ void consumer::begin_file() {
 // Behind what the file begins with.
 void consumer::resume(std::uint64_t position) {
     if (is_binary(config_.format)) {
-        // A last record that was rejected as truncated may have been completed since.
+        // The position may have been saved with another format or record length.
         const std::uint64_t partial = position % config_.record_bytes.value_or(1);
         begin_ = position - partial;
         if (partial > 0) input().go_to(begin_);
@@ -216,10 +217,10 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (seen.what == found::record) return;
         if (at_end) {
             if (file_ended_ && to.size() > 0) return;
+            if (call.drains() && leaves_partial_record() && unfinished() > 0)
+                host().warning("file source '", input().path(), "' ends with a partial record of ", unfinished(),
+                               " bytes, which is left for the next run; the file is still being written or is truncated");
             if (!file_ended_) {
-                if (call.drains() && leaves_partial_record() && unfinished() > 0)
-                    host().warning("file source '", input().path(), "' ends with a partial record of ", unfinished(),
-                                   " bytes, which is left for the next run; the file is still being written or is truncated");
                 ended_ = call.drains() || input().is_over();  // else only the last record was
                 return;
             }
@@ -249,7 +250,10 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
 }
 
 // A position saved inside a binary record would shift every later record.
-bool consumer::leaves_partial_record() const { return is_binary(config_.format) && !file_ended_ && (config_.is_group() || config_.remove); }
+bool consumer::leaves_partial_record() const {
+    const bool may_grow = !file_ended_ || is_pattern(config_.path);
+    return is_binary(config_.format) && may_grow && (config_.is_group() || config_.remove);
+}
 
 // Of a file that was cut, what was unpacked of its last member may be half of a record that comes again.
 void consumer::end_packed() {
