@@ -84,6 +84,9 @@ target_include_directories(sqlx_headers INTERFACE "${PROJECT_SOURCE_DIR}/plugins
 mqb_add_fuzz(pgoutput SOURCES pgoutput.cpp ../../plugins/sqlx/capture/pgoutput.cpp ../../plugins/sqlx/value.cpp LIBS mqb::sdk sqlx_headers)
 mqb_add_fuzz(sql_text LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_text.cpp ../../plugins/sqlx/output/json_fields.cpp
     ../../plugins/sqlx/output/query_template.cpp ../../plugins/sqlx/value.cpp)
+if(TARGET copybook_parts)
+    mqb_add_fuzz(copybook RUNS 10000 SOURCES copybook.cpp LIBS copybook_parts)
+endif()
 if(TARGET plugin_ibmmq)
     mqb_add_fuzz(code_pages RUNS 20000 SOURCES code_pages.cpp LIBS mqb::code_page)
     find_package(pugixml REQUIRED)
