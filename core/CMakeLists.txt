@@ -12,7 +12,9 @@ add_library(mqb_core STATIC
     source_lag.cpp
     status.cpp
     timers.cpp
+    expressions/date_format.cpp
     expressions/date_methods.cpp
+    expressions/date_precision.cpp
     expressions/date_text.cpp
     expressions/dates.cpp
     expressions/decimal.cpp
@@ -50,6 +52,7 @@ add_library(mqb_core STATIC
     expressions/library/sorting.cpp
     expressions/library/strings.cpp
     expressions/library/text_support.cpp
+    expressions/library/timestamps.cpp
     expressions/library/urls.cpp
     expressions/machine.cpp
     expressions/machine_access.cpp

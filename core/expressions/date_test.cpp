@@ -72,8 +72,10 @@ TEST_CASE("dates are moved by the calendar of their zone") {
     CHECK(result(R"(d("2026-01-31").add(9999999999999999, "year"))").starts_with("error: the date would be outside"));
     CHECK(result(R"(d("2026-01-31").add(1, "parsec"))").starts_with("error: \"parsec\" is not a unit of time"));
     CHECK(result(R"(d("2026-01-31").tz("Mars/Base"))") == "error: the time zone \"Mars/Base\" is not known on this system");
-    CHECK(result(R"(d("x").add(1, "day"))") == "error: the date is invalid: the argument of d(x) could not be parsed");
-    CHECK(result(R"({a: d("x")})") == "error: a date in the result is invalid: the argument of d(x) could not be parsed");
+    CHECK(result(R"(d("x").add(1, "day"))") ==
+          "error: the date is invalid: the argument of d(x) could not be parsed; see parseDate and fromEpoch");
+    CHECK(result(R"({a: d("x")})") ==
+          "error: a date in the result is invalid: the argument of d(x) could not be parsed; see parseDate and fromEpoch");
     CHECK(result(R"("x".add(1, "day"))") == "error: the type string is not a date; d(x) converts a string or milliseconds to a date");
     CHECK(result(R"(d().addd(1, "day"))") == "compile: there is no method \"addd\" (did you mean \"add\"?)");
 }

@@ -1,16 +1,11 @@
-#include "core/expressions/dates.hpp"
+#include "core/expressions/date_format.hpp"
 
-#include <array>
 #include <chrono>
 #include <cstdio>
 
 namespace mqb::core::expressions {
 
 namespace {
-
-constexpr std::array<const char*, 12> months = {"January", "February", "March",     "April",   "May",      "June",
-                                                "July",    "August",   "September", "October", "November", "December"};
-constexpr std::array<const char*, 7> weekdays = {"Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"};
 
 // Takes what is read off the front of the text.
 struct reader {
@@ -66,6 +61,18 @@ std::string offset_text(int seconds, const char* between) {
     return (seconds < 0 ? "-" : "+") + padded("%02d", minutes / 60) + between + padded("%02d", minutes % 60);
 }
 
+// Without a number of digits, `%f` has six, and `%.f` has none, three, six or nine, as needed.
+void append_fraction(std::string& to, int nanosecond, const date_directive& directive) {
+    std::size_t digits = directive.digits != 0 ? directive.digits : 6;
+    if (directive.flag == '.' && directive.digits == 0) {
+        if (nanosecond == 0) return;
+        if (nanosecond % ns_per_millisecond == 0) digits = 3;
+        if (nanosecond % 1000 != 0) digits = 9;
+    }
+    if (directive.flag == '.') to += '.';
+    to.append(padded("%09d", nanosecond), 0, digits);
+}
+
 struct formatter {
     milliseconds_utc at;
     zone z;
@@ -87,11 +94,11 @@ struct formatter {
             case 'm': to += padded("%02d", static_cast<int>(w.month)); return true;
             case 'd': to += padded("%02d", static_cast<int>(w.day)); return true;
             case 'e': to += padded("%2d", static_cast<int>(w.day)); return true;
-            case 'B': to += months[w.month - 1]; return true;
+            case 'B': to += month_names[w.month - 1]; return true;
             case 'b':
-            case 'h': to.append(months[w.month - 1], 3); return true;
-            case 'A': to += weekdays[weekday_of(w) - 1]; return true;
-            case 'a': to.append(weekdays[weekday_of(w) - 1], 3); return true;
+            case 'h': to.append(month_names[w.month - 1], 3); return true;
+            case 'A': to += weekday_names[weekday_of(w) - 1]; return true;
+            case 'a': to.append(weekday_names[weekday_of(w) - 1], 3); return true;
             case 'j': to += padded("%03d", static_cast<int>(day_of_year(w))); return true;
             case 'u': to += std::to_string(weekday_of(w)); return true;
             case 'w': to += std::to_string(weekday_of(w) % 7); return true;
@@ -102,7 +109,6 @@ struct formatter {
             case 'p': to += w.hour < 12 ? "AM" : "PM"; return true;
             case 'M': to += padded("%02d", w.minute); return true;
             case 'S': to += padded("%02d", w.second); return true;
-            case 'L': to += padded("%03d", milliseconds); return true;
             case 'F': to += date(); return true;
             case 'T': to += clock(true); return true;
             case 'R': to += clock(false); return true;
@@ -137,27 +143,40 @@ std::optional<milliseconds_utc> read_date(std::string_view text, zone z) {
 }
 
 std::optional<std::string> formatted(milliseconds_utc at, zone z, std::string_view pattern) {
-    const formatter f{at, z};
+    return formatted(value::moment{at, z}, pattern);
+}
+
+std::optional<std::string> formatted(const value::moment& date, std::string_view pattern) {
+    const formatter f{date.time, date.zone};
     std::string out;
-    for (std::size_t i = 0; i < pattern.size(); ++i) {
-        if (pattern[i] != '%') {
-            out += pattern[i];
-        } else if (pattern.substr(i).starts_with("%:z")) {
-            out += offset_text(zone_offset(z, at), ":");
-            i += 2;
-        } else if (++i == pattern.size() || !f.put(pattern[i], out)) {
+    for (std::size_t percent = pattern.find('%'); percent != std::string_view::npos; percent = pattern.find('%')) {
+        out += pattern.substr(0, percent);
+        pattern.remove_prefix(percent + 1);
+        const date_directive directive = take_directive(pattern);
+        const std::size_t begin = out.size();
+        if (directive.letter == 'f')
+            append_fraction(out, nanosecond_of_second(date), directive);
+        else if (directive.flag == ':')
+            out += offset_text(zone_offset(date.zone, date.time), ":");
+        else if (!f.put(directive.letter, out))
             return std::nullopt;
-        }
+        if (directive.flag == '-') out.erase(begin, std::min(out.find_first_not_of("0 ", begin), out.size() - 1) - begin);
     }
+    out += pattern;
     return out;
 }
 
-std::string date_text(milliseconds_utc at, zone z) {
-    const formatter f{at, z};
+std::string date_text(milliseconds_utc at, zone z) { return date_text(value::moment{at, z}); }
+
+std::string date_text(const value::moment& date) {
+    const int offset = zone_offset(date.zone, date.time);
+    // RFC 3339 cannot express the seconds in a historical offset.
+    const zone z = date.is_precise && offset % 60 != 0 ? nullptr : date.zone;
+    const formatter f{date.time, z};
     std::string out = f.date() + "T" + f.clock(true);
-    if (f.w.millisecond != 0) out += "." + padded("%03d", f.w.millisecond);
-    const int offset = zone_offset(z, at);
-    return out + (offset == 0 && !z ? "Z" : offset_text(offset, ":"));
+    append_fraction(out, nanosecond_of_second(date), {'f', '.'});
+    out += z ? offset_text(offset, ":") : "Z";
+    return out;
 }
 
 }  // namespace mqb::core::expressions

@@ -3,6 +3,7 @@
 #include "core/expressions/foreign_syntax.hpp"
 #include "core/expressions/library/collections.hpp"
 #include "core/expressions/library/text_library.hpp"
+#include "core/expressions/library/timestamps.hpp"
 #include "core/text/near_match.hpp"
 
 #include <algorithm>
@@ -17,9 +18,10 @@ namespace {
 constexpr std::array<std::string_view, 8> closure_names = {"all", "none", "some", "one", "filter", "map", "flatMap", "count"};
 std::vector<function> made() {
     std::vector<function> out;
-    for (const auto part : {functions::of_texts(), functions::of_numbers(), functions::of_lists(), functions::of_types(),
-                            collections::array_functions(), collections::control_functions(), collections::object_functions(),
-                            collections::path_functions(), collections::sorting_functions(), functions::of_dates()})
+    for (const auto part :
+         {functions::of_texts(), functions::of_numbers(), functions::of_lists(), functions::of_types(), collections::array_functions(),
+          collections::control_functions(), collections::object_functions(), collections::path_functions(),
+          collections::sorting_functions(), functions::of_dates(), functions::of_timestamps()})
         out.insert(out.end(), part.begin(), part.end());
     text_library::append_functions(out);
     return out;

@@ -1,14 +1,13 @@
 // Functions about dates: d, and those that work with seconds: date time duration year dayOfWeek … startOf endOf.
 #include "core/expressions/date_argument.hpp"
+#include "core/expressions/library/timestamps.hpp"
+#include "core/wall_time.hpp"
 
 #include <array>
-#include <chrono>
 
 namespace mqb::core::expressions {
 
-milliseconds_utc now() noexcept {
-    return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
-}
+milliseconds_utc now() noexcept { return static_cast<milliseconds_utc>(wall_time_ns() / 1'000'000); }
 
 std::string_view text_argument(const call& c, std::size_t i) {
     if (!c[i].is_text())
@@ -34,6 +33,7 @@ std::int64_t whole_argument(const call& c, std::size_t i) {
 zone zone_argument(const call& c, std::size_t i) {
     const std::string_view name = text_argument(c, i);
     const auto z = zone_named(name);
+    if (!z) c.by.spend(c.at, name.size());
     if (!z) c.by.fail(c.at, "the time zone \"" + std::string{name.substr(0, 60)} + "\" is not known on this system");
     return *z;
 }
@@ -46,17 +46,33 @@ std::optional<milliseconds_utc> in_range(std::int64_t count, std::int64_t length
     return out;
 }
 
+bool has_digits_beyond_milliseconds(std::string_view date_source) {
+    const std::size_t point = date_source.find('.');
+    if (point == std::string_view::npos) return false;
+    std::string_view fraction = date_source.substr(point + 1);
+    fraction = fraction.substr(0, fraction.find_first_not_of("0123456789"));
+    return fraction.find_first_not_of('0', 3) != std::string_view::npos;
+}
+
 // d(), d(x), d(x, zone): a text, milliseconds, or a date. What cannot be read is a date that is none.
 value d(const call& c) {
     if (c.size() == 0) return value::of(value::moment{now(), nullptr});
     const zone z = c.size() > 1 ? zone_argument(c, 1) : nullptr;
-    if (c[0].what == kind::date) return value::of(value::moment{c[0].date.time, c.size() > 1 ? z : c[0].date.zone}, c[0].flag);
+    if (c[0].what == kind::date) {
+        value copy = c[0];
+        if (c.size() > 1) copy.date.zone = z;
+        return copy;
+    }
     if (c[0].is_number()) {
-        const auto at = in_range(whole_argument(c, 0), 1);
+        const auto count = whole(c.by.number_of(c.at, c[0]));
+        if (!count)
+            c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes an integer; fromEpoch(x, unit) takes fractions and other units");
+        const auto at = in_range(*count, 1);
         return value::of(value::moment{at.value_or(0), z}, at.has_value());
     }
     const std::string_view text = text_argument(c, 0);
     const auto at = text == "now" ? std::optional{now()} : read_date(text, z);
+    if (at && has_digits_beyond_milliseconds(text)) c.by.warn_once(c.at, "d(x) cut a time to milliseconds; parseDate(x) keeps nanoseconds");
     return value::of(value::moment{at.value_or(0), z}, at.has_value());
 }
 
@@ -102,6 +118,7 @@ value time(const call& c) {
 
 value duration(const call& c) {
     if (c[0].is_number()) return c[0];
+    c.by.spend(c.at, text_argument(c, 0).size() / 32);
     std::int64_t total = 0;
     const bool is_good = each_part_of_duration(text_argument(c, 0), [&](std::int64_t count, unit u) {
         if (u > unit::week) return false;
@@ -132,7 +149,7 @@ value end(const call& c) {
     return seconds(end_of(m.time, m.zone, unit_argument(c, 1)));
 }
 
-constexpr std::array<function, 15> all = {{{"d", 0, 2, false, false, &d},
+constexpr std::array<function, 15> all = {{{"d", 0, 2, false, false, &d, &functions::warn_of_bad_date},
                                            {"date", 1, 1, false, false, &date},
                                            {"time", 1, 1, false, false, &time},
                                            {"duration", 1, 1, false, true, &duration},

@@ -1,4 +1,4 @@
-#include "core/expressions/dates.hpp"
+#include "core/expressions/date_precision.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/machine.hpp"
 
@@ -74,8 +74,9 @@ void machine::check_depth_of(const value& raw) const {
 void machine::cannot_be_written(std::string why) const { fail(code_.nodes[code_.start], std::move(why)); }
 
 std::string machine::date_form(const value& date) const {
-    if (!date.flag) cannot_be_written("a date in the result is invalid: the argument of d(x) could not be parsed");
-    return date_text(date.date.time, date.date.zone);
+    if (!date.flag)
+        cannot_be_written("a date in the result is invalid: the argument of d(x) could not be parsed; see parseDate and fromEpoch");
+    return date_text(date.date);
 }
 
 std::string machine::text_form(const node& at, const value& v) {
