@@ -149,6 +149,7 @@ void consumer::free_batch(batch& b) {
 }
 
 void consumer::lanes_done(std::uint64_t token) {
+    const auto turn = its_turn();
     if (slots_.lanes_done) enter(name("lanes_done"), [&] { return slots_.lanes_done(self_, token), 0; });
 }
 

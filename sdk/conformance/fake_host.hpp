@@ -28,7 +28,7 @@ class fake_host {
 public:
     enum class state { creating, running, freeing, freed };
 
-    // Kept for ever: never deleted. serial: the lock under which completions of timers are delivered to a middleware, or null.
+    // Kept for ever: never deleted. serial: the lock under which completions of timers are delivered, or null.
     static fake_host& make(std::recursive_mutex* serial);
 
     mqb_host* handle() { return &face_.base; }

@@ -51,11 +51,13 @@ public:
     bool promises_to(std::uint32_t flag) const { return ((promises_.flags | recipe_.required_flags) & flag) != 0; }
     fake_host& host() const { return host_; }
     const quirks& q() const { return *recipe_.q; }
-    std::recursive_mutex* serial() { return recipe_.factory && is_middleware() ? &serial_ : nullptr; }
+    std::recursive_mutex* serial() { return &serial_; }
 
-    // Held while a middleware is called: everything of it comes one at a time.
-    std::unique_lock<std::recursive_mutex> its_turn() {
-        return serial() ? std::unique_lock(*serial()) : std::unique_lock<std::recursive_mutex>();
+    // Held during a [serial] call, so that no timer completes beside it.
+    std::unique_lock<std::recursive_mutex> its_turn() { return std::unique_lock(serial_); }
+    // Held during cancel and free of a middleware.
+    std::unique_lock<std::recursive_mutex> middleware_turn() {
+        return is_middleware() ? its_turn() : std::unique_lock<std::recursive_mutex>();
     }
 
     operation& start_connect() {
@@ -75,7 +77,7 @@ public:
     }
     // [any] for an endpoint.
     void cancel(std::uint64_t id) {
-        const auto turn = its_turn();
+        const auto turn = middleware_turn();
         inside_now().cancel = true;
         try {
             enter(name("cancel"), [&] { return slots_.cancel(self_, id), 0; });
@@ -93,7 +95,7 @@ public:
         {
             // A middleware is freed in its turn, too: an inner side that has just answered may still be on its way out of it, and out of
             // the turn, which ends with this handle.
-            const auto turn = its_turn();
+            const auto turn = middleware_turn();
             host_.enter_state(fake_host::state::freeing);
             enter(name("free"), [&] { return slots_.free(self_), 0; });
             host_.enter_state(fake_host::state::freed);
@@ -104,7 +106,7 @@ public:
 
 protected:
     // kind: the noun in reports, a literal.
-    handle(recipe r, const char* kind) : host_(fake_host::make(is_middleware(r) ? &serial_ : nullptr)), recipe_(std::move(r)), kind_(kind) {
+    handle(recipe r, const char* kind) : host_(fake_host::make(&serial_)), recipe_(std::move(r)), kind_(kind) {
         promises_ = promises_of(recipe_);
         creation c = create(recipe_, host_);
         if (c.call->status() != MQB_OK) {
