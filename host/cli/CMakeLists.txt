@@ -91,6 +91,7 @@ add_library(mqb_host STATIC
     services/load_services.cpp
     services/systemd.cpp
     terminal.cpp
+    testing/clock_inputs.cpp
     testing/differences.cpp
     testing/mocks.cpp
     testing/test_case.cpp

@@ -15,6 +15,7 @@ const schema& test_schema() {
         const std::string timed = message + R"(, "at_ms": {)" + ms +
                                   R"(, "description": "The time of the message, in milliseconds after the start of the test."})";
         const std::string expected = timed + R"(,
+            "at": {"type": "string", "description": "The time of the message as a date, such as 2026-03-27T05:00:00Z."},
             "payload_has": {"type": "object", "additionalProperties": true, "description": "Fields that the JSON payload must contain. It may have more."})";
         const std::string input = timed + R"(,
             "id": {"type": "string", "description": "A label from which the message id is derived. Equal labels give equal ids."},
@@ -41,6 +42,7 @@ const schema& test_schema() {
         const std::string test = R"(
             "name": {"type": "string", "minLength": 1},
             "route": {"type": "string", "description": "The route to test. Required if there are several."},
+            "start": {"type": "string", "description": "The date at which the simulated clock starts. The default is 2026-01-01T00:00:00Z."},
             "until_ms": {)" + ms +
                                  R"(, "default": 3600000, "description": "When the test ends, in milliseconds of simulated time."},
             "input": {)" + list(input) +
@@ -51,7 +53,7 @@ const schema& test_schema() {
             "expect": {)" + map(expect) +
                                  '}';
         return read_schema(
-                   R"({"type": "array", "description": "Test cases for `mqbridge test`.", "items": {"required": ["name", "input", "expect"], )" +
+                   R"({"type": "array", "description": "Test cases for `mqbridge test`.", "items": {"required": ["name", "expect"], )" +
                    map(test) + "}}")
             .value();
     }();

@@ -2,6 +2,7 @@
 #include "host/cli/commands/loaded_routes.hpp"
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/terminal.hpp"
+#include "host/cli/testing/clock_inputs.hpp"
 #include "host/cli/testing/differences.hpp"
 #include "host/cli/testing/trial.hpp"
 #include "host/cli/xml_text.hpp"
@@ -44,6 +45,10 @@ public:
             if (const std::string other = file_beside(file); !other.empty()) read(other, true);
         }
         loaded_ = load_routes({name_}, plugins, {variables_, add_stand_ins});
+        if (!loaded_.found.has_errors() && has_test_without_input()) {
+            const config::known_types real = find_clock_inputs(loaded_.routes, loaded_.types, plugins);
+            loaded_ = load_routes_with({name_}, plugins, {{}, &real}, {variables_, add_stand_ins});
+        }
         for (const config::planned_route& one : loaded_.routes)
             if (!one.broken.empty()) loaded_.found.error({}, one.definition.name, one.broken);
         if (!tell_findings(loaded_)) return;
@@ -84,6 +89,13 @@ public:
     }
 
 private:
+    [[nodiscard]] bool has_test_without_input() const {
+        for (const config::entry& list : lists_)
+            for (const config::node_ptr& test : list.value->items)
+                if (!test->find("input")) return true;
+        return false;
+    }
+
     void read(const std::string& file, bool has_only_tests) {
         const config::node_ptr root = config::read_document_file(file, found_);
         if (!root) return;

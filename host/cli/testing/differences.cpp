@@ -1,5 +1,6 @@
 #include "host/cli/testing/differences.hpp"
 
+#include "core/expressions/dates.hpp"
 #include "core/middlewares/transform/transform_coercion.hpp"
 #include "core/templates/text_forms.hpp"
 #include "host/config/validation.hpp"
@@ -11,6 +12,7 @@ namespace {
 namespace json = core::expressions;
 
 const std::string nothing = "(nothing)";
+constexpr std::size_t max_unexpected_shown = 20;
 
 std::string payload_text(const core::buffer& payload) {
     return payload.is_null() ? "(no payload)" : payload.size == 0 ? "(empty)" : std::string{payload.text()};
@@ -26,7 +28,7 @@ std::string visible(std::string_view text, std::size_t from) {
 
 class comparison {
 public:
-    explicit comparison(const config::findings& places) : places_(places) {}
+    comparison(const config::findings& places, std::int64_t start_ms) : places_(places), start_ms_(start_ms) {}
     std::vector<std::string> lines;
 
     void differ(config::position at, const std::string& path, std::string_view expected, std::string_view seen) {
@@ -39,6 +41,8 @@ public:
     void messages(const config::node& expected, config::position at, const std::string& path, const std::vector<seen_message>& seen) {
         for (std::size_t i = 0; i < std::max(expected.items.size(), seen.size()); ++i) {
             const std::string its = path + '[' + std::to_string(i) + ']';
+            if (i == expected.items.size() + max_unexpected_shown)
+                return differ(at, its, nothing, std::to_string(seen.size() - i) + " more");
             if (i >= seen.size())
                 differ(expected.items[i]->at, its, config::free_json(*expected.items[i]), nothing);
             else if (i >= expected.items.size())
@@ -55,6 +59,9 @@ private:
         if (part.key == "payload" || part.key == "payload_has") payload(expected, path, seen.what.get().payload, part.key == "payload");
         if (part.key == "at_ms" && expected.text != std::to_string(seen.at_ms))
             differ(part.at, path, expected.text, std::to_string(seen.at_ms));
+        const std::int64_t time_ms = start_ms_ + static_cast<std::int64_t>(seen.at_ms);
+        if (part.key == "at" && json::read_date(expected.text, nullptr) != time_ms)
+            differ(part.at, path, expected.text, json::date_text(time_ms, nullptr));
         if (part.key == "error" && seen.error.find(expected.text) == std::string::npos)
             differ(part.at, path, "…" + expected.text + "…", seen.error);
         if (part.key != "metadata") return;
@@ -102,6 +109,7 @@ private:
     }
 
     const config::findings& places_;
+    const std::int64_t start_ms_;
     json::json_document document_, wanted_;
     json::arena memory_{SIZE_MAX};
 };
@@ -109,11 +117,12 @@ private:
 }  // namespace
 
 std::vector<std::string> differences(const test_case& test, const observations& seen, const config::findings& places) {
-    comparison all{places};
+    comparison all{places, test.start_ms()};
     const config::node& expect = *test.expect;
     const std::string wanted = expect.find("state") ? field_of(expect, "state").text : "running";
-    if (const std::string state{seen.end.state == core::route_state::reconnecting ? "running" : core::to_text(seen.end.state)};
-        state != wanted)
+    const bool has_input_ended = seen.end.state == core::route_state::draining || seen.end.state == core::route_state::completed;
+    const bool is_healthy = seen.end.state == core::route_state::reconnecting || (test.runs_clock_inputs && has_input_ended);
+    if (const std::string state{is_healthy ? "running" : core::to_text(seen.end.state)}; state != wanted)
         all.differ(expect.at, "state", wanted, state + (seen.end.cause.empty() ? "" : ": " + seen.end.cause));
     static const std::vector<seen_message> none;
     for (const config::entry& one : field_of(expect, "sent").entries)

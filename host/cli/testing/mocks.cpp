@@ -2,6 +2,7 @@
 
 #include "core/errand.hpp"
 #include "core/expressions/evaluator.hpp"
+#include "host/cli/testing/clock_inputs.hpp"
 
 #include <deque>
 
@@ -89,8 +90,8 @@ private:
         const auto all = stage_.test.mocks.find(path_);
         if (all == stage_.test.mocks.end() || stage_.is_over) return taken;
         for (const mock_answer& one : all->second) {
-            const auto holds = one.when ? evaluator_.holds(*one.when, m.payload, m.metadata)
-                                        : core::expressions::outcome<bool>{boost::system::in_place_value, true};
+            const auto holds =
+                one.when ? evaluator_.holds(*one.when, m) : core::expressions::outcome<bool>{boost::system::in_place_value, true};
             if (holds && *holds && stage_.seen.used[&one]++ < one.times) return one;
         }
         return taken;
@@ -150,7 +151,8 @@ private:
 class any_store final : public core::store_factory {
 public:
     std::string_view schema() const noexcept override {
-        return R"({"type": "object", "properties": {"url": {"type": "string", "x-mqb-uri": "driver"}}, "additionalProperties": true})";
+        return R"({"type": "object", "properties": {"url": {"type": "string", "x-mqb-uri": "driver"}, "table": {"type": "string"}},
+                   "additionalProperties": true})";
     }
     core::result<void> check(std::string_view) const override { return {}; }
     awaitable<core::result<std::unique_ptr<core::store>>> make(core::instance_context, std::string) override {
@@ -187,6 +189,7 @@ void each_mock(core::route_definition& route, const config::known_types& types,
             walk(n.endpoint, side == core::consumer_side || (side == 0 && role == mock_role::input) ? mock_role::input : as_output);
         };
         const auto factory = types.endpoints.find(e.type);
+        if (is_clock_driven(*factory)) remove_checkpoint_store(e);
         for (core::nested_definition& n : e.nested)
             inside(n, factory->schema(), e.type == "request" && n.where == "/to" ? mock_role::asked : role);
         if (dynamic_cast<const mock_factory*>(factory.get()) || (role == mock_role::input && e.nested.empty())) visit(e, role);

@@ -24,7 +24,7 @@ struct observations {
 // Of one run of a test.
 struct test_stage {
     const test_case& test;
-    test_clock clock = {};
+    test_clock clock{test.start_ns};
     observations seen = {};
     bool is_over = false;  // every send works at once from now on
 };

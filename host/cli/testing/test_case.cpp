@@ -1,6 +1,8 @@
 #include "host/cli/testing/test_case.hpp"
 
+#include "core/expressions/dates.hpp"
 #include "core/sha256_sum.hpp"
+#include "host/cli/testing/clock_inputs.hpp"
 #include "host/cli/testing/mocks.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/test_schema.hpp"
@@ -35,8 +37,15 @@ public:
             if (names.emplace_back(one.definition.name) == wanted || (wanted.empty() && routes.size() == 1)) out_.route = &one;
         if (!out_.route) return require_one_of(names, wanted, "route", written_.at, joined(path_, "route")), out_;
         core::route_definition copy = out_.route->definition;
-        each_mock(copy, types,
-                  [&](core::endpoint_definition& e, mock_role role) { (role == mock_role::input ? inputs_ : outputs_).push_back(e.path); });
+        const bool has_input = written_.find("input") != nullptr;
+        each_mock(copy, types, [&](core::endpoint_definition& e, mock_role role) {
+            (role == mock_role::input ? inputs_ : outputs_).push_back(e.path);
+            if (!has_input && is_clock_driven(*types.endpoints.find(e.type))) out_.runs_clock_inputs = true;
+        });
+        if (!has_input && !out_.runs_clock_inputs)
+            to_.error(written_.at, joined(path_, "input"),
+                      "missing; it is required unless the route's input is an installed plugin that runs on a schedule");
+        read_start();
         read_input();
         for (const config::entry& one : field_of(written_, "mocks").entries) read_mock(one);
         check_expectations(joined(path_, "expect"));
@@ -52,7 +61,31 @@ private:
         to_.error(at, path, std::move(text));
     }
 
+    void read_start() {
+        if (out_.runs_clock_inputs) out_.start_ns = test_clock::start_ns;
+        const config::entry* const start = written_.find("start");
+        if (start == nullptr) return;
+        constexpr std::int64_t year_2200_ms = 7'258'118'400'000;
+        const std::int64_t start_ms = core::expressions::read_date(start->value->text, nullptr).value_or(0);
+        if (start_ms > 0 && start_ms < year_2200_ms)
+            out_.start_ns = static_cast<std::uint64_t>(start_ms) * 1'000'000;
+        else
+            to_.error(start->at, joined(path_, "start"), "must be a date after 1970-01-01 and before 2200, such as 2026-03-27T00:00:00Z");
+    }
+
+    void check_date(const config::entry& written, const std::string& path) {
+        const auto time_ms = core::expressions::read_date(written.value->text, nullptr);
+        const std::int64_t end_ms = out_.start_ms() + static_cast<std::int64_t>(out_.until_ms);
+        if (!time_ms)
+            to_.error(written.at, path, "must be a date such as 2026-03-27T05:00:00Z");
+        else if (*time_ms < out_.start_ms() || *time_ms > end_ms)
+            to_.error(written.at, path,
+                      "is never reached: the test runs from " + core::expressions::date_text(out_.start_ms(), nullptr) + " to " +
+                          core::expressions::date_text(end_ms, nullptr) + "; set start and until_ms");
+    }
+
     void check_message(const node& one, const std::string& path) {
+        if (const config::entry* at = one.find("at")) check_date(*at, joined(path, "at"));
         if (number_at(one, "at_ms") > out_.until_ms)
             to_.error(one.at, joined(path, "at_ms"), "is never reached: the test ends at until_ms, " + std::to_string(out_.until_ms));
         try {
@@ -133,6 +166,8 @@ private:
 };
 
 }  // namespace
+
+std::int64_t test_case::start_ms() const noexcept { return static_cast<std::int64_t>(start_ns.value_or(test_clock::start_ns) / 1'000'000); }
 
 const node& field_of(const node& map, std::string_view key) {
     static const node nothing;

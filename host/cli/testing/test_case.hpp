@@ -33,6 +33,10 @@ struct test_case {
     std::vector<test_input> input;
     std::map<std::string, std::vector<mock_answer>> mocks;
     config::node_ptr expect;
+    std::optional<std::uint64_t> start_ns;  // of the wall clock; none: the default, and expressions read the real clock
+    bool runs_clock_inputs = false;         // instead of mocking them
+
+    [[nodiscard]] std::int64_t start_ms() const noexcept;
 };
 
 // Tells what is wrong with the list `tests`, and what it expects that its route can never do.

@@ -1,6 +1,7 @@
 #include "host/cli/testing/trial.hpp"
 
 #include "core/structural/sequence.hpp"
+#include "host/cli/testing/clock_inputs.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -14,6 +15,7 @@ using namespace std::chrono_literals;
 constexpr auto longest_trial = 60s;  // by the real clock
 constexpr std::chrono::milliseconds endless_shutdown = 24h * 1000;
 constexpr std::size_t most_log_lines = 20;
+constexpr std::uint64_t max_scheduled_messages = 100'000;
 
 struct no_marks final : core::phase_marks {
     std::string fault_of(const std::string&) const override { return {}; }
@@ -44,15 +46,18 @@ public:
         made.shutdown_timeout = endless_shutdown;
         has_handler_ = !made.output.middlewares.empty() && made.output.middlewares.back().made_by;
         const auto mock = [&](core::endpoint_definition& e, mock_role role) {
+            if (test.runs_clock_inputs && is_clock_driven(*types.endpoints.find(e.type))) return;
             const bool has_reply =
                 test.mocks.contains(e.path) && std::ranges::any_of(test.mocks.at(e.path), [](const auto& a) { return bool(a.reply); });
             e.type = "mock";
             e.config = has_reply || role == mock_role::asked ? "true" : "false";
         };
+        std::map<std::string, std::uint64_t> table_numbers;  // equally configured stores share their keys
         each_mock(made, types, mock, [&](core::nested_definition& n) {
             static std::uint64_t tables = 0;
             if (memory) n.store = memory;
-            n.endpoint.config = R"({"table":")" + std::to_string(++tables) + "\"}";
+            const std::uint64_t table = table_numbers.try_emplace(n.endpoint.type + n.endpoint.config, ++tables).first->second;
+            n.endpoint.config = R"({"table":")" + std::to_string(table) + "\"}";
         });
         const auto clocks = [this](core::mailbox& box) { return stage_.clock.timers_for(box); };
         route_.emplace(std::move(made),
@@ -64,9 +69,13 @@ public:
         route_->start([this] { has_ended_ = true; });
         // Plugins are made and freed by threads of their own.
         while (goes_on() && route_->snapshot().state == core::route_state::starting) io_.run_one_for(1ms);
-        while (goes_on() && (io_.poll_one() || hears_from_handler() || stage_.clock.advance(test_clock::ns_at(stage_.test.until_ms)))) {}
+        while (goes_on() && (io_.poll_one() || hears_from_handler() || advance_clock())) {}
         observations out = std::exchange(stage_.seen, {});
         out.end = route_->snapshot();
+        if (has_too_many_messages()) {
+            out.end.state = core::route_state::failed;
+            out.end.cause = "the input created more than " + std::to_string(max_scheduled_messages) + " messages; lower until_ms";
+        }
         {
             std::lock_guard lock{mutex_};
             out.log = log_;
@@ -90,6 +99,11 @@ public:
 
 private:
     [[nodiscard]] bool goes_on() const { return !has_ended_ && std::chrono::steady_clock::now() < deadline_; }
+
+    [[nodiscard]] bool has_too_many_messages() const {
+        return stage_.test.runs_clock_inputs && route_->snapshot().totals.received > max_scheduled_messages;
+    }
+    bool advance_clock() { return !has_too_many_messages() && stage_.clock.advance(test_clock::ns_at(stage_.test.until_ms)); }
 
     // It may work on a thread of its own, of which the clock knows nothing. One that is silent gets less time each time.
     bool hears_from_handler() {

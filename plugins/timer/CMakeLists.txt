@@ -1,0 +1,4 @@
+# timer: an input that creates a message at an interval or on a cron schedule.
+find_package(date CONFIG REQUIRED)
+mqb_add_plugin(timer SOURCES consumer.cpp cron.cpp plugin.cpp saved_time.cpp schedule.cpp
+    LIBS mqb::support date::date-tz CONFORMANCE conformance.json)

@@ -1,0 +1,76 @@
+// The options of the timer input.
+#pragma once
+
+#include "schedule.hpp"
+
+#include "support/checkpoint.hpp"
+
+namespace mqb::timer {
+
+enum class missed_ticks { latest, all };
+
+struct config {
+    std::optional<std::int64_t> interval_ms;
+    std::optional<sdk::json_value> expression;
+    std::optional<std::string> zone;
+    sdk::name_field body;
+    std::optional<std::uint64_t> count;
+    missed_ticks missed = missed_ticks::latest;
+    std::optional<std::string> cursor_id;
+    support::checkpoint_option checkpoint_store;
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(
+            option("interval_ms", &config::interval_ms)
+                .at_least(1)
+                .at_most(366 * 86'400'000.0)
+                .suggested("60000")
+                .doc("The time between ticks. The first tick is at the start of the route. Set this or `cron`."),
+            option("cron", &config::expression)
+                .schema(R"("type":"string","x-mqb-clock-driven":true)")
+                .doc("The times of the ticks as a cron expression, such as `0 6 * * MON-FRI`. Set this or `interval_ms`."),
+            option("timezone", &config::zone).not_empty().doc("The time zone of `cron`, such as `Europe/Berlin`. The default is UTC."),
+            option("body", &config::body).by_default("{}").doc("The payload. It is a template that can read the tick's id and metadata."),
+            option("count", &config::count)
+                .at_least(1)
+                .doc("Ends the input after this many messages, counted from each start of the route."),
+            option("missed", &config::missed)
+                .by_default("latest")
+                .value("latest", missed_ticks::latest)
+                .value("all", missed_ticks::all)
+                .warns(R"([{"is":"latest","limit":true,"text":"ticks are skipped when the route falls behind"},)"
+                       R"({"without":["cursor_id"],"limit":true,"text":"without cursor_id, a restart loses unsettled and missed ticks"}])")
+                .doc("What happens when the route falls behind. `latest` waits until the previous message is settled, and then sends "
+                     "only the latest tick that is due. `all` sends every tick and does not wait."),
+            option("cursor_id", &config::cursor_id)
+                .not_empty()
+                .warns(R"([{"without":["checkpoint_store"],"local_state":true,"text":"the last tick is saved in the state directory"}])")
+                .doc("Saves the time of the last settled tick under this name, so that the schedule continues from there after a restart."),
+            option("checkpoint_store", &config::checkpoint_store)
+                .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
+                .not_empty()
+                .warns(R"([{"prefix":"file:","local_state":true,"text":"the last tick is saved in a file"}])")
+                .doc("Where `cursor_id` saves the last tick: `file:///PATH` or a store. The default is the state directory."));
+    }
+
+    void check(std::uint32_t /*side*/) const {
+        if (!interval_ms && !expression) throw sdk::bad_config("set interval_ms or cron");
+        if (interval_ms && expression) throw sdk::bad_config("cron: cannot be combined with interval_ms");
+        if (zone && !expression) throw sdk::bad_config("timezone: requires cron");
+        if (checkpoint_store && !cursor_id) throw sdk::bad_config("checkpoint_store: requires cursor_id");
+        (void)make_schedule();
+    }
+
+    schedule make_schedule() const {
+        if (interval_ms) return schedule{std::chrono::milliseconds{*interval_ms}};
+        const std::string zone_name = zone.value_or("UTC");
+        try {
+            return {cron{expression->text}, zone_name};
+        } catch (const std::invalid_argument& error) { throw sdk::bad_config("cron: ", error.what()); } catch (const std::runtime_error&) {
+            throw sdk::bad_config("timezone: \"", zone_name, "\" is not known on this system; use a name such as Europe/Berlin");
+        }
+    }
+};
+
+}  // namespace mqb::timer

@@ -1,0 +1,74 @@
+#include "saved_time.hpp"
+
+namespace mqb::timer {
+
+std::unique_ptr<saved_time> saved_time::open(const sdk::context& context, const config& options) {
+    if (!options.cursor_id) return nullptr;
+    const support::checkpoint_context place{context};
+    auto storage = place.storage(options.checkpoint_store, "timer:" + *options.cursor_id);
+    if (!storage) {
+        context.host().warning("cursor_id has no effect, because there is no state directory or checkpoint_store");
+        return nullptr;
+    }
+    return std::make_unique<saved_time>(support::checkpoint{place, *options.cursor_id, std::move(storage), {"timer"}, parse_instant});
+}
+
+saved_time::~saved_time() {
+    {
+        const std::lock_guard lock{mutex_};
+        is_stopping_ = true;
+    }
+    changed_.notify_one();
+    if (thread_.joinable()) thread_.join();
+}
+
+template <class Call, class Work>
+sdk::status saved_time::post(Call& call, Work work) {
+    if (!thread_.joinable()) thread_ = sdk::start_thread([this] { run(); });
+    const auto operation = std::make_shared<sdk::operation<Call>>(call.later());
+    const std::lock_guard lock{mutex_};
+    jobs_.emplace_back([operation, work] {
+        try {
+            work();
+            operation->complete(sdk::status::done);
+        } catch (const sdk::failure& error) { operation->complete(error); } catch (const std::exception& error) {
+            operation->complete(sdk::status::disconnected, error.what());
+        }
+    });
+    changed_.notify_one();
+    return sdk::status::pending;
+}
+
+void saved_time::run() {
+    while (true) {
+        std::unique_lock lock{mutex_};
+        changed_.wait(lock, [this] { return is_stopping_ || !jobs_.empty(); });
+        if (jobs_.empty()) return;
+        const std::function<void()> job = std::move(jobs_.front());
+        jobs_.pop_front();
+        lock.unlock();
+        job();
+    }
+}
+
+sdk::status saved_time::load(sdk::connect_call& call, instant initial, std::optional<instant>& result) {
+    return post(call, [this, initial, &result] {
+        const std::optional<std::string> position = checkpoint_.load();
+        if (!position) checkpoint_.save(instant_text(initial));
+        result = position ? parse_instant(*position) : initial;
+    });
+}
+
+sdk::status saved_time::save(sdk::settle_call& call, instant time) {
+    return post(call, [this, call, time] {
+        checkpoint_.save(instant_text(time));
+        call.all_ok();
+    });
+}
+
+sdk::status saved_time::control(sdk::control_call& call) {
+    return commands_.start(call,
+                           [this](const sdk::checkpoint_request& request) { return sdk::checkpoint_reports{checkpoint_.handle(request)}; });
+}
+
+}  // namespace mqb::timer
