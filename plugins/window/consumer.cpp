@@ -189,7 +189,8 @@ void consumer::close_at_end(const sdk::receive_call& call) {
     while (const auto start = table_.first_open()) {
         // Closing a window of the future would make the events of the next run late.
         if (journal_ && *start > wall())
-            return host().warn("window: the windows from " + format_time(*start) + " on have not begun yet, and stay in the store");
+            return host().warn(
+                sdk::join("window: the windows from ", format_time(*start), " on have not begun yet, and stay in the store"));
         table_.close_until(*start + layout_.size);
     }
 }
