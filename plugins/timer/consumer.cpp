@@ -113,22 +113,19 @@ sdk::status consumer::deliver(const sdk::receive_call& call) {
 void consumer::add_message(sdk::batch& batch, const due_tick& tick) {
     const sdk::message_id id = tick_id(name_hash_, tick.time);
     const std::string time = instant_text(tick.time);
-    const auto add = [&](std::string_view payload) {
-        return batch.add(payload).id(id.data()).text("timer_scheduled_at", time).number("timer_skipped", tick.skipped);
+    const auto describe = [&](sdk::added_message message) {
+        message.id(id.data()).text("timer_scheduled_at", time).number("timer_skipped", tick.skipped);
     };
-    if (!options_.body.has_tokens()) {
-        add(options_.body);
-        return;
-    }
-    // The template reads a draft of the message, which becomes a dead letter if the template fails.
-    sdk::added_message draft = add("{}");
+    if (!options_.body.has_tokens()) return describe(batch.add(std::string_view{options_.body}));
+
+    // The template reads a draft of the message.
+    const sdk::added_message draft = batch.add("{}");
+    describe(draft);
     const sdk::template_field body{options_.body.number};
-    if (!host().render(body, draft.raw(), body_)) {
-        draft.text(MQB_META_BROKEN_KEY, sdk::join("body: ", host().why_not_rendered(body, draft.raw())));
-        return;
-    }
+    const bool is_rendered = host().render(body, draft.raw(), body_);
+    const std::string problem = is_rendered ? "" : sdk::join("body: ", host().why_not_rendered(body, draft.raw()));
     batch.pop();
-    add(body_);
+    describe(is_rendered ? batch.add(body_) : batch.add_broken("{}", problem));
 }
 
 sdk::status consumer::wait(const sdk::receive_call& call, std::chrono::milliseconds duration) {
