@@ -9,6 +9,8 @@ decoder::decoder(std::string_view source, record_settings settings)
       cursor_(layout_) {
     for (const item* entry : layout_.items()) {
         if (entry->kind == item_kind::choice && !variants_.has_rules(*entry)) require_rules(*entry);
+        const bool is_text = entry->usage == storage::display && entry->format.type != category::national_text;
+        if (entry->kind == item_kind::field && !is_text) is_all_text_ = false;
     }
 }
 
@@ -24,6 +26,8 @@ void decoder::require_rules(const item& entry) const {
 }
 
 void decoder::convert(std::string_view payload, std::string& json) {
+    // The CR of a short line would fall into a field. In a packed number, the same byte is a digit and a sign.
+    if (settings_.pad_short_records && is_all_text_ && payload.ends_with('\r')) payload.remove_suffix(1);
     record_ = payload;
     if (settings_.pad_short_records && payload.size() < layout_.root().size) {
         padded_ = payload;

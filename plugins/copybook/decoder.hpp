@@ -27,6 +27,7 @@ private:
     record_cursor cursor_;
     std::string_view record_;
     std::string padded_;
+    bool is_all_text_ = true;
 };
 
 }  // namespace mqb::copybook

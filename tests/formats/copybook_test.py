@@ -135,6 +135,8 @@ class Records(Copybook):
         options = {"layout": "01 HEAD. 05 T PIC 9 VALUE 1. 01 ROW. 05 T PIC 9 VALUE 2. 05 A PIC XXX.", "encoding": "utf-8"}
         rules = [{"use": "HEAD", "when": "T", "is": 1}, {"use": "ROW"}]
         self.assert_both_ways({b"1": '{"HEAD":{"T":1}}', b"2ab ": '{"ROW":{"T":2,"A":"ab"}}'}, variants=rules, **options)
+        self.assertEqual(self.decode([b"2a\r"], record="ROW", pad_short_records=True, **options), ['{"T":2,"A":"a"}'])
+        self.assertEqual(self.decode([b"\x01\r"], layout="01 A PIC S999 COMP-3.", pad_short_records=True), ['{"A":-10}'])
         self.assertEqual(self.decode([b"2a"], record="ROW", pad_short_records=True, trim=False, **options), ['{"T":2,"A":"a  "}'])
         self.assertEqual(self.encode(['{"ROW":{"x":1}}'], record_bytes=6, ignore_unknown_keys=True, **options), with_rdw([b"2     "]))
 
