@@ -218,6 +218,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         note_uses(what, which);
         if (!wanted_) tell_all(what, factory->mistakes(made.config), may_ask(before));
         made.nested = plan_nested(checks_.take_nested(), which, open, depth, factory->asks() ? owner::asks : owner::puts_aside).definitions;
+        note_options(what, factory->schema(), which, made.path);
         if (may_ask(before)) refuse_shared_keys(what, made);
         // Where nobody can say what it stands on, it stands on everything that there is: its own mistakes are told all the same.
         const core::promises inner = into.chain.empty() ? everything() : into.chain.back().has;

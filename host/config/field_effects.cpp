@@ -30,7 +30,7 @@ std::string_view text_at(const node* map, std::string_view key) {
 
 std::string without_root(std::string_view path) { return std::string{path.starts_with("$.") ? path.substr(2) : path}; }
 
-// Follows `$root`, object literals, `merge`, `omit` and `pick`. Any other result is unknown.
+// Follows `$root`, object literals, and the functions that take objects or literal paths. Any other result is unknown.
 class result_analysis {
 public:
     explicit result_analysis(const expressions::code& code) : code_(code) {}
@@ -46,6 +46,8 @@ public:
         if (call.starts_with("merge(")) return of_merge(operands);
         if (call.starts_with("omit(")) return of_omit(operands);
         if (call.starts_with("pick(")) return of_pick(operands);
+        if (call.starts_with("set(")) return of_set(operands);
+        if (call.starts_with("rename(")) return of_rename(operands);
         return {};
     }
 
@@ -87,6 +89,29 @@ private:
         const std::vector<std::string> paths = plain_paths(operands.subspan(1));
         if (paths.size() != operands.size() - 1) return {};
         return {other_fields::removed, paths, of(operands.front()).computed};
+    }
+
+    [[nodiscard]] field_effect of_set(arguments operands) const {
+        field_effect effect = of(operands.front());
+        for (std::size_t index = 1; index + 1 < operands.size(); index += 2) {
+            const std::vector<std::string> paths = plain_paths(operands.subspan(index, 1));
+            if (paths.empty()) return {};
+            effect.written.push_back(paths.front());
+            if (code_.nodes[operands[index + 1]].what != expressions::op::constant) effect.computed.push_back(paths.front());
+        }
+        return effect;
+    }
+
+    [[nodiscard]] field_effect of_rename(arguments operands) const {
+        const std::vector<std::string> paths = plain_paths(operands.subspan(1));
+        if (paths.size() != operands.size() - 1) return {};
+        field_effect effect = of(operands.front());
+        for (std::size_t index = 0; index + 1 < paths.size(); index += 2) {
+            effect.omitted.push_back(paths[index]);
+            effect.written.push_back(paths[index + 1]);
+            effect.computed.push_back(paths[index + 1]);
+        }
+        return effect;
     }
 
     // The operands that are literal paths of names alone.
@@ -168,7 +193,8 @@ std::vector<field_effect> field_effects_of(const typed_config& step) {
     const node* options = step.config.get();
     if (keeps_payload(step.type)) return {};
     if (step.type == "transform") return effects_of_transform(options);
-    if (step.type == "lookup" || step.type == "aggregate" || step.type == "cache") return {effect_of_enrichment(options)};
+    if (step.type == "lookup" || step.type == "aggregate") return {effect_of_enrichment(options)};
+    if (step.type == "cache") return {effect_of_enrichment(value_at(options, "get"))};
     const node* condition = step.type == "filter" ? expression_in(options) : nullptr;
     if (condition) return {effect_of_expression(*condition, expressions::purpose::filter)};
     return {field_effect{}};

@@ -80,12 +80,13 @@ private:
         return nullptr;
     }
 
-    // A transform that reads the field shows that messages already have it.
+    // A transform that reads or omits the field shows that messages already have it.
     [[nodiscard]] const change* creator_after(const std::string& field, std::size_t reader) const {
         for (std::size_t index = reader + 1; index < changes_.size(); ++index) {
             const change& later = changes_[index];
             if (later.step->type != "filter" && overlaps(field, later.effect.read)) break;
             if (is_within(field, later.effect.computed)) return &later;
+            if (overlaps(field, later.effect.omitted)) break;
         }
         return nullptr;
     }

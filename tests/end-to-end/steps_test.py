@@ -143,6 +143,7 @@ class Diagnostics(StepsCase):
 
     def test_N03_a_filter_reads_a_field_that_a_later_step_creates(self):
         for creator in (TOTAL, {"transform": {"mapping": {"total": "price"}}}, transform("t = price; {total: t}"),
+                        transform('set($root, "total", price)'), transform('rename($root, "sum", "total")'),
                         {"lookup": {"from": {"static": "1"}, "into": "total"}}):
             with self.subTest(creator):
                 self.assertRegex(self.diagnostics(route(input=SOURCE | {"middlewares": [creator, LARGE]})),
@@ -156,12 +157,14 @@ class Diagnostics(StepsCase):
     def test_N03_fields_that_messages_may_have_do_not_warn(self):
         for steps in ([TOTAL, LARGE, TOTAL], [LARGE, transform("{total: round(total)}")], [{"filter": "total == null"}, TOTAL],
                       [LARGE, transform("merge($root, {total: 0, b: a})")], [LARGE, {"transform": {"mapping": {"total": "$.total"}}}],
+                      [transform('omit($root, "total.a", "b")'), LARGE], [transform('pick($root, "*")'), LARGE],
+                      [transform("{[name]: 1}"), LARGE], [transform('set({a: b}, name, 1)'), LARGE],
                       [transform("merge({a: b}, $root)"), LARGE], [transform("{a: b}"), {"split": {"path": "a"}}, LARGE]):
             with self.subTest(steps):
                 self.assertEqual(self.diagnostics(route(steps=steps)), "")
 
     def test_a_filter_reads_a_field_that_an_expression_removed(self):
-        for expression in ("{a: total}",):
+        for expression in ("{a: total}", 'omit($root, "total")', 'pick($root, "a")', 'rename($root, "total", "sum")'):
             self.assertIn("the expression of steps[0].transform has already removed",
                           self.diagnostics(route(steps=[transform(expression), LARGE])))
 
