@@ -1,5 +1,6 @@
 #include "host/config/content_warnings.hpp"
 
+#include "core/expressions/program.hpp"
 #include "core/middlewares/config_fields.hpp"
 #include "core/middlewares/transform/transform.hpp"
 #include "core/templates/text_template.hpp"
@@ -41,11 +42,27 @@ void warn_of_unescaped_json(const typed_config& what, std::string_view json, fin
                    to);
 }
 
+// `source` is an expression or a map of them. Errors are left to the component's own check.
+void warn_of_expression(const node& source, const std::string& path, findings& to) {
+    for (const entry& field : source.entries) warn_of_expression(*field.value, joined(path, field.key), to);
+    if (source.what != shape::scalar) return;
+    const auto program = core::expressions::compile(source.text, core::expressions::purpose::transform);
+    if (!program) return;
+    for (const core::expressions::mistake& warning : program->warnings()) to.warning(source.at, path, warning.text);
+}
+
+void warn_of_expressions(const typed_config& what, findings& to) {
+    if (what.config->what == shape::scalar) warn_of_expression(*what.config, what.path, to);
+    for (const entry& option : what.config->entries)
+        if (option.key == "expression" || option.key == "metadata") warn_of_expression(*option.value, joined(what.path, option.key), to);
+}
+
 }  // namespace
 
 void warn_of_content(const typed_config& what, std::string_view json, findings& to) {
     if (!what.config) return;
     if (what.type == "static") warn_of_unescaped_json(what, json, to);
+    if (what.type == "filter" || what.type == "transform") warn_of_expressions(what, to);
     if (what.type != "transform") return;
     if (core::failure found = core::unenforced_schema_keywords(json); !found.text.empty())
         warn_at_option(what, std::string_view{found.where}.substr(1), std::move(found.text), to);
