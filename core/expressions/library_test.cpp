@@ -132,10 +132,11 @@ TEST_CASE("every function ends on values that are exponentially large or very de
 }
 
 TEST_CASE("every function charges for a large subject unless it takes constant time") {
-    const std::set<std::string_view> exempt = {"array",   "bytes",     "first",    "get",       "has",      "isArray",  "isBool",
-                                               "isEmpty", "isInteger", "isNumber", "isNumeric", "isObject", "isString", "last",
-                                               "len",     "required",  "slice",    "try",       "type"};
+    const std::set<std::string_view> exempt = {"array",  "bytes",   "clamp",     "first",    "get",       "has",      "isArray",
+                                               "isBool", "isEmpty", "isInteger", "isNumber", "isNumeric", "isObject", "isString",
+                                               "last",   "len",     "required",  "slice",    "try",       "type"};
     const std::set<std::string_view> passes_strings = {"mapKeysDeep", "removeEmpty", "removeNulls", "string", "walk"};
+    const std::set<std::string_view> tests_strings = {"isIp", "isIpv4", "isIpv6", "isUuid"};
     const std::string digits(4u << 20, '1');
     const std::vector<value> numbers(20'000, value::of(decimal::of(1)));
     std::vector<member> members(20'000);
@@ -147,6 +148,7 @@ TEST_CASE("every function charges for a large subject unless it takes constant t
             const std::string loop = "map([1..50], " + source + ")";
             CAPTURE(source);
             if (!passes_strings.contains(callee.name)) CHECK(ending_of(loop, value::of(std::string_view{digits})) != ending::result);
+            if (tests_strings.contains(callee.name)) continue;
             CHECK(ending_of(loop, value::of(std::span{numbers})) != ending::result);
             CHECK(ending_of(loop, value::of(std::span<const member>{members})) != ending::result);
         }

@@ -33,7 +33,7 @@ std::string_view sign_of(op what) noexcept {
 
 bool is_name(std::string_view text) noexcept {
     if (text.empty() || text == "meta") return false;
-    for (const char c : text) {
+    for (const char& c : text) {
         const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
         if (!is_letter && (c < '0' || c > '9' || &c == text.data())) return false;
     }
