@@ -57,7 +57,6 @@ value move(const call& c) {
         return at(c, moved(m.time, m.zone, count, unit_argument(c, 2)), m.nanoseconds);
     }
     const std::string_view amount = text_argument(c, 1);
-    c.by.spend(c.at, amount.size() / 32);
     std::optional<milliseconds_utc> time = m.time;
     const bool is_good = each_part_of_duration(amount, [&](std::int64_t count, unit u) {
         if (time) time = moved(*time, m.zone, Sign * count, u);

@@ -12,6 +12,7 @@ milliseconds_utc now() noexcept { return static_cast<milliseconds_utc>(wall_time
 std::string_view text_argument(const call& c, std::size_t i) {
     if (!c[i].is_text())
         c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes a string, not a value of type " + std::string{type_name(c[i].what)});
+    c.by.spend(c.at, c[i].text.size / 32);
     return c.by.text_of(c[i]);
 }
 
@@ -33,7 +34,6 @@ std::int64_t whole_argument(const call& c, std::size_t i) {
 zone zone_argument(const call& c, std::size_t i) {
     const std::string_view name = text_argument(c, i);
     const auto z = zone_named(name);
-    if (!z) c.by.spend(c.at, name.size());
     if (!z) c.by.fail(c.at, "the time zone \"" + std::string{name.substr(0, 60)} + "\" is not known on this system");
     return *z;
 }
@@ -84,6 +84,7 @@ value::moment moment_argument(const call& c) {
         at = in_range(whole_argument(c, 0), 1000);
     } else if (c[0].is_text()) {
         const std::string_view text = c.by.text_of(c[0]);
+        c.by.spend(c.at, text.size() / 32);
         at = text == "now" ? std::optional{now()} : read_date(text, nullptr);
     }
     if (!at)
@@ -118,7 +119,6 @@ value time(const call& c) {
 
 value duration(const call& c) {
     if (c[0].is_number()) return c[0];
-    c.by.spend(c.at, text_argument(c, 0).size() / 32);
     std::int64_t total = 0;
     const bool is_good = each_part_of_duration(text_argument(c, 0), [&](std::int64_t count, unit u) {
         if (u > unit::week) return false;
