@@ -111,6 +111,13 @@ struct rolling_config {
     }
 };
 
+// How the end of a record is found in the stored bytes.
+struct record_boundaries {
+    std::optional<record_frame> frame;
+    std::string delimiters;
+    bool may_be_cr = false;
+};
+
 struct config {
     sdk::path_template path;  // with tokens: of the file that each message names
     std::string compression, name_by;
@@ -296,6 +303,7 @@ struct config {
     text_decoder decoder(text_encoding detected) const;
     // Of a binary format.
     std::optional<record_frame> frame() const;
+    record_boundaries boundaries() const { return {frame(), stored_bytes_of(delimiter_byte()), detects_line_ends()}; }
     csv_dialect dialect() const;
     bool has_csv_settings() const;
     bool detects_line_ends() const noexcept { return !delimiter && format != record_format::raw; }

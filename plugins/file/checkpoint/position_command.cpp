@@ -27,7 +27,7 @@ bool follows_record(const config& settings, const input_file& file, std::uint64_
 
 void open_at(const config& settings, input_file& file, const std::string& position) {
     file.open(true);
-    if (position == "end") return file.go_to_end_of_records(settings);
+    if (position == "end") return file.go_to_end_of_records(settings.boundaries());
     const std::optional<std::uint64_t> offset = position_from(position);
     if (!offset || *offset > file.size())
         throw sdk::rejected("the position in '", file.path(), "' must be a byte offset from 0 to ", file.size(), ", or \"end\"");

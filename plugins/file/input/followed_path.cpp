@@ -378,7 +378,7 @@ void followed_path::open_saved() {
     }
     const bool goes_on = start.offset && !start.is_other && !config_.remove;
     if (!start.offset && config_.read_from_tail && !was_missing_) {
-        first->bytes.go_to_end_of_records(config_);
+        first->bytes.go_to_end_of_records(config_.boundaries());
         start.offset = first->bytes.position();
     }
     if (!start.offset) start.offset = 0;
@@ -437,7 +437,7 @@ void followed_path::open_unsaved() {
     open_first(*first);
     if (was_missing_ && beside_ && open_after(*beside_, nullptr)) return;
     if (config_.mode == read_mode::subscribe) {
-        if (!was_missing_) first->bytes.go_to_end_of_records(config_);
+        if (!was_missing_) first->bytes.go_to_end_of_records(config_.boundaries());
         first->settled = first->bytes.position();
     }
     files_.push_back(std::move(first));

@@ -115,19 +115,19 @@ std::uint64_t input_file::size() const {
     return static_cast<std::uint64_t>(is.st_size);
 }
 
-void input_file::go_to_end_of_records(const config& settings) {
+void input_file::go_to_end_of_records(const record_boundaries& boundaries) {
     go_to(size());
-    go_back(end_of_records(UINT64_MAX, settings));
+    go_back(end_of_records(UINT64_MAX, boundaries));
 }
 
-std::uint64_t input_file::end_of_records(std::uint64_t before, const config& settings) const {
+std::uint64_t input_file::end_of_records(std::uint64_t before, const record_boundaries& boundaries) const {
     constexpr std::uint64_t most = 1 << 20;
     before = std::min(before, size());
-    if (const auto frame = settings.frame()) return frame->last_boundary(descriptor_, 0, before).offset;
+    if (boundaries.frame) return boundaries.frame->last_boundary(descriptor_, 0, before).offset;
     const std::uint64_t from = before - std::min(before, most);
     const std::string last = bytes_at(descriptor_, from, before - from);
-    std::size_t end = last.find_last_of(settings.stored_bytes_of(settings.delimiter_byte()));
-    if (end == std::string::npos && settings.detects_line_ends()) end = last.rfind('\r');
+    std::size_t end = last.find_last_of(boundaries.delimiters);
+    if (end == std::string::npos && boundaries.may_be_cr) end = last.rfind('\r');
     return end == std::string::npos ? (from == 0 ? 0 : before) : from + end + 1;
 }
 

@@ -10,7 +10,7 @@
 
 namespace mqb::file {
 
-struct config;
+struct record_boundaries;
 
 // What a path names now.
 enum class naming { same, nothing, other, other_empty };
@@ -58,9 +58,9 @@ public:
     void go_back(std::uint64_t position);
     // The same for its end, or that of its last whole record if that is not far before: a record that is being written is a new one.
     // What takes the place of what stands there meanwhile is not passed over.
-    void go_to_end_of_records(const config& settings);
+    void go_to_end_of_records(const record_boundaries& boundaries);
     // Behind the last whole record before this byte; the byte itself where that is far before.
-    std::uint64_t end_of_records(std::uint64_t before, const config& settings) const;
+    std::uint64_t end_of_records(std::uint64_t before, const record_boundaries& boundaries) const;
     std::uint64_t size() const;
     // The first bytes, as many as there are; reading goes on where it was.
     std::string first_bytes(std::size_t most) const { return bytes_at(descriptor_, 0, most); }

@@ -71,7 +71,7 @@ void matched_files::begin_at_ends() {
 // As it was at the first list: what came since is read.
 saved_place matched_files::go_to_end(input_file& bytes, std::uint64_t first_size) const {
     bytes.go_to(std::min(first_size, bytes.size()));
-    bytes.go_back(bytes.end_of_records(first_size, config_));
+    bytes.go_back(bytes.end_of_records(first_size, config_.boundaries()));
     return print_of(bytes, bytes.position());
 }
 
