@@ -31,6 +31,7 @@ public:
         std::size_t budget = max_fields;
         for (std::size_t reader = 0; reader < changes_.size(); ++reader) {
             const auto& [step, effect] = changes_[reader];
+            if (step->type != "filter") continue;
             for (const std::string& field : effect.read) {
                 if (--budget == 0) return;
                 const std::string problem = problem_with(field, reader);
@@ -55,10 +56,6 @@ private:
         if (field.starts_with('$')) return {};
         const auto writes_field = [&](const change& earlier) { return overlaps(field, earlier.effect.written); };
         const bool was_written = std::any_of(changes_.data(), changes_.data() + reader, writes_field);
-        if (!was_written && field.starts_with("this."))
-            return "but \"this\" is an ordinary field name; write \"" + field.substr(5) + "\" for a field of the message";
-        if (!was_written && field == "this") return "which is an ordinary field name; write $root for the whole payload";
-        if (changes_[reader].step->type != "filter") return {};
 
         if (const change* remover = remover_before(field, reader))
             return "which the " + std::string{remover->effect.option} + " of " + remover->step->path + " has already removed. " + order() +

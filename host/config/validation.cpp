@@ -1,5 +1,6 @@
 #include "host/config/validation.hpp"
 
+#include "core/templates/template_code.hpp"
 #include "core/templates/text_template.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
@@ -174,7 +175,13 @@ bool validation::is_template(const node& value, const schema& against, const pla
     using core::templates::escaping;
     const escaping how = against.is_path_template ? escaping::path : against.is_url_template ? escaping::url : escaping::none;
     const auto made = core::templates::compile(value.text, how);
-    if (made) return true;
+    if (made) {
+        for (const auto& part : made->internal().parts) {
+            if (!part.expression) continue;
+            for (const core::expressions::mistake& warning : part.expression->warnings()) to_.warning(value.at, where.path, warning.text);
+        }
+        return true;
+    }
     if (to_.repeat_error(value.at, where.path)) return false;  // its variables: it is as it was written
     const bool is_secret = against.is_secret || where.is_secret || value.is_secret;
     to_.error(value.at, where.path, made.error().text, is_secret ? std::string{} : core::expressions::excerpt(value.text, made.error()));

@@ -143,7 +143,7 @@ class Diagnostics(StepsCase):
 
     def test_N03_a_filter_reads_a_field_that_a_later_step_creates(self):
         for creator in (TOTAL, {"transform": {"mapping": {"total": "price"}}}, transform("t = price; {total: t}"),
-                        transform('set($root, "total", price)'), transform('rename($root, "sum", "total")'),
+                        {"transform": 'set($root, "total", price)'}, transform('rename($root, "sum", "total")'),
                         {"lookup": {"from": {"static": "1"}, "into": "total"}}):
             with self.subTest(creator):
                 self.assertRegex(self.diagnostics(route(input=SOURCE | {"middlewares": [creator, LARGE]})),
@@ -152,7 +152,10 @@ class Diagnostics(StepsCase):
 
     def test_N03_this_is_not_the_message(self):
         for step in ({"filter": "this.total > 100"}, transform("{a: this.total}")):
-            self.assertIn('write "total"', self.diagnostics(route(input=SOURCE | {"middlewares": [step]})))
+            (line,) = self.diagnostics(route(input=SOURCE | {"middlewares": [step]})).splitlines()
+            self.assertIn('"this" reads a field of that name', line)
+        self.assertIn('"this" reads', self.diagnostics(route(output={"file": {"path": "out/${expr:this.name}"}})))
+        self.assertEqual(self.diagnostics(route(steps=[{"filter": "$root.this.total > 100"}])), "")
 
     def test_N03_fields_that_messages_may_have_do_not_warn(self):
         for steps in ([TOTAL, LARGE, TOTAL], [LARGE, transform("{total: round(total)}")], [{"filter": "total == null"}, TOTAL],
