@@ -143,7 +143,7 @@ std::optional<milliseconds_utc> read_date(std::string_view text, zone z) {
 }
 
 std::optional<std::string> formatted(milliseconds_utc at, zone z, std::string_view pattern) {
-    return formatted(value::moment{at, z}, pattern);
+    return formatted(value::moment{at, z, 0, false}, pattern);
 }
 
 std::optional<std::string> formatted(const value::moment& date, std::string_view pattern) {
@@ -166,7 +166,7 @@ std::optional<std::string> formatted(const value::moment& date, std::string_view
     return out;
 }
 
-std::string date_text(milliseconds_utc at, zone z) { return date_text(value::moment{at, z}); }
+std::string date_text(milliseconds_utc at, zone z) { return date_text(value::moment{at, z, 0, false}); }
 
 std::string date_text(const value::moment& date) {
     const int offset = zone_offset(date.zone, date.time);

@@ -56,7 +56,7 @@ bool has_digits_beyond_milliseconds(std::string_view date_source) {
 
 // d(), d(x), d(x, zone): a text, milliseconds, or a date. What cannot be read is a date that is none.
 value d(const call& c) {
-    if (c.size() == 0) return value::of(value::moment{now(), nullptr});
+    if (c.size() == 0) return value::of(value::moment{now(), nullptr, 0, false});
     const zone z = c.size() > 1 ? zone_argument(c, 1) : nullptr;
     if (c[0].what == kind::date) {
         value copy = c[0];
@@ -68,12 +68,12 @@ value d(const call& c) {
         if (!count)
             c.by.fail(c.at, "\"" + c.by.described(c.at) + "\" takes an integer; fromEpoch(x, unit) takes fractions and other units");
         const auto at = in_range(*count, 1);
-        return value::of(value::moment{at.value_or(0), z}, at.has_value());
+        return value::of(value::moment{at.value_or(0), z, 0, false}, at.has_value());
     }
     const std::string_view text = text_argument(c, 0);
     const auto at = text == "now" ? std::optional{now()} : read_date(text, z);
     if (at && has_digits_beyond_milliseconds(text)) c.by.warn_once(c.at, "d(x) cut a time to milliseconds; parseDate(x) keeps nanoseconds");
-    return value::of(value::moment{at.value_or(0), z}, at.has_value());
+    return value::of(value::moment{at.value_or(0), z, 0, false}, at.has_value());
 }
 
 // What the functions without `d` work with: a text, seconds since 1970, or a date.
@@ -90,7 +90,7 @@ value::moment moment_argument(const call& c) {
     if (!at)
         c.by.fail(c.at, "\"" + c.by.described(c.at) +
                             "\" takes a date such as \"2026-01-31\" or \"2026-01-31T10:00:00Z\", or seconds since 1970");
-    return {*at, nullptr};
+    return {*at, nullptr, 0, false};
 }
 
 wall_clock wall_argument(const call& c) {

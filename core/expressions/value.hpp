@@ -30,9 +30,6 @@ enum class kind : std::uint8_t {
 struct member;
 
 struct value {
-    // GCC 12 deletes the implicit constructor, because `moment` has default member initialisers.
-    constexpr value() noexcept : number{} {}
-
     kind what = kind::null;
     bool flag = false;     // boolean: true; range: both ends belong to it; date: there is such a moment
     std::uint32_t at = 0;  // raw_list, raw_object: where in the document
@@ -49,14 +46,15 @@ struct value {
         const member* data;
         std::size_t size;
     };
+    // Default member initialisers here would make GCC 12 delete the constructor of `value`.
     struct moment {
-        std::int64_t time;             // milliseconds since 1970 in UTC
-        const void* zone;              // dates.hpp
-        std::int32_t nanoseconds = 0;  // beyond `time`, 0 to 999999
-        bool is_precise = false;       // the date has nanosecond resolution, even if `nanoseconds` is 0
+        std::int64_t time;         // milliseconds since 1970 in UTC
+        const void* zone;          // dates.hpp
+        std::int32_t nanoseconds;  // beyond `time`, 0 to 999999
+        bool is_precise;           // the date has nanosecond resolution, even if `nanoseconds` is 0
     };
     union {
-        decimal number;
+        decimal number{};
         characters text;  // text, bytes; raw_number and raw_text as in JSON, without quotes
         elements items;   // list; range: its two ends
         members entries;  // object, in its order, each key once

@@ -44,6 +44,8 @@ public:
 
     // Behind `to`. Nothing is allocated where the room of `to` is enough and the payload is not looked into.
     [[nodiscard]] rendering append(std::string& to, const text_template& from, const message& of);
+    // The first warning of any `${expr:…}`, or null. It is returned only once.
+    [[nodiscard]] const expressions::mistake* take_warning() noexcept { return evaluator_ ? evaluator_->take_warning() : nullptr; }
 
 private:
     enum class payload_state : std::uint8_t { unread, good, broken };
