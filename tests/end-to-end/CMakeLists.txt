@@ -104,7 +104,7 @@ mqb_add_python_test(e2e.ordered_sends end-to-end/ordered_sends_test.py Scripted)
 mqb_add_python_test(e2e.ordered_sends_http end-to-end/ordered_sends_test.py Http PLUGINS http)
 mqb_add_python_test(e2e.departed_caller end-to-end/departed_caller_test.py Memory PLUGINS memory)
 mqb_add_python_test(e2e.departed_caller_http end-to-end/departed_caller_test.py Http PLUGINS http memory)
-mqb_add_python_test(e2e.cookbook end-to-end/cookbook_test.py PLUGINS cache copybook http kafka line_protocol memory split sqlite window xml)
+mqb_add_python_test(e2e.cookbook end-to-end/cookbook_test.py PLUGINS cache copybook http kafka line_protocol memory split sqlite timer window xml)
 
 add_test(NAME e2e.quick_start COMMAND "${PROJECT_SOURCE_DIR}/examples/quick-start/run.sh" $<TARGET_FILE:mqbridge>)
 set_tests_properties(e2e.quick_start PROPERTIES LABELS e2e TIMEOUT 60 ENVIRONMENT "TMPDIR=${CMAKE_CURRENT_BINARY_DIR}" PASS_REGULAR_EXPRESSION

@@ -7,6 +7,7 @@ import pathlib
 import re
 import subprocess
 import textwrap
+import uuid
 
 import bridge
 
@@ -56,6 +57,7 @@ def samples(recipe):
         else:
             is_binary = text.startswith("hex ")
             envelope = {"payload_base64": base64.b64encode(bytes.fromhex(text[4:])).decode()} if is_binary else {"payload": text}
+            envelope["message_id"] = str(uuid.uuid4())
             envelopes[label].append(envelope)
     return envelopes
 
