@@ -1,6 +1,7 @@
 #include "core/metadata_edit.hpp"
 
 #include "core/metadata_entries.hpp"
+#include "core/tombstone.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -121,6 +122,14 @@ void list_keys(const buffer& block, std::vector<std::string_view>& keys) {
     keys.clear();
     std::string_view rest = block.text();
     for (entry e; next(rest, e);) keys.push_back(e.key);
+}
+
+bool has_tombstone_marker(const buffer& metadata) noexcept {
+    bool is_marked = false;
+    std::string_view rest = metadata.text();
+    for (entry e; next(rest, e);)
+        if (e.key.starts_with("mqb.") && e.key.ends_with(".tombstone")) is_marked = e.value == "true";
+    return is_marked;
 }
 
 void mark_as_bytes(const counted_block& block, std::string_view key) noexcept {

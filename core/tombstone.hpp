@@ -5,9 +5,11 @@
 
 namespace mqb::core {
 
+// Such a transport carries an empty payload and the entry `mqb.PROTOCOL.tombstone: true`.
+[[nodiscard]] bool has_tombstone_marker(const buffer& metadata) noexcept;
+
 [[nodiscard]] inline bool is_tombstone(const buffer& payload, const buffer& metadata) noexcept {
-    constexpr std::string_view marker = "mqb.kafka.tombstone";  // the same for every protocol
-    return payload.size == 0 && (payload.is_null() || text_of(metadata, marker) == "true");
+    return payload.size == 0 && (payload.is_null() || has_tombstone_marker(metadata));
 }
 
 }  // namespace mqb::core
