@@ -344,6 +344,24 @@ class Payloads(Case):
             self.assert_error(answer, 502, "unreadable_message", text)
             self.assertEqual(base64.b64decode(answer["body_base64"]).decode(), document)
 
+    def test_xml_loses_nothing_but_padding(self):
+        self.serve(payload="xml", input_queue="OUT")
+        for encoding in ("utf-8", "utf-16"):
+            for document, text in (
+                ("<a>1&#0;2</a>", "continues after &#0;"),
+                ('<a><b c="&#x00;&#50;"/></a>', "continues after &#0;"),
+                ("<a/>2", "text outside"),
+                ("é<a/>", "text outside"),
+            ):
+                self.program.put("OUT", document.encode(encoding))
+                self.assert_error(self.rpc("receive"), 502, "unreadable_message", text)
+            for document, value in (
+                ("\n<a>1&#0;&#x0; </a> \x85\x1a\0\0", "1"),
+                ("<a>&#049;&amp;#0;<![CDATA[&#0;2]]></a><!-- &#0;3 -->", "1&#0;&#0;2"),
+            ):
+                self.program.put("OUT", document.encode(encoding))
+                self.assertEqual(self.ok("receive")["parameters"], value)
+
     def test_fixed_width_text_and_bytes(self):
         self.serve(fields=[{"name": "name", "length": 6}, {"name": "amount", "length": 4}], ccsid=37, input_queue="OUT")
         for _ in range(2):

@@ -367,6 +367,13 @@ class MariaDb(Servers, Case):
         self.assertRegex(self.check(self.cursor(), None).stderr, "at most once: on MariaDB a cursor skips")
         self.assertIn("at least once", self.check(self.cursor(single_writer=True), file("out")).stdout)
 
+    def test_a_day_that_does_not_exist_is_a_dead_letter(self):
+        self.create("id INTEGER PRIMARY KEY, at DATETIME")
+        rows = [{"id": day, "at": f"2024-02-{day}T23:30:00-01:00"} for day in (29, 30)]
+        running = self.send(map(json.dumps, rows), self.server.table(self.name, columns="auto"))
+        self.assertEqual(self.rows("id, MONTH(at), DAY(at)"), [(29, 3, 1)])
+        self.assertIn("2024-02-30", self.errors(running)[0])
+
     def test_a_row_larger_than_the_packet_limit_fails_alone(self):
         source, target = self.prepare()
         self.server.sql("SET GLOBAL max_allowed_packet = 1048576")

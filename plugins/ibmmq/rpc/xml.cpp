@@ -1,13 +1,60 @@
 #include "xml.hpp"
 
 #include "xml/json_mapper.hpp"
+#include "xml/syntax.hpp"
 #include "xml/writer.hpp"
 
+#include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
 
 namespace mqb::ibmmq::rpc {
+
+namespace {
+
+// Padding consists of spaces, control characters or punctuation.
+bool is_padding(std::string_view text) {
+    return std::ranges::none_of(text, [](unsigned char byte) {
+        const bool starts_non_ascii_letter = byte >= 0xc3 && byte <= 0xf4;
+        return (byte >= '0' && byte <= '9') || (byte >= 'A' && byte <= 'Z') || (byte >= 'a' && byte <= 'z') || starts_non_ascii_letter;
+    });
+}
+
+// The size of the "&#0;" or "&#x00;" at the start of the text, or 0.
+std::size_t null_reference_size(std::string_view text) {
+    if (!text.starts_with("&#0") && !text.starts_with("&#x0")) return 0;
+    const std::size_t end = text.find_first_not_of('0', 3);
+    return end != std::string_view::npos && text[end] == ';' ? end + 1 : 0;
+}
+
+void check_null_references(std::string_view name, std::string_view value) {
+    bool has_ended = false;
+    while (!value.empty()) {
+        const std::size_t size = null_reference_size(value);
+        if (size != 0)
+            has_ended = true;
+        else if (has_ended && !xml::is_blank(value.substr(0, 1)))
+            throw sdk::rejected("the value of ", sdk::broker::quoted(name), " continues after &#0;, which XML does not allow");
+        value.remove_prefix(std::max<std::size_t>(size, 1));
+    }
+}
+
+// pugixml normally skips text outside the root element, and ends a value at "&#0;". Only padding may be dropped in this way.
+void check_dropped_text(std::string_view document, pugi::xml_encoding encoding) {
+    pugi::xml_document verbatim;
+    if (verbatim.load_buffer(document.data(), document.size(), pugi::parse_fragment, encoding).status == pugi::status_out_of_memory)
+        throw std::bad_alloc();
+    verbatim.find_node([](pugi::xml_node node) {
+        if (node.parent().type() == pugi::node_document && !is_padding(node.value()))
+            throw sdk::rejected("the XML document has text outside its root element");
+        check_null_references(node.parent().name(), node.value());
+        for (const pugi::xml_attribute attribute : node.attributes()) check_null_references(attribute.name(), attribute.value());
+        return false;
+    });
+}
+
+}  // namespace
 
 bool is_xml_name(std::string_view name) {
     const auto starts = [](unsigned char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c >= 0x80; };
@@ -34,6 +81,7 @@ std::string json_of_xml(std::string_view document, bool is_utf8) {
     std::string json;
     xml::json_mapper({.arrays = {}, .drops_indentation = false, .max_depth = 60}).append_root(json, parsed.first_child());
     if (!sdk::is_utf8(json)) throw sdk::rejected("the XML document is not valid in its encoding");
+    check_dropped_text(document, result.encoding);
     return json;
 }
 

@@ -5,6 +5,8 @@
 #include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/broker/url.hpp>
 
+#include <chrono>
+
 namespace mqb::sqlx {
 
 namespace {
@@ -29,12 +31,17 @@ void append_array_literal(std::string& to, std::string_view json, std::size_t de
     to += '}';
 }
 
-// MariaDB accepts no UTC offset. Nothing: the text has none.
+// MariaDB accepts no UTC offset. Nothing: the text has none, or is invalid.
 std::optional<std::string> as_utc_datetime(std::string_view text) {
     std::string written(text);
     if (written.size() > 10) written[10] = 'T';
     const auto time = broker::parse_rfc3339(written);
     if (!time) return {};
+    // parse_rfc3339 takes 30 February for a day in March.
+    const auto number_at = [text](std::size_t offset, std::size_t size) {
+        return broker::number_in<int>(text.substr(offset, size)).value_or(0);
+    };
+    if (!(std::chrono::year(number_at(0, 4)) / number_at(5, 2) / number_at(8, 2)).ok()) return {};
     std::string out;
     sdk::append_rfc3339(out, *time);
     out.pop_back();
