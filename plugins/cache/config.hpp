@@ -17,7 +17,10 @@ struct operation_config {
         return sdk::options(
             option("key", &operation_config::key).not_empty().doc("A template for the key of this operation, instead of the step's `key`."),
             option("when", &operation_config::when)
-                .doc("A template such as `${expr:qty > 0}`. The operation is skipped if it is `false`, empty or has no value."));
+                .warns(R"([{"matches":"*${*[!}]","text":"has text after its token; put the whole condition in ${expr:…}"},)"
+                       R"({"matches":"[!$]*${*}","text":"has text before a token; put the whole condition in ${expr:…}"}])")
+                .doc("A condition such as `${expr:qty > 0}`. `true` applies the operation, `false` or no value skips it, and any other "
+                     "value is an error."));
     }
 };
 

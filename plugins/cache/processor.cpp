@@ -89,7 +89,11 @@ bool processor::applies(const operation_config& operation, const mqb_message& me
     if (!operation.when) return true;
     if (!operation.when->has_tokens()) return *operation.when == "true";
     const sdk::template_field condition{operation.when->number};
-    if (host_.render(condition, message, rendered_)) return !rendered_.empty() && rendered_ != "false";
+    if (host_.render(condition, message, rendered_)) {
+        if (rendered_.empty() || rendered_ == "false") return false;
+        if (rendered_ == "true") return true;
+        throw sdk::rejected("when: the value is neither true nor false; write the whole condition in one token, such as ${expr:qty > 0}");
+    }
     // The host adds a cause if the value is not merely missing, such as invalid JSON or an error in an expression.
     const std::string reason = host_.why_not_rendered(condition, message);
     if (reason.ends_with("} has no value")) return false;

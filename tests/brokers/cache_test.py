@@ -24,7 +24,7 @@ class Cache(StepCase):
         self.assertEqual(self.lines("readings.jsonl"), ['{"zone":"a","temp":19,"target":22}', '{"zone":"b","temp":19,"target":20}'])
 
     def test_T20_a_value_expires_on_the_clock_of_a_route_test(self):
-        write = {"set": {"when": "${payload:v}", "field": "v", "ttl": "1m", "forward": False}}
+        write = {"set": {"when": "${expr:v != null}", "field": "v", "ttl": "1m", "forward": False}}
         read = {"get": {"into": "v", "default": 20}}
         messages = [{"payload": {"k": 1, "v": 22}}, {"payload": {"k": 1}, "at_ms": 59_000}, {"payload": {"k": 1}, "at_ms": 61_000}]
         sent = [{"payload": {"k": 1, "v": 22}}, {"payload": {"k": 1, "v": 20}}]
@@ -40,7 +40,7 @@ class Cache(StepCase):
             expected.append(compact(message | {"old": model.get(message["k"])}))
             if len(message) > 1:
                 model[message["k"]] = message.get("v")
-        operations = {"get": {"into": "old"}, "set": {"when": "${payload:v}", "field": "v"}, "delete": {"when": "${payload:gone}"}}
+        operations = {"get": {"into": "old"}, "set": {"when": "${expr:v != null}", "field": "v"}, "delete": {"when": "${payload:gone}"}}
         for store in ("memory://", "values", self.server.url(), self.plain):
             for side in ("input", "output"):
                 with self.subTest(store=store, side=side):
@@ -106,7 +106,7 @@ class Cache(StepCase):
         self.assertEqual(lines, ['{ "a":{"b":7}}', kept, '{"a":{"b":7}}', '{"a":{"b":1,"b":7}}'])
         self.assert_dead_letters(*["not valid JSON"] * 7, *["not an object"] * 2)
         messages = [{"v": 1}, {"k": "x" * 1025, "v": 1}, {"k": 1, "v": "x" * 2**20}, "text"]
-        self.assertEqual(self.run_steps(messages, cache(set={"when": "${payload:v}"})), [])
+        self.assertEqual(self.run_steps(messages, cache(set={"when": "${expr:v != null}"})), [])
         self.assert_dead_letters("${payload:k} has no value", "1025 bytes", "exceeds 1 MiB", "when: ")
 
     def test_an_error_in_a_condition_is_not_taken_for_false(self):
@@ -132,6 +132,14 @@ class Cache(StepCase):
         for side in ("input", "output"):
             step = cache(key="k", get={"into": "old"}, set={"field": "v"})
             self.assert_route_test([step], side, input=messages, mocks=mocks, expect={"sent": {"output": sent}})
+
+    def test_a_condition_that_is_not_true_or_false_deletes_nothing(self):
+        self.run_steps([{"k": "a", "v": 1}], cache(set={"field": "v"}))
+        for condition in ("${payload:gone}", "${payload:gone} == 1"):
+            self.assertEqual(self.run_steps([{"k": "a", "gone": 0}], cache(delete={"when": condition})), [])
+            self.assert_dead_letters("neither true nor false")
+        self.assertIn("has text after its token", self.running.text)
+        self.assertEqual(self.run_steps([{"k": "a"}], cache(get={"into": "v"})), ['{"k":"a","v":1}'])
 
     def test_check_explains_wrong_options(self):
         self.assert_invalid(cache(), "needs `get`, `set` or `delete`")
