@@ -14,7 +14,7 @@ using stateful::ns_per_ms;
 consumer::consumer(const sdk::context& context, config settings)
     : input_middleware(context, "window"), config_(std::move(settings)), layout_(config_.parse_layout()), route_(context.route()),
       route_drains_(context.drains()), reader_(host(), config_, layout_), table_(layout_, config_.max_bytes, config_.max_ids),
-      watermark_(layout_, config_.partitions) {
+      watermark_(layout_, config_.partitions), absent_fields_(host(), layout_) {
     if (!config_.store) return;
     journal_.emplace(context.store_child(config_.store.path), [this] {
         if (!is_receiving()) save_in_background();
@@ -120,18 +120,23 @@ void consumer::on_batch(void* batch, const mqb_list& messages) {
 
 stateful::settlement consumer::count_event(sdk::message_view message, std::int64_t wall_ms, std::int64_t steady_ms) try {
     if (message.is_null()) return {message.index(), MQB_ACK, "filtered"};
-    const event& incoming = reader_.read(message.raw(), wall_ms);
+    // A time of arrival is never late, even if a drain has closed the current window or the clock was set back.
+    const event& incoming = reader_.read(message.raw(), config_.time ? wall_ms : std::max(wall_ms, table_.closed_until()));
     if (table_.has_counted(incoming)) return {message.index(), MQB_ACK, "duplicate"};
     const std::uint64_t lane = config_.time ? message.lane() : 0;
     // A sender whose clock is fast must not close the windows of the others.
     if (watermark_.observe(lane, std::min(incoming.time.ms, wall_ms), steady_ms)) close_complete_windows();
     if (incoming.window.first < table_.closed_until()) {
         host().count("window.late", 1);
+        const std::string_view cause = table_.closed_until() == closed_while_idle_
+                                           ? "while the source was silent or unreachable (see idle_timeout)"
+                                           : "(see allowed_lateness)";
         const std::string reason = sdk::join("the event of ", format_time(incoming.time.ms), " is late: the windows before ",
-                                             format_time(table_.closed_until()), " have closed (see allowed_lateness)");
+                                             format_time(table_.closed_until()), " have closed ", cause);
         return refuse(message.index(), config_.on_late, reason, has_warned_of_late_);
     }
     table_.add(incoming);
+    absent_fields_.observe(incoming);
     return {message.index(), MQB_ACK, {}};
 } catch (const sdk::failure& error) { return refuse(message.index(), config_.on_error, error.what(), has_warned_of_error_); }
 
@@ -163,7 +168,8 @@ void consumer::close_idle_windows() {
     for (auto deadline = idle_deadline(); deadline && *deadline <= now(); deadline = idle_deadline()) {
         const std::int64_t start = *table_.first_open();
         idle_origin_ = std::min(idle_origin_, start);
-        table_.close_until(start + layout_.size);
+        closed_while_idle_ = start + layout_.size;
+        table_.close_until(closed_while_idle_);
     }
 }
 
@@ -269,7 +275,9 @@ void consumer::free_batch(void* batch) {
 // Without lanes, the route has ended.
 void consumer::lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t /*deadline_ns*/) {
     for (const std::uint64_t lane : lanes) watermark_.forget_lane(lane, now());
-    if (lanes.empty() && !is_receiving()) release_batch();
+    if (!lanes.empty()) return;
+    absent_fields_.finish();
+    if (!is_receiving()) release_batch();
 }
 
 }  // namespace mqb::windowing

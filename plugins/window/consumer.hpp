@@ -1,6 +1,7 @@
 // The window middleware: reads events, stores their effect, and delivers the results of closed windows.
 #pragma once
 
+#include "absent_fields.hpp"
 #include "event_reader.hpp"
 #include "journal.hpp"
 #include "watermark.hpp"
@@ -59,6 +60,7 @@ private:
     event_reader reader_;
     window_table table_;
     watermark watermark_;
+    absent_fields absent_fields_;
     std::optional<journal> journal_;  // empty with in_memory
     result_pool results_;
 
@@ -66,7 +68,8 @@ private:
     std::vector<stateful::settlement> held_settlements_;
     std::optional<std::int64_t> silent_since_;
     std::int64_t read_started_at_ = 0;
-    std::int64_t idle_origin_ = INT64_MAX;  // stands in for the latest event time until the watermark has one
+    std::int64_t idle_origin_ = INT64_MAX;      // stands in for the latest event time until the watermark has one
+    std::int64_t closed_while_idle_ = no_time;  // the end of the last window that the clock closed
     bool has_input_ended_ = false;
 
     std::size_t results_in_flight_ = 0;

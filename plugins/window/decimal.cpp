@@ -12,8 +12,20 @@ namespace {
 constexpr int128 ten_to_27 = int128{1'000'000'000'000'000'000} * 1'000'000'000;
 constexpr int128 ten_to_37 = ten_to_27 * 10'000'000'000;
 constexpr int max_scale = 400;  // covers every double
+constexpr int exact_places = 18;
 
 int128 magnitude(int128 value) { return value < 0 ? -value : value; }
+
+std::optional<decimal> exact_sum(const decimal& first, const decimal& second) {
+    decimal sum{0, std::max(first.scale, second.scale)};
+    const auto left = first.at_scale(sum.scale);
+    const auto right = second.at_scale(sum.scale);
+    if (!left || !right) return {};
+    const bool has_same_sign = (*left < 0) == (*right < 0);
+    if (has_same_sign && magnitude(*left) >= 10 * ten_to_37 - magnitude(*right)) return {};
+    sum.coefficient = *left + *right;
+    return sum;
+}
 
 }  // namespace
 
@@ -65,15 +77,17 @@ std::optional<int128> decimal::at_scale(int wanted) const {
     return result;
 }
 
+// Without the cut, one tiny value, such as the rounding error of a double, would leave no room for any ordinary one.
 std::optional<decimal> decimal::plus(const decimal& other) const {
-    decimal sum{0, std::max(scale, other.scale)};
-    const auto left = at_scale(sum.scale);
-    const auto right = other.at_scale(sum.scale);
-    if (!left || !right) return {};
-    const bool has_same_sign = (*left < 0) == (*right < 0);
-    if (has_same_sign && magnitude(*left) >= 10 * ten_to_37 - magnitude(*right)) return {};
-    sum.coefficient = *left + *right;
-    return sum;
+    decimal first = *this;
+    decimal second = other;
+    for (;;) {
+        if (const auto sum = exact_sum(first, second)) return sum;
+        decimal& finer = first.scale > second.scale ? first : second;
+        if (finer.scale <= exact_places) return {};
+        finer.coefficient /= 10;
+        --finer.scale;
+    }
 }
 
 // A number that does not fit the common scale has the larger magnitude.

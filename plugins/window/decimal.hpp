@@ -19,6 +19,7 @@ struct decimal {
     static std::optional<decimal> parse(std::string_view text);
     std::string text() const;
 
+    // Cuts off decimal places after the 18th if the sum does not fit otherwise.
     std::optional<decimal> plus(const decimal& other) const;
     bool is_less_than(const decimal& other) const;
     // Rounds to 28 digits, or to those of the dividend's scale if that gives more. Ties round away from zero.

@@ -91,6 +91,35 @@ class Results(StepCase):
         self.assertEqual(self.run_steps(messages, step), ['{"n":3,"sum":3.10,"none":null}'])
         self.assert_dead_letters("not valid JSON", "at is missing", "at is not a valid", "v is not a number", "more than 38 digits")
 
+    def test_a_field_that_no_event_has_is_reported(self):
+        step = window(fields={"typo": "sum(vv)", "sum": "sum(v)", "errors": "count(error)"}, store=None, in_memory=True)
+        for count in (1, 200):
+            self.run_steps([{"at": EPOCH}, *events(*range(count))], step)
+            self.assertEqual(self.running.text.count("no event has had a value"), 1)
+            self.assertIn("fields.typo", self.running.text)
+        self.assertEqual(self.bridge("run", f"{self.running.state}.json", "--drain", "--strict").returncode, 3)
+
+    def test_a_tiny_value_leaves_room_in_a_sum(self):
+        values = (-1e-300, 20.5, 0.1 + 0.2 - 0.3, 10**9)
+        lines = self.run_steps([{"at": EPOCH, "v": value} for value in values], window(fields={"n": "count", "sum": "sum(v)"}))
+        self.assertEqual(lines, ['{"n":4,"sum":1000000020.5000000000000000555111512312}'])
+
+    def test_a_time_of_arrival_is_not_late_after_a_drain(self):
+        step = window(time=None, size="3650d")
+        self.assertEqual(self.run_steps(events(1), step), results([1]))
+        self.assertEqual(self.run_steps(events(2), step), [])
+        self.assert_dead_letters()
+        self.assertIn("stay in the store", self.running.text)
+
+    def test_an_event_that_the_clock_made_late_names_the_option(self):
+        source = with_steps(self.append(events(1)), window(size="10ms", idle_timeout="10ms"))
+        self.running = self.host(r=route(source, file("out")))
+        self.until(self.lines)
+        self.append(events(0))
+        self.until(lambda: self.status(self.running).get("dead_lettered"))
+        self.stop(self.running)
+        self.assert_dead_letters("see idle_timeout")
+
     def test_a_full_table_refuses_new_groups_until_a_window_closes(self):
         lines = self.run_steps(events(0, 1, 2, 3, 4, 60), window(key="${payload:v}", fields={"n": "count"}, max_bytes=1024))
         self.assertEqual([json.loads(line)["key"] for line in lines], ["0", "1", "2", "3", "60"])
