@@ -3,7 +3,9 @@
 #include "stateful/duration.hpp"
 #include "stateful/json_index.hpp"
 
+#include <algorithm>
 #include <set>
+#include <tuple>
 
 namespace mqb::windowing {
 
@@ -53,9 +55,13 @@ layout config::parse_layout() const {
         result.groups.push_back({path.substr(path.rfind('.') + 1), function::first, path});
         result.signature += sdk::join(" (", path, ")");
     }
+    for (const sdk::json_member& member : fields.members) result.fields.push_back(parse_field(member.name, trim(member.value.text)));
+    std::ranges::sort(result.fields, {}, [](const field& aggregate) { return std::tie(aggregate.kind, aggregate.path); });
+    for (const field& aggregate : result.fields)
+        result.signature += sdk::join(" ", static_cast<int>(aggregate.kind), "(", aggregate.path, ")");
     for (const sdk::json_member& member : fields.members) {
-        const field& added = result.fields.emplace_back(parse_field(member.name, trim(member.value.text)));
-        result.signature += sdk::join(" ", static_cast<int>(added.kind), "(", added.path, ")");
+        const auto position = std::ranges::find(result.fields, member.name, &field::name);
+        result.result_order.push_back(static_cast<std::size_t>(position - result.fields.begin()));
     }
     return result;
 }
@@ -67,6 +73,7 @@ void config::check(std::uint32_t /*side*/) const {
     if (!time && unit != time_unit::automatic) throw sdk::bad_config("time_unit: applies only with `time`");
     if (!key.empty())
         throw sdk::bad_config("key: is a template without a token; to group by a field, write group_by: [", std::string_view(key), "]");
+    if (!id.empty()) throw sdk::bad_config("id: is a template without a token; write \"${payload:", std::string_view(id), "}\"");
     if (!store && !in_memory)
         throw sdk::bad_config("needs a `store`, such as the directory `store: windows`, or `in_memory: true` if open windows may be lost");
     if (store && in_memory) throw sdk::bad_config("in_memory: cannot be combined with `store`");

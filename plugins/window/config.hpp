@@ -32,6 +32,7 @@ struct config {
     policy on_rejected = policy::fail;
     drain_policy on_drain = drain_policy::close;
     std::uint64_t max_bytes = 0;
+    sdk::name_field id;
     std::uint32_t max_ids = 0;
 
     static constexpr auto policy_option(std::string_view name, policy config::*member) {
@@ -110,11 +111,14 @@ struct config {
                 .by_default("64 MiB")
                 .at_least(1024)
                 .doc("The maximum size of the open windows. An event that would exceed it is an error."),
+            option("id", &config::id)
+                .doc("A template that identifies an event, such as `${payload:event_id}`, for a source without stable ids. The default is "
+                     "the message id."),
             option("max_ids", &config::max_ids)
                 .by_default(100'000)
                 .at_least(1)
                 .at_most(100'000'000)
-                .warns(R"([{"limit":true,"text":"window detects a redelivered event among the last {} ids"}])")
+                .warns(R"([{"limit":true,"text":"window detects an event with a repeated id among the last {} ids"}])")
                 .doc("The number of recent message ids that are kept, so that a redelivered event is not counted twice."));
     }
 

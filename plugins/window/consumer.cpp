@@ -16,15 +16,15 @@ consumer::consumer(const sdk::context& context, config settings)
       route_drains_(context.drains()), reader_(host(), config_, layout_), table_(layout_, config_.max_bytes, config_.max_ids),
       watermark_(layout_, config_.partitions), absent_fields_(host(), layout_) {
     if (!config_.store) return;
-    journal_.emplace(context.store_child(config_.store.path), [this] {
-        if (!is_receiving()) save_in_background();
-        wake();
-    });
+    journal_.emplace(context.store_child(config_.store.path), [this] { on_store_progress(); });
 }
 
 consumer::~consumer() {
     release_batch();
-    if (!journal_ && (table_.first_open() || !table_.unsent.empty()))
+    if (!table_.first_open() && table_.unsent.empty()) return;
+    if (journal_)
+        host().info("window: unfinished windows stay in the store; a renamed route continues them only if it sets the same `table`");
+    else
         host().warning("window: unfinished windows are lost, because `in_memory` is set");
 }
 
@@ -41,6 +41,34 @@ std::int64_t consumer::wall() const { return static_cast<std::int64_t>(host().wa
 void consumer::wake_at_ms(std::int64_t time) {
     constexpr std::int64_t max_sleep = 86'400'000;  // a distant time would overflow as nanoseconds
     wake_at(static_cast<std::uint64_t>(std::min(time, now() + max_sleep)) * ns_per_ms);
+}
+
+status consumer::connect(sdk::connect_call& call) {
+    const status result = load(call);
+    if (result == status::pending) connect_ = call.later();
+    return result;
+}
+
+status consumer::load(const sdk::connect_call& call) {
+    try {
+        return save();
+    } catch (const std::exception& error) { return call.fail(status::bad_config, sdk::join("window: ", std::string_view(error.what()))); }
+}
+
+void consumer::cancel(std::uint64_t operation) {
+    if (!connect_ || connect_.id() != operation) return input_middleware::cancel(operation);
+    is_connect_cancelled_ = true;
+    if (journal_) journal_->cancel();
+}
+
+void consumer::on_store_progress() {
+    if (connect_) {
+        const status result = is_connect_cancelled_ ? status::cancelled : load(*connect_);
+        if (result != status::pending) std::exchange(connect_, {}).complete(result);
+        return;
+    }
+    if (!is_receiving()) save_in_background();
+    wake();
 }
 
 status consumer::advance(const sdk::receive_call& call) {

@@ -25,6 +25,9 @@ public:
 
     static void promise(const config& settings, sdk::promises& inner);
 
+    // Loads the stored windows, so that a reload with unsuitable options is rolled back.
+    sdk::status connect(sdk::connect_call& call);
+    void cancel(std::uint64_t operation);
     sdk::status settle(sdk::settle_call& call);
     void free_batch(void* batch);
     void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns);
@@ -38,6 +41,8 @@ private:
     std::int64_t now() const;
     std::int64_t wall() const;
     void wake_at_ms(std::int64_t time);
+    sdk::status load(const sdk::connect_call& call);
+    void on_store_progress();
     sdk::status save();
     void save_in_background();
     void release_batch();
@@ -63,6 +68,8 @@ private:
     absent_fields absent_fields_;
     std::optional<journal> journal_;  // empty with in_memory
     result_pool results_;
+    sdk::operation<sdk::connect_call> connect_;
+    bool is_connect_cancelled_ = false;
 
     void* held_batch_ = nullptr;
     std::vector<stateful::settlement> held_settlements_;

@@ -88,8 +88,10 @@ void event_reader::read_group(const mqb_message& message) {
 }
 
 // Producers can give different messages the same id, so the content counts too. Fingerprints are stored: do not change the hash.
-std::uint64_t event_reader::fingerprint(const mqb_message& message) const {
-    if (!sdk::message_view(&message).has_id()) return 0;
+std::uint64_t event_reader::fingerprint(const mqb_message& message) {
+    if (!config_.id.is_set() && !sdk::message_view(&message).has_id()) return 0;
+    const std::string_view id = config_.id.is_set() ? render("id", config_.id, message) : sdk::view(sdk::byte_view(message.id));
+    if (id.empty()) throw sdk::rejected("id: the value is empty");
     std::uint64_t hash = 0;
     const auto mix = [&](std::uint64_t word) {
         hash = (hash ^ word) * 0x9e37'79b9'7f4a'7c15;
@@ -99,7 +101,7 @@ std::uint64_t event_reader::fingerprint(const mqb_message& message) const {
         mix(text.size());
         for (const char byte : text) mix(static_cast<unsigned char>(byte));
     };
-    mix_text(sdk::view(sdk::byte_view(message.id)));
+    mix_text(id);
     mix_text(event_.window.second);
     for (const event::value& value : event_.values) mix_text(value.json);
     if (config_.time) {

@@ -21,7 +21,7 @@ private:
     std::string_view render(std::string_view option, const sdk::name_field& text, const mqb_message& message);
     event_time read_time(const mqb_message& message, std::int64_t wall_ms);
     void read_group(const mqb_message& message);
-    std::uint64_t fingerprint(const mqb_message& message) const;
+    std::uint64_t fingerprint(const mqb_message& message);
 
     const sdk::host_ref host_;
     const config& config_;

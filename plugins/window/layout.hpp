@@ -28,7 +28,8 @@ struct layout {
     std::int64_t idle_timeout = 0;
     std::int64_t partition_timeout = 0;
     std::vector<field> groups;
-    std::vector<field> fields;
+    std::vector<field> fields;              // sorted, so that the stored state does not depend on their order in the route file
+    std::vector<std::size_t> result_order;  // indexes of `fields`
     std::string start_field;
     std::string end_field;
     std::string signature;  // stored windows can be continued only under the same one

@@ -3,4 +3,14 @@
 
 #include <mqb/sdk/plugin.hpp>
 
+// The ABI lets a middleware implement connect, but the SDK's table for middlewares leaves it out.
+template <>
+struct mqb::sdk::detail::edge_of<mqb::windowing::consumer> : consumer_middleware_edge<mqb::windowing::consumer> {
+    static constexpr mqb_consumer_table table = [] {
+        mqb_consumer_table slots = make();
+        slots.connect = common::connect;
+        return slots;
+    }();
+};
+
 MQB_PLUGIN("window", "0.1.0", "Apache-2.0", mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>);

@@ -138,7 +138,7 @@ std::string window_table::result_of(const entry& closed) const {
     };
     if (!layout_.start_field.empty()) add_member(layout_.start_field, sdk::join("\"", format_time(start), "\""));
     if (!layout_.end_field.empty()) add_member(layout_.end_field, sdk::join("\"", format_time(start + layout_.size), "\""));
-    for (std::size_t i = 0; i < layout_.fields.size(); ++i)
+    for (const std::size_t i : layout_.result_order)
         add_member(layout_.fields[i].name, value_of(layout_.fields[i], closed.second.fields[i]));
     result.back() = '}';
     return result;

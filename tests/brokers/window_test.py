@@ -99,6 +99,29 @@ class Results(StepCase):
             self.assertIn("fields.typo", self.running.text)
         self.assertEqual(self.bridge("run", f"{self.running.state}.json", "--drain", "--strict").returncode, 3)
 
+    def test_a_reload_can_reorder_fields_and_is_rolled_back_for_another_size(self):
+        source = self.append(events(1))
+        fields = {"n": "count", "s": "sum(v)"}
+
+        def route_with(**options):
+            return route(with_steps(source, window(idle_timeout="0s", **options)), file("out"))
+
+        running = self.host(r=route_with(fields=fields))
+        self.until(lambda: self.status(running).get("delivered") == 1)
+        for changed, code in ((route_with(fields=fields, size="2m"), 1), (route_with(fields=dict(reversed(fields.items()))), 0)):
+            self.write(f"{running.state}.json", json.dumps({"routes": {"r": changed}}))
+            done = self.bridge("reload", "--state-dir", running.state)
+            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.append(events(2, 61))
+        self.until(self.lines)
+        self.stop(running)
+        self.assertEqual(self.lines(), ['{"s":3,"n":2}'])
+
+    def test_an_id_template_detects_the_repeats_of_a_file(self):
+        self.run_steps(events(1, 2), window(id="${payload:v}", on_drain="keep"))
+        self.assertEqual(self.run_steps([*events(2, 3), {"at": EPOCH, "v": ""}], window(id="${payload:v}")), results([1, 2, 3]))
+        self.assert_dead_letters("id: ")
+
     def test_a_tiny_value_leaves_room_in_a_sum(self):
         values = (-1e-300, 20.5, 0.1 + 0.2 - 0.3, 10**9)
         lines = self.run_steps([{"at": EPOCH, "v": value} for value in values], window(fields={"n": "count", "sum": "sum(v)"}))
