@@ -26,7 +26,7 @@ public:
     // The end of the input concerns all of them; whatever else is asked, several cannot answer as one.
     status control(control_call& c) final { return c.id == "input.ended" ? others_.control(c) : status::unsupported; }
     void cancel(call& c) final;
-    void listen(event_sink* sink) override;
+    void listen(event_sink* sink) final;
 
 protected:
     struct one_send;

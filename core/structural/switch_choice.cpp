@@ -72,9 +72,9 @@ std::optional<switch_choice> switch_choice::read(std::string_view config, const 
     }
     if (!mistakes.empty()) return std::nullopt;
     std::vector<watched_field> fields;
-    if (!out.key_.empty()) fields.push_back({{{out.key_}}, true, reliance::conditional});
+    if (!out.key_.empty()) fields.push_back({{{out.key_}}, true, reliance::expected});
     for (const condition& rule : out.when_) {
-        add_watched_fields(rule.holds, reliance::conditional, false, fields);
+        add_watched_fields(rule.holds, reliance::expected, false, fields);
         add_warnings(out.warnings_, rule.holds);
     }
     out.watch_ = std::make_shared<absent_field_watch>(std::move(fields));
@@ -91,8 +91,8 @@ std::string switch_choice::take_warning() {
     return take_warnings(warnings_, evaluator_);
 }
 
-void switch_choice::finish(event_sink* sink) {
-    if (watch_) watch_->finish(sink);
+void switch_choice::finish() {
+    if (watch_) watch_->finish(nullptr);
 }
 
 std::optional<std::uint32_t> switch_choice::look_up(const message& m, std::string& why) {

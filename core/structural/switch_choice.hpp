@@ -18,7 +18,6 @@
 namespace mqb::core {
 
 class absent_field_watch;
-class event_sink;
 
 // Used by one route.
 class switch_choice {
@@ -32,8 +31,8 @@ public:
     [[nodiscard]] std::optional<std::uint32_t> choose(const message& m, std::string& why);
     // Empty unless there is something new for the log.
     [[nodiscard]] std::string take_warning();
-    // At the end of the route: counts the fields that no message had, which may add a warning.
-    void finish(event_sink* sink);
+    // At the end of the route: adds a warning about the fields that no message had.
+    void finish();
 
 private:
     struct condition {

@@ -6,14 +6,9 @@
 namespace mqb::core {
 
 status switch_publisher::close(call& c) {
-    choice_.finish(events_);
+    choice_.finish();
     log_warning();
     return branching_publisher::close(c);
-}
-
-void switch_publisher::listen(event_sink* sink) {
-    events_ = sink;
-    branching_publisher::listen(sink);
 }
 
 void switch_publisher::log_warning() {

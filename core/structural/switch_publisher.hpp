@@ -15,7 +15,6 @@ public:
         : branching_publisher(std::move(all), keeps_order), choice_(std::move(choice)), log_(std::move(log)) {}
 
     status close(call& c) override;
-    void listen(event_sink* sink) override;
 
 private:
     struct places final : notes {
@@ -28,7 +27,6 @@ private:
 
     switch_choice choice_;
     std::optional<stage_log> log_;
-    event_sink* events_ = nullptr;
 };
 
 }  // namespace mqb::core

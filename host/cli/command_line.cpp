@@ -57,7 +57,7 @@ void add_run(CLI::App& app, run_options& into) {
         ->type_name("FILE");
     command.add_flag(
         "--strict", into.strict,
-        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a condition read a field that no message had");
+        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a filter under steps read a field that no message had");
     command
         .add_option("--state-dir", into.state_dir,
                     "The directory for dead letters and endpoint state (default: state_dir in the route file, MQB_STATE_DIR, or a per-user "

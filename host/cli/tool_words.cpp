@@ -37,7 +37,7 @@ void add_copy(CLI::App& app, command_actions& to) {
         ->type_name("DIR");
     command.add_flag(
         "--strict", into->strict,
-        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a condition read a field that no message had");
+        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a filter under steps read a field that no message had");
     command.add_flag("--quiet", into->quiet, "Do not show progress on a terminal");
     add_log_options(command, into->log_level, into->log_format);
     to.push_back({&command, [into] { return copy(*into); }});

@@ -33,7 +33,7 @@ class AbsentFields(Case):
         self.assertIsNone(running.process.poll())
 
     def test_N03_workers_nested_outputs_and_switches_report_once(self):
-        filtered = FILE | {"middlewares": [{"transform": {"expression": "$root"}}, {"filter": "totl > 100"}]}
+        filtered = FILE | {"steps": [{"filter": "totl > 100"}, {"transform": "$root"}]}
         for options in (
             {"output": filtered, "concurrency": 4, "batch_size": 1},
             {"output": filtered, "isolate": True},
@@ -42,8 +42,12 @@ class AbsentFields(Case):
             {"output": {"switch": {"metadata_key": "Region", "cases": {"eu": FILE}, "default": {"null": {}}}}},
         ):
             with self.subTest(options):
-                self.drain([ORDER] * 8, strict=True, code=3, **options)
+                self.drain([ORDER] * 8, strict=True, code=0 if "switch" in options["output"] else 3, **options)
                 self.assert_one_warning("all 8 messages .*did you mean")
+
+    def test_a_middlewares_list_warns_and_keeps_its_exit_code(self):
+        self.drain([ORDER], output=FILE | {"middlewares": [{"filter": "error == 5"}]}, strict=True)
+        self.assert_one_warning("field `error`")
 
     def test_N03_transform_warns_and_strict_passes(self):
         for options, pattern in (

@@ -36,7 +36,10 @@ struct fusable final : Wrapper {
     status close(call& closing) override {
         for (const stage_recipe& recipe : recipes) {
             if (!recipe.watch) continue;
-            recipe.watch->finish(events);
+            // The count changes the exit code, which a `middlewares` list with a rare field must keep.
+            const std::string_view path = recipe.place.path;
+            const bool is_step = path.substr(path.rfind('.') + 1).starts_with("steps[");
+            recipe.watch->finish(is_step ? events : nullptr);
             if (const std::string text = recipe.watch->take_warning(); !text.empty())
                 route_log.write(log_level::warning, route, recipe.place.path, recipe.place.name + ": " + text);
         }
