@@ -1,5 +1,6 @@
 #include "core/middlewares/filter.hpp"
 
+#include "core/expressions/call_counters.hpp"
 #include "core/expressions/evaluator.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/middlewares/expression_warnings.hpp"
@@ -18,6 +19,7 @@ class filter_stage final : public message_stage {
 public:
     filter_stage(expressions::program condition, bool discards) : condition_(std::move(condition)), discards_(discards) {
         add_warnings(warnings_, condition_);
+        if (!is_stateless()) watch_ = make_field_watch();
     }
 
     staged apply(message& m, std::vector<counted_block>&, std::string& why) override {
@@ -39,7 +41,7 @@ public:
         return std::make_shared<absent_field_watch>(std::move(fields));
     }
     void use_field_watch(const std::shared_ptr<absent_field_watch>& shared) override { watch_ = shared; }
-    bool is_stateless() const noexcept override { return true; }
+    bool is_stateless() const noexcept override { return !expressions::calls_counter(condition_); }
     void use_document(const std::shared_ptr<expressions::json_document>& shared) override { evaluator_ = expressions::evaluator{shared}; }
 
 private:

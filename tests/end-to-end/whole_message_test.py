@@ -17,6 +17,11 @@ class Transform(Case):
         got = self.drain([(line, {"Content-Type": "text/plain"})], step)
         self.assertEqual(got, [('{"ip":"192.0.2.7","path":"/cart","status":404}', {"Content-Type": "application/json"})])
 
+    def test_a_counter_numbers_costly_messages_in_order(self):
+        step = {"transform": "[counter(), sum(map([1..200], # * a))][0]"}
+        got = self.drain(['{"a":1}'] * 3000, step, batch_size=200)
+        self.assertEqual([number for number, (text, _) in enumerate(got) if text != str(number)][:5], [])
+
     def test_T12_text_keeps_the_key_and_corrects_the_content_type(self):
         step = {"transform": {"expression": "`temp,room=$${room} value=$${c} $${d(at).timestamp()}`", "format": "text"}}
         got = self.drain([('{"room":"lab","c":21.50,"at":"2026-03-01T10:00:00Z"}', {"key": "lab"} | JSON_TYPE)], step)

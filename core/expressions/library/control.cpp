@@ -1,4 +1,5 @@
 // Functions that catch and raise errors, or read state outside the message.
+#include "core/expressions/call_counters.hpp"
 #include "core/expressions/library/collections.hpp"
 
 #include <atomic>
@@ -73,3 +74,13 @@ constexpr function control_table[] = {
 std::span<const function> control_functions() noexcept { return control_table; }
 
 }  // namespace mqb::core::expressions::collections
+
+namespace mqb::core::expressions {
+
+bool calls_counter(const program& expression) noexcept {
+    return std::ranges::any_of(expression.internal().nodes, [](const node& term) {
+        return term.what == op::call && all_functions()[term.data].run == &collections::counter_value;
+    });
+}
+
+}  // namespace mqb::core::expressions

@@ -1,5 +1,6 @@
 #include "core/middlewares/transform/transform.hpp"
 
+#include "core/expressions/call_counters.hpp"
 #include "core/expressions/evaluator.hpp"
 #include "core/json_pointer.hpp"
 #include "core/metadata_entries.hpp"
@@ -70,6 +71,7 @@ public:
         if (config_.expression) add_warnings(warnings_, *config_.expression);
         if (config_.tombstone) add_warnings(warnings_, *config_.tombstone);
         for (const metadata_assignment& entry : config_.metadata) add_warnings(warnings_, entry.expression);
+        if (!is_stateless()) watch_ = make_field_watch();
     }
 
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override {
@@ -99,7 +101,11 @@ public:
         return std::make_shared<absent_field_watch>(std::move(fields));
     }
     void use_field_watch(const std::shared_ptr<absent_field_watch>& shared) override { watch_ = shared; }
-    bool is_stateless() const noexcept override { return true; }
+    bool is_stateless() const noexcept override {
+        if (config_.expression && expressions::calls_counter(*config_.expression)) return false;
+        if (config_.tombstone && expressions::calls_counter(*config_.tombstone)) return false;
+        return std::ranges::none_of(config_.metadata, &expressions::calls_counter, &metadata_assignment::expression);
+    }
     void use_document(const std::shared_ptr<expressions::json_document>& shared) override {
         document_ = shared;
         is_in_chain_ = true;
