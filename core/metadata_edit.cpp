@@ -118,6 +118,14 @@ std::vector<std::string_view> all_texts_of(const buffer& block, std::string_view
     return all;
 }
 
+bool take_metadata_entry(std::string_view& rest, std::string_view& key, metadata_entry& content) noexcept {
+    entry first;
+    if (!next(rest, first)) return false;
+    key = first.key;
+    content = {first.type, first.value};
+    return true;
+}
+
 void list_keys(const buffer& block, std::vector<std::string_view>& keys) {
     keys.clear();
     std::string_view rest = block.text();
@@ -133,11 +141,10 @@ bool has_tombstone_marker(const buffer& metadata) noexcept {
 }
 
 void mark_as_bytes(const counted_block& block, std::string_view key) noexcept {
-    constexpr std::uint8_t bytes_type = 1;
     const metadata_entry found = last_entry(block.get(), key);
     if (found.type < 0) return;
     const auto value_offset = static_cast<std::size_t>(found.value.data() - block.get().text().data());
-    block.bytes()[value_offset - key.size() - head_size] = bytes_type;
+    block.bytes()[value_offset - key.size() - head_size] = metadata_bytes_type;
 }
 
 counted_block edited(const buffer& block, std::span<const text_edit> edits) {

@@ -8,6 +8,10 @@
 
 namespace mqb::core {
 
+inline constexpr std::uint8_t metadata_bytes_type = 1;
+
+// Removes the first entry from the bytes of a block. False at the end, or at a malformed entry.
+[[nodiscard]] bool take_metadata_entry(std::string_view& rest, std::string_view& key, metadata_entry& content) noexcept;
 // Replaces the content of `keys`. They point into the block.
 void list_keys(const buffer& block, std::vector<std::string_view>& keys);
 

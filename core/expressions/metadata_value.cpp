@@ -2,7 +2,7 @@
 
 #include "core/expressions/mistake.hpp"
 #include "core/expressions/repeated_keys.hpp"
-#include "core/metadata_edit.hpp"
+#include "core/metadata_entries.hpp"
 
 #include <simdjson.h>
 
@@ -56,19 +56,11 @@ std::string_view time_text(std::string_view bytes, arena& memory) {
     return memory.copy({text.data(), static_cast<std::size_t>(size) + 1});
 }
 
-// Stops at an entry that is cut short. The layout is in metadata_edit.hpp.
 template <class Visit>
 void each_metadata_entry(std::string_view block, Visit visit) {
-    constexpr std::size_t header_size = 8;
-    while (block.size() >= header_size) {
-        const int type = static_cast<unsigned char>(block.front());
-        const std::size_t key_size = little_endian(block.substr(2, 2));
-        const std::size_t value_size = little_endian(block.substr(4, 4));
-        block.remove_prefix(header_size);
-        if (key_size + value_size > block.size()) return;
-        visit(block.substr(0, key_size), metadata_entry{type, block.substr(key_size, value_size)});
-        block.remove_prefix(key_size + value_size);
-    }
+    std::string_view key;
+    metadata_entry content{};
+    while (take_metadata_entry(block, key, content)) visit(key, content);
 }
 
 value entry_value(const metadata_entry& e, arena& memory, bool& is_text) {

@@ -3,6 +3,7 @@
 #include "core/metadata_entries.hpp"
 #include "core/middlewares/config_fields.hpp"
 #include "core/templates/renderer.hpp"
+#include "core/templates/text_forms.hpp"
 
 #include <algorithm>
 #include <map>
@@ -15,8 +16,20 @@ struct metadata_rules {
     std::vector<std::string> remove;
     std::map<std::string, std::string, std::less<>> rename;
     std::vector<std::pair<std::string, templates::text_template>> set;
-    bool computes_text_key = false;
 };
+
+// Whether `text`, the rendering of `source`, is the old key again or the base64 of a binary one.
+bool keeps_key_form(const templates::text_template& source, std::string_view text, const buffer& metadata) {
+    std::string old_key;
+    if (const metadata_entry found = last_entry(metadata, "key"); found.type > 0) templates::append_metadata(old_key, found);
+    if (text == old_key) return true;
+    const auto& parts = source.internal().parts;
+    if (parts.size() != 1) return false;
+    if (parts[0].through == templates::token_filter::base64) return true;
+    if (parts[0].from != templates::token_source::metadata) return false;
+    const metadata_entry copied = last_entry(metadata, parts[0].text);
+    return copied.type == metadata_bytes_type && copied.value != text;
+}
 
 class metadata_stage final : public message_stage {
 public:
@@ -25,6 +38,7 @@ public:
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override {
         std::vector<std::string> values(rules_.set.size());
         std::vector<text_edit> edits;
+        bool has_new_key = renames_text_to_key(m.metadata);
         for (std::size_t i = 0; i < values.size(); ++i) {
             const auto& [key, source] = rules_.set[i];
             const templates::rendering rendered = renderer_.append(values[i], source, m);
@@ -32,12 +46,12 @@ public:
                 why = '"' + key + "\": " + templates::why_not(source, rendered);
                 return staged::refused;
             }
+            if (rendered.is_whole() && key == "key") has_new_key = !keeps_key_form(source, values[i], m.metadata);
             if (rendered.is_whole())
                 edits.push_back({key, values[i]});
             else if (!std::exchange(has_warned_, true))
                 why = '"' + key + "\" is not set: " + templates::why_not(source, rendered) + "; further cases are not logged";
         }
-        const bool has_new_key = rules_.computes_text_key && std::ranges::find(edits, "key", &text_edit::key) != edits.end();
         counted_block block = rekeyed(m.metadata, [&](std::string_view key) {
             return has_new_key && describes_record_key(key) ? std::string_view{} : key_for(key, m.metadata);
         });
@@ -51,6 +65,12 @@ public:
     }
 
 private:
+    [[nodiscard]] bool renames_text_to_key(const buffer& metadata) const {
+        return std::ranges::any_of(rules_.rename, [&](const auto& rule) {
+            if (rule.second != "key" || rule.first == "key" || !has_key(metadata, "key")) return false;
+            return last_entry(metadata, rule.first).type > metadata_bytes_type;
+        });
+    }
     // A renamed entry is not removed, and replaces the entry that had its new key.
     [[nodiscard]] std::string_view key_for(std::string_view key, const buffer& metadata) const {
         if (const auto found = rules_.rename.find(key); found != rules_.rename.end()) return found->second;
@@ -65,12 +85,6 @@ private:
     templates::renderer renderer_;
     bool has_warned_ = false;
 };
-
-// Such a token gives base64, which an output decodes again if the old key was binary.
-bool may_encode_bytes(const templates::text_template& value) {
-    const auto& parts = value.internal().parts;
-    return parts.size() == 1 && (parts[0].from == templates::token_source::metadata || parts[0].through == templates::token_filter::base64);
-}
 
 }  // namespace
 
@@ -100,7 +114,6 @@ result<std::unique_ptr<message_stage>> metadata_factory::make(std::string_view c
         if (!is_valid_metadata_key(key)) return bad_key;
         auto compiled = templates::compile(source);
         if (!compiled) return failure{status::bad_config, compiled.error().text, expressions::excerpt(source, compiled.error())};
-        if (key == "key") rules.computes_text_key = !may_encode_bytes(*compiled);
         rules.set.emplace_back(key, std::move(*compiled));
     }
     if (rules.remove.empty() && rules.rename.empty() && rules.set.empty())

@@ -22,6 +22,19 @@ class Transform(Case):
         got = self.drain(['{"a":1}'] * 3000, step, batch_size=200)
         self.assertEqual([number for number, (text, _) in enumerate(got) if text != str(number)][:5], [])
 
+    def test_only_a_new_text_key_loses_the_mark_of_a_binary_one(self):
+        message = ("{}", {"key": "/wA=", "kafka.key_form": "bytes", "tenant": "acme"})
+        for step, key, form in (
+            ({"metadata": {"set": {"key": "${metadata:tenant}"}}}, "acme", None),
+            ({"metadata": {"rename": {"tenant": "key"}}}, "acme", None),
+            ({"metadata": {"set": {"key": "${metadata:key}"}}}, "/wA=", "bytes"),
+            ({"metadata": {"set": {"key": "${metadata:tenant | base64}"}}}, "YWNtZQ==", "bytes"),
+            ({"transform": {"metadata": {"key": "id ?? meta.key"}}}, "/wA=", "bytes"),
+        ):
+            with self.subTest(step):
+                metadata = self.drain([message], step)[0][1]
+                self.assertEqual((metadata["key"], metadata.get("kafka.key_form")), (key, form))
+
     def test_T12_text_keeps_the_key_and_corrects_the_content_type(self):
         step = {"transform": {"expression": "`temp,room=$${room} value=$${c} $${d(at).timestamp()}`", "format": "text"}}
         got = self.drain([('{"room":"lab","c":21.50,"at":"2026-03-01T10:00:00Z"}', {"key": "lab"} | JSON_TYPE)], step)

@@ -47,8 +47,10 @@ void transform_metadata::evaluate(const message& input, expressions::evaluator& 
     }
     for (std::size_t i = 0; i < assignments_.size(); ++i) {
         const text_edit assigned = edits_[i];
+        const bool is_new_text_key = assigned.key == "key" && !values_[i].is_binary &&
+                                     (assigned.value.empty() || assigned.value != last_entry(input.metadata, "key").value);
         for (const std::string_view key : input_keys_) {
-            if (assigned.key == "key" && describes_record_key(key) && !values_[i].is_binary) add_implied_edit({key});
+            if (is_new_text_key && describes_record_key(key)) add_implied_edit({key});
             if (is_content_type_key(assigned.key) && is_content_type_key(key)) add_implied_edit({key, assigned.value});
         }
     }
