@@ -42,6 +42,10 @@ public:
         m.metadata = made.emplace_back(std::move(block)).get();
         return staged::changed;
     }
+    std::string take_warning() override {
+        const expressions::mistake* warning = by_.take_warning();
+        return warning ? warning->text : std::string{};
+    }
 
 private:
     void warn(std::string& why, const std::string& reason) {

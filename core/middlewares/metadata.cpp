@@ -63,6 +63,10 @@ public:
         m.metadata = made.emplace_back(std::move(block)).get();
         return staged::changed;
     }
+    std::string take_warning() override {
+        const expressions::mistake* warning = renderer_.take_warning();
+        return warning ? warning->text : std::string{};
+    }
 
 private:
     [[nodiscard]] bool renames_text_to_key(const buffer& metadata) const {

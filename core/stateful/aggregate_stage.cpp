@@ -47,6 +47,8 @@ errand aggregate_stage::work(std::span<stage_item* const> items, const attachmen
     unused_.clear();
     if (has_stopped_early_) shares_.clear();
     document_.shrink();
+    if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
+    if (const auto* warning = evaluator_.take_warning()) log_.warn(warning->text);
     if (const std::size_t gone = states_.trim(); gone != 0 && !with.store) {
         with.count("aggregate.forgotten", gone);
         if (!std::exchange(has_warned_, true))

@@ -82,6 +82,7 @@ std::string deduplication_consumer::key_of(const message& m) {
     std::string key;
     if (rules_.key) {
         const templates::rendering made = renderer_.append(key, *rules_.key, m);
+        if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
         if (made.is_whole() && !key.empty()) return shorten_key(key), std::move(key);
         if (!std::exchange(has_warned_, true))
             log_.warn("a message is deduplicated by its id because it has no key: " +

@@ -41,6 +41,7 @@ errand lookup_stage::work(std::span<stage_item* const> given, const attachments&
         has_stopped_early_ = bytes >= max_result_bytes_ && end < items.size();
     }
     document_.shrink();
+    if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
     co_return status::ok;
 }
 

@@ -3,6 +3,7 @@
 #include "core/expressions/json_text.hpp"
 #include "core/message_ids.hpp"
 #include "core/metadata_edit.hpp"
+#include "core/middlewares/stage/stage_log.hpp"
 #include "core/templates/renderer.hpp"
 
 #include <boost/json/parse.hpp>
@@ -166,8 +167,9 @@ private:
 // Answers each message with the body, if anybody wants an answer.
 class static_publisher final : public publisher {
 public:
-    explicit static_publisher(const static_config& config)
-        : template_(config.body), is_raw_(config.raw), body_(block_of(as_answer(config.body.constant()))), metadata_(metadata_of(config)) {}
+    static_publisher(const static_config& config, stage_log log)
+        : template_(config.body), is_raw_(config.raw), body_(block_of(as_answer(config.body.constant()))), metadata_(metadata_of(config)),
+          log_(std::move(log)) {}
 
     status connect(call&) override { return status::ok; }
     status send(send_call& c) override {
@@ -199,6 +201,7 @@ private:
         if (!template_.is_constant()) {
             text_.clear();
             const templates::rendering made = renderer_.append(text_, template_, asked);
+            if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
             if (made.has_failed()) {
                 c.outcomes[i].set(send_result::refused);
                 c.texts.set(i, "static: body: " + templates::why_not(template_, made));
@@ -217,6 +220,7 @@ private:
     templates::renderer renderer_;
     std::string text_;
     counted_block body_, metadata_;
+    stage_log log_;
 };
 
 }  // namespace
@@ -258,10 +262,11 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> static_factory::make_c
     co_return std::unique_ptr<consumer>{std::make_unique<static_consumer>(*read_config, count)};
 }
 
-boost::asio::awaitable<result<std::unique_ptr<publisher>>> static_factory::make_publisher(instance_context, std::string config) {
+boost::asio::awaitable<result<std::unique_ptr<publisher>>> static_factory::make_publisher(instance_context context, std::string config) {
     const auto read_config = read(config);
     if (!read_config) co_return read_config.error();
-    co_return std::unique_ptr<publisher>{std::make_unique<static_publisher>(*read_config)};
+    stage_log log{context.log, "static", context.route, context.path};
+    co_return std::unique_ptr<publisher>{std::make_unique<static_publisher>(*read_config, std::move(log))};
 }
 
 }  // namespace mqb::core

@@ -51,10 +51,16 @@ void warn_of_expression(const node& source, const std::string& path, findings& t
     for (const core::expressions::mistake& warning : program->warnings()) to.warning(source.at, path, warning.text);
 }
 
-void warn_of_expressions(const typed_config& what, findings& to) {
-    if (what.config->what == shape::scalar) warn_of_expression(*what.config, what.path, to);
-    for (const entry& option : what.config->entries)
-        if (option.key == "expression" || option.key == "metadata") warn_of_expression(*option.value, joined(what.path, option.key), to);
+void warn_of_expressions(const node& options, const std::string& path, findings& to) {
+    if (options.what == shape::scalar) warn_of_expression(options, path, to);
+    for (const entry& option : options.entries) {
+        const std::string option_path = joined(path, option.key);
+        if (option.key == "expression" || option.key == "metadata" || option.key == "tombstone" || option.key == "output")
+            warn_of_expression(*option.value, option_path, to);
+        if (option.key != "entries") continue;
+        for (std::size_t i = 0; i < option.value->items.size(); ++i)
+            warn_of_expressions(*option.value->items[i], option_path + '[' + std::to_string(i) + ']', to);
+    }
 }
 
 }  // namespace
@@ -62,7 +68,7 @@ void warn_of_expressions(const typed_config& what, findings& to) {
 void warn_of_content(const typed_config& what, std::string_view json, findings& to) {
     if (!what.config) return;
     if (what.type == "static") warn_of_unescaped_json(what, json, to);
-    if (what.type == "filter" || what.type == "transform") warn_of_expressions(what, to);
+    if (what.type == "filter" || what.type == "transform" || what.type == "aggregate") warn_of_expressions(*what.config, what.path, to);
     if (what.type != "transform") return;
     if (core::failure found = core::unenforced_schema_keywords(json); !found.text.empty())
         warn_at_option(what, std::string_view{found.where}.substr(1), std::move(found.text), to);

@@ -70,6 +70,22 @@ bool has_tokens(const std::string& text) {
     return made && !made->is_constant();
 }
 
+// Empty unless the template has a token whose unknown prefix resembles a known one.
+std::string mistyped_token_warning(std::string_view text) {
+    const std::vector<std::string> known{"payload", "metadata", "message", "gen", "env", "expr"};
+    for (std::size_t at = text.find("${"); at != text.npos; at = text.find("${", at + 2)) {
+        const std::size_t colon = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz", at + 2);
+        if (colon == text.npos || text[colon] != ':' || text.substr(0, at).ends_with('$')) continue;
+        const std::string prefix{text.substr(at + 2, colon - at - 2)};
+        if (prefix.size() < 3 || std::ranges::count(known, prefix) != 0) continue;
+        std::string hint = did_you_mean(prefix, known);
+        for (const std::string& name : known)
+            if (name.starts_with(prefix) || prefix.starts_with(name)) hint = " (did you mean \"" + name + "\"?)";
+        if (!hint.empty()) return "\"${" + prefix + ":…}\" is not a token and stays as it is written" + hint;
+    }
+    return {};
+}
+
 std::string number_text(double number) {
     char text[32];
     std::snprintf(text, sizeof text, "%.15g", number);
@@ -176,6 +192,7 @@ bool validation::is_template(const node& value, const schema& against, const pla
     const escaping how = against.is_path_template ? escaping::path : against.is_url_template ? escaping::url : escaping::none;
     const auto made = core::templates::compile(value.text, how);
     if (made) {
+        if (std::string text = mistyped_token_warning(value.text); !text.empty()) to_.warning(value.at, where.path, std::move(text));
         for (const auto& part : made->internal().parts) {
             if (!part.expression) continue;
             for (const core::expressions::mistake& warning : part.expression->warnings()) to_.warning(value.at, where.path, warning.text);

@@ -78,7 +78,10 @@ mqb_status host_object::on_render(mqb_host* host, std::uint32_t number, const mq
     const render_function& render = of(host).render_;
     if (!render || !message || !size) return MQB_REJECTED;
     try {
-        return to_abi(render(number, to_core(*message), std::span{out, out ? *size : 0}, *size));
+        const core::status outcome = render(number, to_core(*message), std::span{out, out ? *size : 0}, *size);
+        if (const std::string_view warning = take_template_warning(); !warning.empty())
+            of(host).gate_.write_log(core::log_level::warning, warning);
+        return to_abi(outcome);
     } catch (...) {
         return MQB_REJECTED;  // nothing may cross into the plugin
     }

@@ -46,4 +46,7 @@ private:
     open_function open_;
 };
 
+// The first warning of the expressions that this thread has rendered for plugins, or empty. It is returned only once.
+[[nodiscard]] std::string_view take_template_warning();
+
 }  // namespace mqb::loading

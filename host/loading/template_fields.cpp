@@ -3,6 +3,7 @@
 #include "core/expressions/json_text.hpp"
 #include "core/templates/expression_token.hpp"
 #include "core/templates/renderer.hpp"
+#include "host/loading/host_object.hpp"
 #include "host/loading/services.hpp"
 
 #include <boost/json/parse.hpp>
@@ -80,11 +81,16 @@ struct workplace {
     std::string text;
 };
 
+workplace& thread_workplace() {
+    thread_local workplace here;
+    return here;
+}
+
 core::status render(const templates_list& all, std::uint32_t number, const core::message& m, std::span<char> room, std::size_t& size) {
     constexpr std::size_t most_kept = 1u << 20;
     size = 0;
     if (number >= all.size()) return core::status::rejected;
-    thread_local workplace here;
+    workplace& here = thread_workplace();
     if (here.text.capacity() > most_kept) here.text = {};
     here.text.clear();
     const auto result = here.by.append(here.text, all[number].text, m);
@@ -123,6 +129,11 @@ core::result<std::string> number_expressions(std::string_view text, templates_li
 }
 
 }  // namespace
+
+std::string_view take_template_warning() {
+    const core::expressions::mistake* warning = thread_workplace().by.take_warning();
+    return warning ? std::string_view{warning->text} : std::string_view{};
+}
 
 core::result<prepared_config> prepare_templates(std::string_view schema, std::string_view config) {
     if (schema.find("x-mqb-template") == schema.npos && schema.find("x-mqb-expressions") == schema.npos)

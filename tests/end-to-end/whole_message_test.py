@@ -131,6 +131,26 @@ class Templates(Case):
         self.assertEqual(self.drain([], input={"static": template}, code=1), [])
         self.assertIn(reason, self.log)
 
+    def test_expression_warnings_reach_the_log(self):
+        template = "${expr:d(at).year()}"
+        for options in (
+            {"step": {"id": template}},
+            {"step": {"metadata": {"set": {"k": template}}}},
+            {"step": {"lookup": {"from": {"static": "1"}, "payload": template, "into": "b"}}},
+            {"step": {"lookup": {"from": {"static": template}, "into": "b"}}},
+            {"step": {"aggregate": {"key": "${payload:at}", "expression": "d(at)", "into": "b"}}},
+            {"output": {"file": {"path": f"years/{template}.jsonl"}}},
+        ):
+            with self.subTest(options):
+                self.drain(['{"at":"2026-03-01T10:00:00.123456Z"}'] * 2, **options)
+                self.assertEqual(self.log.count("cut a time to milliseconds"), 1, self.log)
+        self.assertIn("write $root", self.check({"aggregate": {"key": "${payload:k}", "expression": "this.a", "into": "b"}}, code=0))
+
+    def test_check_warns_of_a_mistyped_token(self):
+        for prefix, meant in (("meta", "metadata"), ("exp", "expr"), ("paylod", "payload")):
+            self.assertIn(f'did you mean "{meant}"', self.check({"metadata": {"set": {"k": "${" + prefix + ":b}"}}}, code=0))
+        self.assertNotIn("not a token", self.check({"metadata": {"set": {"k": "${other:b} $$${meta:b} ${metadata:b}"}}}, code=0))
+
     def test_check_marks_the_error_inside_the_token(self):
         self.assertIn("\n  a ${expr:lowr(b)}\n           ^^^^", self.check({"id": "a ${expr:lowr(b)}"}))
         self.assertIn("check the quotes and braces", self.check({"id": "${expr:'a}"}))

@@ -121,6 +121,7 @@ int render(const core::templates::text_template& from, const core::message& of) 
     core::templates::renderer renderer;
     std::string text;
     const auto made = renderer.append(text, from, of);
+    if (const language::mistake* warning = renderer.take_warning()) std::cerr << "warning: " << warning->text << '\n';
     if (!made.is_whole()) std::cerr << core::templates::why_not(from, made) << '\n';
     if (made.has_failed()) return exit_failed;
     return std::cout << text << '\n' << std::flush ? exit_done : exit_failed;
