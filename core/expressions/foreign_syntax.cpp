@@ -102,6 +102,7 @@ constexpr foreign_function foreign_functions[] = {
     {"parseLogfmt", "parseKeyValue(x)"},
     {"parseApacheLog parseNginxLog", "parseCommonLog(x)"},
     {"parseXml formatXml", "an xml step"},
+    {"gzip gunzip compress decompress encodeGzip decodeGzip", "a compression step"},
     {"ipCidrContains", "inCidr(address, network)"},
     {"sha2", "sha256(x) or hmac(x, key)"},
     {"uuidV4", "uuid()"},

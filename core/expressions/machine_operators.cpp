@@ -1,5 +1,7 @@
 #include "core/expressions/machine.hpp"
 
+#include "core/expressions/date_format.hpp"
+
 #include <algorithm>
 
 namespace mqb::core::expressions {
@@ -23,6 +25,34 @@ const char* addition_hint(const value& a, const value& b) noexcept {
     if (a.is_text() || b.is_text()) return "; convert with string(x) or number(x)";
     if (a.is_list()) return "; use concat(a, b) or append(a, x)";
     return a.is_object() ? "; use merge(a, b)" : "";
+}
+
+constexpr std::size_t max_lookalike_size = 40;
+
+// The conversion that would let `text` equal a value of the type of `other`, or null.
+const char* missing_conversion(const value& text, const value& other) noexcept {
+    if (text.text.size > max_lookalike_size) return nullptr;
+    if (other.what == kind::date) return "parseDate(x)";
+    if (other.what == kind::boolean && (text.view() == "true" || text.view() == "false")) return "bool(x)";
+    decimal parsed;
+    return other.is_number() && read_decimal(text.view(), parsed) == reading::number ? "number(x)" : nullptr;
+}
+
+[[gnu::noinline]] void warn_of_unequal_types(machine& by, const node& at, const value& text, const value& other) {
+    if (const char* conversion = missing_conversion(text, other))
+        by.warn_once(at, '"' + by.described(at) + "\" compares a string with a " + std::string{type_name(other.what)} +
+                             ", and these are never equal; convert the string with " + conversion);
+}
+
+// Whether both strings are timestamps whose order in time is not `text_order`.
+bool are_misordered_times(std::string_view a, std::string_view b, int text_order) {
+    for (const std::string_view text : {a, b})
+        if (text.size() < 20 || text.size() > max_lookalike_size || text[4] != '-' || text[13] != ':') return false;
+    const std::size_t zone_size = a.ends_with('Z') ? 1 : 6;
+    if (a.size() == b.size() && b.ends_with(a.substr(a.size() - zone_size))) return false;
+    const parsed_date left = parse_date(a, "rfc3339");
+    const parsed_date right = parse_date(b, "rfc3339");
+    return left.problem.empty() && right.problem.empty() && (since_epoch(left.date) - since_epoch(right.date)) * text_order <= 0;
 }
 
 std::string_view sign_of(op what) noexcept {
@@ -83,8 +113,10 @@ value machine::calculate(const node& n) {
             r = power(x, static_cast<int>(*exponent));
         }
     }
-    if (!r) fail(n, "the result needs more than " + std::to_string(decimal::most_digits) + " digits");
-    return value::of(*r);
+    if (r) return value::of(*r);
+    const bool has_long_fraction = std::min(x.exponent, y.exponent) < -10;
+    fail(n, "the result needs more than " + std::to_string(decimal::most_digits) + " digits" +
+                (has_long_fraction ? "; divide last, or shorten an operand with round(x, 10)" : ""));
 }
 
 bool machine::are_equal(const node& at, const value& a, const value& b) {
@@ -133,7 +165,10 @@ int machine::order(const node& at, const value& a, const value& b) {
     }
     if (are_strings(a, b)) {
         spend(at, std::min(a.text.size, b.text.size) / 64);
-        return std::clamp(text_of(a).compare(text_of(b)), -1, 1);
+        const int text_order = std::clamp(text_of(a).compare(text_of(b)), -1, 1);
+        if (!work_.warning && are_misordered_times(a.view(), b.view(), text_order))
+            warn_once(at, "two timestamps were ordered as text, which differs from their order in time; convert them with parseDate(x)");
+        return text_order;
     }
     fail(at, "only two numbers, two strings or two dates can be ordered, not the types " + std::string{type_name(a.what)} + " and " +
                  std::string{type_name(b.what)});
@@ -164,6 +199,8 @@ value machine::compare(const node& n) {
         else if (b.is_text() && !a.is_text())
             b = cast(n, 1, b, is_equality);
     }
+    if (is_equality && a.is_text() != b.is_text() && !work_.warning)
+        warn_of_unequal_types(*this, n, a.is_text() ? a : b, a.is_text() ? b : a);
     if (is_equality) return value::of(are_equal(n, a, b) == (n.what == op::equal));
     if (a.is_null() || b.is_null()) {
         (void)no_value(n, a.is_null() ? 0 : 1);

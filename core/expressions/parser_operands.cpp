@@ -47,7 +47,12 @@ std::uint32_t parser::operand() {
 }
 
 std::uint32_t parser::name(const token& t) {
-    if (t.is("or") || t.is("and") || t.is("in") || t.is("not")) unexpected("a value");
+    if (t.is("or") || t.is("and") || t.is("in") || t.is("not")) {
+        if (words_->next.is(")") || words_->next.is(",") || words_->next.is("}") || words_->next.is(".") || words_->next.is("=="))
+            throw mistake{t.offset, t.length,
+                          in_quotes(t.text) + " is an operator; write $root[" + in_quotes(t.text) + "] for a field of that name"};
+        unexpected("a value");
+    }
     (void)take();
     if (words_->now.is("(")) return called(t);
     if (t.is("true") || t.is("false")) return constant(t.offset, value::of(t.is("true")));

@@ -59,6 +59,20 @@ class AbsentFields(Case):
                 self.drain([ORDER], {"transform": options}, strict=True)
                 self.assert_one_warning(pattern)
 
+    def test_a_mistyped_field_of_an_element_is_reported(self):
+        order = '{"items":[{"qty":1,"price":{"net":2}}]}'
+        for condition, meant in (("some(items, #.qyt > 0)", "qty"), ("all(items, x => x.price.nett > 0)", "price.net")):
+            self.drain([order], {"filter": condition})
+            self.assert_one_warning(rf"did you mean `items\[0\].{meant}`")
+
+    def test_a_comparison_of_the_wrong_types_is_reported(self):
+        row = '{"v":1,"ok":"true","a":"2026-01-01T10:00:00Z","b":"2026-01-01T10:00:00.5Z"}'
+        for condition, conversion in (("ok == true", "bool"), ("v == '1'", "number"), ("d(a) == a", "parseDate"), ("a < b", "parseDate")):
+            self.assertEqual(self.drain([row] * 2, {"filter": condition}), [])
+            self.assertEqual(self.log.count(f"with {conversion}(x)"), 1, self.log)
+        self.drain([row], {"filter": "v == 'none' or ok == null or a < a or b > '2027-01-01T00:00:00Z'"})
+        self.assertNotIn("convert", self.log)
+
     def test_optional_and_rare_fields_are_no_error(self):
         for condition in ("(amount ?? 0) > 1", "user != null and user.age > 1", "rare > 1"):
             self.drain([ORDER] * 50 + ['{"rare":null}'], {"filter": condition}, strict=True)

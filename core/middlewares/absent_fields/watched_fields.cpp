@@ -3,6 +3,7 @@
 #include "core/expressions/functions.hpp"
 
 #include <algorithm>
+#include <optional>
 
 namespace mqb::core {
 
@@ -22,6 +23,7 @@ public:
         if (is_call_of(node, "pick")) add_literal_paths(node, reliance::optional);
         const auto operands = code_.kids_of(node);
         for (std::size_t i = 0; i < operands.size(); ++i) visit(operands[i], std::min(level, limit_for_operand(node, i)));
+        if (node.what == op::closure) add_element_fields(code_.nodes[operands[0]], code_.nodes[operands[1]]);
     }
 
 private:
@@ -50,6 +52,31 @@ private:
             return reliance::optional;
         const bool may_skip = node.what == op::and_ || node.what == op::or_ || node.what == op::conditional;
         return may_skip && position > 0 ? reliance::conditional : reliance::required;
+    }
+
+    // The first element stands for all of them, so its fields are optional.
+    void add_element_fields(const expressions::node& array, const expressions::node& body) {
+        if (array.what != op::field) return;
+        expressions::path element = code_.fields[array.data];
+        element.steps.emplace_back(std::uint32_t{0});
+        const expressions::node unnamed{op::element};
+        add_members(body, body.what == op::lambda ? code_.nodes[code_.kids_of(body).front()] : unnamed, element);
+    }
+
+    // Returns the path of `term` if it is the parameter or one of its members.
+    std::optional<expressions::path> add_members(const expressions::node& term, const expressions::node& parameter,
+                                                 const expressions::path& element) {
+        if (term.what == parameter.what && term.data == parameter.data) return element;
+        const bool has_closure =
+            term.what == op::closure || (term.what == op::call && expressions::all_functions()[term.data].body.position != 0);
+        const auto operands = code_.kids_of(term);
+        std::optional<expressions::path> path;
+        for (const std::uint32_t operand : has_closure ? operands.first(1) : operands)
+            path = add_members(code_.nodes[operand], parameter, element);
+        if (term.what != op::member || !path) return std::nullopt;
+        path->steps.emplace_back(code_.names[term.data]);
+        add({*path, false, reliance::optional});
+        return path;
     }
 
     void add_literal_paths(const expressions::node& invocation, reliance level) {
