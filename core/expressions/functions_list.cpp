@@ -77,12 +77,12 @@ value merge_few(const call& c) {
     const auto base = members(c, c[0]);
     const auto additions = members(c, c[1]);
     collections::builder<member> result{c, base.size() + additions.size()};
-    for (const member& item : base) result.add(item);
+    for (const member& item : base) result.push(item);
     const std::span<member> existing = result.items();
     for (const member& item : additions) {
         const auto match = std::ranges::find(existing, item.key, &member::key);
         if (match == existing.end()) {
-            result.add(item);
+            result.push(item);
         } else {
             match->what = item.what;
         }

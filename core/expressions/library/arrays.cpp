@@ -13,7 +13,7 @@ value concatenate(const call& c) {
     }
     builder<value> result{c, total};
     for (const auto part : parts)
-        for (const value& item : part) result.add(item);
+        for (const value& item : part) result.push(item);
     return array_value(result.items());
 }
 
@@ -25,8 +25,8 @@ std::span<const value> uncharged_subject(const call& c) { return c.by.elements_o
 value append_elements(const call& c) {
     const auto items = c[0].is_null() ? std::span<const value>{} : array_at(c, 0);
     builder<value> result{c, items.size() + c.size() - 1};
-    for (const value& item : items) result.add(item);
-    for (const value& item : c.arguments.subspan(1)) result.add(item);
+    for (const value& item : items) result.push(item);
+    for (const value& item : c.arguments.subspan(1)) result.push(item);
     return array_value(result.items());
 }
 
@@ -34,7 +34,7 @@ value wrap_in_array(const call& c) {
     if (c[0].is_list()) return c[0];
     if (c[0].what == kind::range) return array_value(elements(c, c[0]));
     builder<value> result{c, 1};
-    if (!c[0].is_null()) result.add(c[0]);
+    if (!c[0].is_null()) result.push(c[0]);
     return array_value(result.items());
 }
 
@@ -71,11 +71,11 @@ value partition_elements(const call& c) {
     builder<value> others{c, items.size()};
     for (std::size_t i = 0; i < items.size(); ++i) {
         builder<value>& target = c.by.satisfies(node_at(c, 1), {items[i], index_value(i)}) ? matches : others;
-        target.add(items[i]);
+        target.push(items[i]);
     }
     builder<value> result{c, 2};
-    result.add(array_value(matches.items()));
-    result.add(array_value(others.items()));
+    result.push(array_value(matches.items()));
+    result.push(array_value(others.items()));
     return array_value(result.items());
 }
 
@@ -113,8 +113,8 @@ value zip_arrays(const call& c) {
     builder<value> rows{c, length};
     for (std::size_t i = 0; i < length; ++i) {
         builder<value> row{c, columns.size()};
-        for (const auto column : columns) row.add(i < column.size() ? column[i] : value{});
-        rows.add(array_value(row.items()));
+        for (const auto column : columns) row.push(i < column.size() ? column[i] : value{});
+        rows.push(array_value(row.items()));
     }
     return array_value(rows.items());
 }
@@ -127,7 +127,7 @@ value chunk_elements(const call& c) {
     builder<value> chunks{c, rest.size() / size + 1};
     while (!rest.empty()) {
         const std::size_t length = std::min(size, rest.size());
-        chunks.add(array_value(rest.first(length)));
+        chunks.push(array_value(rest.first(length)));
         rest = rest.subspan(length);
     }
     return array_value(chunks.items());
@@ -206,7 +206,7 @@ void add_leaves(const call& c, std::span<const value> items, builder<value>& lea
         if (item.is_list()) {
             add_leaves(c, elements(c, item), leaves);
         } else {
-            leaves.add(item);
+            leaves.push(item);
         }
     }
 }

@@ -5,9 +5,12 @@
 #pragma once
 
 #include "core/expressions/functions.hpp"
+#include "core/expressions/library/builder.hpp"
 #include "core/expressions/machine.hpp"
 
 namespace mqb::core::expressions::collections {
+
+using library::builder;
 
 inline constexpr std::uint8_t variadic = UINT8_MAX;
 
@@ -41,27 +44,5 @@ inline constexpr std::uint8_t variadic = UINT8_MAX;
 [[nodiscard]] std::span<const std::span<const std::size_t>> groups_by_appearance(const call& c, std::span<const value> keys);
 // At most `limit` bytes of the text and an ellipsis, as valid UTF-8, for an error message.
 [[nodiscard]] std::string abbreviated(std::string_view text, std::size_t limit = 60);
-
-// A growing array in the arena.
-template <class T>
-class builder {
-public:
-    builder(const call& c, std::size_t capacity) : memory_(c.by.memory()), storage_(memory_.array<T>(capacity)) {}
-    void add(const T& item) {
-        if (size_ == storage_.size()) {
-            const std::span<T> larger = memory_.array<T>(2 * size_ + 4);
-            std::copy(storage_.begin(), storage_.end(), larger.begin());
-            storage_ = larger;
-        }
-        storage_[size_++] = item;
-    }
-    void clear() noexcept { size_ = 0; }
-    [[nodiscard]] std::span<T> items() const noexcept { return storage_.first(size_); }
-
-private:
-    arena& memory_;
-    std::span<T> storage_;
-    std::size_t size_ = 0;
-};
 
 }  // namespace mqb::core::expressions::collections

@@ -89,7 +89,7 @@ field_path field_path_of(const call& c, const value& source) {
     const auto parts = source.is_list() ? elements(c, source) : std::span{&source, 1};
     if (parts.empty()) c.by.fail(c.at, "a path must not be empty");
     builder<path_segment> segments{c, parts.size()};
-    for (const value& part : parts) segments.add(literal_segment(c, part));
+    for (const value& part : parts) segments.push(literal_segment(c, part));
     return segments.items();
 }
 

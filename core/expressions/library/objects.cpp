@@ -12,7 +12,7 @@ namespace {
 
 value object_without_collisions(const call& c, std::span<const member> items) {
     builder<value> names{c, items.size()};
-    for (const member& item : items) names.add(value::of(item.key));
+    for (const member& item : items) names.push(value::of(item.key));
     for (const auto group : groups_by_appearance(c, names.items()))
         if (group.size() > 1) reject_collision(c, items[group.front()].key);
     return object_value(items);
@@ -23,9 +23,9 @@ value to_entries(const call& c) {
     builder<value> result{c, items.size()};
     for (const member& item : items) {
         builder<member> pair{c, 2};
-        pair.add({"key", value::of(item.key)});
-        pair.add({"value", item.what});
-        result.add(object_value(pair.items()));
+        pair.push({"key", value::of(item.key)});
+        pair.push({"value", item.what});
+        result.push(object_value(pair.items()));
     }
     return array_value(result.items());
 }
@@ -46,14 +46,14 @@ member member_of_entry(const call& c, const value& item) {
 value from_entries(const call& c) {
     const auto items = array_at(c, 0);
     builder<member> result{c, items.size()};
-    for (const value& item : items) result.add(member_of_entry(c, item));
+    for (const value& item : items) result.push(member_of_entry(c, item));
     return object_value(result.items().first(without_repeated(result.items(), c.by.memory())));
 }
 
 value map_values(const call& c) {
     const auto items = object_at(c, 0);
     builder<member> result{c, items.size()};
-    for (const member& item : items) result.add({item.key, c.by.apply(node_at(c, 1), {item.what, value::of(item.key)})});
+    for (const member& item : items) result.push({item.key, c.by.apply(node_at(c, 1), {item.what, value::of(item.key)})});
     return object_value(result.items());
 }
 
@@ -64,7 +64,7 @@ std::string_view mapped_key(const call& c, const member& item) {
 value map_keys(const call& c) {
     const auto items = object_at(c, 0);
     builder<member> result{c, items.size()};
-    for (const member& item : items) result.add({mapped_key(c, item), item.what});
+    for (const member& item : items) result.push({mapped_key(c, item), item.what});
     return object_without_collisions(c, result.items());
 }
 
@@ -74,12 +74,12 @@ value map_nested_keys(const call& c, const value& parent) {
     if (parent.is_list()) {
         const auto items = elements(c, parent);
         builder<value> result{c, items.size()};
-        for (const value& item : items) result.add(map_nested_keys(c, item));
+        for (const value& item : items) result.push(map_nested_keys(c, item));
         return array_value(result.items());
     }
     const auto items = fields(c, parent);
     builder<member> result{c, items.size()};
-    for (const member& item : items) result.add({mapped_key(c, item), map_nested_keys(c, item.what)});
+    for (const member& item : items) result.push({mapped_key(c, item), map_nested_keys(c, item.what)});
     return object_without_collisions(c, result.items());
 }
 
@@ -89,7 +89,7 @@ value filter_keys(const call& c) {
     const auto items = object_at(c, 0);
     builder<member> result{c, items.size()};
     for (const member& item : items)
-        if (c.by.satisfies(node_at(c, 1), {value::of(item.key), item.what})) result.add(item);
+        if (c.by.satisfies(node_at(c, 1), {value::of(item.key), item.what})) result.push(item);
     return object_value(result.items());
 }
 
@@ -97,7 +97,7 @@ value filter_values(const call& c) {
     const auto items = object_at(c, 0);
     builder<member> result{c, items.size()};
     for (const member& item : items)
-        if (c.by.satisfies(node_at(c, 1), {item.what, value::of(item.key)})) result.add(item);
+        if (c.by.satisfies(node_at(c, 1), {item.what, value::of(item.key)})) result.push(item);
     return object_value(result.items());
 }
 
@@ -112,13 +112,13 @@ value rewrite_descendants(const call& c, const value& parent, rewrite_rule rule)
         const auto items = elements(c, parent);
         builder<value> result{c, items.size()};
         for (std::size_t i = 0; i < items.size(); ++i)
-            if (const auto child = rule(c, rewrite_descendants(c, items[i], rule), index_value(i))) result.add(*child);
+            if (const auto child = rule(c, rewrite_descendants(c, items[i], rule), index_value(i))) result.push(*child);
         return array_value(result.items());
     }
     const auto items = fields(c, parent);
     builder<member> result{c, items.size()};
     for (const member& item : items)
-        if (const auto child = rule(c, rewrite_descendants(c, item.what, rule), value::of(item.key))) result.add({item.key, *child});
+        if (const auto child = rule(c, rewrite_descendants(c, item.what, rule), value::of(item.key))) result.push({item.key, *child});
     return object_value(result.items());
 }
 
@@ -157,7 +157,7 @@ struct key_flattener {
 
     void add(std::string_view key, const value& item) {
         const bool is_branch = item.is_object() || (enters_arrays && item.is_list());
-        if (!is_branch || is_empty_value(c, item)) return leaves.add({key, item});
+        if (!is_branch || is_empty_value(c, item)) return leaves.push({key, item});
         const machine::deeper level{c.by, c.at};
         if (item.is_object()) {
             for (const member& child : fields(c, item)) add(child_key(key, child.key), child.what);
@@ -171,7 +171,7 @@ struct key_flattener {
 value flatten_keys(const call& c) {
     const auto items = object_at(c, 0);
     if (c.size() > 2 && c[2].what != kind::boolean) reject_argument(c, 2, "a boolean");
-    key_flattener flattener{c, key_separator(c), c.size() > 2 && c[2].flag, {c, items.size()}};
+    key_flattener flattener{c, key_separator(c), c.size() > 2 && c[2].flag, builder<member>{c, items.size()}};
     for (const member& item : items) flattener.add(item.key, item.what);
     return object_without_collisions(c, flattener.leaves.items());
 }
@@ -179,27 +179,27 @@ value flatten_keys(const call& c) {
 value nest_keys(const call& c, std::span<const member> items, std::string_view separator) {
     const machine::deeper level{c.by, c.at};
     builder<value> heads{c, items.size()};
-    for (const member& item : items) heads.add(value::of(item.key.substr(0, place_of(separator, item.key))));
+    for (const member& item : items) heads.push(value::of(item.key.substr(0, place_of(separator, item.key))));
     const auto groups = groups_by_appearance(c, heads.items());
     builder<member> result{c, groups.size()};
     for (const auto group : groups) {
         const std::string_view head = heads.items()[group.front()].view();
         if (group.size() == 1 && items[group.front()].key == head) {
-            result.add(items[group.front()]);
+            result.push(items[group.front()]);
             continue;
         }
         builder<member> children{c, group.size()};
         for (const std::size_t position : group) {
             const member& item = items[position];
             if (item.key != head) {
-                children.add({item.key.substr(head.size() + separator.size()), item.what});
+                children.push({item.key.substr(head.size() + separator.size()), item.what});
             } else if (item.what.is_object()) {
-                for (const member& child : fields(c, item.what)) children.add(child);
+                for (const member& child : fields(c, item.what)) children.push(child);
             } else {
                 reject_collision(c, head);
             }
         }
-        result.add({head, nest_keys(c, children.items(), separator)});
+        result.push({head, nest_keys(c, children.items(), separator)});
     }
     return object_value(result.items());
 }

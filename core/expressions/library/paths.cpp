@@ -29,7 +29,7 @@ public:
                 call_.by.spend(call_.at, paths.size());
                 remainders.clear();
                 for (const field_path segments : paths) enter_element(segments, i, items.size(), remainders);
-                if (const auto child = visit_child(items[i], index_value(i), remainders.items())) result.add(*child);
+                if (const auto child = visit_child(items[i], index_value(i), remainders.items())) result.push(*child);
             }
             return array_value(result.items());
         }
@@ -39,7 +39,7 @@ public:
             call_.by.spend(call_.at, paths.size() * (1 + item.key.size() / 64));
             remainders.clear();
             for (const field_path segments : paths) enter_member(segments, item.key, remainders);
-            if (const auto child = visit_child(item.what, value::of(item.key), remainders.items())) result.add({item.key, *child});
+            if (const auto child = visit_child(item.what, value::of(item.key), remainders.items())) result.push({item.key, *child});
         }
         return object_value(result.items());
     }
@@ -50,28 +50,28 @@ public:
 private:
     static void enter_member(field_path segments, std::string_view key, builder<field_path>& remainders) {
         if (segments.front().what == segment_form::any_depth) {
-            remainders.add(segments);
+            remainders.push(segments);
             segments = segments.subspan(1);
         }
         const path_segment& head = segments.front();
-        if (head.what == segment_form::any_child || head.name == key) remainders.add(segments.subspan(1));
-        if (is_dotted_key(head, key)) remainders.add({});
+        if (head.what == segment_form::any_child || head.name == key) remainders.push(segments.subspan(1));
+        if (is_dotted_key(head, key)) remainders.push({});
     }
 
     static void enter_element(field_path segments, std::size_t position, std::size_t size, builder<field_path>& remainders) {
         const bool is_recursive = segments.front().what == segment_form::any_depth;
         const bool applies_to_each = segments.front().what == segment_form::name && !segments.front().index;
-        if (is_recursive || applies_to_each) remainders.add(segments);
+        if (is_recursive || applies_to_each) remainders.push(segments);
         if (is_recursive) segments = segments.subspan(1);
         const path_segment& head = segments.front();
-        if (head.what == segment_form::any_child || head.position_in(size) == position) remainders.add(segments.subspan(1));
+        if (head.what == segment_form::any_child || head.position_in(size) == position) remainders.push(segments.subspan(1));
     }
 
     // None removes the child.
     std::optional<value> visit_child(const value& child, const value& key, std::span<const field_path> remainders) {
         if (std::ranges::any_of(remainders, [](field_path rest) { return rest.empty(); })) {
             if (effect_ == action::omit) return std::nullopt;
-            if (effect_ == action::collect) matches_.add(child);
+            if (effect_ == action::collect) matches_.push(child);
             return effect_ == action::update ? call_.by.apply(node_at(call_, 2), {child, key}) : child;
         }
         if (remainders.empty() || !is_container(child)) return effect_ == action::pick ? std::nullopt : std::optional{child};
@@ -130,9 +130,9 @@ value write_at_path(const call& c, const value& parent, field_path segments, con
     if (parent.is_object() || (parent.is_null() && head.what == segment_form::name)) {
         const auto items = parent.is_null() ? std::span<const member>{} : fields(c, parent);
         builder<member> result{c, items.size() + 1};
-        for (const member& item : items) result.add(item);
+        for (const member& item : items) result.push(item);
         const std::size_t position = take_member(items, segments);
-        if (position == items.size()) result.add({head.name, {}});
+        if (position == items.size()) result.push({head.name, {}});
         value& child = result.items()[position].what;
         child = write_at_path(c, child, segments, content);
         return object_value(result.items());
@@ -141,8 +141,8 @@ value write_at_path(const call& c, const value& parent, field_path segments, con
         c.by.fail(c.at, '"' + abbreviated(head.name) + "\" cannot be set in a value of type " + std::string{type_name(parent.what)});
     const auto items = parent.is_null() ? std::span<const value>{} : elements(c, parent);
     builder<value> result{c, items.size() + 1};
-    for (const value& item : items) result.add(item);
-    if (head.index == std::ssize(items)) result.add({});
+    for (const value& item : items) result.push(item);
+    if (head.index == std::ssize(items)) result.push({});
     const auto position = head.position_in(result.items().size());
     if (!position)
         c.by.fail(c.at, "the index " + std::to_string(*head.index) + " is outside an array of length " + std::to_string(items.size()));
@@ -169,7 +169,7 @@ value select_paths(const call& c, path_selection::action effect, std::span<const
     builder<field_path> paths{c, arguments.size()};
     for (const value& argument : arguments) {
         const auto sources = argument.is_list() ? elements(c, argument) : std::span{&argument, 1};
-        for (const value& source : sources) paths.add(field_path_of(c, source));
+        for (const value& source : sources) paths.push(field_path_of(c, source));
     }
     return path_selection{c, effect}.visit(container_subject(c), paths.items());
 }
@@ -217,8 +217,8 @@ value rename_paths(const call& c) {
         if (!content) continue;
         if (source.size() > 1 && all_matches(c, source).size() > 1)
             c.by.fail(node_at(c, i), "the path is ambiguous: it matches both a nested field and a key with dots; write an array of keys");
-        sources.add(source);
-        targets.add({single_path(c, c[i + 1]), *content});
+        sources.push(source);
+        targets.push({single_path(c, c[i + 1]), *content});
     }
     value result = path_selection{c, path_selection::action::omit}.visit(original, sources.items());
     for (const auto& [target, content] : targets.items()) result = write_at_path(c, result, target, content);
@@ -233,7 +233,7 @@ value explode_path(const call& c) {
                             std::string{type_name(array.what)});
     const auto items = elements(c, array);
     builder<value> result{c, items.size()};
-    for (const value& item : items) result.add(write_at_path(c, c[0], segments, item));
+    for (const value& item : items) result.push(write_at_path(c, c[0], segments, item));
     return array_value(result.items());
 }
 

@@ -18,12 +18,12 @@ value sort_key(const call& c, const value& item) {
     if (item.is_list()) {
         const auto children = elements(c, item);
         builder<value> copy{c, children.size()};
-        for (const value& child : children) copy.add(sort_key(c, child));
+        for (const value& child : children) copy.push(sort_key(c, child));
         return array_value(copy.items());
     }
     const auto children = fields(c, item);
     builder<member> copy{c, children.size()};
-    for (const member& child : children) copy.add({child.key, sort_key(c, child.what)});
+    for (const member& child : children) copy.push({child.key, sort_key(c, child.what)});
     std::ranges::sort(copy.items(), {}, &member::key);
     return object_value(copy.items());
 }
@@ -65,13 +65,13 @@ int compare_keys(const call& c, const value& left, const value& right) {
 
 std::span<value> own_keys(const call& c, std::span<const value> items) {
     builder<value> result{c, items.size()};
-    for (const value& item : items) result.add(sort_key(c, item));
+    for (const value& item : items) result.push(sort_key(c, item));
     return result.items();
 }
 
 std::span<value> closure_keys(const call& c, std::span<const value> items) {
     builder<value> result{c, items.size()};
-    for (std::size_t i = 0; i < items.size(); ++i) result.add(sort_key(c, c.by.apply(node_at(c, 1), {items[i], index_value(i)})));
+    for (std::size_t i = 0; i < items.size(); ++i) result.push(sort_key(c, c.by.apply(node_at(c, 1), {items[i], index_value(i)})));
     return result.items();
 }
 
@@ -92,7 +92,7 @@ std::span<position_group> groups_by_key(const call& c, std::span<const value> ke
     while (!rest.empty()) {
         std::size_t size = 1;
         while (size < rest.size() && compare_keys(c, keys[rest.front()], keys[rest[size]]) == 0) ++size;
-        groups.add(rest.first(size));
+        groups.push(rest.first(size));
         rest = rest.subspan(size);
     }
     return groups.items();
@@ -100,7 +100,7 @@ std::span<position_group> groups_by_key(const call& c, std::span<const value> ke
 
 value elements_at(const call& c, std::span<const value> items, position_group positions) {
     builder<value> result{c, positions.size()};
-    for (const std::size_t position : positions) result.add(items[position]);
+    for (const std::size_t position : positions) result.push(items[position]);
     return array_value(result.items());
 }
 
@@ -139,7 +139,7 @@ value group_by(const call& c) {
     const auto items = array_at(c, 0);
     const auto groups = groups_by_key(c, closure_keys(c, items));
     builder<value> result{c, groups.size()};
-    for (const position_group group : groups) result.add(elements_at(c, items, group));
+    for (const position_group group : groups) result.push(elements_at(c, items, group));
     return array_value(result.items());
 }
 
@@ -151,7 +151,7 @@ value object_by_key(const call& c, bool is_count) {
     const auto groups = groups_by_appearance(c, names);
     builder<member> result{c, groups.size()};
     for (const position_group group : groups)
-        result.add({names[group.front()].view(), is_count ? index_value(group.size()) : items[group.back()]});
+        result.push({names[group.front()].view(), is_count ? index_value(group.size()) : items[group.back()]});
     return object_value(result.items());
 }
 
@@ -161,7 +161,7 @@ value count_by(const call& c) { return object_by_key(c, true); }
 value first_of_each_key(const call& c, std::span<const value> items, std::span<const value> keys) {
     const auto groups = groups_by_appearance(c, keys);
     builder<value> result{c, groups.size()};
-    for (const position_group group : groups) result.add(items[group.front()]);
+    for (const position_group group : groups) result.push(items[group.front()]);
     return array_value(result.items());
 }
 
@@ -184,7 +184,7 @@ value filter_by_membership(const call& c, bool keeps_members) {
         const value key = sort_key(c, item);
         const auto match = std::ranges::partition_point(positions, [&](std::size_t i) { return compare_keys(c, others[i], key) < 0; });
         const bool is_member = match != positions.end() && compare_keys(c, others[*match], key) == 0;
-        if (is_member == keeps_members) result.add(item);
+        if (is_member == keeps_members) result.push(item);
     }
     return array_value(result.items());
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "core/expressions/functions.hpp"
+#include "core/expressions/library/builder.hpp"
 #include "core/expressions/machine.hpp"
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 namespace mqb::core::expressions::text_library {
 
 __extension__ using wide_integer = __int128;
+using library::builder;
 using prepared_data = std::shared_ptr<const void>;
 using choice_names = std::span<const std::string_view>;
 
@@ -45,35 +47,6 @@ prepared_data prepare_choice(const call_site& site) {
     check_choice(site, Index, Names);
     return nullptr;
 }
-
-// An array that grows in the arena.
-template <class T>
-class builder {
-public:
-    explicit builder(const call& c, std::size_t capacity = 4) : memory_(c.by.memory()), storage_(memory_.array<T>(capacity)) {}
-
-    // Adds elements for the caller to fill.
-    std::span<T> extend(std::size_t count) {
-        if (count > storage_.size() - size_) grow(count);
-        size_ += count;
-        return storage_.subspan(size_ - count, count);
-    }
-    void push(const T& item) { extend(1)[0] = item; }
-    [[nodiscard]] std::size_t size() const noexcept { return size_; }
-    [[nodiscard]] std::span<T> items() const noexcept { return storage_.first(size_); }
-    [[nodiscard]] value finish() const noexcept { return value::of(std::span<const T>{items()}); }
-
-private:
-    [[gnu::noinline]] void grow(std::size_t count) {
-        const std::span<T> larger = memory_.array<T>(std::max(size_ + count, size_ * 2));
-        std::copy_n(storage_.data(), size_, larger.data());
-        storage_ = larger;
-    }
-
-    arena& memory_;
-    std::span<T> storage_;
-    std::size_t size_ = 0;
-};
 
 class text_builder : public builder<char> {
 public:
