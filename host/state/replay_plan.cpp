@@ -47,6 +47,7 @@ replay_screen::replay_screen(const core::route_definition& route, bool is_route_
         stages_.push_back({middleware.type + ": ", counts});
         if (counts && is_route_running && option_of(middleware, "consistency") == "single_writer") has_other_writer_ = true;
         if (is_route_running && stores_windows(middleware)) has_running_windows_ = true;
+        if (middleware.type == "window" && !stores_windows(middleware)) has_unstored_windows_ = true;
     }
 }
 
@@ -93,6 +94,8 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     if (std::any_of(names_stage ? std::next(failed) : stages_.begin(), stages_.end(), [](const stage& s) { return s.counts; }))
         return "the input's aggregate middleware may have counted it already (use --force to count it again, or --unchanged to bypass "
                "the input middlewares)";
+    if (has_unstored_windows_)
+        return "the route keeps its windows in memory, so a replay would send a second, partial result (use --force to send it)";
     if (has_running_windows_) return "the running route is the only writer of its windows (stop the host and replay with the route file)";
     if (has_other_writer_)
         return "the running route is the single_writer of its aggregate state (stop the host and replay with the route file)";

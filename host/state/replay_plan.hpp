@@ -40,6 +40,7 @@ private:
     std::vector<stage> stages_;  // from the last that a message passes to the first
     bool has_other_writer_ = false;
     bool has_running_windows_ = false;
+    bool has_unstored_windows_ = false;
     const bool has_handler_;
     mutable std::mutex mutex_;
     std::map<std::string_view, tally> skipped_;  // by reason
