@@ -249,11 +249,12 @@ void renderer::put(task& t, const template_part& part, std::string_view text, bo
         const bool takes_separators = part.through == token_filter::raw || t.code.parts.size() == 1;
         const bool is_reserved = text.empty() || (t.to.size() == t.begin && text.front() == '$');
         const bool takes_any_name = t.code.takes_any_name && t.code.parts.size() == 1;
-        if ((is_reserved && !takes_any_name) || std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }) ||
-            (!takes_separators && text.find_first_of(t.code.separators) != std::string_view::npos))
-            return t.lacks(
-                lack::value,
-                "it is not valid in a destination name (it is empty, starts with $, or contains a separator or a control character)");
+        if (is_reserved && !takes_any_name)
+            return t.lacks(lack::value, "it is not valid in a destination name (it is empty or starts with $)");
+        if (std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }))
+            return t.lacks(lack::value, "it is not valid in a destination name (it contains a control character)");
+        if (!takes_separators && text.find_first_of(t.code.separators) != std::string_view::npos)
+            return t.lacks(lack::value, "it is not valid in a destination name (it contains a separator, which `| raw` would allow)");
     }
     const bool escapes = t.code.escapes_json && !is_plain && part.through == token_filter::none;
     if (!t.has_room(escapes ? escaped_size(text) : text.size())) return;

@@ -200,6 +200,24 @@ TEST_CASE("in a URL a value is percent-encoded and cannot set the origin") {
         CHECK(compile(source, escaping::url).has_error());
 }
 
+TEST_CASE("the result of an expression obeys the rules of URLs and destinations") {
+    trial t{R"({"a":"X/Y"})"};
+    CHECK(t("http://h/${expr:a == '?' ? 1 : lower(a)}?q=${expr:[1, 2]}", escaping::url) == "http://h/x%2Fy?q=%5B1%2C2%5D");
+    CHECK(t("http://h/${expr:lower(a) | raw}", escaping::url) == "http://h/x/y");
+    CHECK(compile("http://${expr:'/' + a}/", escaping::url).has_error());
+    const auto destination = [&](std::string_view source) {
+        const text_template compiled = compile_destination(source, "/").value();
+        std::string name;
+        const rendering outcome = t.by.append(name, compiled, t.of);
+        return outcome.is_whole() ? name : why_not(compiled, outcome);
+    };
+    CHECK(destination("${expr:lower(a)}") == "x/y");
+    CHECK(destination("t/${expr:lower(a) | raw}") == "t/x/y");
+    CHECK(destination("t/${expr:lower(a)}").ends_with("which `| raw` would allow)"));
+    CHECK(destination("${expr:'$SYS'}/t").ends_with("starts with $)"));
+    CHECK(destination("t/${expr:'\\n'}").ends_with("a control character)"));
+}
+
 TEST_CASE("in a path a value is a part of one name") {
     trial t{R"({"a":"DE","slash":"../x","deep":"a/b","dot":".","dots":"..","empty":"","zero":"a\u0000b","o":{"k":"a/b"},"n":1.5})"};
     const auto path = [&](std::string_view source) { return t(source, escaping::path); };
