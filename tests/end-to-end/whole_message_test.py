@@ -138,13 +138,14 @@ class Templates(Case):
             {"step": {"metadata": {"set": {"k": template}}}},
             {"step": {"lookup": {"from": {"static": "1"}, "payload": template, "into": "b"}}},
             {"step": {"lookup": {"from": {"static": template}, "into": "b"}}},
-            {"step": {"aggregate": {"key": "${payload:at}", "expression": "d(at)", "into": "b"}}},
+            {"step": {"aggregate": {"key": "${payload:at}", "expression": "d(at)", "into": "b", "consistency": "single_writer"}}},
             {"output": {"file": {"path": f"years/{template}.jsonl"}}},
         ):
             with self.subTest(options):
                 self.drain(['{"at":"2026-03-01T10:00:00.123456Z"}'] * 2, **options)
                 self.assertEqual(self.log.count("cut a time to milliseconds"), 1, self.log)
-        self.assertIn("write $root", self.check({"aggregate": {"key": "${payload:k}", "expression": "this.a", "into": "b"}}, code=0))
+        aggregate = {"key": "${payload:k}", "expression": "this.a", "into": "b", "consistency": "single_writer"}
+        self.assertIn("write $root", self.check({"aggregate": aggregate}, code=0))
 
     def test_check_warns_of_a_mistyped_token(self):
         for prefix, meant in (("meta", "metadata"), ("exp", "expr"), ("paylod", "payload")):
