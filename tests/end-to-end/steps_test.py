@@ -213,6 +213,11 @@ class OtherTools(StepsCase):
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(text, done.stderr)
 
+    def test_a_new_route_explains_a_built_in_endpoint(self):
+        done = self.bridge("new", "route", "load", "-", "--to", "switch")
+        self.assertEqual(done.returncode, 2)
+        self.assertIn('"switch" is built in', done.stderr)
+
     def test_N16_U36_a_new_route_is_short(self):
         text = self.bridge("new", "route", "load", "-", "--from", "nats", "--to", "postgres").stdout
         self.assertLess(text.count("\n"), 45, text)

@@ -147,10 +147,16 @@ int new_route(const new_route_options& options) {
         return exit_bad_input;
     }
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
+    config::known_types built_in;
+    add_built_in(built_in);
     std::string text = "routes:\n  " + options.name + ":\n";
     for (const core::side which : {core::consumer_side, core::publisher_side}) {
         const bool is_input = which == core::consumer_side;
         const std::string& type = is_input ? options.from : options.to;
+        if (built_in.endpoints.find(type)) {
+            std::cerr << "new route: \"" << type << "\" is built in; start with a plugin's endpoint, such as file, and replace it\n";
+            return exit_bad_input;
+        }
         const auto factory = catalogue.find_endpoint(type);
         const auto schema = config::read_schema(factory ? (*factory)->schema() : "{}");
         if (!factory || !schema || ((*factory)->sides() & which) == 0) {
