@@ -124,7 +124,7 @@ std::string duration_text(nanosecond_count duration) {
     std::string text = duration < 0 ? "-" : "";
     nanosecond_count rest = duration < 0 ? -duration : duration;
     for (const char* const name : {"d", "h", "m"}) {
-        const std::int64_t length = *fixed_unit_length(name);
+        const std::int64_t length = fixed_unit_length(name).value();
         if (rest >= length) text.append(std::to_string(static_cast<std::int64_t>(rest / length))).append(name);
         rest %= length;
     }

@@ -140,7 +140,7 @@ private:
 
     // InfluxDB refuses a field that changes its type, and most producers of flat JSON write 21.0 as 21.
     field_type type_of(const column& field) const {
-        if (const auto type = options_.types.find(field.name); type != options_.types.end()) return *field_type_named(type->second);
+        if (const auto type = options_.types.find(field.name); type != options_.types.end()) return field_type_named(type->second).value();
         if (const auto type = point_types_.find(field.name); type != point_types_.end()) return type->second;
         if (field.value->is(json_kind::text)) return field_type::string;
         if (field.value->is(json_kind::boolean)) return field_type::boolean;

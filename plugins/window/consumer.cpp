@@ -194,7 +194,7 @@ std::optional<std::int64_t> consumer::idle_deadline() const {
 // Only existing windows close, so a backlog that arrives after an outage is late for no others.
 void consumer::close_idle_windows() {
     for (auto deadline = idle_deadline(); deadline && *deadline <= now(); deadline = idle_deadline()) {
-        const std::int64_t start = *table_.first_open();
+        const std::int64_t start = table_.first_open().value();
         idle_origin_ = std::min(idle_origin_, start);
         closed_while_idle_ = start + layout_.size;
         table_.close_until(closed_while_idle_);

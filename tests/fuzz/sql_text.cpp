@@ -9,11 +9,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const bool has_special =
         std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\'; });
     if (may_need_escapes(text) != has_special) std::abort();
+    if (query.find("expr#") != query.npos) return 0;  // needs a host
     mqb_message message{};
     message.payload = mqb::sdk::borrowed(text.substr(query.size()));
     try {
         query_template parsed("query", query, static_cast<dialect>(size % 3), "t");
-        if (parsed.bind(mqb::sdk::message_view(&message)).size() != parsed.parameter_count()) std::abort();
+        if (parsed.bind({}, mqb::sdk::message_view(&message)).size() != parsed.parameter_count()) std::abort();
     } catch (const mqb::sdk::failure&) { return 0; }
     return 0;
 }

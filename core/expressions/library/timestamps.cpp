@@ -136,7 +136,7 @@ value date_from_text(const call& c) {
     if (c.size() == 1) return value::of(date_subject(c));
     const std::string_view source = text_argument(c, 0);
     const zone z = c.size() > 2 ? zone_argument(c, 2) : nullptr;
-    const dst_choice choice = c.size() > 3 ? *choice_named(checked_text(c, 3, choice_problem)) : dst_choice::compatible;
+    const dst_choice choice = c.size() > 3 ? choice_named(checked_text(c, 3, choice_problem)).value() : dst_choice::compatible;
     const std::span<const value> formats = c[1].is_list() ? c.by.elements_of(c.at, c[1]) : c.arguments.subspan(1, 1);
     parsed_date furthest{.problem = "the list of formats is empty", .offset = 0};
     for (const value& candidate : formats) {
