@@ -35,6 +35,11 @@ struct config : conversion::common_config, record_settings {
                 .value("hex", float_format::hex)
                 .value("ieee", float_format::ieee)
                 .doc("The format of COMP-1 and COMP-2 fields. The default is `hex`, or `ieee` for the dialect `gnucobol`."),
+            option("variable_tables", &config::variable_tables)
+                .value("compact", table_storage::compact)
+                .value("padded", table_storage::padded)
+                .doc("Whether an OCCURS DEPENDING ON table ends after its last element, or always has its maximum size. If unset, it is "
+                     "`compact`, and a record that looks padded is reported."),
             option("decimal_comma", &config::decimal_comma)
                 .by_default(false)
                 .doc("Whether the program declares DECIMAL-POINT IS COMMA, which affects edited pictures."),

@@ -2,6 +2,8 @@
 
 #include <mqb/sdk/broker/destination.hpp>
 
+#include <strings.h>
+
 #include <utility>
 
 namespace mqb::copybook {
@@ -34,6 +36,7 @@ encoder::encoder(std::string_view source, record_settings settings)
 }
 
 void encoder::convert(std::string_view payload, std::string& record) {
+    if (std::exchange(is_first_, false) && !layout_.root().source_warning.empty()) warn(layout_.root().source_warning);
     const sdk::json_value& object = reader_.read(payload);
     if (!object.is(sdk::json_kind::object)) throw sdk::rejected("the payload must be a JSON object, but is ", sdk::name_of(object.kind));
     record_.clear();
@@ -70,6 +73,26 @@ void encoder::collect_members(const item& group, const sdk::json_value* object) 
             throw sdk::rejected("the copybook has no field ", sdk::broker::quoted(member.name),
                                 " here; rename or remove the key, or set `ignore_unknown_keys: true`");
     }
+    if (settings_.ignore_unknown_keys && !has_reported_keys_ && !object->members.empty()) report_ignored_keys(group, *object);
+}
+
+void encoder::report_ignored_keys(const item& group, const sdk::json_value& object) {
+    bool has_known_key = false;
+    for (const auto& [key, index] : states_[group.index].members) {
+        if (states_[index].value) {
+            has_known_key = true;
+            continue;
+        }
+        for (const sdk::json_member& member : object.members) {
+            if (member.name.size() != key.size() || strncasecmp(member.name.data(), key.data(), key.size()) != 0) continue;
+            has_reported_keys_ = true;
+            return warn(sdk::join("the key ", sdk::broker::quoted(member.name), " is ignored, because the field is spelled ", key));
+        }
+    }
+    if (has_known_key) return;
+    has_reported_keys_ = true;
+    warn(sdk::join("no key of an object is in the copybook, so only defaults are written; its first key is ",
+                   sdk::broker::quoted(object.members.front().name)));
 }
 
 void encoder::write_item(const item& entry) {
@@ -91,6 +114,7 @@ void encoder::write_table(const item& table, const sdk::json_value* array) {
         throw sdk::rejected("the array has ", given, " elements, but ", table.counter->name, " is ", count);
     for (std::size_t occurrence = 0; occurrence < count; ++occurrence)
         write_occurrence(table, occurrence, occurrence < given ? &array->items[occurrence] : nullptr);
+    if (settings_.variable_tables == table_storage::padded) cursor_.skip_unused(table, count);
 }
 
 // A counter that the JSON or another table has set is left as it is.
@@ -165,6 +189,7 @@ void encoder::check_variants(const item& entry, std::size_t& next_definition) {
         }
         cursor_.leave(entry, start);
     }
+    if (settings_.variable_tables == table_storage::padded) cursor_.skip_unused(entry, count);
 }
 
 }  // namespace mqb::copybook

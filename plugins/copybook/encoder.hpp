@@ -23,6 +23,7 @@ private:
     void set_counter(const item& table, std::size_t count);
     std::size_t occurrences_of(const item& entry);
     void collect_members(const item& group, const sdk::json_value* object);
+    void report_ignored_keys(const item& group, const sdk::json_value& object);
     const item& given_definition(const item& choice) const;
     std::string_view given_key(const item& entry) const;
     void check_variants(const item& entry, std::size_t& next_definition);
@@ -44,6 +45,8 @@ private:
     std::vector<item_state> states_;        // by item::index
     std::vector<const item*> definitions_;  // those that were written, in order
     std::string record_;
+    bool is_first_ = true;
+    bool has_reported_keys_ = false;
 };
 
 }  // namespace mqb::copybook

@@ -62,6 +62,10 @@ field_codec::field_codec(const record_settings& settings)
 
 void field_codec::append_json(const item& field, std::string_view bytes, std::string& json) {
     if (!field.is_number()) {
+        if (settings_.blank_as_null && text_.is_utf8() && is_filled_with(bytes, '\xff')) {
+            json += "null";
+            return;
+        }
         const std::string_view text = text_.decode(bytes, field.format.type == category::national_text);
         return sdk::append_json_text(json, settings_.trim ? without_padding(field, text) : text);
     }
@@ -194,6 +198,10 @@ void field_codec::write_json(const item& field, const sdk::json_value& value, st
     const bool is_null = value.is(sdk::json_kind::null);
     if (!is_null && !value.is(sdk::json_kind::text) && !value.is(sdk::json_kind::number))
         throw sdk::rejected("expected ", field.is_number() ? "a number" : "a string", ", but found ", sdk::name_of(value.kind));
+    if (field.format.is_external_float && !value.text.empty()) {
+        const bool has_form = value.is(sdk::json_kind::text) && value.text.size() == field.size;
+        if (!has_form) throw sdk::rejected("expected a string in the form of PIC ", field.picture_text);
+    }
     if (!field.is_number()) return write_text(field, value.text, bytes);
     if (!is_null) return write_number(field, value.text, bytes);
     if (field.usage != storage::display && field.usage != storage::packed) throw sdk::rejected("a number of this USAGE cannot be null");

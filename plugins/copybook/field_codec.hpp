@@ -29,6 +29,7 @@ public:
     void write_default(const item& field, std::span<char> bytes);
 
     std::string number_text(const literal& value) const;
+    bool is_ebcdic() const noexcept { return text_.is_ebcdic(); }
     char space() const noexcept { return text_.byte_of(' '); }
 
 private:

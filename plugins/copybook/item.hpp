@@ -66,6 +66,7 @@ struct item {
     std::optional<literal> initial_value;
     std::vector<condition_name> conditions;
     std::vector<item> children;
+    std::string source_warning;  // only in the root
 
     // Set by the layout. Offsets and sizes are those of a record whose tables are full.
     std::size_t index = 0;  // in source order

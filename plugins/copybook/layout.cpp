@@ -106,8 +106,19 @@ void describe_field(item& field, const record_settings& settings) try {
 
 bool has_named_item(const item& entry) { return !entry.name.empty() || std::ranges::any_of(entry.children, has_named_item); }
 
+// Keeps a generated key such as A_2 from taking a declared name.
+void reserve_names(const item& group, std::map<std::string, std::size_t>& uses) {
+    for (const item& child : group.children) {
+        if (!child.name.empty())
+            uses.try_emplace(child.name, 0);
+        else if (!child.is_table())
+            reserve_names(child, uses);
+    }
+}
+
 // `uses` counts the keys of the enclosing JSON object.
 void assign_keys(item& group, std::map<std::string, std::size_t>& uses) {
+    reserve_names(group, uses);
     for (item& child : group.children) {
         const bool needs_key = !child.name.empty() || (child.is_table() && has_named_item(child));
         if (!needs_key) {
@@ -116,7 +127,12 @@ void assign_keys(item& group, std::map<std::string, std::size_t>& uses) {
         }
         const std::string name = child.name.empty() ? "FILLER" : child.name;
         child.key = name;
-        while (!uses.try_emplace(child.key, 1).second) child.key = sdk::join(name, '_', ++uses[name]);
+        std::size_t& count = uses[name];
+        if (count == 0) {
+            count = 1;
+        } else {
+            while (!uses.try_emplace(child.key, 1).second) child.key = sdk::join(name, '_', ++count);
+        }
         std::map<std::string, std::size_t> inner_uses;
         assign_keys(child, inner_uses);
     }
@@ -202,7 +218,12 @@ void layout::place_children(item& group, const record_settings& settings) {
         if (is_sequence && child.has_variable_size) has_variable_child = true;
     }
     if (has_variable_child) group.has_variable_size = true;
-    if (group.is_table()) group.size = aligned(group.size, group.alignment);
+    if (!group.is_table()) return;
+    const std::size_t slack = aligned(group.size, group.alignment) - group.size;
+    if (slack > 0 && settings.dialect == compiler::gnucobol)
+        throw item_error(group, sdk::join("SYNC needs slack bytes in each element; declare them as FILLER PIC X(", slack,
+                                          "). GnuCOBOL 3.1 puts them before the last field"));
+    group.size += slack;
 }
 
 void layout::link_counter(item& table) const try {

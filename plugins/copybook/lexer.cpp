@@ -177,6 +177,21 @@ std::vector<margins> possible_margins(std::string_view source) {
     return fixed_forms;
 }
 
+std::string margin_warning(std::string_view source, margins columns) {
+    constexpr std::size_t identification_width = card_width - sequence_width - code_width;
+    if (columns.width == SIZE_MAX) return {};
+    std::size_t number = 0;
+    for (const std::string& line : source_lines(source)) {
+        ++number;
+        const std::string_view card = first_columns(line, columns.skipped + columns.width);
+        const std::string_view excess = std::string_view(line).substr(card.size());
+        if (excess.empty() || excess.size() == identification_width || is_comment(card.substr(columns.skipped))) continue;
+        if (card.ends_with(' ') || card.ends_with('.') || excess.starts_with(' ') || card.find("*>") != std::string_view::npos) continue;
+        return sdk::join("line ", number, " of the copybook has a word that is cut at column 72; break the line if the rest is code");
+    }
+    return {};
+}
+
 std::vector<token> tokenize(std::string_view source, margins columns) {
     line_joiner joiner;
     std::size_t number = 0;

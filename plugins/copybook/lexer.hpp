@@ -30,6 +30,8 @@ struct margins {
 std::vector<margins> possible_margins(std::string_view source);
 // The last token is `end`. Throws source_error.
 std::vector<token> tokenize(std::string_view source, margins columns);
+// A warning about the first word that the right margin cuts, or nothing.
+std::string margin_warning(std::string_view source, margins columns);
 
 std::string upper_case(std::string_view text);
 bool is_digits(std::string_view text) noexcept;

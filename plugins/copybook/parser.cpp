@@ -262,7 +262,9 @@ item parse_copybook(std::string_view source) {
     std::exception_ptr first_error;
     for (const margins columns : possible_margins(source)) {
         try {
-            return entry_parser(tokenize(source, columns)).parse();
+            item root = entry_parser(tokenize(source, columns)).parse();
+            root.source_warning = margin_warning(source, columns);
+            return root;
         } catch (const source_error&) {
             if (!first_error) first_error = std::current_exception();
         }

@@ -95,7 +95,8 @@ picture parse_picture(std::string_view text, bool has_decimal_comma) {
     std::string symbols = expand_symbols(text, result.length);
     const auto has_only = [&symbols](std::string_view allowed) { return symbols.find_first_not_of(allowed) == std::string::npos; };
     if (has_any(symbols, "XA") && has_only("XA9B0/")) return result;
-    if (has_any(symbols, "E") && has_only("+-9.,E")) return result;
+    result.is_external_float = has_any(symbols, "E") && has_only("+-9.,E");
+    if (result.is_external_float) return result;
     if (has_any(symbols, "N") && has_only("NB0/")) {
         result.type = category::national_text;
         return result;

@@ -15,6 +15,7 @@ struct picture {
     std::size_t length = 0;  // in characters
     std::size_t digits = 0;
     int scale = 0;  // the value is the digits divided by ten to this power
+    bool is_external_float = false;
     bool is_signed = false;
 
     // Of an edited number: a symbol for each character. `Z` is any digit that can be suppressed, and `F` starts a floating string.

@@ -38,6 +38,13 @@ public:
             offset = start + aligned(offset - start, entry.alignment);
     }
 
+    // Moves past the elements of a padded table that follow the first `count`.
+    void skip_unused(const item& table, std::size_t count) noexcept {
+        if (!table.counter) return;
+        if (table.kind == item_kind::field) offset = aligned(offset, table.alignment);
+        offset += (table.max_occurs - count) * table.size;
+    }
+
     // The bytes of a control field, or nothing if the record is too short.
     std::string_view bytes_of(const item& field, std::string_view record) const {
         return offset_of(field) + field.size <= record.size() ? record.substr(offset_of(field), field.size) : std::string_view();

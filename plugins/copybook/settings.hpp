@@ -9,6 +9,7 @@ inline constexpr std::size_t max_record_size = 16 << 20;
 
 enum class compiler { ibm, gnucobol };
 enum class float_format { hex, ieee };
+enum class table_storage { compact, padded };
 
 struct variant_rule {
     std::string use;
@@ -32,6 +33,7 @@ struct record_settings {
     compiler dialect = compiler::ibm;
     std::optional<std::string> encoding;
     std::optional<float_format> floats;
+    std::optional<table_storage> variable_tables;
     std::optional<std::string> record;
     std::vector<variant_rule> variants;
     std::optional<std::uint64_t> record_bytes;

@@ -26,6 +26,8 @@ text_codec::text_codec(const std::string& encoding) {
     fill_tables(is_ebcdic_ ? ccsid_us_ebcdic : ccsid_utf8, symbols_, symbol_bytes_);
 }
 
+bool text_codec::is_utf8() const noexcept { return ccsid_ == ccsid_utf8; }
+
 void text_codec::fill_tables(int ccsid, byte_table& to_ascii, byte_table& from_ascii) {
     for (unsigned code = ' '; code <= '~'; ++code) {
         const std::string letter(1, static_cast<char>(code));
@@ -46,7 +48,7 @@ bool text_codec::translate(std::string_view input, const byte_table& table) {
 }
 
 std::string_view text_codec::convert(std::string_view input, int from, int to) {
-    const auto result = converter_.convert(input, {.from = from, .to = to, .keeps_byte_order_mark = true});
+    const auto result = converter_.convert(input, {.from = from, .to = to, .keeps_byte_order_mark = true, .requires_round_trip = true});
     if (!result) throw sdk::rejected(converter_.error());
     return *result;
 }

@@ -20,6 +20,7 @@ public:
     // For the characters of numbers, which have the same bytes in every EBCDIC page. Any other byte gives one that no number has.
     char symbol_of(char byte) const noexcept { return symbols_[static_cast<unsigned char>(byte)]; }
     char byte_of(char symbol) const noexcept { return symbol_bytes_[static_cast<unsigned char>(symbol)]; }
+    bool is_utf8() const noexcept;
     bool is_ebcdic() const noexcept { return is_ebcdic_; }
 
 private:

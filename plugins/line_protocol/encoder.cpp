@@ -37,6 +37,7 @@ private:
     struct column {
         std::string name;
         const sdk::json_value* value;
+        const std::string* enclosing_type = nullptr;  // from `types`, for the nearest array or object around the value
     };
 
     void append_point(std::string& line, const sdk::json_value& point) {
@@ -106,7 +107,7 @@ private:
     }
 
     // A nested value is named by its path. Paths repeat their keys, so the size of the JSON does not bound their size.
-    void collect_value(std::string name, const sdk::json_value& value, section target) {
+    void collect_value(std::string name, const sdk::json_value& value, section target, const std::string* enclosing_type = nullptr) {
         name_bytes_ += name.size();
         if (name_bytes_ > options_.max_bytes) throw sdk::rejected("the names of the nested values alone exceed max_bytes");
         if (target == section::flat) {
@@ -115,14 +116,18 @@ private:
             if (is_taken && !is_tag) return;
             if (is_tag) target = section::tags;
         }
+        if (!value.members.empty() || !value.items.empty()) {
+            if (const auto type = options_.types.find(name); type != options_.types.end()) enclosing_type = &type->second;
+        }
         if (value.is(json_kind::object)) {
-            for (const auto& [key, member] : value.members) collect_value(sdk::join(name, '.', key), member, target);
+            for (const auto& [key, member] : value.members) collect_value(sdk::join(name, '.', key), member, target, enclosing_type);
         } else if (value.is(json_kind::array)) {
-            for (std::size_t i = 0; i < value.items.size(); ++i) collect_value(sdk::join(name, '.', i), value.items[i], target);
+            for (std::size_t i = 0; i < value.items.size(); ++i)
+                collect_value(sdk::join(name, '.', i), value.items[i], target, enclosing_type);
         } else if (target == section::tags) {
             tags_.push_back({std::move(name), &value});
         } else if (!value.is(json_kind::null)) {
-            fields_.push_back({std::move(name), &value});
+            fields_.push_back({std::move(name), &value, enclosing_type});
         }
     }
 
@@ -141,6 +146,7 @@ private:
     // InfluxDB refuses a field that changes its type, and most producers of flat JSON write 21.0 as 21.
     field_type type_of(const column& field) const {
         if (const auto type = options_.types.find(field.name); type != options_.types.end()) return field_type_named(type->second).value();
+        if (field.enclosing_type) return field_type_named(*field.enclosing_type).value();
         if (const auto type = point_types_.find(field.name); type != point_types_.end()) return type->second;
         if (field.value->is(json_kind::text)) return field_type::string;
         if (field.value->is(json_kind::boolean)) return field_type::boolean;

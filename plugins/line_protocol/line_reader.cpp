@@ -32,6 +32,9 @@ std::string float_json(std::string_view word) {
     double number = 0;
     const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
     if (error != std::errc() || end != word.data() + word.size() || !std::isfinite(number)) return {};
+    // Arithmetic in a later step keeps a fraction, but not an exponent.
+    if (word.find_first_of("eE") != std::string_view::npos && number == std::trunc(number) && std::abs(number) < 0x1p63)
+        return sdk::join(std::signbit(number) ? "-" : "", static_cast<std::int64_t>(std::abs(number)), ".0");
     std::string json = conversion::is_json_number(word) ? std::string(word) : sdk::join(number);
     if (is_integer_literal(json)) json += ".0";
     return json;

@@ -69,7 +69,7 @@ std::string_view transcoder::to_utf8(std::string_view document) {
 void transcoder::from_utf8(std::string& document) {
     if (writes_utf8()) return;
     if (configured_ccsid_ == utf16_with_mark) document.insert(0, utf8_mark);
-    const auto bytes = tables_.convert(document, utf8, *configured_ccsid_);
+    const auto bytes = tables_.convert(document, {.from = utf8, .to = configured_ccsid_.value(), .requires_round_trip = true});
     if (!bytes) throw sdk::rejected("the document cannot be written in `encoding`: ", tables_.error());
     document = *bytes;
 }

@@ -95,7 +95,11 @@ void parser::check_node(pugi::xml_node node, int depth) {
         throw error_at(offset_of(value.data()), R"(a comment contains "--")");
     if (type != pugi::node_pcdata) return;
     if (value.find("]]>") != not_found) throw error_at(offset_of(value.data()), R"(text contains "]]>" outside a CDATA section)");
+    if (value.find('&') == not_found) return;
     resolve_references(value);
+    // An empty CDATA section marks escaped whitespace as content. Serializers also escape the CR of a line end, which is not content.
+    const bool is_escaped_space = is_blank(node.value()) && resolved_.find('\r') == not_found;
+    if (is_escaped_space && node.parent().insert_child_before(pugi::node_cdata, node).empty()) throw std::bad_alloc();
 }
 
 void parser::check_element(pugi::xml_node element, int depth) {

@@ -38,6 +38,7 @@ class Copybook(bridge.Case):
         self.write("out", "")
         running = self.start("run", "--drain", route)
         running.end()
+        self.log = running.text
         self.assertEqual(running.ledgers()["r"]["dead_lettered"], len(errors), running.text)
         letters = self.bridge("dlq", "list", "--json").stdout if errors else ""
         for error in errors:
@@ -140,6 +141,47 @@ class Records(Copybook):
         self.assertEqual(self.decode([b"2a"], record="ROW", pad_short_records=True, trim=False, **options), ['{"T":2,"A":"a  "}'])
         self.assertEqual(self.encode(['{"ROW":{"x":1}}'], record_bytes=6, ignore_unknown_keys=True, **options), with_rdw([b"2     "]))
 
+    def test_padding_is_never_read_as_a_value(self):
+        for clause in ("PIC 9(4) COMP", "COMP-1", "PIC 9(4) COMP-6", "PIC N"):
+            options = {"layout": f"05 A PIC X. 05 N {clause}.", "pad_short_records": True}
+            self.assertEqual(self.decode([b"\xc1"], ["too short: it has 1"], **options), [])
+            self.assertEqual(self.decode([b"\xc1", b"\xc1\1"], ["it has 2"], blank_as_null=True, **options), ['{"A":"A","N":null}'])
+
+    def test_a_field_after_a_padded_table(self):
+        options = {"layout": "05 N PIC 9. 05 A PIC X OCCURS 1 TO 3 DEPENDING ON N. 05 Z PIC XX.", "dialect": "gnucobol"}
+        line = '{"N":1,"A":["a"],"Z":"ZZ"}'
+        self.assertEqual(self.decode([b"1a  ZZ", b"1aZZ  "], ["set `variable_tables`"], **options), [line])
+        self.assertIn("`compact` (logged once)", self.log)
+        self.assert_both_ways({b"1a  ZZ": line}, variable_tables="padded", **options)
+        self.assertEqual(self.decode([b"1aZZ??"], variable_tables="compact", **options), [line])
+        line = '{"N":1,"PART":[{"CARD":1234,"KIND":"D"}],"TOTAL":7}'
+        self.assert_both_ways({ebcdic("11234D" + " " * 10 + "07"): line}, layout=PAYMENT, variants=RULES, variable_tables="padded")
+
+    def test_text_that_would_change_is_rejected(self):
+        records = self.encode(['{"A":"¥"}', '{"A":"‾"}', '{"A":"円"}'], ["U+00A5", "U+203E"], layout="01 A PIC XX.", encoding="shift_jis")
+        self.assertEqual(records, with_rdw(["円".encode("shift_jis")]))
+        records = self.encode(['{"A":5}', '{"A":"+5.0E+00"}'], ["in the form of PIC"], layout="01 A PIC +9.9E+99.")
+        self.assertEqual(records, with_rdw([ebcdic("+5.0E+00")]))
+
+    def test_likely_mistakes_are_reported_once(self):
+        for line, warning in (('{"id":1,"NAME":"a"}', "is spelled ID"), ('{"x":1}', "only defaults")):
+            self.encode([line] * 2, layout=PART, ignore_unknown_keys=True)
+            self.assertEqual(self.log.count(warning), 1, self.log)
+        for record, options, warning in (
+            (b"abcd", {"layout": "01 A PIC X(4)."}, "looks like ASCII"),
+            ("Müllab  ".encode(), {"layout": "05 A PIC X(4). 05 B PIC X(4).", "encoding": "utf-8"}, "widths are bytes"),
+            (b"\x12\x3f", {"layout": "       01 A".ljust(64) + "PIC 99V99\n           COMP-3."}, "cut at column 72"),
+        ):
+            self.decode([record] * 2, **options)
+            self.assertEqual(self.log.count(warning), 1, self.log)
+        self.decode([with_rdw([b"AA", b"BB"])], ["block descriptor words"], layout="01 A PIC XX.")
+
+    def test_a_declared_name_keeps_its_key(self):
+        self.assert_both_ways({ebcdic("123"): '{"A":1,"A_3":2,"A_2":3}'}, layout="05 A PIC 9. 05 A PIC 9. 05 A_2 PIC 9.")
+
+    def test_high_values_in_utf8_can_be_null(self):
+        self.assertEqual(self.decode([b"\xff"], layout="01 A PIC X.", encoding="utf-8", blank_as_null=True), ['{"A":null}'])
+
     def test_source_forms_give_the_same_record(self):
         lines = [
             " 01  part.",
@@ -175,6 +217,7 @@ class Records(Copybook):
             ("05 A PIC X. 05 B REDEFINES A PIC XX.", {}, "A is shorter"),
             (PAYMENT, {"variants": [{"use": "CARD", "when": "TOTAL", "is": 1}]}, "TOTAL follows a table of variable length"),
             (PART, {"variants": [{"use": "ID"}]}, "ID neither redefines"),
+            ("01 A OCCURS 2. 05 B PIC 9(9) COMP SYNC. 05 C PIC X.", {"dialect": "gnucobol"}, "FILLER PIC X(3)"),
             (PART, {"encoding": "utf-16"}, "PIC N"),
         ):
             result = self.bridge("check", self.route({"to": "json", "layout": layout} | options))

@@ -51,6 +51,12 @@ class Text(Files):
             result = self.bridge("check", self.routes({"format": "csv", "encoding": encoding}))
             self.assertIn(problem, result.stdout + result.stderr, encoding)
 
+    def test_a_tombstone_that_jsonl_cannot_hold_is_named(self):
+        self.write("in", '{"message_id":1,"payload":"","metadata":{"mqb.kafka.tombstone":"true"}}\n')
+        route = {"input": {"file": {"path": "in"}}, "output": {"file": {"path": "out", "format": "jsonl"}}}
+        self.bridge("run", "--drain", self.write("r.json", json.dumps({"r": route})))
+        self.assertIn("on_tombstone", self.bridge("dlq", "list", "--json").stdout)
+
     def test_the_tail_of_ebcdic_text_is_found(self):
         source = GROUP | {"format": "raw", "encoding": "ibm1047", "read_from_tail": True}
         self.assertEqual(self.drain(b"\xc1\x15", source), "")

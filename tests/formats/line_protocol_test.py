@@ -100,6 +100,13 @@ class LineProtocol(conversion.Case):
         ]
         self.assert_converts(rows, to="json", flat=True, precision="s")
 
+    def test_a_type_covers_nested_values(self):
+        rows = [('{"v":[1,2],"vv":3}', "m v.0=1i,v.1=2,vv=3")]
+        self.assert_converts(rows, to="line_protocol", measurement="m", types={"v": "integer", "v.1": "float"})
+
+    def test_a_whole_float_with_an_exponent_gets_a_fraction(self):
+        self.assert_converts([("m a=-1e3,b=1e-3", '{"measurement":"m","a":-1000.0,"b":1e-3}')], to="json", flat=True)
+
     def test_no_points_and_several_points(self):
         self.assertEqual(self.convert(["# comment"], to="json"), [None])
         self.assert_converts([("m a=1\nm a=2", Rejected("an output cannot split"))], side="output", to="json")

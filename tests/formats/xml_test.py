@@ -165,6 +165,44 @@ class Xml(conversion.Case):
         self.drain(self.step(file("*.xml", delimiter="0x00"), to="json"), file("out"))
         self.assertEqual(self.lines(), [ORDER_JSON])
 
+    def test_a_watched_directory_delivers_each_file(self):
+        (self.folder / "orders").mkdir()
+        self.write("orders/b.xml", "<a>\n<b/></a>\n")
+        source = {"dir_spool": {"path": "orders", "payload_extension": "xml", "metadata_extension": "", "drain_on_read": False}}
+        self.write("out", "")
+        self.host(r=route(self.step(source, to="json"), file("out")))
+        self.until(lambda: self.lines() == ['{"a":{"b":""}}'])
+        (self.folder / "new").write_bytes(ORDER.encode("utf-16"))
+        (self.folder / "new").rename(self.folder / "orders/a.xml")
+        self.until(lambda: self.lines()[1:] == [ORDER_JSON])
+
+    def test_a_followed_file_without_a_delimiter_is_reported(self):
+        self.write("a.xml", ORDER)
+        self.write("b.xml", ORDER)
+        running = self.host(r=route(self.step(file("*.xml", delimiter="0x00"), to="json"), file("out")))
+        running.wait_for("a.xml': the last record is incomplete")
+
+    def test_a_character_is_not_replaced_by_a_similar_one(self):
+        for encoding in ("euc-jp", "Shift_JIS", "cp932"):
+            rows = [('{"a":"¥"}', Rejected("U+00A5")), ('{"a":"円\\\\~"}', "<a>円\\~</a>".encode(encoding))]
+            self.assert_converts(rows, to="xml", encoding=encoding, declaration=False)
+
+    def test_deliberate_spaces_are_kept(self):
+        rows = [(f"<a>{space}<b/></a>", '{"a":{"#text":" ","b":""}}') for space in ("&#32;", "<![CDATA[ ]]>")]
+        rows.append(("<a>&#13;\n <b/> <!-- -->\n</a>", '{"a":{"b":""}}'))
+        self.assert_converts(rows, to="json")
+        rows.append(("<p><b>a</b> <i>b</i></p>", '{"p":{"#content":[{"b":"a"}," ",{"i":"b"}]}}'))
+        self.assert_converts(rows, to="json", mixed_content="keep")
+
+    def test_an_empty_root_with_arrays_is_an_object(self):
+        self.assert_converts([("<o/>", "{}"), ("<o>\n</o>", "{}"), ("<o>x</o>", '"x"')], to="json", root="o", arrays=["i"])
+
+    def test_mistaken_prefixes_are_reported(self):
+        self.convert(['<o xmlns:s="u"><s:i/></o>'], to="json", arrays=["i"])
+        self.assertIn('"i" does not match "s:i"', self.log)
+        self.convert(['{"s:a":{"s:b":[1],"@xml:lang":"en","@xmlns:s":"u"}}', '{"a":{"b":{"@xmlns:s":"u"},"s:c":1}}'], to="xml")
+        self.assertIn('the prefix of "s:c" is not declared', self.log)
+
     def test_check(self):
         self.assert_check_reports(2, "not an XML name", to="xml", root="a b")
         self.assert_check_reports(2, "is not known", to="xml", encoding="other")

@@ -65,7 +65,8 @@ void record_writer::check_plain(std::string_view payload) {
 // In an array, each element has its own line and the comma comes first, so that a line is complete when it is written.
 std::string_view record_writer::append_json(std::string_view payload, bool is_first, text_buffer& to) {
     if (payload.empty() || !check_.is_json(payload))
-        return why_ = sdk::join("the payload `", excerpt(payload), "` is not valid JSON: ", check_.why_not(payload));
+        return why_ = sdk::join("the payload `", excerpt(payload), "` is not valid JSON: ", check_.why_not(payload),
+                                payload.empty() ? "; for tombstones, use `format: envelope` or `on_tombstone` of a `transform` step" : "");
     if (format_ == record_format::json_array) to.append(is_first ? "[\n " : ",");
     const std::size_t begin = to.size();
     if (payload.find('\n') == std::string_view::npos && payload.find('\r') == std::string_view::npos)

@@ -5,6 +5,7 @@
 #include <mqb/sdk/source_metadata.hpp>
 
 #include "checkpoint/position_command.hpp"
+#include "file_look.hpp"
 #include "file_start.hpp"
 #include "line_counter.hpp"
 #include "path_pattern.hpp"
@@ -230,6 +231,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (!slice.allows_read()) return;
         const std::size_t size = read_into_block();
         if (size > 0 || (packed_ && packed_->is_skipping()) || (asks_for_earlier_ && input().position() > 0)) continue;
+        if (!call.drains()) report_unfinished_file();
         const file_order::sight further = files_->look(packed_ ? 0 : unfinished());
         if (further == file_order::sight::again) continue;
         if (further == file_order::sight::moved) {
@@ -247,6 +249,25 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
             host().warning("file source '", config_.path, "' ends inside a ", decoder_.is_utf16() ? "UTF-16" : "multibyte",
                            " character; the file looks truncated");
     }
+}
+
+// Watches one file at a time, by its path, because a pattern moves on to other files.
+void consumer::report_unfinished_file() {
+    constexpr std::chrono::seconds patience{5};
+    unfinished_file& watched = unfinished_file_;
+    if (watched.is_reported || (config_.remove && !is_table(config_.format))) return;
+    const auto now = std::chrono::steady_clock::now();
+    if (watched.path.empty()) {
+        const bool has_data = broken_.passed > 0 || block_.unread().find_first_not_of(" \t\r\n") != std::string_view::npos;
+        if (has_data && input().can_change()) watched = {input().path(), input().position(), now, false};
+        return;
+    }
+    if (now - watched.since < patience) return;
+    const std::string path = std::exchange(watched.path, {});
+    watched.is_reported = look_at_path(path).value_or(file_look{}).size == watched.size;
+    if (!watched.is_reported) return;
+    host().warning("file source '", path, "': the last record is incomplete or has no delimiter, so it is not delivered yet. ",
+                   "For finished files, use --drain, `exit_on_empty` or a `dir_spool` input (logged once)");
 }
 
 // A position saved inside a binary record would shift every later record.

@@ -2,6 +2,7 @@
 // that come after it under its name, or ends there.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -56,6 +57,14 @@ private:
         bool whole = false;
     };
 
+    // A followed file that ended inside a record.
+    struct unfinished_file {
+        std::string path;  // empty: none is watched
+        std::uint64_t size = 0;
+        std::chrono::steady_clock::time_point since;
+        bool is_reported = false;
+    };
+
     // Of the text that is read: of a packed file what it holds.
     std::size_t read(std::span<char> to) { return packed_ ? packed_->read(to) : input().read(to); }
     std::uint64_t position() noexcept { return packed_ ? packed_->position() : input().position(); }
@@ -74,6 +83,7 @@ private:
     // What was read of a record that is not whole.
     std::uint64_t unfinished() const noexcept { return unread_in_file() + broken_.passed; }
     bool has_quiet_tail();
+    void report_unfinished_file();
     bool knows_start(bool at_end);
     void keep(const look& record);
     void set_aside(const look& record);
@@ -115,6 +125,7 @@ private:
     std::uint64_t tail_size_ = 0, tail_since_ = 0;  // where records are deleted: of a last record without delimiter
     bool ended_ = false;                            // END was reached: it stays so
     broken_record broken_;
+    unfinished_file unfinished_file_;
     std::optional<sdk::failure> postponed_;  // to be told when what was read before it has been given
     sdk::checkpoint_control checkpoints_;
 };

@@ -218,6 +218,7 @@ public:
             if (is_unicode || (character < verified_.size() && verified_[character])) continue;
             if (const auto code = corrections_.find(character)) {
                 write_uncorrected(block.substr(start, position - start), output);
+                table_.finish(output);
                 write_code(*code, output);
                 start = position + 1;
             } else {
@@ -227,6 +228,16 @@ public:
         write_uncorrected(block.substr(start), output);
     }
 
+    void require_round_trip(std::u32string_view block) {
+        if (page_->family == tables::utf8 || page_->family == tables::utf16) return;
+        for (const char32_t character : block) {
+            if (character < reversible_.size() && reversible_[character]) continue;
+            if (character > last_character || read_back(character).value_or(character) != character) refuse(character);
+            if (reversible_.size() <= character) reversible_.resize(std::size_t{character} + 1);
+            reversible_[character] = true;
+        }
+    }
+
 private:
     void write_uncorrected(std::u32string_view characters, std::string& output) {
         while (!characters.empty()) {
@@ -234,25 +245,33 @@ private:
         }
     }
 
-    void write_code(std::uint32_t code, std::string& output) {
-        table_.finish(output);
+    static void write_code(std::uint32_t code, std::string& output) {
         for (int shift = 24; shift >= 0; shift -= 8) {
             if (code >> shift != 0 || shift == 0) output += static_cast<char>(code >> shift);
         }
     }
 
-    void verify(char32_t character) {
+    // Nothing if iconv refuses the character. It will do so again, unless the page has one code for it with the preceding letter.
+    std::optional<char32_t> read_back(char32_t character) {
         std::u32string_view input(&character, 1);
         std::string code;
-        // iconv will refuse it again, unless the page has one code for it together with the preceding letter.
-        if (!probe_table_.run(input, code, 2 * max_code_size)) return;
+        if (const auto correction = corrections_.find(character))
+            write_code(correction.value(), code);
+        else if (!probe_table_.run(input, code, 2 * max_code_size))
+            return {};
         probe_table_.finish(code);
 
         std::string_view unread = code;
         std::u32string result;
         probe_reader_.reset();
         if (!probe_reader_.read_block(unread, result) || result.size() != 1) refuse(character);
-        if (result[0] != character && !std::ranges::binary_search(tables::variants, tables::variant(character, result[0])))
+        return result[0];
+    }
+
+    void verify(char32_t character) {
+        const std::optional<char32_t> result = read_back(character);
+        if (!result) return;
+        if (result != character && !std::ranges::binary_search(tables::variants, tables::variant(character, result.value())))
             refuse(character);
         if (verified_.size() <= character) verified_.resize(std::size_t{character} + 1);
         verified_[character] = true;
@@ -267,7 +286,8 @@ private:
     correction_index corrections_;
     iconv_table probe_table_;
     page_reader probe_reader_;
-    std::vector<bool> verified_;  // by code point
+    std::vector<bool> verified_;    // by code point
+    std::vector<bool> reversible_;  // likewise
 };
 
 // In lower case, without separators.
@@ -376,6 +396,7 @@ void converter::transcode(std::string_view text, const conversion& request) {
             depended_on_newline_ = true;
             if (request.newline == ebcdic_newline::line_feed) std::ranges::replace(block, source_newline, target_newline);
         }
+        if (request.requires_round_trip) writer.require_round_trip(block);
         writer.write_block(block, state_->result);
     }
     writer.finish(state_->result);

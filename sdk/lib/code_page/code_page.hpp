@@ -31,6 +31,8 @@ struct conversion {
     ebcdic_newline newline = ebcdic_newline::next_line;
     // The byte order mark of UTF-16 stays in the text, as U+FEFF.
     bool keeps_byte_order_mark = false;
+    // Also refuses a character that IBM maps one way, such as the yen sign to the backslash of Shift_JIS.
+    bool requires_round_trip = false;
 };
 
 // Threads: one.

@@ -13,6 +13,25 @@ namespace {
 
 bool is_text_node(pugi::xml_node_type type) noexcept { return type == pugi::node_pcdata || type == pugi::node_cdata; }
 
+// Whether the element has a CDATA section or, if `counts_inline_space`, text without a line break between two tags.
+bool has_deliberate_space(pugi::xml_node element, bool counts_inline_space) {
+    bool has_text = false;
+    bool has_line_break = false;
+    for (const pugi::xml_node node : element.children()) {
+        const pugi::xml_node_type type = node.type();
+        if (type == pugi::node_cdata) return true;
+        if (type == pugi::node_pcdata && counts_inline_space) {
+            has_text = true;
+            if (std::string_view(node.value()).find('\n') != std::string_view::npos) has_line_break = true;
+        } else if (type == pugi::node_element) {
+            if (has_text && !has_line_break) return true;
+            has_text = false;
+            has_line_break = false;
+        }
+    }
+    return has_text && !has_line_break;
+}
+
 void append_separator(std::string& json) {
     if (json.back() != '{' && json.back() != '[') json += ',';
 }
@@ -106,7 +125,8 @@ bool json_mapper::collect_content(pugi::xml_node element, scope current) {
         }
     }
     if (current.preserves_space) return text_.size() > leading_size;
-    if (count > 0 && options_.drops_indentation && is_blank(text_)) text_.clear();
+    const bool may_be_indentation = count > 0 && options_.drops_indentation && !text_.empty() && is_blank(text_);
+    if (may_be_indentation && !has_deliberate_space(element, options_.keeps_order)) text_.clear();
     if (options_.trims) text_.erase(text_.find_last_not_of(whitespace) + 1);
     const bool has_late_text = text_.size() > leading_size;
     if (options_.trims) text_.erase(0, text_.find_first_not_of(whitespace));
