@@ -73,7 +73,14 @@ def content(payload):
 class Page(bridge.Case):
     def output_of(self, *command, stdin=""):
         process = subprocess.run(
-            command, cwd=self.folder, env=bridge.environment(), input=stdin, capture_output=True, text=True, timeout=bridge.PATIENCE
+            command,
+            cwd=self.folder,
+            env=bridge.environment(),
+            input=stdin,
+            capture_output=True,
+            text=True,
+            timeout=bridge.PATIENCE,
+            check=False,
         )
         self.assertEqual(process.returncode, 0, process.stdout + process.stderr)
         return process.stdout
