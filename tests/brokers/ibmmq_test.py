@@ -94,7 +94,8 @@ class Delivery(contract.Queues, Case):
         self.sql("UPDATE manager SET logs = 1")
         self.inject("MQPUT", 2053, skip=30)
         self.inject("MQCMIT", 2009, skip=3)
-        target = {"fanout": [self.target], "middlewares": [{"retry": {}}]}
+        output = self.server.output(self.name, properties=False)  # or a retried message has its attempt in an MQRFH2
+        target = {"fanout": [output], "middlewares": [{"retry": {}}]}
         self.send(numbers(200), target, batch_size=20, require=["ordered"])
         self.assertLess(self.sql("SELECT count(*) FROM calls WHERE verb = 'MQCMIT'")[0][0], 20)
         self.assertEqual([self.program.get(self.name)["data"].decode() for _ in range(200)], numbers(200))
