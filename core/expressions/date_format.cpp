@@ -17,6 +17,7 @@ struct date_fields {
     int weekday = -1;  // 0 and 7 are Sunday; -1: not given
     bool has_12_hours = false;
     bool is_afternoon = false;
+    bool is_epoch_negative = false;
     std::optional<int> utc_offset;  // seconds
     std::optional<std::int64_t> epoch_second;
     std::string_view abbreviation;
@@ -135,9 +136,9 @@ private:
     }
 
     bool read_epoch() {
-        const bool is_negative = accept("-");
+        fields.is_epoch_negative = accept("-");
         const std::size_t digits = count_digits(18);
-        fields.epoch_second = is_negative ? -peek_number(digits) : peek_number(digits);
+        fields.epoch_second = fields.is_epoch_negative ? -peek_number(digits) : peek_number(digits);
         rest.remove_prefix(digits);
         return require(digits != 0, "expected seconds since 1970");
     }
@@ -249,6 +250,9 @@ parsed_date resolve_local_time(std::int64_t local, const date_fields& fields, zo
 }
 
 parsed_date resolve_fields(const date_fields& fields, zone z, dst_choice choice) {
+    // strftime counts the fraction forwards, and a decimal number counts it backwards.
+    if (fields.is_epoch_negative && fields.nanosecond != 0)
+        return {.problem = R"(a fraction after negative seconds is ambiguous; read a decimal number with fromEpoch(x, "s"))"};
     if (fields.epoch_second) return date_at_second(*fields.epoch_second, fields, z);
     const std::chrono::year_month_day civil = std::chrono::year{fields.year} / fields.month / fields.day;
     const bool lacks_leap_day = fields.year_day == 366 && !is_leap_year(fields.year);

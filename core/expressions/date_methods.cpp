@@ -68,6 +68,17 @@ value move(const call& c) {
     return exactly_at(c, since_epoch(m) + Sign * *length);
 }
 
+// A date in the second pass of a repeated hour stays in that pass.
+std::optional<milliseconds_utc> moment_in_same_pass(const wall_clock& target, const value::moment& original) {
+    const bool is_second_pass = moment_of(wall_of(original.time, original.zone), original.zone) != original.time;
+    if (const auto local = moment_of(target, nullptr); local && is_second_pass) {
+        const int offset = zone_offset(original.zone, original.time);
+        const auto candidate = moved(*local, nullptr, -offset, unit::second);
+        if (candidate && zone_offset(original.zone, *candidate) == offset) return candidate;
+    }
+    return moment_of(target, original.zone);
+}
+
 value set(const call& c) {
     const value::moment m = self(c);
     wall_clock w = wall_of(m.time, m.zone);
@@ -96,7 +107,7 @@ value set(const call& c) {
     first.day = 1;
     const auto start = moment_of(first, m.zone);
     if (start) w.day = std::min(w.day, wall_of(end_of(*start, m.zone, unit::month), m.zone).day);
-    return at(c, moment_of(w, m.zone), u == unit::millisecond ? 0 : m.nanoseconds);
+    return at(c, moment_in_same_pass(w, m), u == unit::millisecond ? 0 : m.nanoseconds);
 }
 
 value format(const call& c) {

@@ -170,8 +170,10 @@ std::string date_text(milliseconds_utc at, zone z) { return date_text(value::mom
 
 std::string date_text(const value::moment& date) {
     const int offset = zone_offset(date.zone, date.time);
-    // RFC 3339 cannot express the seconds in a historical offset.
-    const zone z = date.is_precise && offset % 60 != 0 ? nullptr : date.zone;
+    // RFC 3339 cannot express the seconds in a historical offset, or a local year outside 0 to 9999.
+    const std::int64_t local = date.time + std::int64_t{offset} * 1000;
+    const bool needs_utc = (date.is_precise && offset % 60 != 0) || local < first_moment || local >= end_of_moments;
+    const zone z = needs_utc ? nullptr : date.zone;
     const formatter f{date.time, z};
     std::string out = f.date() + "T" + f.clock(true);
     append_fraction(out, nanosecond_of_second(date), {'f', '.'});

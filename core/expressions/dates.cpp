@@ -109,6 +109,7 @@ wall_clock wall_of(milliseconds_utc at, zone z) {
 std::optional<milliseconds_utc> moved(milliseconds_utc at, zone z, std::int64_t count, unit u) {
     constexpr std::int64_t most = 400'000'000'000'000;
     if (count > most || count < -most) return std::nullopt;
+    if (count == 0) return at;  // also in the second pass of a repeated hour
     if (const std::int64_t length = length_of(u); length != 0) {
         std::int64_t out = 0;
         if (__builtin_mul_overflow(count, length, &out) || __builtin_add_overflow(out, at, &out)) return std::nullopt;
@@ -152,7 +153,9 @@ milliseconds_utc start_of(milliseconds_utc at, zone z, unit u) {
 
 milliseconds_utc end_of(milliseconds_utc at, zone z, unit u) {
     const auto next = moved(start_of(at, z, u), z, 1, u);
-    return next ? *next - 1 : end_of_moments - 1;
+    if (!next) return end_of_moments - 1;
+    // A day whose midnight is skipped starts later on the clock than the next one.
+    return (length_of(u) == 0 ? start_of(*next, z, u) : *next) - 1;
 }
 
 std::int64_t units_between(milliseconds_utc a, milliseconds_utc b, zone z, unit u) {

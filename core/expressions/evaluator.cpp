@@ -1,5 +1,6 @@
 #include "core/expressions/evaluator.hpp"
 
+#include "core/expressions/functions.hpp"
 #include "core/expressions/machine.hpp"
 
 #include <exception>
@@ -55,6 +56,32 @@ value state_of(std::string_view json, workspace& work) {
     if (json.empty()) return {};
     if (!work.document.read(json).empty()) throw mistake{0, 1, "the stored state is not valid JSON"};
     return lifted(work.document, work.document.at(0), work.memory);
+}
+
+// Finds a field or metadata key without a value that went into the result as the word null. Conditions and defaults end the search.
+const node* find_embedded_null(const code& program_code, const workspace& work, const node& term, bool is_embedded) {
+    if (term.what == op::field || term.what == op::metadata) {
+        const workspace::slot& slot = (term.what == op::field ? work.fields : work.metadata)[term.data];
+        return is_embedded && slot.evaluation == work.evaluation && slot.what.is_null() ? &term : nullptr;
+    }
+    const std::string_view name = term.what == op::call ? all_functions()[term.data].name : std::string_view{};
+    const bool embeds = term.what == op::list || term.what == op::object || term.what == op::join || name == "string" || name == "toJson";
+    const bool forwards = term.what == op::add || term.what == op::sequence || (term.what == op::call && name != "compact");
+    if (!embeds && !forwards) return nullptr;
+    for (const std::uint32_t operand : program_code.kids_of(term))
+        if (const node* found = find_embedded_null(program_code, work, program_code.nodes[operand], embeds)) return found;
+    return nullptr;
+}
+
+// Keys that are built from missing fields are equal for unrelated messages.
+void warn_of_embedded_null(const code& program_code, const workspace& work, machine& by) {
+    const auto is_missing = [&](const workspace::slot& slot) { return slot.evaluation == work.evaluation && slot.what.is_null(); };
+    if (work.warning || (std::ranges::none_of(work.fields, is_missing) && std::ranges::none_of(work.metadata, is_missing))) return;
+    if (const node* found = find_embedded_null(program_code, work, program_code.nodes[program_code.start], false))
+        by.warn_once(
+            *found,
+            '"' + by.described(*found) +
+                "\" is missing or null in a message, but a text or key was built from it; correct the name, or give it a default with ??");
 }
 
 // What the evaluation answers, or why it has none. Exceptions end here.
@@ -135,6 +162,7 @@ outcome<typed_result> evaluator::evaluate(const program& p, const message& input
         } else {
             m.append_json(out_, v);
         }
+        warn_of_embedded_null(p.internal(), *work_, m);
         return typed_result{plain_kind(v), out_};
     });
     work_->document.shrink();

@@ -31,6 +31,20 @@ bool has_escape(std::string_view t) noexcept { return t.find('\\') != std::strin
     }
 }
 
+// A shortcut for numbers such as 12 and 3.50 that are directly followed by `next`, a readable character. False decides nothing.
+[[gnu::always_inline]] inline bool is_simple_number(const char* at, const char* next) noexcept {
+    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+    if (!is_digit(*at)) return false;
+    // No token starts inside a run of digits and points, so these loops stop at `next` or before it.
+    if (*at++ != '0')
+        while (is_digit(*at)) ++at;
+    if (at == next) return true;
+    if (*at != '.' || !is_digit(at[1])) return false;
+    at += 2;
+    while (is_digit(*at)) ++at;
+    return at == next;
+}
+
 std::string_view text_of(simdjson::error_code e) noexcept {
     switch (e) {
         case simdjson::EMPTY: return "it is empty";
@@ -140,7 +154,8 @@ std::string_view json_document::check(std::size_t escape) noexcept {
             if (at == end) return ends_early;
             if (text[*at] != (in_object ? '}' : ']')) continue;
         } else {
-            if (c != '"' && !is_scalar_good(c, scalar(place_of(at)))) return broken;
+            const bool is_checked = c == '"' || (at + 1 != end && is_simple_number(text + at[0], text + at[1]));
+            if (!is_checked && !is_scalar_good(c, scalar(place_of(at)))) return broken;
             ++at;
         }
         // Behind a value, or before the end of what is empty.

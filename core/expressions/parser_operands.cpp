@@ -9,6 +9,18 @@ namespace mqb::core::expressions {
 
 namespace {
 
+// Whether the source starts like 007 or 2026-10-15.
+bool looks_like_unquoted_text(std::string_view source) {
+    std::string shape{source.substr(0, 10)};
+    for (char& character : shape)
+        if (character >= '0' && character <= '9') character = '0';
+    return shape == "0000-00-00" || (source.starts_with('0') && shape.starts_with("00"));
+}
+
+}  // namespace
+
+namespace {
+
 std::string in_quotes(std::string_view text) { return '"' + std::string{text} + '"'; }
 
 std::string_view between_quotes(const token& t) { return t.text.substr(1, t.text.size() - 2); }
@@ -24,6 +36,10 @@ std::uint32_t parser::operand() {
             if (read_decimal(t.text, d) != reading::number)
                 throw mistake{t.offset, t.length,
                               "the number has more than " + std::to_string(decimal::most_digits) + " digits, or is out of range"};
+            if (looks_like_unquoted_text(std::string_view{code_.source}.substr(t.offset)) && code_.warnings.empty())
+                code_.warnings.push_back({t.offset, t.length,
+                                          "a date or a code with leading zeros is read as a number; for a string, put quotes inside the "
+                                          "expression, as in \"'007'\""});
             return constant(t.offset, value::of(d));
         }
         case word::text: (void)take(); return text_constant(t.offset, unquoted(between_quotes(t), t.offset + 1));

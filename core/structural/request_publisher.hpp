@@ -102,6 +102,7 @@ private:
     event_sink* sink_ = nullptr;
     bool hurries_ = false;
     std::uint64_t unanswered_ = 0;
+    bool has_warned_of_failure_ = false;
 };
 
 }  // namespace mqb::core

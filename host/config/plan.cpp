@@ -70,10 +70,11 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
 
 // Their messages are read, acknowledged and discarded.
 void warn_of_responses(const planned_ends& ends, findings& to) {
-    const chain_link& source = ends.input_chain.front();
-    if ((source.has.dispositions & core::bit(core::disposition::reply)) != 0) return;
+    const auto refuses_replies = [](const chain_link& link) { return (link.has.dispositions & core::bit(core::disposition::reply)) == 0; };
+    const auto source = std::ranges::find_if(ends.input_chain, refuses_replies);
+    if (source == ends.input_chain.end()) return;
     for (const response_place& one : ends.responses)
-        to.warning(one.at, one.path, "messages sent there are discarded, because " + source.name + " does not accept replies");
+        to.warning(one.at, one.path, "messages sent there are discarded, because " + source->name + " does not accept replies");
 }
 
 planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to,

@@ -1,4 +1,5 @@
 // Where a configuration holds templates: they are compiled, and numbers stand for them in what the plugin gets.
+#include "core/expressions/code.hpp"
 #include "core/expressions/json_document.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/templates/expression_token.hpp"
@@ -128,6 +129,17 @@ core::result<std::string> number_expressions(std::string_view text, templates_li
     return numbered;
 }
 
+bool starts_as_json(std::string_view text) {
+    const std::size_t quote = text.find_first_not_of("{[ \t\r\n");
+    return quote != text.npos && text[quote] == '"' && text.find_first_of("{[") < quote;
+}
+
+bool reads_payload(const core::templates::template_part& part) {
+    using core::templates::token_source;
+    if (part.expression) return part.expression->internal().reads_payload;
+    return part.from == token_source::payload_field || part.from == token_source::message_payload;
+}
+
 }  // namespace
 
 std::string_view take_template_warning() {
@@ -148,6 +160,7 @@ core::result<prepared_config> prepare_templates(std::string_view schema, std::st
     prepared_config out;
     auto all = std::make_shared<templates_list>();
     std::size_t done = 0;
+    const bool is_clock_driven = schema.find("x-mqb-clock-driven") != schema.npos;
     for (const template_field& f : fields.found) {
         const std::string text = search::text_of(document.at(f.place));
         const std::string_view raw = document.raw(f.place);
@@ -160,10 +173,14 @@ core::result<prepared_config> prepare_templates(std::string_view schema, std::st
             core::expressions::append_json(out.json, *numbered);
             continue;
         }
+        const std::string_view escaping = is_clock_driven && starts_as_json(text) ? "json" : f.kind;
         auto made = f.separators && f.separators->is_string()
                         ? core::templates::compile_destination(text, f.separators->get_string().c_str(), f.takes_any_name)
-                        : core::templates::compile(text, core::templates::escaping_named(f.kind));
+                        : core::templates::compile(text, core::templates::escaping_named(escaping));
         if (!made) return core::failure{core::status::bad_config, made.error().text, core::expressions::excerpt(text, made.error())};
+        if (is_clock_driven && std::ranges::any_of(made->internal().parts, reads_payload))
+            return core::failure{core::status::bad_config,
+                                 "a template of this input has no payload to read; use ${metadata:…} or ${gen:…}"};
         if ((f.kind == "path" || f.kind == "url" || f.kind == "optional") && made->is_constant()) {
             core::expressions::append_json(out.json, made->constant());
         } else {

@@ -2,6 +2,8 @@
 
 #include "stateful/duration.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <utility>
 
 namespace mqb::cache {
@@ -53,6 +55,11 @@ std::size_t retry_cost(const std::optional<std::string>& value) {
     return entry_overhead + (value ? value->size() : 0);
 }
 
+bool is_content_type_key(std::string_view key) {
+    const auto fold = [](char letter) { return letter == '_' ? '-' : std::tolower(static_cast<unsigned char>(letter)); };
+    return std::ranges::equal(key, std::string_view{"content-type"}, {}, fold);
+}
+
 void mark_failed(item& current, std::string_view error) {
     current.result = verdict::fail;
     current.error = sdk::join("cache: ", error);
@@ -97,6 +104,8 @@ bool processor::applies(const operation_config& operation, const mqb_message& me
     // The host adds a cause if the value is not merely missing, such as invalid JSON or an error in an expression.
     const std::string reason = host_.why_not_rendered(condition, message);
     if (reason.ends_with("} has no value")) return false;
+    // A condition on fields cannot exclude a tombstone, whose key would otherwise keep its old value.
+    if (message.payload.data == nullptr && reason.ends_with("the message has no payload")) return true;
     throw sdk::rejected("when: ", reason);
 }
 
@@ -237,14 +246,22 @@ void processor::insert_value(item& current) {
         return;
     }
     const bool replaces = current.value || get.on_miss == miss_policy::use_default;
-    const auto is_replaced = [&](std::string_view key) { return key == found_key || (replaces && key == get.into_metadata); };
+    const auto is_replaced = [&](std::string_view key) {
+        if (replaces && get.into == "$" && is_content_type_key(key)) return true;
+        return key == found_key || (replaces && key == get.into_metadata);
+    };
     current.metadata.append_without(sdk::metadata_view(current.original.metadata), is_replaced);
     current.metadata.flag(found_key, current.value.has_value());
     if (!replaces) return;
     const std::optional<std::string>& text = current.value ? current.value : default_text_;
     if (get.into_metadata && text)
         current.metadata.put_entry(sdk::is_utf8(*text) ? MQB_META_TEXT : MQB_META_BYTES, *get.into_metadata, *text);
-    if (get.into == "$") current.payload = text;
+    if (get.into == "$") {
+        current.payload = text;
+        const bool is_json = text && get.format != value_format::text && json_.read(text.value());
+        for (const auto entry : sdk::metadata_view(current.original.metadata))
+            if (is_json && is_content_type_key(entry.key())) current.metadata.text(entry.key(), "application/json");
+    }
     if (!get.writes_field()) return;
     const std::string json = current.value ? as_json(*current.value) : default_json_;
     read_payload(current.original);

@@ -55,6 +55,7 @@ sdk::status consumer::receive(sdk::receive_call& call) {
 sdk::status consumer::deliver_or_wait(const sdk::receive_call& call) {
     const instant now = wall_time();
     if (now < *previous_) handle_clock_set_back(now);
+    if (created_ == 0 && checkpoint_ && options_.missed == missed_ticks::all) warn_of_backlog(now);
     queue_due_ticks(drain_end_.value_or(now), call.max_messages());
     if (!queued_.empty()) return deliver(call);
 
@@ -74,6 +75,13 @@ void consumer::handle_clock_set_back(instant now) {
         return;
     }
     warn(sdk::join("the clock is behind the last tick; the next tick is at ", instant_text(schedule_.next(*previous_))));
+}
+
+void consumer::warn_of_backlog(instant now) {
+    const instant saved = previous_.value();
+    if (schedule_.next(schedule_.next(saved)) > now) return;
+    warn(sdk::join("catching up on every tick of the current schedule since ", instant_text(saved),
+                   "; to start a changed schedule from now, change cursor_id too"));
 }
 
 void consumer::queue_due_ticks(instant until, std::size_t limit) {

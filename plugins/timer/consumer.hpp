@@ -41,6 +41,7 @@ private:
     instant wall_time() const;
     sdk::status deliver_or_wait(const sdk::receive_call& call);
     void handle_clock_set_back(instant now);
+    void warn_of_backlog(instant now);
     void queue_due_ticks(instant until, std::size_t limit);
     sdk::status deliver(const sdk::receive_call& call);
     void add_message(sdk::batch& batch, const due_tick& tick);

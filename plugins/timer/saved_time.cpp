@@ -5,7 +5,10 @@ namespace mqb::timer {
 std::unique_ptr<saved_time> saved_time::open(const sdk::context& context, const config& options) {
     if (!options.cursor_id) return nullptr;
     const support::checkpoint_context place{context};
-    auto storage = place.storage(options.checkpoint_store, "timer:" + *options.cursor_id);
+    // Each route has its own state directory and default table, but routes can share a file.
+    const bool is_named_file = options.checkpoint_store && !support::is_host_store(options.checkpoint_store);
+    const std::string prefix = is_named_file ? sdk::join("timer:", place.route, '/') : "timer:";
+    auto storage = place.storage(options.checkpoint_store, prefix + *options.cursor_id);
     if (!storage) {
         context.host().warning("cursor_id has no effect, because there is no state directory or checkpoint_store");
         return nullptr;

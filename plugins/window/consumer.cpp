@@ -13,8 +13,8 @@ using stateful::ns_per_ms;
 
 consumer::consumer(const sdk::context& context, config settings)
     : input_middleware(context, "window"), config_(std::move(settings)), layout_(config_.parse_layout()), route_(context.route()),
-      route_drains_(context.drains()), reader_(host(), config_, layout_), table_(layout_, config_.max_bytes, config_.max_ids),
-      watermark_(layout_, config_.partitions), absent_fields_(host(), layout_) {
+      route_drains_(context.drains()), chain_(route_, context.path(), layout_, config_.partitions != 1u), reader_(host(), config_, layout_),
+      table_(layout_, config_.max_bytes, config_.max_ids), watermark_(layout_, config_.partitions), absent_fields_(host(), layout_) {
     if (!config_.store) return;
     journal_.emplace(context.store_child(config_.store.path), [this] { on_store_progress(); });
 }
@@ -102,6 +102,7 @@ status consumer::advance(const sdk::receive_call& call) {
             return status::end;
         }
         read_started_at_ = now();
+        clock_due_at_ = INT64_MAX;
         if (!silent_since_) silent_since_ = read_started_at_;
         start_read(call);
     }
@@ -188,7 +189,9 @@ std::optional<std::int64_t> consumer::idle_deadline() const {
     const std::int64_t by_wall_clock = now() + closing_time - wall();
     if (!config_.time) return by_wall_clock;
     const std::int64_t reached = watermark_.latest() != no_time ? watermark_.latest() : std::min(*start, idle_origin_);
-    return std::max(by_wall_clock, *silent_since_ + std::max(layout_.idle_timeout, closing_time - reached));
+    const auto delay = chain_.input_delay();
+    if (!delay) return {};
+    return delay.value() + std::max(by_wall_clock, *silent_since_ + std::max(layout_.idle_timeout, closing_time - reached));
 }
 
 // Only existing windows close, so a backlog that arrives after an outage is late for no others.
@@ -203,13 +206,19 @@ void consumer::close_idle_windows() {
 
 // Runs while a read waits. The read first gets time to return the events that arrived while none was running.
 void consumer::watch_clock() {
+    constexpr std::int64_t max_oversleep = 250;
+    if (now() - max_oversleep > clock_due_at_) {  // a suspended process has not seen whether its source was silent
+        read_started_at_ = now();
+        if (silent_since_) silent_since_ = read_started_at_;
+    }
     const std::int64_t earliest = read_started_at_ + std::min<std::int64_t>(layout_.idle_timeout, 500);
     if (now() >= earliest) {
         close_complete_windows();
         close_idle_windows();
     }
     const std::int64_t deadline = std::min(idle_deadline().value_or(INT64_MAX), watermark_.waits_until().value_or(INT64_MAX));
-    if (deadline != INT64_MAX) wake_at_ms(std::max(deadline, earliest));
+    clock_due_at_ = std::max(deadline, earliest);
+    if (deadline != INT64_MAX) wake_at_ms(clock_due_at_);
 }
 
 // The host also drains an in-process source when its route stops. More events follow after the restart, so stored windows stay open.
@@ -223,8 +232,8 @@ void consumer::close_at_end(const sdk::receive_call& call) {
     while (const auto start = table_.first_open()) {
         // Closing a window of the future would make the events of the next run late.
         if (journal_ && *start > wall())
-            return host().warn(
-                sdk::join("window: the windows from ", format_time(*start), " on have not begun yet, and stay in the store"));
+            return host().warn(sdk::join("window: the windows from ", format_time(*start),
+                                         " on have not begun yet, and stay in the store; for repeated drains, set on_drain: keep"));
         table_.close_until(*start + layout_.size);
     }
 }
@@ -279,8 +288,8 @@ void consumer::settle_result(const window_table::entry& result, const sdk::settl
     if (entry.disposition() == MQB_REJECT) {
         const std::string reason = sdk::join("a result for ", format_time(result.first.first), " was rejected: ", entry.reason());
         if (config_.on_rejected == policy::fail) {
-            rejection_ =
-                reason + (journal_ ? "; it stays in the store" : "") + ". Correct the cause, add a dlq step, or set on_rejected: drop";
+            rejection_ = reason + (journal_ ? "; it stays in the store" : "") +
+                         ". Correct the cause, add a dlq step above the step or output that rejects it, or set on_rejected: drop";
             return;
         }
         host().count("window.results_discarded", 1);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "absent_fields.hpp"
+#include "chain_link.hpp"
 #include "event_reader.hpp"
 #include "journal.hpp"
 #include "watermark.hpp"
@@ -62,6 +63,7 @@ private:
     const layout layout_;
     const std::string route_;
     const bool route_drains_;
+    const chain_link chain_;
     event_reader reader_;
     window_table table_;
     watermark watermark_;
@@ -75,6 +77,7 @@ private:
     std::vector<stateful::settlement> held_settlements_;
     std::optional<std::int64_t> silent_since_;
     std::int64_t read_started_at_ = 0;
+    std::int64_t clock_due_at_ = INT64_MAX;     // when watch_clock() expects to run again during this read
     std::int64_t idle_origin_ = INT64_MAX;      // stands in for the latest event time until the watermark has one
     std::int64_t closed_while_idle_ = no_time;  // the end of the last window that the clock closed
     bool has_input_ended_ = false;

@@ -16,6 +16,27 @@ std::string_view unquote(std::string_view json, std::string& buffer) {
     return buffer;
 }
 
+// Also accepts the forms of XML and fixed-width files, such as "007", "+5", ".5" and " 5".
+std::optional<decimal> parse_numeric_text(std::string_view text) {
+    if (const auto number = decimal::parse(text)) return number;
+    while (text.starts_with(' ')) text.remove_prefix(1);
+    while (text.ends_with(' ')) text.remove_suffix(1);
+    const std::string_view sign = text.starts_with('-') ? "-" : "";
+    if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
+    if (text.starts_with('-')) return {};
+    while (text.size() > 1 && text[0] == '0' && text[1] >= '0' && text[1] <= '9') text.remove_prefix(1);
+    return decimal::parse(sdk::join(sign, text.starts_with('.') ? "0" : "", text));
+}
+
+// Such as 20260301 or 202603011000, which as numbers are times in the 1970s.
+bool is_compact_date(std::string_view text) {
+    if ((text.size() != 8 && text.size() != 12) || text.find_first_not_of("0123456789") != text.npos) return false;
+    const auto is_between = [&](std::size_t offset, std::string_view low, std::string_view high) {
+        return text.substr(offset, 2) >= low && text.substr(offset, 2) <= high;
+    };
+    return is_between(0, "19", "20") && is_between(4, "01", "12") && is_between(6, "01", "31");
+}
+
 }  // namespace
 
 const event& event_reader::read(const mqb_message& message, std::int64_t wall_ms) {
@@ -28,7 +49,7 @@ const event& event_reader::read(const mqb_message& message, std::int64_t wall_ms
         event::value& value = event_.values.emplace_back();
         value.json = aggregate.kind == function::count && aggregate.path.empty() ? "1" : find(message, aggregate.path);
         if (value.json.empty() || !aggregate.is_numeric()) continue;
-        const auto number = decimal::parse(unquote(value.json, rendered_));
+        const auto number = parse_numeric_text(unquote(value.json, rendered_));
         if (!number) throw sdk::rejected(aggregate.path.empty() ? "the payload" : aggregate.path, " is not a number of at most 38 digits");
         value.number = *number;
     }
@@ -51,6 +72,8 @@ event_time event_reader::read_time(const mqb_message& message, std::int64_t wall
     if (!config_.time) return {wall_ms, 0};
     const sdk::name_field& source = *config_.time;
     const std::string_view text = source.has_tokens() ? render("time", source, message) : unquote(find(message, source), rendered_);
+    if (config_.unit == time_unit::automatic && is_compact_date(text))
+        throw sdk::rejected("time: ", text, " looks like a date; convert it with parseDate, or set time_unit if it is a number since 1970");
     const auto time = parse_event_time(text, config_.unit);
     if (!time)
         throw sdk::rejected("time: ", source.has_tokens() ? "the value" : std::string_view(source),

@@ -125,6 +125,18 @@ class Cache(StepCase):
         sent = [{"metadata": {"old": old, "cache.found": old is not None}} for old in (None, "a", None)]
         self.assert_route_test([cache(key="k", get={"into_metadata": "old"}, set={})], input=messages, expect={"sent": {"output": sent}})
 
+    def test_a_tombstone_deletes_despite_a_condition_on_fields(self):
+        messages = [{"payload": payload} for payload in ({"a": 1}, None, {"a": 3})]
+        sent = [{"metadata": {"old": old}} for old in (None, "1", None)]
+        step = cache(key="k", get={"into_metadata": "old"}, set={"when": "${expr:a != null}", "field": "a"})
+        self.assert_route_test([step], input=messages, expect={"sent": {"output": sent}})
+
+    def test_a_replaced_payload_loses_its_content_type(self):
+        messages = [{"payload": "<a/>", "metadata": {"Content-Type": "text/xml"}}]
+        for value, content_type in (({"a": 1}, "application/json"), ("text", None)):
+            sent = [{"payload": value, "metadata": {"Content-Type": content_type}}]
+            self.assert_route_test([cache(key="k", get={"into": "$", "default": value})], input=messages, expect={"sent": {"output": sent}})
+
     def test_a_retried_message_keeps_its_value_and_does_not_undo_a_later_write(self):
         messages = [{"payload": {"v": 1}}, {"payload": {"v": 2}}, {"payload": {"v": 3}, "at_ms": 60_000}]
         sent = [{"payload": text} for text in ('{"v":2,"old":1}', '{"v":1,"old":null}', '{"v":3,"old":2}')]

@@ -85,6 +85,25 @@ class Results(StepCase):
         self.assertIn("have not begun yet", self.running.text)
         self.assertEqual(self.run_steps(events(61), window()), results([61]))
 
+    def test_a_chained_window_waits_for_the_last_result_of_a_quiet_source(self):
+        options = {"idle_timeout": "2s", "store": None, "in_memory": True}
+        first = window(size="1s", fields={"n": "count"}, start_field="at", **options)
+        second = window(size="5s", fields={"n": "sum(n)"}, **options)
+        messages = [{"payload": {"at": (EPOCH + TEST_CLOCK) * 1000 + ms}, "at_ms": ms} for ms in range(0, 5000, 200)]
+        self.assert_route_test([first, second], input=messages, expect={"sent": {"output": [{"payload": {"n": 25}}]}})
+
+    def test_a_path_matches_a_key_with_dots(self):
+        self.assertEqual(self.run_steps([{"at": EPOCH, "d.id": 7, "v": 1}], window(group_by=["d.id"])), ['{"id":7,"v":[1]}'])
+
+    def test_a_response_after_a_window_gets_a_warning(self):
+        done = self.check(with_steps({"memory": {"topic": "t"}}, window()), {"response": {}})
+        self.assertRegex(done.stderr, "window.* does not accept replies")
+
+    def test_padded_numbers_count_and_compact_dates_are_refused(self):
+        messages = [{"at": EPOCH, "v": v} for v in ("007", "+5", ".5", " -01 ", "+-1", "")] + [{"at": "20260301"}, {"at": 202603011000}]
+        self.assertEqual(self.run_steps(messages, window(fields={"v": "sum(v)"})), ['{"v":11.5}'])
+        self.assert_dead_letters("not a number", "not a number", "looks like a date", "looks like a date")
+
     def test_a_bad_event_changes_no_field(self):
         messages = ["text", {"v": 1}, {"at": "2023-02-30T00:00:00Z"}, *({"at": EPOCH, "v": v} for v in ("1.10", "x", 10**37, None, 2))]
         step = window(fields={"n": "count", "sum": "sum(v)", "none": "min(w)"})

@@ -127,6 +127,14 @@ class Simulated(bridge.Case):
             ({"interval_ms": 1, "count": 1, "body": "${metadata:typo}"}, {"expect": {"dead_letters": [{"error": "typo"}]}}),
         )
 
+    def test_a_json_body_is_escaped(self):
+        timer = {"interval_ms": 1, "count": 1, "body": '{"b":"${expr:toJson({a:1})}","n":${gen:counter}}'}
+        self.assert_pass((timer, expecting([{"payload": {"b": '{"a":1}', "n": 0}}])))
+
+    def test_an_unexpected_tick_is_shown_with_its_time(self):
+        result = self.run_tests(({"cron": "30 0 * * *"}, expecting([], until_ms=HOUR_MS)))
+        self.assertIn("+ (at 2026-01-01T00:30:00Z) {}", result.stdout)
+
     def test_a_test_touches_no_checkpoint_and_can_mock_the_timer(self):
         timer = {"interval_ms": 1, "count": 1, "cursor_id": "c"}
         self.assert_pass(
@@ -190,6 +198,12 @@ class Live(bridge.Case):
         for _, headers, arrival in requests:
             self.assertLessEqual(datetime.fromisoformat(headers["timer_scheduled_at"]), arrival)
 
+    def test_a_failed_poll_is_reported(self):
+        request = {"to": self.serve(404)[0], "forward_to": FILE}
+        self.assertEqual(self.drain({"interval_ms": 1}, {"request": request}), ["{}"])
+        self.assertIn("forwarded in place of a response", self.log)
+        self.assertEqual(self.drain({"interval_ms": 1}, {"request": request | {"on_error": "fail"}}), [])
+
     def test_a_drain_sends_what_is_due(self):
         self.assertEqual(self.drain({"interval_ms": 1}), ["{}"])
         self.assertEqual(self.drain({"cron": "0 0 * 2 1#5"}), [])
@@ -217,6 +231,7 @@ class Live(bridge.Case):
         self.assertEqual(self.set_checkpoint(timer, "2020-02-30T00:00:00Z"), 2)
         self.assertEqual(self.set_checkpoint(timer, "2020-01-01T00:00:00Z"), 0)
         lines = self.drain(timer | {"missed": "all", "count": 2}) + self.drain(timer | {"missed": "all"})
+        self.assertIn("catching up on every tick of the current schedule since 2022", self.log)
         times, ids = zip(*map(str.split, lines), strict=True)
         self.assertEqual(list(times), [f"{year}-01-01T00:00:00Z" for year in range(2021, datetime.now(UTC).year + 1)])
         self.assertEqual(len(set(ids)), len(ids))
@@ -224,9 +239,17 @@ class Live(bridge.Case):
         self.assertEqual(self.drain(timer), lines[-1:])
         self.assertIn(f"skipped {len(lines) - 1} tick", self.log)
 
+    def test_routes_that_share_a_checkpoint_file_keep_their_own_ticks(self):
+        timer = {"interval_ms": HOUR_MS, "cursor_id": "c", "checkpoint_store": f"file://{self.folder}/positions"}
+        for name in "abab":
+            self.bridge("run", self.write("r.yaml", json.dumps({name: route(timer | {"body": name})})), "--drain")
+        self.assertEqual((self.folder / "out").read_text(), "a\nb\n")
+
     def test_bad_options_fail_check(self):
         for timer, reason in [
             ({}, "set interval_ms or cron"),
+            ({"interval_ms": 1, "body": "${payload:a}"}, "no payload to read"),
+            ({"interval_ms": 1, "body": "${expr:a}"}, "no payload to read"),
             ({"cron": "@daily", "interval_ms": 1}, "cannot be combined"),
             ({"interval_ms": 1, "timezone": "UTC"}, "requires cron"),
             ({"cron": "@daily", "timezone": "Berlin"}, "Europe/Berlin"),

@@ -48,6 +48,34 @@ class Transform(Case):
         self.assertEqual(got, [("", {}), ("[1]", JSON_TYPE)])
         self.assertIn("the result is null", self.errors[0])
 
+    def test_the_charset_follows_the_payload(self):
+        for expression, form, before, after in (
+            ("decodeText($bytes, 'LATIN1')", "text", 'text/csv; Charset="latin1"; a=b', "text/csv; Charset=utf-8; a=b"),
+            ("[$text]", "json", "application/json;charset=latin1", "application/json;charset=utf-8"),
+            ("encodeText($text, 'LATIN1')", "bytes", "text/plain; charset=utf-8", "text/plain; charset=LATIN1"),
+            ("$bytes", "bytes", "text/plain; charset=latin1", "text/plain; charset=latin1"),
+        ):
+            got = self.drain([("a", {"content_type": before})], {"transform": {"expression": expression, "format": form}})
+            self.assertEqual(got[0][1], {"content_type": after})
+
+    def test_a_tombstone_that_gets_a_payload_loses_its_marker(self):
+        self.assertEqual(self.drain([("", TOMBSTONE)], {"transform": "[$tombstone]"}), [("[true]", {})])
+
+    def test_a_key_built_from_a_missing_field_is_reported(self):
+        for expression, warnings in (("[x, a]", 1), ("sha256(`${a}`)", 1), ("[x, a ?? 0]", 0)):
+            step = {"deduplication": {"store": "s", "ttl_seconds": 99, "key": "${expr:" + expression + "}"}}
+            self.drain(['{"x":1}', '{"x":2}'], step)
+            self.assertEqual(self.log.count("is missing or null"), warnings, self.log)
+
+    def test_a_name_with_a_hyphen_gets_a_hint(self):
+        self.drain(['{"ORDER-AMT":9}'], {"filter": "ORDER-AMT > 5"})
+        self.assertRegex(self.log, r"ORDER-AMT.*hyphen is written as \$root")
+
+    def test_unquoted_text_and_a_schema_for_text_are_reported_at_load(self):
+        for text in ("007", "2026-10-15"):
+            self.assertIn("is read as a number", self.check({"transform": {"metadata": {"k": text}}}, code=0))
+        self.assertIn("only to JSON", self.check({"transform": {"expression": "a", "format": "text", "schema": {"type": "string"}}}))
+
     def test_an_assigned_content_type_wins_in_every_spelling(self):
         step = {"transform": {"expression": "a", "format": "text", "metadata": {"content-type": "'text/csv'"}}}
         got = self.drain([('{"a":"1,2"}', JSON_TYPE)], step)

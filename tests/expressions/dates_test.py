@@ -56,6 +56,18 @@ class Cases(OracleTest):
         self.gives(expression, '{"at":"2026-03-28T13:05:00Z"}', '{"at":"28.03.2026 14:05"}')
         self.gives(expression, '{"at":"2026-03-29T12:05:00Z"}', '{"at":"29.03.2026 14:05"}')
 
+    def test_methods_around_a_clock_change(self):
+        for hour, offset in (("00", "+02:00"), ("01", "+01:00")):
+            for method in ('set("second", 0)', 'set("year", 2026)', 'add(0, "day")', 'sub("0M 0d")'):
+                self.gives(f'd("2026-10-25T{hour}:30:00Z").tz("Europe/Berlin").{method}', f'"2026-10-25T02:30:00{offset}"')
+        self.gives('d("2026-09-06T12:00:00", "America/Santiago").endOf("day")', '"2026-09-06T23:59:59.999-03:00"')
+        self.gives('d("2023-10-15T12:00:00", "America/Asuncion").set("hour", 9)', '"2023-10-15T09:00:00-03:00"')
+
+    def test_extreme_dates_are_not_changed(self):
+        self.gives('parseDate("9999-12-31T23:59:59Z").tz("Europe/Berlin")', '"9999-12-31T23:59:59Z"')
+        for seconds in ("-1.5", "-0.5"):
+            self.fails(f'parseDate("{seconds}", "%s.%f")', "ambiguous")
+
     def test_T07_microseconds_are_kept(self):
         payload = '{"at":"2026-03-01T11:00:00.123456+01:00","us":1772359200000789}'
         self.gives(

@@ -51,6 +51,14 @@ class Agreement(OracleTest):
         self.agree("[a < b, a >= b, reverse(a)]", lambda a, b: [a < b, a >= b, a[::-1]], a=text, b=text)
         self.agree("distinct(a)", lambda a: list(dict.fromkeys(a)), a=integers)
 
+    def test_rename_refuses_a_path_through_an_array(self):
+        self.fails('rename($root, "l.a", "l.b")', "through an array", '{"l":[{"a":1}]}')
+        self.fails('rename($root, "a", "b")', "through an array", '[{"a":1}]')
+
+    def test_a_malformed_number_is_not_json(self):
+        for token in ("01", "1.", "1.2.3", "1 2", "0 1", "1x", "1.e1", "00.1", '1"a"'):
+            self.fails("a", "not structured JSON", f'{{"a":1,"b":{token}}}')
+
     def test_closures(self):
         for expression, oracle in {
             "sortBy(a, [#.k, #.i])": ".a | sort_by(.k, .i)",

@@ -192,6 +192,14 @@ class Encodings(OracleTest):
                    s=lambda rng: base64.encodebytes(rng.randbytes(rng.randrange(99))).decode())
         self.agree("decodeHex(s)", lambda s: bytes.fromhex(s).decode(), s=partial(text, alphabet=["41", "c3", "A9", "4", "g"], longest=3))
 
+    def test_an_acronym_keeps_its_plural(self):
+        self.gives("map(['userIDs', 'URLsSeen', 'openAPIs', 'URLIsOk'], snakeCase(#))", '["user_ids","urls_seen","open_apis","url_is_ok"]')
+
+    def test_a_character_set_substitutes_nothing(self):
+        for name in ("SHIFT_JIS", "sjis", "CP932", "EUC-JP"):
+            self.gives(f"decodeText(encodeText(s, '{name}'), '{name}') == s", "true", r'{"s":"C:\\表~"}')
+            self.fails(f"encodeText(s, '{name}')", "unconvertible", '{"s":"¥"}')
+
     def test_character_sets(self):
         for name in ("ISO-8859-1", "UTF-16LE", "IBM037", "ISO-2022-JP"):
             self.agree(f"b = encodeText(s, '{name}'); [hex(b), decodeText(b, '{name}')]",

@@ -22,6 +22,13 @@ bool is_small_letter_at(std::string_view text, std::size_t at) noexcept {
     return upper_case(character) != character;
 }
 
+// Whether the text after an acronym's last capital is a plural "s", as in "userIDs", but not the word in "URLIsValid".
+bool is_plural_ending(char32_t capital, std::string_view rest) noexcept {
+    if (!rest.starts_with('s') || is_small_letter_at(rest, 1)) return false;
+    std::size_t next = 1;
+    return (capital != 'A' && capital != 'I') || rest.size() == 1 || separates_words(next_character(rest, next));
+}
+
 using case_mapping = char32_t (*)(char32_t) noexcept;
 
 // A word starts after a separator, at a capital that follows no capital, and at the last capital before a small letter.
@@ -33,7 +40,8 @@ value restyle(const call& c, std::string_view separator, case_mapping first_init
         const char32_t previous = current;
         current = next_character(text, at);
         if (separates_words(current)) continue;
-        const bool is_hump = is_capital(current) && (!is_capital(previous) || is_small_letter_at(text, at));
+        const bool is_hump =
+            is_capital(current) && (!is_capital(previous) || (is_small_letter_at(text, at) && !is_plural_ending(current, text.substr(at))));
         if (out.size() == 0) {
             out.append_character(first_initial(current));
         } else if (is_hump || separates_words(previous)) {

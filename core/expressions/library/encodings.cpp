@@ -1,9 +1,12 @@
 // Functions that convert between bytes and text: base64, hex and character sets.
+#include "core/expressions/json_text.hpp"
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
 
 #include <iconv.h>
+#include <strings.h>
 
+#include <algorithm>
 #include <cerrno>
 
 namespace mqb::core::expressions::text_library {
@@ -90,8 +93,24 @@ prepared_data prepare_charset(const call_site& site) {
     return converter;
 }
 
-value convert_charset(const call& c, bool is_decoding) {
-    const std::string_view input = is_decoding ? read_bytes(c, 0) : read_text(c, 0);
+bool is_shift_jis(const std::string& name) {
+    constexpr const char* aliases[] = {"SHIFT_JIS", "SHIFT-JIS", "SJIS", "MS_KANJI", "CSSHIFTJIS"};
+    return std::ranges::any_of(aliases, [&](const char* alias) { return ::strcasecmp(alias, name.c_str()) == 0; });
+}
+
+// iconv reads the Shift JIS bytes 5C and 7E as a yen sign and an overline. Most other software reads them as ASCII.
+value restore_ascii(const call& c, std::string_view text) {
+    text_builder out{c, text.size()};
+    for (std::size_t at = 0; at < text.size();) {
+        char32_t character = next_character(text, at);
+        if (character == U'¥') character = '\\';
+        if (character == U'‾') character = '~';
+        out.append_character(character);
+    }
+    return out.finish();
+}
+
+value convert_charset(const call& c, std::string_view input, bool is_decoding) {
     const std::string name{read_text(c, 1)};
     c.by.spend(c.at, 32);
     const auto converter = open_charset(name, is_decoding);
@@ -111,7 +130,17 @@ value convert_charset(const call& c, bool is_decoding) {
     }
     if (!is_decoding) return value::of(out.view(), kind::bytes);
     if (!is_valid_utf8(out.view())) reject(c, 0, "has a character outside Unicode");
-    return out.finish();
+    return is_shift_jis(name) ? restore_ascii(c, out.view()) : out.finish();
+}
+
+// iconv replaces some characters with similar ones and does not report it, so the result is read back.
+value encode_charset(const call& c) {
+    const std::string_view text = read_text(c, 0);
+    const value bytes = convert_charset(c, text, false);
+    const std::string_view decoded = convert_charset(c, bytes.view(), true).view();
+    if (decoded == text) return bytes;
+    const auto offset = static_cast<std::size_t>(std::ranges::mismatch(text, decoded).in1 - text.begin());
+    reject_syntax(c, read_text(c, 1), "unconvertible character", offset);
 }
 
 constexpr function encoding_table[] = {
@@ -121,8 +150,8 @@ constexpr function encoding_table[] = {
     {"decodeBase64Url", 1, 2, false, true, &decode_base64_text, &prepare_choice<1, decoded_types>},
     {"hex", 1, 1, false, true, &encode_hex_text},
     {"decodeHex", 1, 2, false, true, &decode_hex_text, &prepare_choice<1, decoded_types>},
-    {"encodeText", 2, 2, false, true, [](const call& c) { return convert_charset(c, false); }, &prepare_charset},
-    {"decodeText", 2, 2, false, true, [](const call& c) { return convert_charset(c, true); }, &prepare_charset},
+    {"encodeText", 2, 2, false, true, &encode_charset, &prepare_charset},
+    {"decodeText", 2, 2, false, true, [](const call& c) { return convert_charset(c, read_bytes(c, 0), true); }, &prepare_charset},
 };
 
 }  // namespace

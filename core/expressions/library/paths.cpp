@@ -214,6 +214,8 @@ value rename_paths(const call& c) {
     for (std::size_t i = 1; i < c.size(); i += 2) {
         const field_path source = single_path(c, c[i]);
         const auto content = value_at_path(c, original, source);
+        if (!content && (source.size() > 1 || original.is_list()) && !all_matches(c, source).empty())
+            c.by.fail(node_at(c, i), R"(the path leads through an array; write update(x, "items[*]", rename(#, "old", "new")))");
         if (!content) continue;
         if (source.size() > 1 && all_matches(c, source).size() > 1)
             c.by.fail(node_at(c, i), "the path is ambiguous: it matches both a nested field and a key with dots; write an array of keys");

@@ -95,6 +95,8 @@ std::string absent_field_watch::describe(std::size_t field) const {
     if (!suggestion) return text;
     text += " (did you mean " + name(suggestion->path) + '?';
     if (suggestion->difference == field_suggestion::cause::prefix) text += " Fields are named without `" + first_name(wanted.path) + ".`";
+    if (const std::string key = suggestion->path.text(); key.find('-') != std::string::npos)
+        text += std::string{" A name with a hyphen is written as "} + (wanted.is_metadata ? "meta" : "$root") + R"(["a-b"])";
     return text + ')';
 }
 

@@ -59,6 +59,12 @@ std::optional<field_suggestion> respelled(expressions::path path, std::size_t st
         name = *match;
         return field_suggestion{std::move(path), field_suggestion::cause::letter_case};
     }
+    // `ORDER-AMT` is read as a subtraction.
+    for (const std::string& candidate : names) {
+        if (!candidate.starts_with(name + '-')) continue;
+        name = candidate;
+        return field_suggestion{std::move(path)};
+    }
     const std::vector<std::string> nearest = nearest_of(name, names);
     if (nearest.empty()) return std::nullopt;
     name = nearest.front();

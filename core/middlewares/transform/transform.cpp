@@ -2,6 +2,7 @@
 
 #include "core/expressions/call_counters.hpp"
 #include "core/expressions/evaluator.hpp"
+#include "core/expressions/functions.hpp"
 #include "core/json_pointer.hpp"
 #include "core/metadata_entries.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
@@ -63,6 +64,20 @@ bool may_change_payload_type(const transform_config& config) {
     return config.format != payload_format::json || std::ranges::any_of(config.expression->internal().nodes, reads_raw_payload);
 }
 
+// The character set of the new payload, or empty if it is not known.
+std::string result_charset(const transform_config& config) {
+    if (config.format != payload_format::bytes || !config.expression) return "utf-8";
+    const expressions::code& code = config.expression->internal();
+    const expressions::node* last = &code.nodes[code.start];
+    if (last->what == expressions::op::sequence) last = &code.nodes[code.kids_of(*last).back()];
+    if (last->what != expressions::op::call) return {};
+    const std::string_view name = expressions::all_functions()[last->data].name;
+    if (name == "decodeText") return "utf-8";
+    if (name != "encodeText") return {};
+    const expressions::node& literal = code.nodes[code.kids_of(*last).back()];
+    return std::string{code.constants[literal.data].view()};
+}
+
 class transform_stage final : public message_stage {
 public:
     explicit transform_stage(transform_config config) : config_(std::move(config)) {
@@ -79,7 +94,7 @@ public:
             return config_.on_tombstone == at_tombstone::pass ? staged::passes : staged::filtered;
         try {
             if (watch_) watch_->observe(m);
-            const bool has_changed = edits_metadata_ ? rewrite_message(m, made) : rewrite_payload(m, made);
+            const bool has_changed = edits_metadata_ || m.payload.size == 0 ? rewrite_message(m, made) : rewrite_payload(m, made);
             return has_changed ? staged::changed : staged::passes;
         } catch (const transform_failure& failed) { why = failed.text; } catch (const expressions::arena::exhausted&) {
             why = "failed: the message needs more than " + std::to_string(most_memory >> 20) + " MiB of memory";
@@ -124,6 +139,7 @@ private:
             metadata_.describe_payload(std::nullopt, config_.format);
         } else {
             has_changed = rewrite_payload(output, blocks);
+            if (has_changed && m.payload.size == 0) metadata_.remove_tombstone_marker();
             if (may_change_type_) metadata_.describe_payload(output.payload.text(), config_.format);
         }
         has_changed |= metadata_.write(output, blocks);
@@ -234,7 +250,7 @@ private:
     transform_config config_;
     const bool may_change_type_ = may_change_payload_type(config_);
     const bool edits_metadata_ = may_change_type_ || config_.tombstone || !config_.metadata.empty();
-    transform_metadata metadata_{config_.metadata};
+    transform_metadata metadata_{config_.metadata, result_charset(config_)};
     bool is_in_chain_ = false;  // which pins the payload in document_
     std::shared_ptr<expressions::json_document> document_ = std::make_shared<expressions::json_document>();
     expressions::arena memory_{most_memory};
@@ -299,6 +315,8 @@ std::optional<expressions::program> read_expression(const json_view& source, exp
 void read_message_options(const json_view& all, transform_config& config, std::vector<failure>& mistakes) {
     if (const auto format = all.find_value("format"); format && format->is_text()) config.format = payload_format_named(format->text());
     if (config.format != payload_format::json && !all.find_value("expression")) mistakes.push_back(mistake("format: needs expression"));
+    if (config.format != payload_format::json && config.schema)
+        mistakes.push_back(mistake("format: a schema applies only to JSON; put it in a transform step of its own"));
     if (const auto policy = all.find_value("on_tombstone"); policy && policy->is_text()) {
         if (policy->text() == "pass") config.on_tombstone = at_tombstone::pass;
         if (policy->text() == "filter") config.on_tombstone = at_tombstone::filter;

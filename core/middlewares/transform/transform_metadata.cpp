@@ -3,6 +3,8 @@
 #include "core/metadata_entries.hpp"
 #include "core/middlewares/transform/transform_failure.hpp"
 
+#include <simdjson.h>
+
 #include <algorithm>
 
 namespace mqb::core {
@@ -25,11 +27,12 @@ transform_failure metadata_too_large() { return {"metadata", "expression", "the 
 
 }  // namespace
 
-transform_metadata::transform_metadata(std::vector<metadata_assignment> assignments)
-    : assignments_(std::move(assignments)), values_(assignments_.size()) {}
+transform_metadata::transform_metadata(std::vector<metadata_assignment> assignments, std::string charset)
+    : assignments_(std::move(assignments)), values_(assignments_.size()), charset_(std::move(charset)) {}
 
 void transform_metadata::evaluate(const message& input, expressions::evaluator& evaluator) {
     edits_.clear();
+    content_types_.clear();
     input_metadata_ = input.metadata;
     list_keys(input.metadata, input_keys_);
     std::size_t total_bytes = 0;
@@ -67,7 +70,30 @@ void transform_metadata::describe_payload(std::optional<std::string_view> payloa
         } else if (declares_json && !is_json(*payload)) {
             add_implied_edit({key, format == payload_format::text ? "text/plain; charset=utf-8" : "application/octet-stream"});
         }
+        if (payload) correct_charset(key, *payload);
     }
+}
+
+void transform_metadata::correct_charset(std::string_view key, std::string_view payload) {
+    const std::string_view type = last_entry(input_metadata_, key).value;
+    const auto parameter = std::ranges::search(type, std::string_view{"charset="}, {}, header_letter);
+    const auto begin = static_cast<std::size_t>(parameter.end() - type.begin());
+    const std::size_t separator = type.substr(0, begin).rfind(';');
+    if (parameter.empty() || separator == std::string_view::npos) return;
+    const std::size_t end = std::min(type.find(';', begin), type.size());
+    const auto declares = [&](std::string_view name) {
+        return std::ranges::equal(type.substr(begin, end - begin), name, {}, header_letter, header_letter);
+    };
+    const bool is_wrong = charset_.empty() ? declares("utf-8") && !simdjson::validate_utf8(payload) : !declares(charset_);
+    if (!is_wrong) return;
+    std::string& corrected = content_types_.emplace_back(type.substr(0, charset_.empty() ? separator : begin));
+    corrected.append(charset_).append(type.substr(end));
+    add_implied_edit({key, corrected});
+}
+
+void transform_metadata::remove_tombstone_marker() {
+    for (const std::string_view key : input_keys_)
+        if (key.starts_with("mqb.") && key.ends_with(".tombstone")) add_implied_edit({key});
 }
 
 bool transform_metadata::write(message& output, std::vector<counted_block>& blocks) {

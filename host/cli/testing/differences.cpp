@@ -28,7 +28,8 @@ std::string visible(std::string_view text, std::size_t from) {
 
 class comparison {
 public:
-    comparison(const config::findings& places, std::int64_t start_ms) : places_(places), start_ms_(start_ms) {}
+    comparison(const config::findings& places, std::int64_t start_ms, bool shows_times)
+        : places_(places), start_ms_(start_ms), shows_times_(shows_times) {}
     std::vector<std::string> lines;
 
     void differ(config::position at, const std::string& path, std::string_view expected, std::string_view seen) {
@@ -47,13 +48,19 @@ public:
                 differ(expected.items[i]->at, its, config::free_json(*expected.items[i]), nothing);
             else if (i >= expected.items.size())
                 differ(at, its, nothing,
-                       (seen[i].error.empty() ? "" : '(' + seen[i].error + ") ") + payload_text(seen[i].what.get().payload));
+                       (seen[i].error.empty() ? "" : '(' + seen[i].error + ") ") + time_prefix(seen[i]) +
+                           payload_text(seen[i].what.get().payload));
             else
                 for (const config::entry& part : expected.items[i]->entries) message(part, config::joined(its, part.key), seen[i]);
         }
     }
 
 private:
+    std::string time_prefix(const seen_message& seen) const {
+        if (!shows_times_) return {};
+        return "(at " + json::date_text(start_ms_ + static_cast<std::int64_t>(seen.at_ms), nullptr) + ") ";
+    }
+
     void message(const config::entry& part, const std::string& path, const seen_message& seen) {
         const config::node& expected = *part.value;
         if (part.key == "payload" || part.key == "payload_has") payload(expected, path, seen.what.get().payload, part.key == "payload");
@@ -110,6 +117,7 @@ private:
 
     const config::findings& places_;
     const std::int64_t start_ms_;
+    const bool shows_times_;
     json::json_document document_, wanted_;
     json::arena memory_{SIZE_MAX};
 };
@@ -117,7 +125,7 @@ private:
 }  // namespace
 
 std::vector<std::string> differences(const test_case& test, const observations& seen, const config::findings& places) {
-    comparison all{places, test.start_ms()};
+    comparison all{places, test.start_ms(), test.runs_clock_inputs};
     const config::node& expect = *test.expect;
     const std::string wanted = expect.find("state") ? field_of(expect, "state").text : "running";
     const bool has_input_ended = seen.end.state == core::route_state::draining || seen.end.state == core::route_state::completed;

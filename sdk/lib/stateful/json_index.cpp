@@ -171,7 +171,14 @@ bool json_index::read(std::string_view text) {
 
 std::string_view json_index::find(std::string_view path) const {
     std::size_t index = document::root;
-    while (!path.empty() && index != 0) index = document_->child(index, take_name(path));
+    while (!path.empty() && index != 0) {
+        const std::size_t parent = index;
+        const std::string_view dotted_key = path;
+        index = document_->child(parent, take_name(path));
+        if (index != 0 || path.empty()) continue;
+        index = document_->child(parent, dotted_key);
+        break;
+    }
     if (index == 0 || document_->text_of(index) == "null") return {};
     return document_->text_of(index);
 }
