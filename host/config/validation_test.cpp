@@ -158,8 +158,9 @@ TEST_CASE("the mistake of a template is told at its place, with an excerpt unles
     CHECK(check(schema, "'a ${payload:b}'").json == R"("a ${payload:b}")");
     CHECK(check(schema, "{key: 'a ${payload:b} $${x}', keys: ['${gen:now}']}").json ==
           R"({"key":"a ${payload:b} $${x}","keys":["${gen:now}"]})");
-    CHECK(check(schema, "'${gen:no}'").lines == lines{"a.yaml:1:1: r.input.x: unknown selector: ${gen:…} supports uuid, now, timestamp, "
-                                                      "counter and random(a,b)\n  ${gen:no}\n        ^^"});
+    CHECK(check(schema, "'${gen:no}'").lines ==
+          lines{"a.yaml:1:1: r.input.x: unknown selector: ${gen:…} supports uuid, uuid4, now, timestamp, "
+                "counter and random(a,b)\n  ${gen:no}\n        ^^"});
     CHECK(check(schema, "{key: '${payload:a', hidden: '${metadata:}', keys: [x, '${payload:a|b}']}").lines ==
           lines{"a.yaml:1:7: r.input.x.key: \"${\" has no closing \"}\"; write \"$${\" for a literal \"${\"\n  ${payload:a\n  ^^",
                 "a.yaml:1:30: r.input.x.hidden: ${metadata:…} needs a key",
