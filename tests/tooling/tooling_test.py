@@ -65,7 +65,8 @@ class Tooling(bridge.Case):
     def test_each_tier_exits_with_the_status_of_ctest(self):
         self.copy_dev()
         self.write("packages/install.sh", "all_plugins() { ls plugins; }\n")
-        for name in ("cmake", "install_packages", "install_node_tools", "manifest_field"):
+        (self.folder / "tests/expressions").mkdir(parents=True)
+        for name in ("cmake", "install_packages", "install_node_tools", "manifest_field", "tests/expressions/install-jq.sh"):
             self.write(name, "#!/bin/sh\n").chmod(0o755)
         for status in (0, 8):
             self.write("ctest", f"#!/bin/sh\nmkdir -p build/release\ntouch build/release/tests.log\nexit {status}\n").chmod(0o755)
