@@ -200,7 +200,7 @@ public:
             if (of_.answers) out.flags |= core::promises::responds;
             return out;
         }
-        out.flags = core::promises::acknowledges;
+        if (of_.acknowledges) out.flags = core::promises::acknowledges;
         out.dispositions = core::bit(core::disposition::ack);
         if (of_.receive)
             out.dispositions |=

@@ -27,6 +27,7 @@ struct simple_functions {
     // whole: every verdict is ack, or nack when it is given back.
     std::function<receive_function(const std::string& options)> receive = {};
     std::function<receive_batch_function(const std::string& options)> receive_batch = {};
+    bool acknowledges = true;  // false if the source never redelivers: its routes are at most once. Commit functions are still called.
 };
 
 // For bridge::add_endpoint.

@@ -134,7 +134,8 @@ awaitable<embedding::received_many> receive_from(std::shared_ptr<input> from, st
 
 class endpoint_type final : public core::endpoint_factory {
 public:
-    endpoint_type(std::shared_ptr<exchange> with, std::string type) : with_(std::move(with)), type_(std::move(type)) {}
+    endpoint_type(std::shared_ptr<exchange> with, std::string type, bool acknowledges)
+        : with_(std::move(with)), type_(std::move(type)), acknowledges_(acknowledges) {}
 
     [[nodiscard]] std::uint32_t sides() const noexcept override { return core::consumer_side | core::publisher_side; }
     [[nodiscard]] std::string_view schema() const noexcept override { return any_options; }
@@ -153,9 +154,10 @@ public:
     }
 
 private:
-    static std::shared_ptr<core::endpoint_factory> bound_to(const std::shared_ptr<input>& one) {
+    [[nodiscard]] std::shared_ptr<core::endpoint_factory> bound_to(const std::shared_ptr<input>& one) const {
         embedding::simple_functions functions;
         functions.keeps_order = true;
+        functions.acknowledges = acknowledges_;
         functions.send_batch = [one](const std::string&) -> embedding::send_batch_function { return std::bind_front(send_to, one); };
         functions.receive_batch = [one](const std::string&) -> embedding::receive_batch_function {
             return std::bind_front(receive_from, one);
@@ -165,6 +167,7 @@ private:
 
     const std::shared_ptr<exchange> with_;
     const std::string type_;
+    const bool acknowledges_;
 };
 
 // Each worker of a route keeps up to two batches queued in the runtime, which handles them in order and so does not wait for the route.
@@ -264,8 +267,8 @@ std::shared_ptr<core::handler_factory> foreign_handler(std::shared_ptr<exchange>
     return std::make_shared<handler_type>(std::move(with), handle);
 }
 
-std::shared_ptr<core::endpoint_factory> foreign_endpoint(std::shared_ptr<exchange> with, std::string type) {
-    return std::make_shared<endpoint_type>(std::move(with), std::move(type));
+std::shared_ptr<core::endpoint_factory> foreign_endpoint(std::shared_ptr<exchange> with, std::string type, bool acknowledges) {
+    return std::make_shared<endpoint_type>(std::move(with), std::move(type), acknowledges);
 }
 
 std::shared_ptr<core::middleware_factory> foreign_middleware(std::shared_ptr<exchange> with, std::string type) {

@@ -9,7 +9,7 @@ namespace mqb::bindings {
 
 // `handle`: of the route.
 [[nodiscard]] std::shared_ptr<core::handler_factory> foreign_handler(std::shared_ptr<exchange> with, std::uint64_t handle);
-[[nodiscard]] std::shared_ptr<core::endpoint_factory> foreign_endpoint(std::shared_ptr<exchange> with, std::string type);
+[[nodiscard]] std::shared_ptr<core::endpoint_factory> foreign_endpoint(std::shared_ptr<exchange> with, std::string type, bool acknowledges);
 [[nodiscard]] std::shared_ptr<core::middleware_factory> foreign_middleware(std::shared_ptr<exchange> with, std::string type);
 
 }  // namespace mqb::bindings

@@ -198,7 +198,7 @@ std::string session::send(std::string_view header_json, std::vector<core::owned_
     if (operation == "finish") {
         exchange_->finish(std::move(request));
     } else if (operation == "register_endpoint") {
-        checked(bridge_.value().add_endpoint(name, foreign_endpoint(exchange_, name)));
+        checked(bridge_.value().add_endpoint(name, foreign_endpoint(exchange_, name, request.is_set("acknowledges"))));
     } else if (operation == "register_middleware") {
         checked(bridge_.value().add_middleware(name, foreign_middleware(exchange_, name)));
     } else if (operation == "release") {

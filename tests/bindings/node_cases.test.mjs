@@ -159,3 +159,48 @@ test("N09: a retry loop ends once the output works again", { timeout: 60_000 }, 
   await publisher.close();
   assert.equal(fs.readFileSync("blocked", "utf8"), "x\n");
 });
+
+test("N10 large integers are exact on request, and a BigInt is written as a number", async () => {
+  const text = String.raw`{"id":9007199254740993,"n":[-18446744073709551617,0.12345678901234568],"s":"\" 9007199254740993\\"}`;
+  await route("bigint", [text]).withHandler((message) => message.json({ largeIntegers: "bigint" })).run();
+  assert.deepEqual(sink.texts(), [text]);
+  assert.deepEqual(new Message("[9007199254740991,9007199254740992]").json({ largeIntegers: "bigint" }), [2 ** 53 - 1, 2n ** 53n]);
+  assert.throws(() => new Message("{ 9007199254740993:1}").json({ largeIntegers: "bigint" }), SyntaxError);
+  assert.throws(() => new Message("1").json({ largeIntegers: true }), /must be "bigint" or "number"/);
+});
+
+test("N10 rounding is reported once, unless largeIntegers is set", () => {
+  for (const [largeIntegers, digit, warnings] of [[undefined, 2, 1], ["number", 2, 0], ["bigint", 3, 0]]) {
+    const script = `const { configure, Message } = require("mqbridge");
+      configure(${JSON.stringify({ largeIntegers })});
+      for (const _ of [1, 2]) console.log(String(new Message("9007199254740993").json()));`;
+    const { stdout, stderr } = spawnSync(process.execPath, ["-e", script], { encoding: "utf8" });
+    assert.equal(stdout, `900719925474099${digit}\n`.repeat(2));
+    assert.equal(stderr.split("largeIntegers").length - 1, warnings);
+  }
+});
+
+test("N10 a commit in a loop covers only what the loop has seen, and close ends the loop", async () => {
+  const queue = { memory: { topic: "iterated" } };
+  const publisher = await Publisher.fromConfig(queue);
+  const consumer = await Consumer.fromConfig(queue);
+  await publisher.sendBatch(["a", "b", "c"]);
+  const seen = [];
+  for await (const message of consumer) {
+    seen.push(message.text());
+    await consumer.commit();
+    break;
+  }
+  for await (const batch of consumer.batches()) {
+    seen.push(...batch.map((message) => message.text()));
+    await consumer.commit();
+    if (seen.length === 3) setImmediate(() => consumer.close());
+  }
+  assert.deepEqual(seen, ["a", "b", "c"]);
+  await publisher.close();
+});
+
+test("an input that does not acknowledge is at most once", async () => {
+  mqbridge.registerEndpoint("lossy", () => ({ receiveBatch: () => ({ done: true }) }), { acknowledges: false });
+  await assert.rejects(route("lossy", [], { input: { lossy: {} }, required_delivery: "at_least_once" }).run(), /does not acknowledge/);
+});

@@ -45,6 +45,8 @@ class Packages(bridge.Case):
     def run_cases(self, python):
         shutil.copy(HERE / "python_cases_test.py", self.folder)
         self.do(python, "python_cases_test.py")
+        shutil.copy(HERE / "python_idioms_test.py", self.folder)
+        self.do(python, "python_idioms_test.py")
         self.write("orders.jsonl", '{"price": 2, "count": 3}\n')
         self.assertEqual(self.do(python, "-c", examples_in("python", "python")), "order {'id': 1}\n")
         self.assertEqual((self.folder / "totals.jsonl").read_text(), '{"price":2,"count":3,"total":6}\n')
@@ -53,6 +55,18 @@ class Packages(bridge.Case):
         shutil.copytree(TREE / "bindings/python/mqbridge", self.folder / "mqbridge")
         self.do("cmake", "--install", bridge.BUILD, "--component", "python", "--prefix", self.folder)
         self.run_cases(os.environ.get("MQB_TEST_PYTHON", sys.executable))
+
+    def test_python_N10_mypy_checks_annotated_configurations(self):
+        linters = os.environ.get("MQB_LINTERS", pathlib.Path.home() / ".cache/mqbridge/lint/bin")
+        mypy = shutil.which("mypy", path=linters) or shutil.which("mypy")
+        if not mypy:
+            self.skipTest("needs mypy, which ./dev setup installs")
+        self.do(mypy, "--strict", f"--cache-dir={bridge.BUILD}/mypy", HERE / "types_test.py", MYPYPATH=str(TREE / "bindings/python"))
+
+    def test_python_N10_the_types_of_both_languages_match_the_schema(self):
+        if not all((bridge.PLUGINS / f"libmqb_{path.parent.name}.so").exists() for path in TREE.glob("plugins/*/manifest")):
+            self.skipTest("needs every plugin")
+        self.do(sys.executable, TREE / "bindings/config_types.py", "check", os.environ["MQB_BINARY"], bridge.PLUGINS)
 
     def test_node_from_a_tarball(self):
         source = self.folder / "source"

@@ -1,5 +1,5 @@
 // The declarations accept typical use and refuse mistakes.
-import { Consumer, Message, Publisher, Route, registerEndpoint } from "mqbridge";
+import { Consumer, Message, Publisher, Route, type RouteConfig, registerEndpoint } from "mqbridge";
 
 registerEndpoint("sink", async () => ({ sendBatch: async (messages) => messages.map((one) => one.text()) }));
 const route = Route.fromFile("routes.yaml", "orders").addHandler("order", (order: { id: number }) => ({ id: order.id }));
@@ -11,3 +11,12 @@ await publisher.sendBatch(messages);
 await publisher.send(5);
 // @ts-expect-error Metadata values are strings.
 await publisher.send(new Message("x", { n: 1 }));
+
+for await (const message of await Consumer.fromConfig({ third_party: {} })) message.json({ largeIntegers: "bigint" });
+Route.fromConfig({ input: { file: { path: "a" } }, output: { custom: { name: "mine" } }, batch_size: "${SIZE}" } satisfies RouteConfig);
+// @ts-expect-error A key is misspelt.
+Route.fromConfig({ inptu: { file: { path: "a" } } } satisfies RouteConfig);
+// @ts-expect-error An option is misspelt.
+Route.fromConfig({ input: { file: { path: "a", fromat: "raw" } } } satisfies RouteConfig);
+// @ts-expect-error A choice is misspelt.
+Route.fromConfig({ input: { file: { path: "a", format: "rwa" } } } satisfies RouteConfig);

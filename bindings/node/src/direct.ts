@@ -2,7 +2,7 @@
 import { BridgeError, ConfigError, NonRetryableError, RetryableError } from "./errors";
 import { closeInstances, watchRoute } from "./extensions";
 import { Message, type Metadata, type Payload } from "./message";
-import { type Header, type Source, configSource, fileSource, nextNumber, refuseUnknown, request, send } from "./runtime";
+import { type Header, type Source, configSource, fileSource, log, nextNumber, refuseUnknown, request, send } from "./runtime";
 
 export interface EndpointOptions {
   /** An entry of `endpoints`. Without it, the configuration is the endpoint. */
@@ -14,6 +14,7 @@ export interface EndpointOptions {
 }
 
 const POLL_SLICE_MS = 100; // other calls wait behind a poll
+const IDLE_WARNING_MS = 5000; // how long an iteration waits before it reports unsettled batches
 
 abstract class Endpoint {
   readonly #handle = nextNumber();
@@ -44,6 +45,11 @@ abstract class Endpoint {
       send({ op: "release", handle });
       return closeInstances(this.#label);
     }));
+  }
+
+  /** @internal */
+  protected get hasBegunClosing(): boolean {
+    return this.#closed !== undefined;
   }
 
   /** @internal */
@@ -137,6 +143,30 @@ export class Consumer extends Endpoint {
         return { messages: Message.unpack(packed), token: result.request };
       }
       if (this.exhausted || performance.now() >= deadline) return { messages: [] };
+    }
+  }
+
+  /** Polls single messages, so that `commit` never covers one that the loop has not seen. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<Message, void> {
+    for await (const batch of this.batches(1)) yield* batch;
+  }
+
+  /** Polls until the consumer is exhausted or closed. It acknowledges nothing. */
+  async *batches(max?: number): AsyncGenerator<Message[], void> {
+    let hasWarned = false;
+    while (!this.exhausted) {
+      const messages = await this.poll(max, IDLE_WARNING_MS).catch((error: unknown) => {
+        if (!this.hasBegunClosing) throw error;
+        return [];
+      });
+      if (this.hasBegunClosing) return;
+      if (messages.length) {
+        yield messages;
+      } else if (this.#tokens.size && !hasWarned) {
+        hasWarned = true;
+        const text = "the loop is waiting with uncommitted messages, which can block it; commit inside the loop";
+        log({ level: "warning", route: "consumer", endpoint: "", text });
+      }
     }
   }
 

@@ -2,7 +2,7 @@
 import { BridgeError, NonRetryableError, RetryableError, describe } from "./errors";
 import { Outcomes } from "./handling";
 import { Message, asMessage } from "./message";
-import { type Header, finish, log, receivers, send } from "./runtime";
+import { type Header, finish, log, parseJson, receivers, refuseUnknown, send } from "./runtime";
 
 type Later<T> = T | Promise<T>;
 
@@ -32,13 +32,17 @@ const CLOSE_MS = 5000;
 const MOST_UNCOMMITTED = 1024; // batches of an input, which wait behind one that is being retried
 
 const factories = new Map<string, Factory<Target> | null>(); // by kind and name; null once it is unregistered
+const acknowledging = new Map<string, boolean>(); // as declared to the bridge, which never removes a type
 const instances = new Map<number, Instance>();
 const watchers = new Map<string, (cause: string) => void>(); // by the name of a route
 
-function register(kind: string, name: string, factory: Factory<Target>): void {
+function register(kind: string, name: string, factory: Factory<Target>, acknowledges = true): void {
   if (typeof factory !== "function") throw new TypeError("the factory must be a function of the route's name and the configuration");
   if (factories.get(`${kind} ${name}`)) throw new BridgeError(`the ${kind} "${name}" is already registered: use another name`);
-  if (!factories.has(`${kind} ${name}`)) send({ op: `register_${kind}`, name });
+  if (!factories.has(`${kind} ${name}`)) send({ op: `register_${kind}`, name, acknowledges });
+  if (acknowledging.get(`${kind} ${name}`) === !acknowledges)
+    throw new BridgeError(`the ${kind} "${name}" was registered with another value of acknowledges: use another name`);
+  acknowledging.set(`${kind} ${name}`, acknowledges);
   factories.set(`${kind} ${name}`, factory);
 }
 
@@ -48,7 +52,12 @@ function unregister(key: string): boolean {
   return true;
 }
 
-export const registerEndpoint = (name: string, factory: Factory<CustomEndpoint>): void => register("endpoint", name, factory);
+/** Pass `acknowledges: false` for an input that never redelivers, such as one without `commit`. Its routes are at most once. */
+export function registerEndpoint(name: string, factory: Factory<CustomEndpoint>, options: { acknowledges?: boolean } = {}): void {
+  refuseUnknown(options, ["acknowledges"]);
+  register("endpoint", name, factory, Boolean(options.acknowledges ?? true));
+}
+
 export const registerMiddleware = (name: string, factory: Factory<CustomMiddleware>): void => register("middleware", name, factory);
 export const unregisterEndpoint = (name: string): boolean => unregister(`endpoint ${name}`);
 export const unregisterMiddleware = (name: string): boolean => unregister(`middleware ${name}`);
@@ -115,11 +124,15 @@ class Instance {
     try {
       const factory = factories.get(`${isMiddleware ? "middleware" : "endpoint"} ${this.#type}`);
       if (!factory) throw new NonRetryableError("it has been unregistered");
-      const made: Target | undefined = await factory(job.name, (JSON.parse(job.options) ?? {}) as Record<string, unknown>);
+      const made: Target | undefined = await factory(job.name, (parseJson(job.options) ?? {}) as Record<string, unknown>);
       if (!needed.some((name) => typeof made?.[name] === "function"))
         throw new NonRetryableError(`what its factory has returned has no method ${needed.join(" or ")}`);
       const text = `has no method ${method}, so it has no effect on this side of the route`;
       if (!made[method]) log({ level: "warning", route: this.route, endpoint: this.#type, text });
+      if (job.op === "receive_batch" && !made.commit && acknowledging.get(`endpoint ${this.#type}`)) {
+        const warning = "has no method commit, so delivery is at most once; add commit, or register it with {acknowledges: false}";
+        log({ level: "warning", route: this.route, endpoint: this.#type, text: warning });
+      }
       return made;
     } catch (error) {
       if ([NonRetryableError, TypeError, ReferenceError].some((type) => error instanceof type)) this.#fail(error);

@@ -1,5 +1,7 @@
 // Messages, and their form in the native module.
+import { type LargeIntegers, stringify } from "./json";
 import { native } from "./native";
+import { parseJson, refuseUnknown } from "./runtime";
 
 export type Payload = Uint8Array | string;
 export type Metadata = Record<string, string>;
@@ -49,8 +51,10 @@ export class Message {
     return this.payload.toString();
   }
 
-  json(): unknown {
-    return JSON.parse(this.text());
+  /** `largeIntegers` overrides the option of `configure`. */
+  json(options?: { largeIntegers?: LargeIntegers }): unknown {
+    if (options) refuseUnknown(options, ["largeIntegers"]);
+    return parseJson(this.text(), options?.largeIntegers);
   }
 
   /** A copy with the same metadata and id. */
@@ -123,7 +127,7 @@ function refuseLoss(this: Record<string, unknown>, key: string, value: unknown):
 }
 
 function jsonOf(data: unknown): string {
-  const text = JSON.stringify(data, refuseLoss) as string | undefined;
+  const text = stringify(data, refuseLoss);
   if (text === undefined) throw new TypeError(`${EXPECTED}, not ${typeof data}`);
   return text;
 }

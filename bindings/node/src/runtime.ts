@@ -2,6 +2,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { BridgeError, describe } from "./errors";
+import { type LargeIntegers, checkLargeIntegers, parse, stringify } from "./json";
 import { native } from "./native";
 
 export interface LogEntry {
@@ -20,6 +21,8 @@ export interface Options {
   logLevel?: LogEntry["level"];
   /** The default prints to standard error. */
   log?: (entry: LogEntry) => void;
+  /** How JSON integers beyond Number.MAX_SAFE_INTEGER are read. The default is "number", with a warning. */
+  largeIntegers?: LargeIntegers;
 }
 
 /** @internal The fields of a header; bindings/common/README.md says which ones each operation has. */
@@ -54,6 +57,7 @@ export interface Source {
 }
 
 const LEVELS = ["debug", "info", "warning", "error"] as const;
+const ROUNDING_WARNING_MS = 60_000;
 const NO_MESSAGES = Buffer.alloc(0);
 
 /** @internal By operation. Other modules add to it. */
@@ -63,6 +67,7 @@ let options: Options = {};
 let isOpen = false;
 let lastNumber = 0;
 let holds = 0;
+let nextRoundingWarning = 0;
 
 /** @internal */
 export function refuseUnknown(given: object, known: string[]): void {
@@ -73,7 +78,8 @@ export function refuseUnknown(given: object, known: string[]): void {
 /** Call it before anything else of the package. */
 export function configure(given: Options): void {
   if (isOpen) throw new BridgeError("call configure before the first route, publisher, consumer or registration");
-  refuseUnknown(given, ["stateDir", "pluginDirs", "log", "logLevel"]);
+  refuseUnknown(given, ["stateDir", "pluginDirs", "log", "logLevel", "largeIntegers"]);
+  checkLargeIntegers(given.largeIntegers);
   if (given.logLevel && !LEVELS.includes(given.logLevel)) throw new TypeError(`logLevel must be one of ${LEVELS.join(", ")}`);
   options = given;
 }
@@ -82,6 +88,20 @@ export function configure(given: Options): void {
 export function log(entry: LogEntry): void {
   if (options.log) options.log(entry);
   else console.error(["mqbridge", entry.level, entry.route, entry.endpoint, entry.text].filter(Boolean).join(": "));
+}
+
+function warnOfRounding(): void {
+  if (performance.now() < nextRoundingWarning) return;
+  nextRoundingWarning = performance.now() + ROUNDING_WARNING_MS;
+  const text =
+    "a JSON integer beyond Number.MAX_SAFE_INTEGER was read as a number, which can change its last digits; " +
+    'call configure({largeIntegers: "bigint"}) to keep them, or choose "number" to accept rounding';
+  log({ level: "warning", route: "", endpoint: "", text });
+}
+
+/** @internal */
+export function parseJson(text: string, mode = options.largeIntegers): unknown {
+  return parse(text, mode, warnOfRounding);
 }
 
 function deliver(text: string, messages: Buffer): void {
@@ -158,7 +178,7 @@ export async function fileSource(file: string, name?: string): Promise<Source> {
 
 /** @internal */
 export function configSource(config: object, name?: string): Source {
-  return { text: JSON.stringify(config, null, 1), file: "config.json", name };
+  return { text: stringify(config, undefined, 1) ?? "", file: "config.json", name };
 }
 
 receivers.set("log", ({ level, route, endpoint, text }) => log({ level: LEVELS[level - 1] ?? "error", route, endpoint, text }));

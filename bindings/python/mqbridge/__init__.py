@@ -6,17 +6,25 @@ from ._extensions import register_endpoint, register_middleware, unregister_endp
 from ._message import Message
 from ._route import Route, is_shutdown_requested, request_shutdown
 from ._runtime import configure, init_logging
+from .config import InputConfig, InputMiddlewareConfig, OutputConfig, OutputMiddlewareConfig, RouteConfig, RouteFileConfig, StepConfig
 
 __version__ = "0.1.0"
 __all__ = [
     "BridgeError",
     "ConfigError",
     "Consumer",
+    "InputConfig",
+    "InputMiddlewareConfig",
     "Message",
     "NonRetryableError",
+    "OutputConfig",
+    "OutputMiddlewareConfig",
     "Publisher",
     "RetryableError",
     "Route",
+    "RouteConfig",
+    "RouteFileConfig",
+    "StepConfig",
     "configure",
     "init_logging",
     "is_shutdown_requested",

@@ -1,18 +1,22 @@
 """Publishers and consumers: endpoints that the application uses without a route."""
 
+import asyncio
+import contextlib
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
 from concurrent.futures import Future
 from typing import Any, ClassVar, Self
 
 from . import _extensions, _runtime
+from ._asyncio import result_of
 from ._errors import BridgeError, ConfigError, NonRetryableError, RetryableError
 from ._message import Message, Parts, pack, unpack
 from ._route import CLOSE_SECONDS
-from ._runtime import Header, StrPath, runtime
+from ._runtime import Header, StrPath, logger, runtime
 
 Payload = Message | bytes | str
 POLL_SLICE_MS = 100  # other calls wait behind a poll
+IDLE_WARNING_MS = 5000  # how long an iteration waits before it reports unsettled batches
 
 
 class _Endpoint:
@@ -58,6 +62,18 @@ class _Endpoint:
     def __exit__(self, *_: object) -> None:
         self.close()
 
+    async def close_async(self) -> None:
+        await asyncio.to_thread(self._begin_closing())
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close_async()
+
+    async def _call_async(self, header: Header, parts: Parts | None = None) -> tuple[Header, Parts]:
+        return _checked(await result_of(self._request(header, parts)))
+
     def _request(self, header: Header, parts: Parts | None = None) -> Future[tuple[Header, Parts]]:
         if self._closed or self._failure:
             raise BridgeError(self._failure or f"the {self._role} is closed")
@@ -102,26 +118,62 @@ class Publisher(_Endpoint):
 
     def send_batch(self, messages: Iterable[Payload]) -> None:
         """After an error, the other messages may have been delivered."""
-        if isinstance(messages, str | bytes | Mapping):
-            raise TypeError("send_batch takes a list of messages; use send for one")
-        self._publish([_with_metadata(one, None) for one in messages])
+        self._publish(_batch_of(messages))
 
     def request(self, message: Payload, metadata: Mapping[str, str] | None = None) -> Message:
-        responses = self._publish([_with_metadata(message, metadata)])
-        if not responses:
-            raise BridgeError("the message was sent, but the output gave no response; a broker needs request_reply: true")
-        return responses[0]
+        return _first_response(self._publish([_with_metadata(message, metadata)]))
 
     def request_json(self, data: Any, metadata: Mapping[str, str] | None = None, id: str | None = None) -> Message:
         return self.request(Message.from_json(data, metadata, id))
 
+    async def send_async(self, message: Payload, metadata: Mapping[str, str] | None = None) -> None:
+        """Cancelling a send ends only the wait: the message may still be delivered."""
+        await self._publish_async([_with_metadata(message, metadata)])
+
+    async def send_json_async(self, data: Any, metadata: Mapping[str, str] | None = None, id: str | None = None) -> None:
+        await self._publish_async([Message.from_json(data, metadata, id)])
+
+    async def send_batch_async(self, messages: Iterable[Payload]) -> None:
+        await self._publish_async(_batch_of(messages))
+
+    async def request_async(self, message: Payload, metadata: Mapping[str, str] | None = None) -> Message:
+        return _first_response(await self._publish_async([_with_metadata(message, metadata)]))
+
+    async def request_json_async(self, data: Any, metadata: Mapping[str, str] | None = None, id: str | None = None) -> Message:
+        return await self.request_async(Message.from_json(data, metadata, id))
+
     def _publish(self, messages: list[Message]) -> list[Message]:
         result, parts = self._call({"op": "publish"}, pack(messages))
-        if failures := result["failures"]:
-            first = failures[0]
-            place = f"{len(failures)} of {len(messages)} messages failed, first at index {first['index']}: " if len(messages) > 1 else ""
-            raise (NonRetryableError if all(one["permanent"] for one in failures) else RetryableError)(place + first["text"])
+        _raise_failures(result["failures"], len(messages))
         return unpack(parts)
+
+    async def _publish_async(self, messages: list[Message]) -> list[Message]:
+        result, parts = await self._call_async({"op": "publish"}, pack(messages))
+        _raise_failures(result["failures"], len(messages))
+        return unpack(parts)
+
+
+def _raise_failures(failures: list[Header], count: int) -> None:
+    if failures:
+        first = failures[0]
+        place = f"{len(failures)} of {count} messages failed, first at index {first['index']}: " if count > 1 else ""
+        raise (NonRetryableError if all(failure["permanent"] for failure in failures) else RetryableError)(place + first["text"])
+
+
+def _first_response(responses: list[Message]) -> Message:
+    if not responses:
+        raise BridgeError("the message was sent, but the output gave no response; a broker needs request_reply: true")
+    return responses[0]
+
+
+def _batch_of(messages: Iterable[Payload]) -> list[Message]:
+    if isinstance(messages, str | bytes | Mapping):
+        raise TypeError("send_batch takes a list of messages; use send for one")
+    return [_with_metadata(message, None) for message in messages]
+
+
+def _deadline_after(timeout_ms: int | None) -> float:
+    return time.monotonic() + (float("inf") if timeout_ms is None else timeout_ms / 1000)
 
 
 def _with_metadata(message: Payload, metadata: Mapping[str, str] | None) -> Message:
@@ -139,7 +191,10 @@ class Consumer(_Endpoint):
     _role = "consumer"
 
     def __init__(self, source: Header, timeout_ms: int, until_empty: bool) -> None:
-        self._tokens: list[int] = []
+        self._tokens: list[int] = []  # only of batches that the application has been given
+        self._has_warned = False
+        # Messages of a cancelled poll that were requeued. They are received singly, because a second requeue would let newer ones pass.
+        self._requeued = 0
         self._receiving: Future[tuple[Header, Parts]] | None = None  # outlives a poll that is interrupted
         self.exhausted = False
         super().__init__(source, timeout_ms, until_empty)
@@ -150,23 +205,48 @@ class Consumer(_Endpoint):
 
     def poll_batch(self, max: int = 256, timeout_ms: int | None = None) -> tuple[list[Message], int | None]:
         """The same, with a token for `ack` and `nack`."""
-        if max < 1:
-            raise ValueError("max must be at least 1")
-        deadline = time.monotonic() + (float("inf") if timeout_ms is None else timeout_ms / 1000)
+        deadline = _deadline_after(timeout_ms)
         while True:
-            left_ms = min(POLL_SLICE_MS, 1000 * (deadline - time.monotonic()))
-            self._receiving = self._receiving or self._request(
-                {"op": "receive", "max": max, "timeout_ms": int(left_ms) if left_ms > 0 else 0}
-            )
-            answer = self._receiving.result()
-            messages, self._receiving = unpack(answer[1]), None
-            result = _checked(answer)[0]
-            self.exhausted = result["end"]
-            if messages:
-                self._tokens.append(result["request"])
-                return messages, result["request"]
-            if self.exhausted or time.monotonic() >= deadline:
-                return [], None
+            receiving = self._receive(max, deadline)
+            receiving.result()
+            if batch := self._take(receiving, max, deadline):
+                return batch
+
+    async def poll_async(self, max: int = 256, timeout_ms: int | None = None) -> list[Message]:
+        """If it is cancelled, the next poll returns its messages."""
+        return (await self.poll_batch_async(max, timeout_ms))[0]
+
+    async def poll_batch_async(self, max: int = 256, timeout_ms: int | None = None) -> tuple[list[Message], int | None]:
+        deadline = _deadline_after(timeout_ms)
+        while True:
+            receiving = self._receive(max, deadline)
+            await result_of(receiving)
+            if batch := self._take(receiving, max, deadline):
+                return batch
+
+    def __iter__(self) -> Iterator[Message]:
+        """Polls single messages, so that `commit` never covers one that the loop has not seen."""
+        return (batch[0] for batch in self.batches(1))
+
+    def __aiter__(self) -> AsyncIterator[Message]:
+        return (batch[0] async for batch in self.batches_async(1))
+
+    def batches(self, max: int = 256) -> Iterator[list[Message]]:
+        """Polls until the consumer is exhausted or closed. It acknowledges nothing."""
+        while not (self.exhausted or self._closed):
+            with self._ending_on_close():
+                if messages := self.poll(max, IDLE_WARNING_MS):
+                    yield messages
+                else:
+                    self._warn_of_unsettled()
+
+    async def batches_async(self, max: int = 256) -> AsyncIterator[list[Message]]:
+        while not (self.exhausted or self._closed):
+            with self._ending_on_close():
+                if messages := await self.poll_async(max, IDLE_WARNING_MS):
+                    yield messages
+                else:
+                    self._warn_of_unsettled()
 
     def commit(self) -> None:
         """Acknowledges every batch that has been polled."""
@@ -181,8 +261,66 @@ class Consumer(_Endpoint):
         for one in self._tokens.copy() if token is None else [token]:
             self._settle(one, False)
 
+    async def commit_async(self) -> None:
+        await self._settle_async(self._tokens.copy(), True)
+
+    async def ack_async(self, token: int) -> None:
+        await self._settle_async([token], True)
+
+    async def nack_async(self, token: int | None = None) -> None:
+        await self._settle_async(self._tokens.copy() if token is None else [token], False)
+
+    def _receive(self, max: int, deadline: float) -> Future[tuple[Header, Parts]]:
+        if max < 1:
+            raise ValueError("max must be at least 1")
+        left_ms = min(POLL_SLICE_MS, 1000 * (deadline - time.monotonic()))
+        request = {"op": "receive", "max": 1 if self._requeued else max, "timeout_ms": int(left_ms) if left_ms > 0 else 0}
+        receiving = self._receiving or self._request(request)
+        self._receiving = receiving
+        return receiving
+
+    def _take(self, receiving: Future[tuple[Header, Parts]], max: int, deadline: float) -> tuple[list[Message], int | None] | None:
+        """Turns a finished receive into the result of a poll, or None if the poll must continue."""
+        if receiving is self._receiving:  # else another task has taken it
+            answer = receiving.result()
+            messages = unpack(answer[1])
+            self._receiving = None
+            result = _checked(answer)[0]
+            if len(messages) > max:  # a cancelled poll had asked for more
+                self._request({"op": "settle", "batch": result["request"], "ack": False})
+                self._requeued = len(messages)
+                return None
+            self.exhausted = result["end"]
+            if messages:
+                if self._requeued:
+                    self._requeued -= 1
+                self._tokens.append(result["request"])
+                return messages, result["request"]
+        return ([], None) if self.exhausted or time.monotonic() >= deadline else None
+
+    @contextlib.contextmanager
+    def _ending_on_close(self) -> Iterator[None]:
+        try:
+            yield
+        except BridgeError:
+            if not self._closed:
+                raise
+
+    def _warn_of_unsettled(self) -> None:
+        if self._tokens and not self._has_warned:
+            self._has_warned = True
+            logger.warning("%s: the loop is waiting with uncommitted messages, which can block it; commit inside the loop", self._label)
+
     def _settle(self, token: int, is_ack: bool) -> None:
+        _checked(self._request_settlement(token, is_ack).result())
+
+    async def _settle_async(self, tokens: list[int], is_ack: bool) -> None:
+        """Makes every request before the first wait, so that a cancelled nack leaves nothing for a later commit to acknowledge."""
+        for future in [self._request_settlement(token, is_ack) for token in tokens]:
+            _checked(await result_of(future))
+
+    def _request_settlement(self, token: int, is_ack: bool) -> Future[tuple[Header, Parts]]:
         if token not in self._tokens:
             raise ValueError(f"{token} is not the token of an unsettled batch")
         self._tokens.remove(token)
-        self._call({"op": "settle", "batch": token, "ack": is_ack})
+        return self._request({"op": "settle", "batch": token, "ack": is_ack})

@@ -19,17 +19,20 @@ MOST_UNCOMMITTED = 1024  # batches of an input, which wait behind one that is be
 UNFINISHED = (Awaitable, Generator, AsyncGenerator, Future)
 
 _factories: dict[tuple[str, str], Factory | None] = {}  # by kind and name; None once it is unregistered
+_acknowledges: dict[tuple[str, str], bool] = {}  # as declared to the bridge, which never removes a type
 _instances: dict[int, "Instance"] = {}
 _watchers: dict[str, Callable[[str], None]] = {}  # by the name of a route
 
 
-def _register(kind: str, name: str, factory: Factory) -> None:
+def _register(kind: str, name: str, factory: Factory, acknowledges: bool = True) -> None:
     if not callable(factory):
         raise TypeError("the factory must be callable as factory(route_name, config)")
     if _factories.get((kind, name)):
         raise BridgeError(f'the {kind} "{name}" is already registered: use another name')
     if (kind, name) not in _factories:
-        runtime().send({"op": f"register_{kind}", "name": name})
+        runtime().send({"op": f"register_{kind}", "name": name, "acknowledges": acknowledges})
+    if _acknowledges.setdefault((kind, name), acknowledges) != acknowledges:
+        raise BridgeError(f'the {kind} "{name}" was registered with another value of acknowledges: use another name')
     _factories[kind, name] = factory
 
 
@@ -40,9 +43,12 @@ def _unregister(kind: str, name: str) -> bool:
     return True
 
 
-def register_endpoint(name: str, factory: Factory) -> None:
-    """`factory(route_name, config)` returns an object with `receive_batch` or `send_batch`, and optionally `commit` and `close`."""
-    _register("endpoint", name, factory)
+def register_endpoint(name: str, factory: Factory, *, acknowledges: bool = True) -> None:
+    """`factory(route_name, config)` returns an object with `receive_batch` or `send_batch`, and optionally `commit` and `close`.
+
+    Pass `acknowledges=False` for an input that never redelivers, such as one without `commit`. Its routes are at most once.
+    """
+    _register("endpoint", name, factory, bool(acknowledges))
 
 
 def register_middleware(name: str, factory: Factory) -> None:
@@ -119,6 +125,9 @@ class Instance:
             raise
         if not hasattr(made, job["op"]):
             logger.warning("%s: %s has no method %s, so it has no effect on this side of the route", self.route, self._type, job["op"])
+        if job["op"] == "receive_batch" and not hasattr(made, "commit") and _acknowledges["endpoint", self._type]:
+            remedy = "add commit, or register it with acknowledges=False"
+            logger.warning("%s: %s has no method commit, so delivery is at most once; %s", self.route, self._type, remedy)
         self._target = made
 
     def _perform(self, job: Header, parts: Parts) -> tuple[Header, Parts]:

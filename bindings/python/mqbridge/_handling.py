@@ -1,34 +1,35 @@
 """Calls the handlers of a route."""
 
+import asyncio
 import inspect
 import itertools
 import queue
 import sys
 import threading
 import traceback
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from typing import Any
 
 from . import _runtime
+from ._asyncio import Interrupted, run_handler
 from ._errors import RetryableError, describe
-from ._message import Message, Parts, as_message, encode_json, pack, parts_of, unpack
+from ._json import encode_json
+from ._message import Message, Parts, as_message, pack, parts_of, unpack
 from ._runtime import Header
 
 Outcome = int | dict[str, str]
 Result = bytes | Sequence[bytes | None] | dict[str, str]  # a payload that keeps the metadata, the parts of messages, or a failure
 Handler = Callable[[Message], object]
-BatchHandler = Callable[[list[Message]], Sequence[object]]
+BatchHandler = Callable[[list[Message]], Sequence[object] | Awaitable[Sequence[object]]]
 
 
 def failure_of(error: BaseException, is_transient: bool = False) -> dict[str, str]:
     return {"retry" if is_transient or isinstance(error, RetryableError) else "reject": describe(error).encode(errors="replace").decode()}
 
 
-def require_plain_function(function: object) -> None:
+def require_function(function: object) -> None:
     if not callable(function):
         raise TypeError(f"a handler must be a function, not {type(function).__name__}")
-    if inspect.iscoroutinefunction(function):
-        raise TypeError("a handler must be a plain function; to await something, call asyncio.run in it")
 
 
 def published_by(result: object, message: Message) -> Result:
@@ -71,9 +72,19 @@ class Worker:
     """Handles the batches of one worker of a route in order, on a thread of its own.
 
     If a call takes too long, that thread is left behind and another one continues with the next message.
+    The thread waits for a coroutine while that runs on an event loop, and cancels it when it is left behind.
     """
 
-    def __init__(self, handler: Handler | None, batch_handler: BatchHandler | None, timeout: float | None) -> None:
+    def __init__(
+        self,
+        handler: Handler | None,
+        batch_handler: BatchHandler | None,
+        timeout: float | None,
+        loop: asyncio.AbstractEventLoop | None,
+        fail_route: Callable[[str], None],
+    ) -> None:
+        self._loop = loop
+        self._fail_route = fail_route
         self._handler, self._batch_handler, self._timeout = handler, batch_handler, timeout
         self.batches: queue.SimpleQueue[tuple[Header, Parts] | None] = queue.SimpleQueue()
         self._lock = threading.Lock()
@@ -114,16 +125,30 @@ class Worker:
                 if results is not self._results:
                     return
                 self._current = batch
-            self._handle(unpack(batch[1])[len(results) :], results)
+            is_interrupted = False
+            try:
+                self._handle(unpack(batch[1])[len(results) :], results)
+            except Interrupted:
+                is_interrupted = True
             with self._lock:
                 if results is not self._results:
                     return
                 self._current = None
-            _runtime.runtime().finish(batch[0], *answer_of(results, batch[1]))
+            if is_interrupted:
+                cause = "its async handler was cancelled, or its event loop has ended; unhandled messages were not acknowledged"
+                self._fail_route(cause)
+                _runtime.runtime().finish(batch[0], {"error": cause, "closed": True})
+            else:
+                _runtime.runtime().finish(batch[0], *answer_of(results, batch[1]))
             results.clear()
 
     def _handle(self, messages: list[Message], results: list[Result]) -> None:
-        handler = self._handler or _one_by_one(self._batch_handler, messages)
+        def resolve(result: object) -> object:
+            if type(result) is dict or not inspect.isawaitable(result):
+                return result
+            return run_handler(result, self._loop, lambda: results is not self._results)
+
+        handler = self._handler or _one_by_one(self._batch_handler, messages, resolve)
         for message in messages:
             if results is not self._results:
                 return
@@ -135,16 +160,23 @@ class Worker:
                 elif type(result) is Message and result._block is message._block and result._metadata is None and result._payload:
                     results.append(result._payload)
                 else:
-                    results.append(published_by(result, message))
+                    results.append(published_by(resolve(result), message))
+            except Interrupted:
+                raise
             except BaseException as error:
                 results.append(failure_of(error))
 
 
-def _one_by_one(batch_handler: BatchHandler | None, messages: list[Message]) -> Handler:
+def _one_by_one(batch_handler: BatchHandler | None, messages: list[Message], resolve: Callable[[object], object]) -> Handler:
     """Calls the batch handler, and returns a handler that gives its results in turn."""
     assert batch_handler
     try:
-        values = iter(one_for_each(batch_handler(messages.copy()), messages, "a batch handler") if messages else ())
+        returned = resolve(batch_handler(messages.copy())) if messages else []
+        if isinstance(returned, BaseException):
+            raise returned
+        values = iter(one_for_each(returned, messages, "a batch handler"))
+    except Interrupted:
+        raise
     except BaseException as error:
         values = iter([error] * len(messages))
     return lambda _: next(values)

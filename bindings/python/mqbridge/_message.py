@@ -6,14 +6,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from . import _native
+from ._json import encode_json
 
 Parts = list[bytes | None]  # the payload, the metadata block and the id of each message
-
-_encoder = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False)
-
-
-def encode_json(value: object) -> bytes:
-    return _native.format_json(value) or _encoder.encode(value).encode()
 
 
 class Message:

@@ -1,5 +1,6 @@
 """Routes."""
 
+import asyncio
 import contextlib
 import threading
 import time
@@ -8,8 +9,9 @@ from concurrent.futures import Future, wait
 from typing import Any, Self
 
 from . import _extensions, _runtime
+from ._asyncio import result_of
 from ._errors import BridgeError, ConfigError, NonRetryableError
-from ._handling import BatchHandler, Handler, Worker, require_plain_function
+from ._handling import BatchHandler, Handler, Worker, require_function
 from ._message import Message, Parts
 from ._runtime import Header, StrPath, runtime
 
@@ -32,6 +34,7 @@ class Route:
         self._lock = threading.RLock()  # a signal handler may call `stop`
         self._deployed: Future[Header] = Future()
         self._ended: Future[Header] = Future()
+        self._loop: asyncio.AbstractEventLoop | None = None  # of async handlers
         self._workers: dict[int, Worker] = {}
         self._closing: list[threading.Thread] = []
         self.handler_timeout: float | None = 60
@@ -112,6 +115,50 @@ class Route:
         self.stop()
         self._wait() if kind else self.join()
 
+    async def start_async(self) -> None:
+        """Like `start`, but async handlers run on the caller's event loop."""
+        self._request_deployment(asyncio.get_running_loop())
+        await self._await_or_stop(self._deployed)
+        self._check_deployment()
+
+    async def run_async(self) -> None:
+        """Cancelling it stops the route, and waits for what is in flight."""
+        await self.start_async()
+        await self._await_or_stop(self._ended)
+        await self.join_async()
+
+    async def replay_async(self) -> dict[str, Any]:
+        self._source = self._source | {"replay": True}
+        await self.run_async()
+        return self.status()
+
+    async def join_async(self) -> None:
+        """Cancelling it leaves the route running."""
+        self._require_started()
+        self._check_end(await self._wait_async())
+
+    async def __aenter__(self) -> Self:
+        await self.start_async()
+        return self
+
+    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        self.stop()
+        status = await self._wait_async()
+        if kind is None:
+            self._check_end(status)
+
+    async def _await_or_stop(self, future: Future[Header]) -> None:
+        try:
+            await result_of(future)
+        except asyncio.CancelledError:
+            self.stop()
+            await self._wait_async()
+            raise
+
+    async def _wait_async(self) -> Header:
+        await result_of(self._ended)
+        return await asyncio.to_thread(self._wait)
+
     @contextlib.contextmanager
     def _stopping_on_interrupt(self) -> Iterator[None]:
         try:
@@ -123,12 +170,17 @@ class Route:
             raise
 
     def _deploy(self) -> None:
+        self._request_deployment(None)
+        self._check_deployment()
+
+    def _request_deployment(self, loop: asyncio.AbstractEventLoop | None) -> None:
         if not isinstance(self.handler_timeout, int | float | None) or (self.handler_timeout or 0) < 0:
             raise TypeError("handler_timeout must be a number of seconds, or None")
         with self._lock:
             if self._handle:
                 raise BridgeError("the route has been started already")
             self._handle = next(runtime().numbers)
+        self._loop = loop
         _running[self._handle] = self
         has_handler = bool(self._handler or self._batch_handler or self._by_kind)
         request = {"op": "deploy", "handle": self._handle, "has_handler": has_handler} | self._source
@@ -137,18 +189,27 @@ class Route:
         except Exception as error:
             self._on_ended({"state": "failed", "cause": str(error)})
             raise
+
+    def _check_deployment(self) -> None:
         if mistakes := self._deployed.result().get("error"):
             raise ConfigError(mistakes)
 
     def _join(self) -> None:
+        self._require_started()
+        if self._loop and self._loop is asyncio._get_running_loop():
+            raise BridgeError("join would block the event loop of the route's handlers; await join_async instead")
+        self._check_end(self._wait())
+
+    def _require_started(self) -> None:
         if not self._handle:
             raise BridgeError("the route has not been started")
-        status = self._wait()
+
+    def _check_end(self, status: Header) -> None:
         if status["state"] == "failed":
             raise BridgeError(f"{self._name or 'the route'} has failed: {status['cause']}")
 
     def _check_handler(self, handler: object, conflict: object) -> None:
-        require_plain_function(handler)
+        require_function(handler)
         if self._handle:
             raise BridgeError("add handlers before the route starts")
         if conflict:
@@ -221,7 +282,7 @@ def _handle(job: Header, parts: Parts) -> None:
     route = _running[job["handle"]]
     if job["worker"] not in route._workers:
         handler = route._dispatch_by_kind if route._by_kind else route._handler
-        route._workers[job["worker"]] = Worker(handler, route._batch_handler, route.handler_timeout or None)
+        route._workers[job["worker"]] = Worker(handler, route._batch_handler, route.handler_timeout or None, route._loop, route._fail)
     route._workers[job["worker"]].batches.put((job, parts))
 
 

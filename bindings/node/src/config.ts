@@ -1,0 +1,1791 @@
+// The types of configurations. bindings/config_types.py generates this file from the schema.
+/* eslint-disable max-len */
+type Variable = `${string}\${${string}`;
+
+export interface _RouteConfigIsolation {
+  "max_memory_bytes"?: number | bigint | string | Variable;
+  "hang_timeout_ms"?: number | bigint | Variable;
+  "stall_timeout_ms"?: number | bigint | Variable;
+}
+
+export interface _RouteConfigDeadLetters {
+  "endpoint"?: null | "null" | OutputConfig;
+  "max_bytes"?: number | bigint | string | Variable;
+  "stop_after"?: number | bigint | Variable;
+}
+
+export interface _RouteConfigHandler {
+  "name": string;
+  "config"?: unknown;
+}
+
+export interface RouteConfig {
+  "input": InputConfig;
+  "steps"?: ReadonlyArray<StepConfig>;
+  "output"?: null | "null" | OutputConfig;
+  "description"?: string;
+  "enabled"?: boolean | Variable;
+  "exclusive"?: boolean | Variable;
+  "isolate"?: boolean | Variable;
+  "isolation"?: _RouteConfigIsolation;
+  "concurrency"?: number | bigint | Variable;
+  "batch_size"?: number | bigint | Variable;
+  "batch_bytes"?: number | bigint | string | Variable;
+  "max_in_flight_bytes"?: number | bigint | string | Variable;
+  "send_window"?: number | bigint | Variable;
+  "commit_concurrency_limit"?: number | bigint | Variable;
+  "order_by"?: string;
+  "max_deliveries"?: number | bigint | Variable;
+  "on_error"?: "dead_letter" | "reject" | "stop" | Variable;
+  "dead_letters"?: _RouteConfigDeadLetters;
+  "required_delivery"?: "at_most_once" | "at_least_once" | "effectively_once" | "exactly_once" | Variable;
+  "require"?: ReadonlyArray<"at_least_once" | "ordered" | "effectively_once" | "exactly_once" | Variable>;
+  "startup_timeout_ms"?: number | bigint | Variable;
+  "reconnect_interval_ms"?: number | bigint | Variable;
+  "empty_batch_delay_ms"?: number | bigint | Variable;
+  "shutdown_timeout_ms"?: number | bigint | Variable;
+  "exit_on_empty"?: boolean | Variable;
+  "allow_fault_injection"?: boolean | Variable;
+  "handler"?: _RouteConfigHandler;
+}
+
+export interface _InputAbfsCsv {
+  "separator"?: string;
+  "quote"?: string;
+  "header"?: boolean | Variable;
+  "columns"?: ReadonlyArray<string>;
+  "types"?: Record<string, "string" | "integer" | "number" | "boolean" | Variable>;
+  "decimal_mark"?: "." | "," | Variable;
+  "null_values"?: ReadonlyArray<string>;
+  "skip_rows"?: number | bigint | Variable;
+  "trim"?: boolean | Variable;
+  "drop_empty"?: boolean | Variable;
+  "on_mismatch"?: "warn" | "fail" | Variable;
+}
+
+export interface _InputAbfsEncryption {
+  "key": string;
+  "cipher"?: "xchacha20poly1305" | "aes256gcm" | Variable;
+  "key_id"?: string;
+  "decrypt_keys"?: Record<string, string>;
+}
+
+export interface _InputAbfsTls {
+  "required"?: boolean | Variable;
+  "ca_file"?: string;
+  "cert_file"?: string;
+  "key_file"?: string;
+  "cert_password"?: string;
+  "accept_invalid_certs"?: boolean | Variable;
+}
+
+export interface _InputAbfs {
+  "url": string;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "csv"?: _InputAbfsCsv;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_includes_rdw"?: boolean | Variable;
+  "delimiter"?: string;
+  "encoding"?: string;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "auto" | Variable;
+  "encryption"?: _InputAbfsEncryption;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "polling_interval_ms"?: number | bigint | Variable;
+  "rescan_interval_ms"?: number | bigint | Variable;
+  "max_object_bytes"?: number | bigint | string | Variable;
+  "max_record_bytes"?: number | bigint | string | Variable;
+  "on_decode_error"?: "dead_letter" | "skip" | "fail" | Variable;
+  "region"?: string;
+  "endpoint_url"?: string;
+  "access_key"?: string;
+  "secret_key"?: string;
+  "session_token"?: string;
+  "profile"?: string;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+}
+
+export interface _InputAmqp {
+  "url": string;
+  "queue"?: string;
+  "exchange"?: string;
+  "exchange_type"?: string;
+  "exchange_arguments"?: Record<string, boolean | number | bigint | string>;
+  "bindings"?: ReadonlyArray<string>;
+  "binding_arguments"?: Record<string, boolean | number | bigint | string>;
+  "queue_type"?: "classic" | "quorum" | "stream" | Variable;
+  "queue_arguments"?: Record<string, boolean | number | bigint | string>;
+  "start"?: string;
+  "subscribe_mode"?: boolean | Variable;
+  "prefetch_count"?: number | bigint | Variable;
+  "pending_first"?: boolean | Variable;
+  "no_persistence"?: boolean | Variable;
+  "no_declare_queue"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _InputAmqp1AzureOauth2 {
+  "token_url": string;
+  "client_id": string;
+  "client_secret": string;
+  "scope"?: string;
+  "parameters"?: Record<string, string>;
+  "client_auth"?: "basic" | "body" | Variable;
+}
+
+export interface _InputAmqp1Azure {
+  "connection_string"?: string;
+  "token_lifetime_ms"?: number | bigint | Variable;
+  "token"?: string;
+  "oauth2"?: _InputAmqp1AzureOauth2;
+}
+
+export interface _InputAmqp1 {
+  "url"?: string;
+  "queue"?: string;
+  "topic"?: string;
+  "subscription"?: string;
+  "shared"?: boolean | Variable;
+  "client_id"?: string;
+  "selector"?: string;
+  "prefetch_count"?: number | bigint | Variable;
+  "pending_first"?: boolean | Variable;
+  "sasl_mechanism"?: "plain" | "external" | "anonymous" | Variable;
+  "virtual_host"?: string;
+  "idle_timeout_ms"?: number | bigint | Variable;
+  "azure"?: _InputAmqp1Azure;
+  "body_type"?: "auto" | "text" | "bytes" | "map" | "stream" | "object" | "value" | Variable;
+  "no_persistence"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _InputAws {
+  "queue_url"?: string;
+  "queue"?: string;
+  "max_messages"?: number | bigint | Variable;
+  "wait_time_seconds"?: number | bigint | Variable;
+  "max_requests"?: number | bigint | Variable;
+  "region"?: string;
+  "endpoint_url"?: string;
+  "access_key"?: string;
+  "secret_key"?: string;
+  "session_token"?: string;
+  "profile"?: string;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+}
+
+export interface _InputDirSpool {
+  "path": string;
+  "shard_depth"?: number | bigint | Variable;
+  "shard_width"?: number | bigint | Variable;
+  "payload_extension"?: string;
+  "metadata_extension"?: string;
+  "fsync"?: "chunk" | "off" | Variable;
+  "done_file"?: string;
+  "producer_file"?: string;
+  "consumer_file"?: string;
+  "claim"?: "exclusive" | "warn" | "off" | Variable;
+  "drain_on_read"?: boolean | Variable;
+  "stop_on_done"?: boolean | Variable;
+  "poll_interval_ms"?: number | bigint | Variable;
+  "max_record_bytes"?: number | bigint | string | Variable;
+  "source_metadata"?: boolean | Variable;
+}
+
+export interface _InputFile {
+  "path": string;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | Variable;
+  "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_includes_rdw"?: boolean | Variable;
+  "delimiter"?: string;
+  "encoding"?: string;
+  "csv"?: _InputAbfsCsv;
+  "max_record_bytes"?: number | bigint | string | Variable;
+  "delete"?: boolean | Variable;
+  "group_id"?: string;
+  "position_in_state_dir"?: boolean | Variable;
+  "read_from_tail"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "auto" | Variable;
+  "encryption"?: _InputAbfsEncryption;
+}
+
+export interface _InputHttpHmac {
+  "secret": string;
+  "scheme"?: "body" | "stripe" | "slack" | "standard_webhooks" | Variable;
+  "header"?: string;
+  "algorithm"?: "sha1" | "sha256" | "sha512" | Variable;
+  "encoding"?: "hex" | "base64" | Variable;
+  "tolerance_ms"?: number | bigint | Variable;
+}
+
+export interface _InputHttp {
+  "url": string;
+  "path"?: string;
+  "method"?: string;
+  "custom_headers"?: Record<string, string>;
+  "message_id_header"?: string;
+  "keep_names"?: ReadonlyArray<string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "pass_through_status"?: boolean | Variable;
+  "compression_enabled"?: boolean | Variable;
+  "compression_threshold_bytes"?: number | bigint | string | Variable;
+  "tls"?: _InputAbfsTls;
+  "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
+  "bearer_token"?: string;
+  "require_credentials"?: boolean | Variable;
+  "mode"?: "listen" | "poll" | "sse" | Variable;
+  "interval_ms"?: number | bigint | Variable;
+  "reconnect_after_204"?: boolean | Variable;
+  "receive_streamable"?: boolean | Variable;
+  "fire_and_forget"?: boolean | Variable;
+  "hmac"?: _InputHttpHmac;
+  "server_protocol"?: "auto" | "http1_only" | "http2_only" | Variable;
+  "concurrency_limit"?: number | bigint | Variable;
+  "internal_buffer_size"?: number | bigint | Variable;
+  "max_body_bytes"?: number | bigint | string | Variable;
+  "header_read_timeout_ms"?: number | bigint | Variable;
+  "idle_timeout_ms"?: number | bigint | Variable;
+  "max_connections"?: number | bigint | Variable;
+  "workers"?: number | bigint | Variable;
+  "inline_response_fast_path"?: boolean | Variable;
+  "oauth2"?: _InputAmqp1AzureOauth2;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
+export interface _InputIbmMqTls {
+  "required"?: boolean | Variable;
+  "cipher_spec"?: string;
+  "key_repository"?: string;
+  "cert_file"?: string;
+  "key_repository_password"?: string;
+  "cert_password"?: string;
+  "certificate_label"?: string;
+  "peer_name"?: string;
+  "accept_invalid_certs"?: boolean | Variable;
+}
+
+export interface _InputIbmMq {
+  "url"?: string;
+  "queue_manager": string;
+  "channel"?: string;
+  "ccdt_url"?: string;
+  "bindings"?: boolean | Variable;
+  "tls"?: _InputIbmMqTls;
+  "application_name"?: string;
+  "token"?: string;
+  "queue"?: string;
+  "topic"?: string;
+  "subscription"?: string;
+  "selector"?: string;
+  "max_message_size"?: number | bigint | string | Variable;
+  "wait_timeout_ms"?: number | bigint | Variable;
+  "browse"?: boolean | Variable;
+  "open_exclusive"?: boolean | Variable;
+  "convert"?: boolean | string;
+  "convert_to"?: number | bigint | Variable;
+  "parse_rfh2"?: boolean | Variable;
+  "map_messages"?: "xml" | "json" | Variable;
+  "logical_order"?: boolean | Variable;
+  "complete_messages"?: boolean | Variable;
+  "action_reports"?: boolean | Variable;
+  "format"?: string;
+  "reply_format"?: "request" | "none" | Variable;
+  "reply_correlation"?: "report_options" | "correlation_id" | Variable;
+  "ccsid"?: number | bigint | Variable;
+  "properties"?: boolean | Variable;
+  "target"?: "mq" | "jms" | Variable;
+  "ebcdic_newline"?: "nel" | "lf" | Variable;
+  "byte_order_mark"?: "keep" | "remove" | Variable;
+  "parse_headers"?: ReadonlyArray<"dlh" | "cih" | "iih" | "rfh" | Variable>;
+  "exit"?: string;
+  "exit_data"?: string;
+  "disable_status_inq"?: boolean | Variable;
+  "internal_buffer_size"?: number | bigint | Variable;
+  "username"?: string;
+  "password"?: string;
+  "source_metadata"?: boolean | Variable;
+}
+
+export interface _InputKafka {
+  "brokers"?: string;
+  "url"?: string;
+  "topic"?: string | ReadonlyArray<string>;
+  "group_id"?: string;
+  "start"?: string;
+  "max_uncommitted"?: number | bigint | Variable;
+  "transactional_id"?: string;
+  "transaction_interval_ms"?: number | bigint | Variable;
+  "transaction_timeout_ms"?: number | bigint | Variable;
+  "reply_headers"?: "standard" | "spring" | Variable;
+  "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
+  "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
+  "shared"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _InputMariadb {
+  "url": string;
+  "table": string;
+  "delete_after_read"?: boolean | Variable;
+  "lease_seconds"?: number | bigint | Variable;
+  "pending_first"?: boolean | Variable;
+  "select_query"?: string;
+  "cursor_column"?: string;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "single_writer"?: boolean | Variable;
+  "cursor_delay_ms"?: number | bigint | Variable;
+  "polling_interval_ms"?: number | bigint | Variable;
+  "max_polling_interval_ms"?: number | bigint | Variable;
+  "timestamps"?: "text" | "rfc3339" | Variable;
+  "publication"?: string;
+  "slot_name"?: string;
+  "create_publication"?: boolean | Variable;
+  "auto_create_table"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "query_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+  "max_connections"?: number | bigint | Variable;
+  "min_connections"?: number | bigint | Variable;
+  "acquire_timeout_ms"?: number | bigint | Variable;
+  "idle_timeout_ms"?: number | bigint | Variable;
+  "max_lifetime_ms"?: number | bigint | Variable;
+  "test_before_acquire"?: boolean | Variable;
+  "shared"?: boolean | Variable;
+}
+
+export interface _InputMemory {
+  "url"?: string;
+  "topic"?: string;
+  "capacity"?: number | bigint | Variable;
+  "capacity_bytes"?: number | bigint | string | Variable;
+  "ack"?: boolean | Variable;
+  "frame_timeout_ms"?: number | bigint | Variable;
+  "subscribe_mode"?: boolean | Variable;
+  "enable_nack"?: boolean | Variable;
+}
+
+export interface _InputMessageq {
+  "queue": string;
+  "queue_type"?: "multireader" | "secondary" | "primary" | Variable;
+  "version"?: number | bigint | Variable;
+  "class"?: number | bigint | Variable;
+  "type"?: number | bigint | Variable;
+  "persistent"?: boolean | Variable;
+  "max_message_size"?: number | bigint | string | Variable;
+  "timeout_ms"?: number | bigint | Variable;
+  "poll_interval_ms"?: number | bigint | Variable;
+  "large_message_marker"?: number | bigint | Variable;
+  "correlation_id_offset"?: number | bigint | Variable;
+  "select_mode"?: number | bigint | Variable;
+  "delivery_mode"?: number | bigint | Variable;
+  "undeliverable_action"?: number | bigint | Variable;
+  "recoverable_delivery_mode"?: number | bigint | Variable;
+  "recoverable_undeliverable_action"?: number | bigint | Variable;
+}
+
+export interface _InputMongodb {
+  "url": string;
+  "database": string;
+  "collection"?: string;
+  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | Variable;
+  "extended_json"?: "exact" | "relaxed" | "canonical" | Variable;
+  "consume"?: "delete" | "consumer" | "snapshot" | "capture_new" | "capture_all" | Variable;
+  "change_stream"?: boolean | Variable;
+  "change_timestamp"?: boolean | Variable;
+  "receive_query"?: string;
+  "polling_interval_ms"?: number | bigint | Variable;
+  "pending_first"?: boolean | Variable;
+  "lease_seconds"?: number | bigint | Variable;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "on_history_lost"?: "fail" | "start_from_now" | Variable;
+  "shared"?: boolean | Variable;
+  "meta_collection"?: string;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+}
+
+export interface _InputMqtt {
+  "url": string;
+  "topic"?: string | ReadonlyArray<string>;
+  "client_id"?: string;
+  "qos"?: number | bigint | Variable;
+  "protocol"?: "v5" | "v3" | Variable;
+  "clean_session"?: boolean | Variable;
+  "session_expiry_interval"?: number | bigint | Variable;
+  "keep_alive_seconds"?: number | bigint | Variable;
+  "queue_capacity"?: number | bigint | Variable;
+  "max_inflight"?: number | bigint | Variable;
+  "ignore_stored"?: boolean | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "psk_identity"?: string;
+  "psk"?: string;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _InputNats {
+  "url": string;
+  "subject"?: string | ReadonlyArray<string>;
+  "stream"?: string;
+  "no_jetstream"?: boolean | Variable;
+  "subscriber_mode"?: boolean | Variable;
+  "durable"?: string;
+  "start"?: string;
+  "deliver_policy"?: "all" | "last" | "new" | "last_per_subject" | Variable;
+  "stream_timestamp"?: boolean | Variable;
+  "prefetch_count"?: number | bigint | Variable;
+  "ack_wait_ms"?: number | bigint | Variable;
+  "pending_first"?: boolean | Variable;
+  "stream_retention"?: "limits" | "work_queue" | Variable;
+  "stream_subjects"?: ReadonlyArray<string>;
+  "stream_replicas"?: number | bigint | Variable;
+  "stream_max_messages"?: number | bigint | Variable;
+  "stream_max_bytes"?: number | bigint | Variable;
+  "token"?: string;
+  "credentials_file"?: string;
+  "nkey"?: string;
+  "nkey_seed_file"?: string;
+  "tls_handshake_first"?: boolean | Variable;
+  "shared"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _InputPgcdc {
+  "url": string;
+  "publication": string;
+  "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable;
+  "slot_name"?: string;
+  "create_slot"?: boolean | Variable;
+  "temporary_slot"?: boolean | Variable;
+  "on_slot_lost"?: "fail" | "recreate" | Variable;
+  "create_publication"?: boolean | Variable;
+  "publication_tables"?: ReadonlyArray<string>;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "status_interval_ms"?: number | bigint | Variable;
+  "id_hash"?: "fnv1a" | "sha256" | Variable;
+  "split_key_change"?: boolean | Variable;
+  "unchanged_values"?: "fetch" | "omit" | Variable;
+  "timestamps"?: "text" | "rfc3339" | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "query_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+}
+
+export interface _InputRedis {
+  "url": string;
+  "stream"?: string;
+  "group"?: string;
+  "consumer_name"?: string;
+  "subscriber_mode"?: boolean | Variable;
+  "start"?: string;
+  "read_from_start"?: boolean | Variable;
+  "block_ms"?: number | bigint | Variable;
+  "pending_first"?: boolean | Variable;
+  "redelivery_timeout_ms"?: number | bigint | Variable;
+  "internal_buffer_size"?: number | bigint | Variable;
+  "reader_connections"?: number | bigint | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "command_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
+}
+
+export interface _InputSequence {
+  "endpoints": ReadonlyArray<InputConfig>;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+}
+
+export interface _InputSled {
+  "path": string;
+  "tree"?: string;
+  "read_from_start"?: boolean | Variable;
+  "delete_after_read"?: boolean | Variable;
+}
+
+export interface _InputStatic {
+  "body": string;
+  "raw"?: boolean | Variable;
+  "metadata"?: Record<string, string>;
+  "count"?: number | bigint | Variable;
+}
+
+export interface _InputStreamBuffer {
+  "topic": string;
+  "correlation_id"?: string;
+  "capacity"?: number | bigint | Variable;
+  "capacity_bytes"?: number | bigint | string | Variable;
+  "max_partitions"?: number | bigint | Variable;
+  "idle_ttl_secs"?: number | bigint | Variable;
+}
+
+export interface _InputTimer {
+  "interval_ms"?: number | bigint | Variable;
+  "cron"?: string;
+  "timezone"?: string;
+  "body"?: string;
+  "count"?: number | bigint | Variable;
+  "missed"?: "latest" | "all" | Variable;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+}
+
+export interface _InputWebsocket {
+  "url": string;
+  "mode"?: "listen" | "connect" | Variable;
+  "path"?: string;
+  "subprotocol"?: string;
+  "custom_headers"?: Record<string, string>;
+  "on_connect"?: ReadonlyArray<string>;
+  "ping_interval_ms"?: number | bigint | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "routed_queue_capacity"?: number | bigint | Variable;
+  "message_id_header"?: string;
+  "keep_names"?: ReadonlyArray<string>;
+  "allowed_origins"?: ReadonlyArray<string>;
+  "max_connections"?: number | bigint | Variable;
+  "backlog"?: number | bigint | Variable;
+  "execution_mode"?: "auto" | "direct_only" | "routed" | Variable;
+  "tls"?: _InputAbfsTls;
+  "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
+  "bearer_token"?: string;
+  "require_credentials"?: boolean | Variable;
+}
+
+export interface _InputZeromqCurve {
+  "secret_key": string;
+  "server_key"?: string;
+  "client_keys"?: ReadonlyArray<string>;
+}
+
+export interface _InputZeromq {
+  "url": string;
+  "socket_type"?: "push" | "pull" | "pub" | "sub" | "req" | "rep" | "dealer" | "router" | Variable;
+  "bind"?: boolean | Variable;
+  "topic"?: string | ReadonlyArray<string>;
+  "format"?: "raw_framed" | "raw" | "json" | "multipart" | Variable;
+  "ack"?: boolean | Variable;
+  "routing_id"?: string;
+  "high_water_mark"?: number | bigint | Variable;
+  "linger_ms"?: number | bigint | Variable;
+  "max_message_size"?: number | bigint | string | Variable;
+  "curve"?: _InputZeromqCurve;
+  "internal_buffer_size"?: number | bigint | Variable;
+  "backend"?: "try_omq" | "try-omq" | "omq" | "zmq" | Variable;
+  "username"?: string;
+  "password"?: string;
+}
+
+export interface InputConfig {
+  "custom"?: _RouteConfigHandler;
+  "ref"?: string;
+  "middlewares"?: ReadonlyArray<InputMiddlewareConfig>;
+  "abfs"?: _InputAbfs;
+  "abfss"?: _InputAbfs;
+  "amqp"?: _InputAmqp;
+  "amqp1"?: _InputAmqp1 | null;
+  "amqp1s"?: _InputAmqp1 | null;
+  "amqps"?: _InputAmqp;
+  "aws"?: _InputAws | null;
+  "aws_sqs"?: _InputAws | null;
+  "az"?: _InputAbfs;
+  "azure"?: _InputAbfs;
+  "dir_spool"?: _InputDirSpool;
+  "dirspool"?: _InputDirSpool;
+  "file"?: _InputFile;
+  "gcs"?: _InputAbfs;
+  "gs"?: _InputAbfs;
+  "http"?: _InputHttp;
+  "https"?: _InputHttp;
+  "ibm_mq"?: _InputIbmMq;
+  "ibmmq"?: _InputIbmMq;
+  "kafka"?: _InputKafka;
+  "local_store"?: _InputAbfs;
+  "mariadb"?: _InputMariadb;
+  "memory"?: _InputMemory;
+  "messageq"?: _InputMessageq;
+  "mongodb"?: _InputMongodb;
+  "mqtt"?: _InputMqtt;
+  "mqtts"?: _InputMqtt;
+  "mysql"?: _InputMariadb;
+  "nats"?: _InputNats;
+  "object_store"?: _InputAbfs;
+  "objectstore"?: _InputAbfs;
+  "pgcdc"?: _InputPgcdc;
+  "postgres"?: _InputMariadb;
+  "postgres_cdc"?: _InputPgcdc;
+  "postgresql"?: _InputMariadb;
+  "rabbitmq"?: _InputAmqp;
+  "rabbitmqs"?: _InputAmqp;
+  "redis"?: _InputRedis;
+  "redis_streams"?: _InputRedis;
+  "rediss"?: _InputRedis;
+  "s3"?: _InputAbfs;
+  "s3a"?: _InputAbfs;
+  "sequence"?: _InputSequence;
+  "sled"?: _InputSled;
+  "spool"?: _InputDirSpool;
+  "sqlite"?: _InputMariadb;
+  "sqlx"?: _InputMariadb;
+  "static"?: string | _InputStatic;
+  "stream_buffer"?: _InputStreamBuffer;
+  "timer"?: _InputTimer | null;
+  "valkey"?: _InputRedis;
+  "valkeys"?: _InputRedis;
+  "websocket"?: _InputWebsocket;
+  "ws"?: _InputWebsocket;
+  "wss"?: _InputWebsocket;
+  "zeromq"?: _InputZeromq;
+  "zmq"?: _InputZeromq;
+  "steps"?: ReadonlyArray<InputMiddlewareConfig>;
+}
+
+export interface _OutputAbfsCsv {
+  "separator"?: string;
+  "quote"?: string;
+  "header"?: boolean | Variable;
+  "columns"?: ReadonlyArray<string>;
+  "nested"?: "flatten" | "json" | Variable;
+  "escape_formulas"?: boolean | Variable;
+  "on_mismatch"?: "warn" | "fail" | Variable;
+}
+
+export interface _OutputAbfsRolling {
+  "max_bytes"?: number | bigint | string | Variable;
+  "every"?: string;
+}
+
+export interface _OutputAbfs {
+  "url": string;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "csv"?: _OutputAbfsCsv;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_includes_rdw"?: boolean | Variable;
+  "delimiter"?: string;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "auto" | Variable;
+  "encryption"?: _InputAbfsEncryption;
+  "key_prefix"?: string;
+  "rolling"?: _OutputAbfsRolling;
+  "name_by"?: "auto" | "write_time" | "source_position" | Variable;
+  "idempotency"?: boolean | Variable;
+  "date_partition"?: boolean | Variable;
+  "date_partition_style"?: "nested" | "hive" | Variable;
+  "extension"?: string;
+  "part_bytes"?: number | bigint | string | Variable;
+  "fsync"?: "off" | "batch" | "periodic" | Variable;
+  "fsync_interval_ms"?: number | bigint | Variable;
+  "region"?: string;
+  "endpoint_url"?: string;
+  "access_key"?: string;
+  "secret_key"?: string;
+  "session_token"?: string;
+  "profile"?: string;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+}
+
+export interface _OutputAmqp {
+  "url": string;
+  "queue"?: string;
+  "exchange"?: string;
+  "exchange_type"?: string;
+  "exchange_arguments"?: Record<string, boolean | number | bigint | string>;
+  "routing_key"?: string;
+  "queue_type"?: "classic" | "quorum" | "stream" | Variable;
+  "queue_arguments"?: Record<string, boolean | number | bigint | string>;
+  "subscribe_mode"?: boolean | Variable;
+  "no_persistence"?: boolean | Variable;
+  "no_declare_queue"?: boolean | Variable;
+  "mandatory"?: boolean | Variable;
+  "max_destinations"?: number | bigint | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_reply"?: boolean | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "message_id_header"?: "auto" | "always" | "never" | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _OutputAmqp1 {
+  "url"?: string;
+  "queue"?: string;
+  "topic"?: string;
+  "client_id"?: string;
+  "reply_queue"?: string;
+  "max_destinations"?: number | bigint | Variable;
+  "sasl_mechanism"?: "plain" | "external" | "anonymous" | Variable;
+  "virtual_host"?: string;
+  "idle_timeout_ms"?: number | bigint | Variable;
+  "azure"?: _InputAmqp1Azure;
+  "body_type"?: "auto" | "text" | "bytes" | "map" | "stream" | "object" | "value" | Variable;
+  "no_persistence"?: boolean | Variable;
+  "property_types"?: Record<string, string>;
+  "message_id"?: string;
+  "group_id"?: string;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_reply"?: boolean | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "message_id_header"?: "auto" | "always" | "never" | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _OutputAssociationControlNumbers {
+  "class"?: number | bigint | Variable;
+  "cancel_class"?: number | bigint | Variable;
+  "datagram"?: number | bigint | Variable;
+  "request"?: number | bigint | Variable;
+  "reply"?: number | bigint | Variable;
+  "returned"?: number | bigint | Variable;
+  "dump"?: number | bigint | Variable;
+  "trace"?: number | bigint | Variable;
+  "purge"?: number | bigint | Variable;
+  "register"?: number | bigint | Variable;
+  "deregister"?: number | bigint | Variable;
+}
+
+export interface _OutputAssociationControl {
+  "store": string | Record<string, unknown>;
+  "numbers"?: _OutputAssociationControlNumbers;
+}
+
+export interface _OutputAws {
+  "queue_url"?: string;
+  "queue"?: string;
+  "topic_arn"?: string;
+  "binary_payload_mode"?: boolean | Variable;
+  "message_group_id"?: string;
+  "deduplication_id"?: string;
+  "max_requests"?: number | bigint | Variable;
+  "max_destinations"?: number | bigint | Variable;
+  "region"?: string;
+  "endpoint_url"?: string;
+  "access_key"?: string;
+  "secret_key"?: string;
+  "session_token"?: string;
+  "profile"?: string;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+}
+
+export interface _OutputDirSpool {
+  "path": string;
+  "naming_pattern"?: string;
+  "shard_depth"?: number | bigint | Variable;
+  "shard_width"?: number | bigint | Variable;
+  "payload_extension"?: string;
+  "metadata_extension"?: string;
+  "atomic"?: boolean | Variable;
+  "fsync"?: "chunk" | "off" | Variable;
+  "done_file"?: string;
+  "emit_done"?: "never" | "success" | "end" | Variable;
+  "producer_file"?: string;
+  "consumer_file"?: string;
+  "claim"?: "exclusive" | "warn" | "off" | Variable;
+}
+
+export interface _OutputFileRolling {
+  "max_bytes"?: number | bigint | string | Variable;
+  "every"?: string;
+  "keep"?: number | bigint | Variable;
+}
+
+export interface _OutputFile {
+  "path": string;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | Variable;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_includes_rdw"?: boolean | Variable;
+  "delimiter"?: string;
+  "csv"?: _OutputAbfsCsv;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "fsync"?: "auto" | "off" | "batch" | "periodic" | Variable;
+  "fsync_interval_ms"?: number | bigint | Variable;
+  "max_open_files"?: number | bigint | Variable;
+  "rolling"?: _OutputFileRolling;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "auto" | Variable;
+  "encryption"?: _InputAbfsEncryption;
+  "name_by"?: "auto" | "write_time" | "source_position" | Variable;
+  "idempotency"?: boolean | Variable;
+}
+
+export interface _OutputHttp {
+  "url": string;
+  "path"?: string;
+  "method"?: string;
+  "custom_headers"?: Record<string, string>;
+  "message_id_header"?: string;
+  "keep_names"?: ReadonlyArray<string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "pass_through_status"?: boolean | Variable;
+  "compression_enabled"?: boolean | Variable;
+  "compression_threshold_bytes"?: number | bigint | string | Variable;
+  "tls"?: _InputAbfsTls;
+  "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
+  "bearer_token"?: string;
+  "oauth2"?: _InputAmqp1AzureOauth2;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "batch_concurrency"?: number | bigint | Variable;
+  "batch_format"?: "none" | "ndjson" | "json_array" | "lines" | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "metadata_headers"?: boolean | Variable;
+  "allow_metadata_override"?: boolean | Variable;
+  "forward_method"?: boolean | Variable;
+  "forward_credentials"?: boolean | Variable;
+  "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "ignore_response"?: boolean | Variable;
+  "stream_response_to"?: null | "null" | OutputConfig;
+  "shared"?: boolean | Variable;
+}
+
+export interface _OutputIbmMq {
+  "url"?: string;
+  "queue_manager": string;
+  "channel"?: string;
+  "ccdt_url"?: string;
+  "bindings"?: boolean | Variable;
+  "tls"?: _InputIbmMqTls;
+  "application_name"?: string;
+  "token"?: string;
+  "queue"?: string;
+  "target_queue_manager"?: string;
+  "topic"?: string;
+  "reject_if_missing"?: boolean | Variable;
+  "max_message_size"?: number | bigint | string | Variable;
+  "wait_timeout_ms"?: number | bigint | Variable;
+  "convert"?: boolean | string;
+  "parse_rfh2"?: boolean | Variable;
+  "map_messages"?: "xml" | "json" | Variable;
+  "format"?: string;
+  "reply_format"?: "request" | "none" | Variable;
+  "ccsid"?: number | bigint | Variable;
+  "properties"?: boolean | Variable;
+  "persistent"?: boolean | Variable;
+  "segmentation"?: boolean | Variable;
+  "new_message_id"?: boolean | Variable;
+  "pass_context"?: boolean | Variable;
+  "report"?: ReadonlyArray<string>;
+  "reply_queue"?: string;
+  "reply_queue_manager"?: string;
+  "correlation"?: "correlation_id" | "message_id" | Variable;
+  "target"?: "mq" | "jms" | Variable;
+  "ebcdic_newline"?: "nel" | "lf" | Variable;
+  "byte_order_mark"?: "keep" | "remove" | Variable;
+  "parse_headers"?: ReadonlyArray<"dlh" | "cih" | "iih" | "rfh" | Variable>;
+  "exit"?: string;
+  "exit_data"?: string;
+  "disable_status_inq"?: boolean | Variable;
+  "internal_buffer_size"?: number | bigint | Variable;
+  "username"?: string;
+  "password"?: string;
+  "request_reply"?: boolean | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+}
+
+export interface _OutputIbmmqRpcFields {
+  "name": string;
+  "length": number | bigint | Variable;
+  "type"?: "text" | "integer" | Variable;
+}
+
+export interface _OutputIbmmqRpc {
+  "url"?: string;
+  "queue_manager": string;
+  "channel"?: string;
+  "ccdt_url"?: string;
+  "bindings"?: boolean | Variable;
+  "tls"?: _InputIbmMqTls;
+  "application_name"?: string;
+  "token"?: string;
+  "output_queue"?: string;
+  "input_queue"?: string;
+  "reply_queues"?: ReadonlyArray<string>;
+  "payload"?: "text" | "xml" | "bytes" | Variable;
+  "fields"?: ReadonlyArray<_OutputIbmmqRpcFields>;
+  "length_unit"?: "characters" | "bytes" | Variable;
+  "xml_root"?: string;
+  "ccsid"?: number | bigint | Variable;
+  "persistent"?: boolean | Variable;
+  "max_message_size"?: number | bigint | string | Variable;
+  "replies_on_connection"?: boolean | Variable;
+  "call_timeout_ms"?: number | bigint | Variable;
+  "max_wait_ms"?: number | bigint | Variable;
+  "conversation_timeout_ms"?: number | bigint | Variable;
+  "max_conversations"?: number | bigint | Variable;
+  "max_waiting"?: number | bigint | Variable;
+  "max_connections"?: number | bigint | Variable;
+  "target"?: "mq" | "jms" | Variable;
+  "ebcdic_newline"?: "nel" | "lf" | Variable;
+  "byte_order_mark"?: "keep" | "remove" | Variable;
+  "parse_headers"?: ReadonlyArray<"dlh" | "cih" | "iih" | "rfh" | Variable>;
+  "exit"?: string;
+  "exit_data"?: string;
+  "username"?: string;
+  "password"?: string;
+}
+
+export interface _OutputKafka {
+  "brokers"?: string;
+  "url"?: string;
+  "topic"?: string | ReadonlyArray<string>;
+  "partition_key"?: string;
+  "partition"?: string;
+  "partitioner"?: "crc32" | "murmur2" | "fnv1a" | Variable;
+  "create_topic"?: boolean | Variable;
+  "partitions"?: number | bigint | Variable;
+  "max_destinations"?: number | bigint | Variable;
+  "reply_topic"?: string;
+  "reply_headers"?: "standard" | "spring" | Variable;
+  "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
+  "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
+  "shared"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_reply"?: boolean | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "message_id_header"?: "auto" | "always" | "never" | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _OutputMariadb {
+  "url": string;
+  "table": string;
+  "timestamps"?: "text" | "rfc3339" | Variable;
+  "columns"?: "auto" | Variable;
+  "key"?: string;
+  "version_column"?: string;
+  "schemas"?: ReadonlyArray<string>;
+  "extra_column"?: string;
+  "on_unknown_field"?: "warn" | "reject" | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
+  "insert_query"?: string;
+  "lookup_query"?: string;
+  "auto_create_table"?: boolean | Variable;
+  "bulk_copy"?: boolean | Variable;
+  "max_destinations"?: number | bigint | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "query_timeout_ms"?: number | bigint | Variable;
+  "max_connections"?: number | bigint | Variable;
+  "min_connections"?: number | bigint | Variable;
+  "acquire_timeout_ms"?: number | bigint | Variable;
+  "idle_timeout_ms"?: number | bigint | Variable;
+  "max_lifetime_ms"?: number | bigint | Variable;
+  "test_before_acquire"?: boolean | Variable;
+  "shared"?: boolean | Variable;
+}
+
+export interface _OutputMemory {
+  "url"?: string;
+  "topic"?: string;
+  "capacity"?: number | bigint | Variable;
+  "capacity_bytes"?: number | bigint | string | Variable;
+  "ack"?: boolean | Variable;
+  "request_reply"?: boolean | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "subscribe_mode"?: boolean | Variable;
+}
+
+export interface _OutputMessageq {
+  "queue": string;
+  "queue_type"?: "multireader" | "secondary" | "primary" | Variable;
+  "reject_if_missing"?: boolean | Variable;
+  "reply_queue"?: string;
+  "version"?: number | bigint | Variable;
+  "class"?: number | bigint | Variable;
+  "type"?: number | bigint | Variable;
+  "persistent"?: boolean | Variable;
+  "max_message_size"?: number | bigint | string | Variable;
+  "timeout_ms"?: number | bigint | Variable;
+  "large_message_marker"?: number | bigint | Variable;
+  "correlation_id_offset"?: number | bigint | Variable;
+  "delivery_mode"?: number | bigint | Variable;
+  "undeliverable_action"?: number | bigint | Variable;
+  "recoverable_delivery_mode"?: number | bigint | Variable;
+  "recoverable_undeliverable_action"?: number | bigint | Variable;
+}
+
+export interface _OutputMongodb {
+  "url": string;
+  "database": string;
+  "collection"?: string;
+  "max_destinations"?: number | bigint | Variable;
+  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | Variable;
+  "extended_json"?: "exact" | "relaxed" | "canonical" | Variable;
+  "id_field"?: string;
+  "on_duplicate"?: "auto" | "ignore" | "refuse" | Variable;
+  "report_outcome"?: boolean | Variable;
+  "ttl_seconds"?: number | bigint | Variable;
+  "capped_size_bytes"?: number | bigint | Variable;
+  "find"?: string;
+  "aggregate_query"?: string;
+  "update"?: string;
+  "version_field"?: string;
+  "reply_polling_ms"?: number | bigint | Variable;
+  "shared"?: boolean | Variable;
+  "update_batch_field"?: string;
+  "meta_collection"?: string;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_reply"?: boolean | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+}
+
+export interface _OutputMqtt {
+  "url": string;
+  "topic"?: string | ReadonlyArray<string>;
+  "client_id"?: string;
+  "qos"?: number | bigint | Variable;
+  "protocol"?: "v5" | "v3" | Variable;
+  "envelope"?: boolean | Variable;
+  "clean_session"?: boolean | Variable;
+  "session_expiry_interval"?: number | bigint | Variable;
+  "keep_alive_seconds"?: number | bigint | Variable;
+  "queue_capacity"?: number | bigint | Variable;
+  "max_inflight"?: number | bigint | Variable;
+  "retain"?: "never" | "as_received" | "always" | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "reply_topic"?: string;
+  "psk_identity"?: string;
+  "psk"?: string;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_reply"?: boolean | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "message_id_header"?: "auto" | "always" | "never" | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export interface _OutputNats {
+  "url": string;
+  "subject"?: string | ReadonlyArray<string>;
+  "stream"?: string;
+  "no_jetstream"?: boolean | Variable;
+  "reply_subject"?: "association" | "always" | "never" | Variable;
+  "deduplicate"?: boolean | Variable;
+  "pipeline_ordered"?: boolean | Variable;
+  "stream_retention"?: "limits" | "work_queue" | Variable;
+  "stream_subjects"?: ReadonlyArray<string>;
+  "stream_replicas"?: number | bigint | Variable;
+  "stream_max_messages"?: number | bigint | Variable;
+  "stream_max_bytes"?: number | bigint | Variable;
+  "token"?: string;
+  "credentials_file"?: string;
+  "nkey"?: string;
+  "nkey_seed_file"?: string;
+  "tls_handshake_first"?: boolean | Variable;
+  "shared"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_reply"?: boolean | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "message_id_header"?: "auto" | "always" | "never" | Variable;
+  "delayed_ack"?: boolean | Variable;
+}
+
+export type _OutputNull = Record<string, never>;
+
+export interface _OutputRedis {
+  "url": string;
+  "stream"?: string;
+  "maxlen"?: number | bigint | Variable;
+  "approx_trim"?: boolean | Variable;
+  "max_destinations"?: number | bigint | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "command_timeout_ms"?: number | bigint | Variable;
+}
+
+export interface _OutputRequest {
+  "to": null | "null" | OutputConfig;
+  "forward_to": null | "null" | OutputConfig;
+  "on_error"?: "forward" | "fail" | Variable;
+}
+
+export interface _OutputSled {
+  "path": string;
+  "tree"?: string;
+}
+
+export interface _OutputSwitchWhen {
+  "if": string;
+  "to": null | "null" | OutputConfig;
+}
+
+export interface _OutputSwitch {
+  "metadata_key"?: string;
+  "cases"?: Record<string, null | "null" | OutputConfig>;
+  "when"?: ReadonlyArray<_OutputSwitchWhen>;
+  "default"?: null | "null" | OutputConfig;
+}
+
+export interface _OutputWebsocket {
+  "url": string;
+  "path"?: string;
+  "subprotocol"?: string;
+  "custom_headers"?: Record<string, string>;
+  "on_connect"?: ReadonlyArray<string>;
+  "ping_interval_ms"?: number | bigint | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "wait_for_pong"?: boolean | Variable;
+  "tls"?: _InputAbfsTls;
+  "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
+  "bearer_token"?: string;
+}
+
+export interface _OutputZeromq {
+  "url": string;
+  "socket_type"?: "push" | "pull" | "pub" | "sub" | "req" | "rep" | "dealer" | "router" | Variable;
+  "bind"?: boolean | Variable;
+  "topic"?: string | ReadonlyArray<string>;
+  "format"?: "raw_framed" | "raw" | "json" | "multipart" | Variable;
+  "ack"?: boolean | Variable;
+  "routing_id"?: string;
+  "high_water_mark"?: number | bigint | Variable;
+  "on_full"?: "wait" | "drop" | Variable;
+  "wait_for_subscribers"?: number | bigint | Variable;
+  "linger_ms"?: number | bigint | Variable;
+  "max_message_size"?: number | bigint | string | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "curve"?: _InputZeromqCurve;
+  "internal_buffer_size"?: number | bigint | Variable;
+  "backend"?: "try_omq" | "try-omq" | "omq" | "zmq" | Variable;
+  "username"?: string;
+  "password"?: string;
+}
+
+export interface OutputConfig {
+  "custom"?: _RouteConfigHandler;
+  "ref"?: string;
+  "middlewares"?: ReadonlyArray<OutputMiddlewareConfig>;
+  "abfs"?: _OutputAbfs;
+  "abfss"?: _OutputAbfs;
+  "amqp"?: _OutputAmqp;
+  "amqp1"?: _OutputAmqp1 | null;
+  "amqp1s"?: _OutputAmqp1 | null;
+  "amqps"?: _OutputAmqp;
+  "association_control"?: _OutputAssociationControl;
+  "aws"?: _OutputAws | null;
+  "aws_sqs"?: _OutputAws | null;
+  "az"?: _OutputAbfs;
+  "azure"?: _OutputAbfs;
+  "dir_spool"?: _OutputDirSpool;
+  "dirspool"?: _OutputDirSpool;
+  "fanout"?: ReadonlyArray<null | "null" | OutputConfig>;
+  "file"?: _OutputFile;
+  "gcs"?: _OutputAbfs;
+  "gs"?: _OutputAbfs;
+  "http"?: _OutputHttp;
+  "https"?: _OutputHttp;
+  "ibm_mq"?: _OutputIbmMq;
+  "ibmmq"?: _OutputIbmMq;
+  "ibmmq_rpc"?: _OutputIbmmqRpc;
+  "kafka"?: _OutputKafka;
+  "local_store"?: _OutputAbfs;
+  "mariadb"?: _OutputMariadb;
+  "memory"?: _OutputMemory;
+  "messageq"?: _OutputMessageq;
+  "mongodb"?: _OutputMongodb;
+  "mqtt"?: _OutputMqtt;
+  "mqtts"?: _OutputMqtt;
+  "mysql"?: _OutputMariadb;
+  "nats"?: _OutputNats;
+  "null"?: _OutputNull | null;
+  "object_store"?: _OutputAbfs;
+  "objectstore"?: _OutputAbfs;
+  "postgres"?: _OutputMariadb;
+  "postgresql"?: _OutputMariadb;
+  "rabbitmq"?: _OutputAmqp;
+  "rabbitmqs"?: _OutputAmqp;
+  "reader"?: InputConfig;
+  "redis"?: _OutputRedis;
+  "redis_streams"?: _OutputRedis;
+  "rediss"?: _OutputRedis;
+  "request"?: _OutputRequest;
+  "response"?: _OutputNull | null;
+  "s3"?: _OutputAbfs;
+  "s3a"?: _OutputAbfs;
+  "sled"?: _OutputSled;
+  "spool"?: _OutputDirSpool;
+  "sqlite"?: _OutputMariadb;
+  "sqlx"?: _OutputMariadb;
+  "static"?: string | _InputStatic;
+  "stream_buffer"?: _InputStreamBuffer;
+  "switch"?: _OutputSwitch | null;
+  "valkey"?: _OutputRedis;
+  "valkeys"?: _OutputRedis;
+  "websocket"?: _OutputWebsocket;
+  "ws"?: _OutputWebsocket;
+  "wss"?: _OutputWebsocket;
+  "zeromq"?: _OutputZeromq;
+  "zmq"?: _OutputZeromq;
+  "steps"?: ReadonlyArray<OutputMiddlewareConfig>;
+}
+
+export interface _InputMiddlewareAggregateEntries {
+  "key"?: string;
+  "into"?: string;
+  "fields"?: Record<string, string>;
+  "expression"?: string;
+  "output"?: string;
+  "emit"?: "updated" | "previous" | Variable;
+}
+
+export interface _InputMiddlewareAggregate {
+  "key"?: string;
+  "into"?: string;
+  "fields"?: Record<string, string>;
+  "expression"?: string;
+  "output"?: string;
+  "emit"?: "updated" | "previous" | Variable;
+  "entries"?: ReadonlyArray<_InputMiddlewareAggregateEntries>;
+  "store"?: string | Record<string, unknown>;
+  "consistency"?: "shared" | "single_writer" | Variable;
+  "max_keys"?: number | bigint | Variable;
+  "max_bytes"?: number | bigint | string | Variable;
+  "time"?: string;
+  "on_error"?: "fail" | "drop" | "skip" | Variable;
+  "read_only"?: boolean | Variable;
+}
+
+export interface _OutputMiddlewareAssociationQmb {
+  "requesters": "messageq" | "ibmmq" | Variable;
+  "priorities"?: "0-1" | "0-99" | Variable;
+  "priority_levels"?: ReadonlyArray<number | bigint | Variable>;
+  "ccsid"?: number | bigint | Variable;
+  "numbers"?: _OutputAssociationControlNumbers;
+}
+
+export interface _OutputMiddlewareAssociation {
+  "store"?: string | Record<string, unknown>;
+  "qmb"?: _OutputMiddlewareAssociationQmb;
+  "reply_queue"?: string;
+  "return_to"?: null | "null" | OutputConfig;
+  "max_pending"?: number | bigint | Variable;
+  "when_full"?: "return" | "wait" | Variable;
+  "purge_interval_ms"?: number | bigint | Variable;
+  "dynamic_name"?: string;
+  "initial_target"?: string;
+}
+
+export interface _OutputMiddlewareAssociationReply {
+  "store"?: string | Record<string, unknown>;
+  "qmb"?: _OutputMiddlewareAssociationQmb;
+  "index_key"?: string;
+  "unmarked"?: "last" | "partial" | Variable;
+  "linger_ms"?: number | bigint | Variable;
+}
+
+export interface _InputMiddlewareBuffer {
+  "max_messages": number | bigint | Variable;
+  "max_delay_ms": number | bigint | Variable;
+}
+
+export interface _InputMiddlewareCacheGet {
+  "into"?: string;
+  "into_metadata"?: string;
+  "as"?: "auto" | "json" | "text" | Variable;
+  "on_miss"?: "default" | "pass" | "filter" | "fail" | Variable;
+  "default"?: unknown;
+  "key"?: string;
+  "when"?: string;
+}
+
+export interface _InputMiddlewareCacheSet {
+  "field"?: string;
+  "value"?: string;
+  "ttl"?: string;
+  "forward"?: boolean | Variable;
+  "key"?: string;
+  "when"?: string;
+}
+
+export interface _InputMiddlewareCacheDelete {
+  "forward"?: boolean | Variable;
+  "key"?: string;
+  "when"?: string;
+}
+
+export interface _InputMiddlewareCache {
+  "store": string | Record<string, unknown>;
+  "key"?: string;
+  "get"?: _InputMiddlewareCacheGet;
+  "set"?: _InputMiddlewareCacheSet;
+  "delete"?: _InputMiddlewareCacheDelete;
+}
+
+export interface _InputMiddlewareCopybookVariants {
+  "use": string;
+  "when"?: string;
+  "is"?: number | string | ReadonlyArray<unknown>;
+}
+
+export interface _InputMiddlewareCopybook {
+  "to": "json" | "copybook" | Variable;
+  "layout"?: string;
+  "layout_file"?: string;
+  "record"?: string;
+  "variants"?: ReadonlyArray<_InputMiddlewareCopybookVariants>;
+  "dialect"?: "ibm" | "gnucobol" | Variable;
+  "encoding"?: string;
+  "floats"?: "hex" | "ieee" | Variable;
+  "variable_tables"?: "compact" | "padded" | Variable;
+  "decimal_comma"?: boolean | Variable;
+  "record_bytes"?: number | bigint | string | Variable;
+  "blank_as_null"?: boolean | Variable;
+  "trim"?: boolean | Variable;
+  "pad_short_records"?: boolean | Variable;
+  "ignore_unknown_keys"?: boolean | Variable;
+  "max_bytes"?: number | bigint | string | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface _InputMiddlewareDeduplication {
+  "sled_path"?: string | Record<string, unknown>;
+  "store"?: string | Record<string, unknown>;
+  "ttl_seconds": number | bigint | Variable;
+  "key"?: string;
+  "replay_response"?: boolean | Variable;
+}
+
+export interface _InputMiddlewareDelay {
+  "delay_ms": number | bigint | Variable;
+}
+
+export interface _OutputMiddlewareDlq {
+  "endpoint": null | "null" | OutputConfig;
+}
+
+export interface _InputMiddlewareEchoGuard {
+  "name": string;
+}
+
+export interface _InputMiddlewareFilter {
+  "expression": string;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface _InputMiddlewareHopLimit {
+  "max"?: number | bigint | Variable;
+}
+
+export interface _InputMiddlewareId {
+  "template": string;
+}
+
+export interface _InputMiddlewareJsonSchema {
+  "schema"?: Record<string, unknown>;
+  "schema_file"?: string;
+  "decoded_content"?: boolean | Variable;
+  "on_error"?: "reject" | "drop" | Variable;
+}
+
+export interface _InputMiddlewareLimiter {
+  "messages_per_second": number | Variable;
+}
+
+export interface _InputMiddlewareLineProtocol {
+  "to": "json" | "line_protocol" | Variable;
+  "flat"?: boolean | Variable;
+  "measurement"?: string;
+  "measurement_key"?: string;
+  "tags"?: ReadonlyArray<string>;
+  "types"?: Record<string, string>;
+  "time_key"?: string;
+  "time_format"?: "ns" | "us" | "ms" | "s" | "rfc3339" | Variable;
+  "precision"?: "ns" | "us" | "ms" | "s" | Variable;
+  "newlines"?: "fail" | "keep" | "escape" | Variable;
+  "array"?: boolean | Variable;
+  "max_bytes"?: number | bigint | string | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface _InputMiddlewareLookupEntries {
+  "from"?: null | "null" | OutputConfig;
+  "into"?: string;
+  "payload"?: string;
+  "metadata"?: Record<string, string>;
+  "cache_ttl_ms"?: number | bigint | Variable;
+}
+
+export interface _InputMiddlewareLookup {
+  "from"?: null | "null" | OutputConfig;
+  "into"?: string;
+  "payload"?: string;
+  "metadata"?: Record<string, string>;
+  "cache_ttl_ms"?: number | bigint | Variable;
+  "entries"?: ReadonlyArray<_InputMiddlewareLookupEntries>;
+  "concurrency"?: number | bigint | Variable;
+  "cache_max_bytes"?: number | bigint | string | Variable;
+}
+
+export interface _InputMiddlewareMetadata {
+  "set"?: Record<string, string>;
+  "rename"?: Record<string, string>;
+  "remove"?: ReadonlyArray<string>;
+}
+
+export interface _InputMiddlewareOtel {
+  "endpoint"?: string;
+  "service_name"?: string;
+  "headers"?: string;
+  "ca_file"?: string;
+  "sample_ratio"?: number | Variable;
+}
+
+export interface _OutputMiddlewarePack {
+  "format"?: "mqb" | "benthos_binary" | Variable;
+  "max_messages"?: number | bigint | Variable;
+  "max_bytes"?: number | bigint | string | Variable;
+  "drop_message_id"?: boolean | Variable;
+}
+
+export interface _InputMiddlewareRandomPanic {
+  "mode"?: "panic" | "disconnect" | "timeout" | "json_format_error" | "nack" | Variable;
+  "trigger_on_message"?: number | bigint | Variable;
+  "enabled"?: boolean | Variable;
+}
+
+export interface _OutputMiddlewareRetry {
+  "max_attempts"?: number | bigint | Variable;
+  "initial_interval_ms"?: number | bigint | Variable;
+  "max_interval_ms"?: number | bigint | Variable;
+  "multiplier"?: number | Variable;
+  "jitter"?: number | Variable;
+  "max_elapsed_ms"?: number | bigint | Variable;
+}
+
+export interface _InputMiddlewareSplit {
+  "format"?: "json" | "lines" | Variable;
+  "path"?: string;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface _OutputMiddlewareTimeout {
+  "timeout_ms": number | bigint | Variable;
+}
+
+export interface _InputMiddlewareTransformMapping {
+  "path": string;
+  "default"?: unknown;
+  "required"?: boolean | Variable;
+}
+
+export interface _InputMiddlewareTransform {
+  "mapping"?: Record<string, string | _InputMiddlewareTransformMapping>;
+  "expression"?: string;
+  "format"?: "json" | "text" | "bytes" | Variable;
+  "metadata"?: Record<string, string | null>;
+  "tombstone"?: boolean | string;
+  "on_tombstone"?: "transform" | "pass" | "filter" | Variable;
+  "schema"?: Record<string, unknown>;
+  "schema_file"?: string;
+  "validate"?: boolean | Variable;
+  "coerce"?: boolean | Variable;
+  "apply_defaults"?: boolean | Variable;
+  "coerce_empty_as_null"?: boolean | Variable;
+  "on_error"?: "reject" | "pass_through" | "drop" | Variable;
+}
+
+export interface _InputMiddlewareUnpack {
+  "format"?: "mqb" | "benthos_binary" | Variable;
+  "max_messages"?: number | bigint | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface _InputMiddlewareWeakJoin {
+  "group_by": string;
+  "expected_count": number | bigint | Variable;
+  "timeout_ms": number | bigint | Variable;
+  "branch_by"?: string;
+  "required"?: ReadonlyArray<string>;
+  "on_timeout"?: "fire" | "discard" | Variable;
+  "ack"?: "on_join" | "on_receive" | Variable;
+}
+
+export interface _InputMiddlewareWindow {
+  "size": string;
+  "time"?: string;
+  "time_unit"?: "auto" | "s" | "ms" | "us" | "ns" | Variable;
+  "group_by"?: ReadonlyArray<string>;
+  "key"?: string;
+  "fields": Record<string, string>;
+  "start_field"?: string;
+  "end_field"?: string;
+  "store"?: string | Record<string, unknown>;
+  "in_memory"?: boolean | Variable;
+  "allowed_lateness"?: string;
+  "max_future"?: string;
+  "idle_timeout"?: string;
+  "partitions"?: number | bigint | Variable;
+  "partition_timeout"?: string;
+  "on_late"?: "fail" | "drop" | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+  "on_rejected"?: "fail" | "drop" | Variable;
+  "on_drain"?: "close" | "keep" | Variable;
+  "max_bytes"?: number | bigint | string | Variable;
+  "id"?: string;
+  "max_ids"?: number | bigint | Variable;
+}
+
+export interface _InputMiddlewareXml {
+  "to": "json" | "xml" | Variable;
+  "root"?: string;
+  "arrays"?: ReadonlyArray<string>;
+  "namespaces"?: "keep" | "strip" | Variable;
+  "mixed_content"?: "warn" | "group" | "keep" | "fail" | Variable;
+  "trim"?: boolean | Variable;
+  "ignore_doctype"?: boolean | Variable;
+  "encoding"?: string;
+  "declaration"?: boolean | Variable;
+  "max_depth"?: number | bigint | Variable;
+  "max_bytes"?: number | bigint | string | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface StepConfig {
+  "custom"?: _RouteConfigHandler;
+  "aggregate"?: _InputMiddlewareAggregate | null;
+  "association"?: _OutputMiddlewareAssociation | null;
+  "association_reply"?: _OutputMiddlewareAssociationReply | null;
+  "buffer"?: _InputMiddlewareBuffer;
+  "cache"?: _InputMiddlewareCache;
+  "copybook"?: _InputMiddlewareCopybook;
+  "deduplication"?: _InputMiddlewareDeduplication;
+  "delay"?: _InputMiddlewareDelay;
+  "dlq"?: _OutputMiddlewareDlq;
+  "echo_guard"?: _InputMiddlewareEchoGuard;
+  "filter"?: string | _InputMiddlewareFilter;
+  "hop_limit"?: _InputMiddlewareHopLimit | null;
+  "id"?: string | _InputMiddlewareId;
+  "json_schema"?: _InputMiddlewareJsonSchema | null;
+  "limiter"?: _InputMiddlewareLimiter;
+  "line_protocol"?: _InputMiddlewareLineProtocol;
+  "lookup"?: _InputMiddlewareLookup | null;
+  "metadata"?: _InputMiddlewareMetadata | null;
+  "metrics"?: _OutputNull | null;
+  "otel"?: _InputMiddlewareOtel | null;
+  "pack"?: _OutputMiddlewarePack | null;
+  "random_panic"?: _InputMiddlewareRandomPanic | null;
+  "retry"?: _OutputMiddlewareRetry | null;
+  "split"?: _InputMiddlewareSplit | null;
+  "timeout"?: _OutputMiddlewareTimeout;
+  "transform"?: string | _InputMiddlewareTransform | null;
+  "unpack"?: _InputMiddlewareUnpack | null;
+  "weak_join"?: _InputMiddlewareWeakJoin;
+  "window"?: _InputMiddlewareWindow;
+  "xml"?: _InputMiddlewareXml;
+}
+
+export interface _InputMiddlewareCompression {
+  "algorithm"?: "none" | "gzip" | "lz4" | "zstd" | Variable;
+  "max_decompressed_bytes"?: number | bigint | string | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface _InputMiddlewareCookieJar {
+  "shared_scope"?: string;
+  "cookie_metadata_key"?: string;
+  "set_cookie_metadata_key"?: string;
+  "capture_metadata_keys"?: ReadonlyArray<string>;
+  "export_metadata_prefix"?: string;
+  "inject_metadata"?: Record<string, string>;
+  "max_cookies"?: number | bigint | Variable;
+}
+
+export interface _InputMiddlewareEncryption {
+  "key": string;
+  "cipher"?: "xchacha20poly1305" | "aes256gcm" | Variable;
+  "key_id"?: string;
+  "decrypt_keys"?: Record<string, string>;
+  "authenticate_metadata"?: ReadonlyArray<string>;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface _InputMiddlewareSchemaRegistry {
+  "url": string;
+  "username"?: string;
+  "password"?: string;
+  "bearer_token"?: string;
+  "tls"?: _InputAbfsTls;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "cache_size"?: number | bigint | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface InputMiddlewareConfig {
+  "custom"?: _RouteConfigHandler;
+  "aggregate"?: _InputMiddlewareAggregate | null;
+  "buffer"?: _InputMiddlewareBuffer;
+  "cache"?: _InputMiddlewareCache;
+  "compression"?: _InputMiddlewareCompression | null;
+  "cookie_jar"?: _InputMiddlewareCookieJar | null;
+  "copybook"?: _InputMiddlewareCopybook;
+  "deduplication"?: _InputMiddlewareDeduplication;
+  "delay"?: _InputMiddlewareDelay;
+  "echo_guard"?: _InputMiddlewareEchoGuard;
+  "encryption"?: _InputMiddlewareEncryption;
+  "filter"?: string | _InputMiddlewareFilter;
+  "hop_limit"?: _InputMiddlewareHopLimit | null;
+  "id"?: string | _InputMiddlewareId;
+  "json_schema"?: _InputMiddlewareJsonSchema | null;
+  "limiter"?: _InputMiddlewareLimiter;
+  "line_protocol"?: _InputMiddlewareLineProtocol;
+  "lookup"?: _InputMiddlewareLookup | null;
+  "metadata"?: _InputMiddlewareMetadata | null;
+  "metrics"?: _OutputNull | null;
+  "otel"?: _InputMiddlewareOtel | null;
+  "random_panic"?: _InputMiddlewareRandomPanic | null;
+  "schema_registry"?: _InputMiddlewareSchemaRegistry;
+  "split"?: _InputMiddlewareSplit | null;
+  "transform"?: string | _InputMiddlewareTransform | null;
+  "unpack"?: _InputMiddlewareUnpack | null;
+  "weak_join"?: _InputMiddlewareWeakJoin;
+  "window"?: _InputMiddlewareWindow;
+  "xml"?: _InputMiddlewareXml;
+}
+
+export interface _OutputMiddlewareSchemaRegistryReferences {
+  "name": string;
+  "subject": string;
+  "version": number | bigint | Variable;
+}
+
+export interface _OutputMiddlewareSchemaRegistry {
+  "url": string;
+  "topic"?: string;
+  "subject_strategy"?: "topic_name" | "record_name" | "topic_record_name" | Variable;
+  "record_name"?: string;
+  "subject"?: string;
+  "version"?: number | bigint | Variable;
+  "refresh_seconds"?: number | bigint | Variable;
+  "schema_file"?: string;
+  "schema_type"?: "avro" | "protobuf" | "json" | Variable;
+  "references"?: ReadonlyArray<_OutputMiddlewareSchemaRegistryReferences>;
+  "auto_register"?: boolean | Variable;
+  "ambiguous_union"?: "fail" | "first" | Variable;
+  "username"?: string;
+  "password"?: string;
+  "bearer_token"?: string;
+  "tls"?: _InputAbfsTls;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "cache_size"?: number | bigint | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
+export interface OutputMiddlewareConfig {
+  "custom"?: _RouteConfigHandler;
+  "aggregate"?: _InputMiddlewareAggregate | null;
+  "association"?: _OutputMiddlewareAssociation | null;
+  "association_reply"?: _OutputMiddlewareAssociationReply | null;
+  "buffer"?: _InputMiddlewareBuffer;
+  "cache"?: _InputMiddlewareCache;
+  "compression"?: _InputMiddlewareCompression | null;
+  "cookie_jar"?: _InputMiddlewareCookieJar | null;
+  "copybook"?: _InputMiddlewareCopybook;
+  "delay"?: _InputMiddlewareDelay;
+  "dlq"?: _OutputMiddlewareDlq;
+  "echo_guard"?: _InputMiddlewareEchoGuard;
+  "encryption"?: _InputMiddlewareEncryption;
+  "filter"?: string | _InputMiddlewareFilter;
+  "hop_limit"?: _InputMiddlewareHopLimit | null;
+  "json_schema"?: _InputMiddlewareJsonSchema | null;
+  "limiter"?: _InputMiddlewareLimiter;
+  "line_protocol"?: _InputMiddlewareLineProtocol;
+  "lookup"?: _InputMiddlewareLookup | null;
+  "metadata"?: _InputMiddlewareMetadata | null;
+  "metrics"?: _OutputNull | null;
+  "otel"?: _InputMiddlewareOtel | null;
+  "pack"?: _OutputMiddlewarePack | null;
+  "random_panic"?: _InputMiddlewareRandomPanic | null;
+  "retry"?: _OutputMiddlewareRetry | null;
+  "schema_registry"?: _OutputMiddlewareSchemaRegistry;
+  "timeout"?: _OutputMiddlewareTimeout;
+  "transform"?: string | _InputMiddlewareTransform | null;
+  "xml"?: _InputMiddlewareXml;
+}
+
+export interface RouteFileConfig {
+  "routes"?: Record<string, RouteConfig> | null;
+  "endpoints"?: Record<string, InputConfig | null | "null" | OutputConfig>;
+  "env_vars"?: Record<string, unknown>;
+  "envVars"?: Record<string, unknown>;
+}
