@@ -1,4 +1,4 @@
-"""Generates the option tables of the plugins' pages from `mqbridge describe --json`.
+"""Generates the option tables of the manual from `mqbridge describe --json`.
 
 usage: option_tables.py check|write MQBRIDGE DIRECTORY…
 
@@ -53,7 +53,8 @@ def meaning(option: Schema) -> str:
     if option.get("x-mqb-secret"):
         text = f"Secret. {text}"
     if values := option.get("enum") or option.get("items", {}).get("enum"):
-        text += f" One of {code_list(values)}."
+        supported = [value for value in values if f". {value} is not supported" not in text.lower()]
+        text += f" One of {code_list(supported)}."
     return re.sub(r"(?<!\\)\|", r"\\|", text)
 
 

@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import re
+import runpy
 import subprocess
 
 import bridge
@@ -13,19 +14,12 @@ DOCS = pathlib.Path(os.environ["MQB_TEST_DOCS"])
 EXAMPLE = re.compile(r"(?:<!-- env: (.*?) -->\n)?```yaml\n(.*?)```\n(?:\n```text\n(.*?)```\n)?", re.S)
 
 
-TYPES = {"string": "text", "integer": "int", "number": "number", "boolean": "bool", "array": "list", "object": "map"}
+OPTION_TABLES = runpy.run_path(str(DOCS / "option_tables.py"))
 
 
-def table_of(schema):
-    """The fields of a middleware as rows of a page."""
-    out = ["| Field | Type | Default | Meaning |", "|---|---|---|---|"]
-    for name, field in schema.get("properties", {}).items():
-        kinds = field.get("type", [])
-        kind = "endpoint" if "x-mqb-endpoint" in field else "store" if "x-mqb-store" in field else "size" if "x-mqb-size" in field else " or ".join(TYPES[k] for k in ([kinds] if isinstance(kinds, str) else kinds))
-        standard = "required" if name in schema.get("required", []) else f"`{json.dumps(field['default'])}`" if "default" in field else ""
-        choices = ". One of " + ", ".join(f"`{c}`" for c in field["enum"]) if "enum" in field else ""
-        out.append(f"| `{name}` | {kind} | {standard} | {field['description'].rstrip('.')}{choices} |")
-    return out
+def table_of(selector):
+    """The rows of a generated option table."""
+    return [line for line in OPTION_TABLES["block"](bridge.BINARY, selector).splitlines() if line.startswith("|")]
 
 
 class Docs(bridge.Case):
@@ -67,12 +61,10 @@ class Docs(bridge.Case):
                             ("../plugins/split/README.md", ("split",)), ("../plugins/json_schema/README.md", ("json_schema",))):
             self.check(page, 1)
             for name in names:
-                said = json.loads(self.bridge("describe", name, "--json").stdout)
-                self.assertIn("\n".join(table_of(said["schema"])), (DOCS / page).read_text())
+                self.assertIn("\n".join(table_of(name)), (DOCS / page).read_text())
 
     def test_the_file_page_has_its_tables(self):
-        schema = json.loads(self.bridge("describe", "file", "--json").stdout)["schema"]
-        for part in (schema, *(schema["properties"][name] for name in ("csv", "rolling", "encryption"))):
+        for part in ("file", "file.csv", "file.rolling", "file.encryption"):
             self.assertIn("\n".join(table_of(part)), (DOCS / "../plugins/file/README.md").read_text())
 
     def test_recipes_for_brokers(self):
@@ -103,7 +95,7 @@ class Docs(bridge.Case):
                 section = re.search(rf"(?m)^## {name}\n(.*?)(?=^## |\Z)", text, flags=re.S | re.M)[1]
                 said = json.loads(self.bridge("describe", name, "--json").stdout)
                 rows = [line for line in section.splitlines() if line.startswith("|")]
-                self.assertEqual(rows, table_of(said["schema"]) if "properties" in said["schema"] else [])
+                self.assertEqual(rows, table_of(name) if "properties" in said["schema"] else [])
 
     def test_each_middleware_that_is_built_in_has_its_table(self):
         text = (DOCS / "middleware.md").read_text()
@@ -117,9 +109,8 @@ class Docs(bridge.Case):
         self.assertEqual(set(sections), built_in, schema.stderr)
         for name, section in sections.items():
             with self.subTest(name):
-                said = json.loads(self.bridge("describe", name, "--json").stdout)
                 rows = [line for line in section.splitlines() if line.startswith("|")]
-                self.assertEqual(rows, table_of(said["schema"]))
+                self.assertEqual(rows, table_of(name))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,81 @@
+"""Builds the manual as a site with MkDocs, and checks its links. docs/README.md defines the navigation.
+
+usage: build_site.py MQBRIDGE DIRECTORY      replaces the content of DIRECTORY
+"""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from check_links import broken_links
+from component_reference import component_pages, metadata_page
+from site_pages import Manual, convert
+
+ROOT = Path(__file__).resolve().parents[1]
+CONTENTS = "docs/README.md"
+
+
+def listed_pages(text: str) -> list[dict[str, str]]:
+    """Returns the links that start the table rows of a page in docs/."""
+    return [{title: os.path.normpath(f"docs/{path}")} for title, path in re.findall(r"^\| \[`?(.+?)`?\]\(([^)#]+)", text, re.M)]
+
+
+def navigation(pages: dict[str, str]) -> list[object]:
+    sections = {section.partition("\n")[0]: listed_pages(section) for section in pages[CONTENTS].split("\n## ")[1:]}
+    sections["Connect"] += listed_pages(pages["docs/endpoints.md"])
+    sections["Reference"][:0] = [{"All components": "reference/index.md"}, {"Metadata keys": "reference/metadata.md"}]
+    return [{"Home": "README.md"}, {"Contents": CONTENTS}, *({title: entries} for title, entries in sections.items())]
+
+
+def collect(program: str) -> Manual:
+    manual = Manual(ROOT, component_pages(ROOT, program))
+    for pattern in ("*.md", "docs/**/*.md", "plugins/**/README.md"):
+        for page in sorted(ROOT.glob(pattern)):
+            manual.add(str(page.relative_to(ROOT)))
+    manual.pages["reference/metadata.md"] = metadata_page(manual.pages)
+    return manual
+
+
+def run_mkdocs(manual: Manual, site: Path) -> None:
+    files = {path: convert(text).encode() for path, text in manual.pages.items()}
+    files |= {path: (ROOT / path).read_bytes() for path in [*manual.images, "docs/site.css"]}
+    with tempfile.TemporaryDirectory() as scratch:
+        for path, content in files.items():
+            file = Path(scratch, "pages", path)
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(content)
+        config = Path(shutil.copy(ROOT / "docs/mkdocs.yml", scratch))
+        config.write_text(f"{config.read_text()}docs_dir: pages\nnav: {json.dumps(navigation(manual.pages))}\n")
+        if subprocess.run(["mkdocs", "build", "--quiet", "--config-file", config, "--site-dir", site], check=False).returncode:
+            sys.exit("MkDocs could not build the site")
+
+
+def exclude_sources_from_search(site: Path) -> None:
+    file = site / "search/search_index.json"
+    index = json.loads(file.read_text())
+    index["docs"] = [entry for entry in index["docs"] if not entry["location"].startswith(("source/", "tests/"))]
+    file.write_text(json.dumps(index))
+
+
+def main(program: str, site: Path) -> None:
+    if any(site.glob("*")) and not (site / "assets/javascripts").exists():
+        sys.exit(f"{site} has other content, which MkDocs would delete; name a new directory")
+    manual = collect(program)
+    if manual.errors:
+        sys.exit("\n".join(manual.errors))
+    run_mkdocs(manual, site)
+    exclude_sources_from_search(site)
+    if errors := broken_links(site):
+        sys.exit("\n".join(errors))
+    print(f"{len(manual.pages)} pages, no broken links. To read them: python3 -m http.server --bind 127.0.0.1 --directory {site}")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    main(sys.argv[1], Path(sys.argv[2]).resolve())

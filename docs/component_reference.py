@@ -1,0 +1,139 @@
+"""Generates the site's reference of all components from `mqbridge describe --json`, and its index of metadata keys."""
+
+import json
+import re
+import subprocess
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from option_tables import SIDES, Schema, code_list, table
+
+KINDS = {"endpoint": "Endpoints", "middleware": "Middlewares", "handler": "Handlers", "store": "Stores", "service": "Services"}
+
+
+@dataclass
+class Component:
+    name: str
+    kind: str
+    plugin: str  # empty if the component is built in
+    sides: list[str]
+    schema: Schema
+    aliases: list[str] = field(default_factory=list)
+
+    @property
+    def page(self) -> str:
+        return f"{self.kind}-{self.name}.md"
+
+
+def query(program: str, *arguments: str) -> Any:
+    return json.loads(subprocess.run([program, *arguments], stdout=subprocess.PIPE, check=True).stdout)
+
+
+def manifest_field(root: Path, plugin: str, name: str) -> str:
+    match = re.search(rf"^{name}: (.*)", (root / "plugins" / plugin / "manifest").read_text(), re.M)
+    return match[1] if match else ""
+
+
+def offered_names(root: Path, program: str) -> Iterator[tuple[str, str]]:
+    """Yields each argument for `describe` with its plugin. Test plugins have no manifest and are left out."""
+    built_in = set(re.findall(r'"(?:input|output)-(?:middleware-)?(\w+)":', json.dumps(query(program, "schema")))) - {"middleware"}
+    for plugin in query(program, "plugins", "--json"):
+        built_in -= {offer["name"] for offer in plugin["offers"]}
+        if not (root / "plugins" / plugin["name"] / "manifest").exists():
+            continue
+        for offer in plugin["offers"]:
+            yield offer["name"] + ("://" if offer["kind"] == "store" else ""), plugin["name"]
+        for service in manifest_field(root, plugin["name"], "Services").split():
+            yield service, plugin["name"]
+    for name in built_in:
+        yield name, ""
+
+
+def find_components(root: Path, program: str) -> list[Component]:
+    """Names of one plugin with the same kind, sides and schema are listed under the first of them."""
+    components: dict[str, Component] = {}
+    for argument, plugin in offered_names(root, program):
+        description = query(program, "describe", argument, "--json")
+        sides = [SIDES[side] for side in description["sides"]]
+        component = Component(argument.removesuffix("://"), description["kind"], plugin, sides, description["schema"])
+        identity = json.dumps([plugin or argument, component.kind, sides, component.schema])
+        if identity in components:
+            components[identity].aliases.append(component.name)
+        else:
+            components[identity] = component
+    return sorted(components.values(), key=lambda component: component.name)
+
+
+def guide(root: Path, component: Component) -> str:
+    if component.kind == "store":
+        return "docs/stores.md"
+    for page in ("docs/middleware.md", "docs/structural.md"):
+        if f"\n## {component.name}\n" in (root / page).read_text():
+            return f"{page}#{component.name}"
+    if not component.plugin:
+        return "docs/routes.md"
+    for readme in (root / "plugins" / component.plugin).rglob("README.md"):
+        if f"<!-- options: {component.name} -->" in readme.read_text():
+            return str(readme.relative_to(root))
+    return f"plugins/{component.plugin}/README.md"
+
+
+def option_sections(schema: Schema, path: str, has_both_sides: bool) -> Iterator[str]:
+    if schema.get("properties"):
+        yield f"## `{path}`" if path else "## Options"
+        yield table(schema, has_both_sides)
+    for name, option in schema.get("properties", {}).items():
+        yield from option_sections(option, f"{path}.{name}".lstrip("."), has_both_sides and "x-mqb-sides" not in option)
+    for keyword, suffix in (("items", "[]"), ("additionalProperties", ".*")):
+        if isinstance(schema.get(keyword), dict):
+            yield from option_sections(schema[keyword], path + suffix, has_both_sides)
+
+
+def package(root: Path, component: Component) -> str:
+    return f"`{manifest_field(root, component.plugin, 'Package')}`" if component.plugin else "built in"
+
+
+def component_page(root: Path, component: Component) -> str:
+    facts = [f"- Package: {package(root, component)}"]
+    if component.sides:
+        facts.append(f"- Sides: {', '.join(component.sides)}")
+    if component.aliases:
+        facts.append(f"- Names with the same options: {code_list(component.aliases)}")
+    facts.append(f"- [Examples, behaviour and limits](../{guide(root, component)})")
+    sections = option_sections(component.schema, "", len(component.sides) == 2)
+    return "\n\n".join([f"# {component.name} ({component.kind})", component.schema.get("description", ""), "\n".join(facts), *sections])
+
+
+def component_pages(root: Path, program: str) -> dict[str, str]:
+    """Returns the index and a page for each component, by their paths in the site."""
+    components = find_components(root, program)
+    index = ["# All components", "", "Each page lists the options that `mqbridge describe NAME` prints."]
+    for kind, title in KINDS.items():
+        rows = [
+            f"| [`{component.name}`]({component.page}) | {', '.join(component.sides) or '–'} | {package(root, component)} |"
+            for component in components
+            if component.kind == kind
+        ]
+        if rows:
+            index += ["", f"## {title}", "", "| Name | Sides | Package |", "|---|---|---|", *rows]
+    pages = {f"reference/{component.page}": component_page(root, component) for component in components}
+    return pages | {"reference/index.md": "\n".join(index)}
+
+
+def metadata_page(pages: dict[str, str]) -> str:
+    """Indexes the first column of metadata tables, a plugin's own keys in its metadata section, and every `mqb.` key."""
+    links: dict[str, list[str]] = {}
+    for path, text in sorted(pages.items()):
+        if not re.fullmatch(r"docs/[^/]+\.md|plugins/.*README\.md", path):
+            continue
+        tables = re.findall(r"^\| Metadata \|.*?(?:\n\n|\Z)|^## Metadata\n.*?(?=^#|\Z)", text, re.M | re.S)
+        cells = " ".join(re.findall(r"^\|([^|]*)", "\n".join(tables), re.M))
+        keys = re.findall(r"`([a-z][\w.*-]*)`", cells) + re.findall(r"`(mqb\.[\w.]*\w)`", text)
+        keys += re.findall(rf"`({Path(path).parent.name}\.[\w.]*\w)`", "\n".join(tables))
+        title = text.partition("\n")[0].removeprefix("# ")
+        for key in set(keys):
+            links.setdefault(key, []).append(f"[{title}](../{path})")
+    rows = [f"| `{key}` | {', '.join(links[key])} |" for key in sorted(links)]
+    return "\n".join(["# Metadata keys", "", "| Key | Pages |", "|---|---|", *rows])
