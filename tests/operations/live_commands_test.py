@@ -30,6 +30,20 @@ class Top(operations.Case):
         self.assertRegex(busy["p99"], r"\A<[\d.]+m?s\Z")
         self.assertEqual(len(self.bridge("top", "idle", "--count", "1", "--interval", "0.1").stdout.strip().splitlines()), 3)
 
+    def test_N13_columns_and_the_cause_fit_the_terminal(self):
+        self.serve({"orders-from-the-webhook": copying("missing-file"), "é" * 60: copying(target="other")})
+        self.wait_for_route("orders-from-the-webhook", state="reconnecting")
+        ours, theirs = pty.openpty()
+        termios.tcsetwinsize(theirs, (24, 80))
+        command = [bridge.BINARY, "top", "--count", "1", "--interval", "0.1"]
+        environment = bridge.environment() | {"TERM": "dumb"}
+        subprocess.run(command, cwd=self.folder, env=environment, stdout=theirs, check=True, timeout=bridge.PATIENCE)
+        os.close(theirs)
+        lines = bridge.shown_on(ours).splitlines()
+        self.assertLessEqual(max(map(len, lines)), 80, lines)
+        self.assertRegex(lines[1], "^route +state .* dead_letters$")
+        self.assertIn("missing-file", "".join(line[2:] for line in lines if line.startswith("  ")))
+
     def test_q_quits_and_restores_the_terminal(self):
         self.serve({"r": copying()})
         ours, theirs = pty.openpty()

@@ -63,7 +63,49 @@ struct route_interval {
     double seconds;
 };
 
-std::string top_frame(const json_value& before, const json_value& now) {
+// The longest prefix of at most `max_bytes` that splits no character.
+std::string_view top_prefix(std::string_view text, std::size_t max_bytes) {
+    while (max_bytes > 0 && max_bytes < text.size() && (static_cast<unsigned char>(text[max_bytes]) & 0xc0) == 0x80) --max_bytes;
+    return text.substr(0, max_bytes);
+}
+
+// Shortens long route names, and then drops the least important columns until the table fits.
+void fit_top_table(std::vector<std::vector<std::string>>& rows, std::size_t width) {
+    const auto fits = [&] { return aligned(rows, 2).find('\n') <= width; };
+    if (fits()) return;
+    const std::size_t max_name = width * 2 / 5;
+    for (auto& row : rows)
+        if (row.front().size() > max_name) row.front() = fmt::format("{}...", top_prefix(row.front(), max_name - 3));
+    for (const char* title : {"p50", "retries/s", "in_flight", "p99", "in/s", "lag", "dead_letters", "out/s"}) {
+        if (fits()) return;
+        const auto index = std::ranges::find(rows.front(), title) - rows.front().begin();
+        for (auto& row : rows) row.erase(row.begin() + index);
+    }
+}
+
+// Indented, and on at most three lines so that one route cannot fill the screen.
+std::string wrapped_cause(std::string_view cause, std::size_t width) {
+    const std::size_t max_bytes = width - 2;
+    std::string lines;
+    for (int number = 1; !cause.empty(); ++number) {
+        if (cause.size() <= max_bytes) return lines + fmt::format("  {}\n", cause);
+        if (number == 3) return lines + fmt::format("  {}...\n", top_prefix(cause, max_bytes - 3));
+        const std::string_view line = top_prefix(cause, std::min(cause.rfind(' ', max_bytes), max_bytes));
+        lines += fmt::format("  {}\n", line);
+        cause.remove_prefix(line.size());
+        if (cause.starts_with(' ')) cause.remove_prefix(1);
+    }
+    return lines;
+}
+
+// 0 if the output is not a terminal.
+std::size_t top_width() {
+    if (!is_terminal(STDOUT_FILENO)) return 0;
+    const std::size_t width = style_of_output().width;
+    return width == 0 ? 80 : std::max<std::size_t>(width, 24);
+}
+
+std::string top_frame(const json_value& before, const json_value& now, std::size_t width) {
     const double seconds = top_number(now, "/host/details/clock_seconds") - top_number(before, "/host/details/clock_seconds");
     const boost::json::array& bounds = now.at_pointer("/host/details/bucket_bounds").as_array();
     std::vector<std::pair<std::pair<bool, double>, std::vector<std::string>>> ranked;
@@ -81,7 +123,7 @@ std::string top_frame(const json_value& before, const json_value& now) {
     std::stable_sort(ranked.begin(), ranked.end(), [](const auto& first, const auto& second) { return first.first > second.first; });
     std::vector<std::vector<std::string>> rows{
         {"route", "state", "in/s", "out/s", "lag", "in_flight", "p50", "p99", "retries/s", "dead_letters"}};
-    std::vector<std::string> causes{"cause"};
+    std::vector<std::string> causes{width == 0 ? "cause" : ""};
     for (auto& row : ranked) {
         causes.push_back(std::move(row.second.back()));
         row.second.pop_back();
@@ -89,11 +131,15 @@ std::string top_frame(const json_value& before, const json_value& now) {
     }
     std::string frame = fmt::format("mqbridge {}, process {:.0f}, routes: {}\n", now.at_pointer("/host/version").as_string().c_str(),
                                     top_number(now, "/host/pid"), ranked.size());
+    if (width != 0) fit_top_table(rows, width);
     std::istringstream lines{aligned(rows, 2)};
     std::string line;
     for (const std::string& cause : causes) {
         std::getline(lines, line);
-        frame += cause.empty() ? fmt::format("{}\n", line) : fmt::format("{}  {}\n", line, cause);
+        if (width != 0)
+            frame += line + '\n' + wrapped_cause(cause, width);
+        else
+            frame += cause.empty() ? fmt::format("{}\n", line) : fmt::format("{}  {}\n", line, cause);
     }
     return frame;
 }
@@ -155,7 +201,7 @@ int top(const top_options& options) {
         if (const int code = host.ask(R"({"do":"details"})", answer); code != exit_done) return code;
         json_value now = boost::json::parse(answer);
         if (!options.routes.empty() && !select_routes(now.at("routes").as_object(), options.routes, "top")) return exit_failed;
-        if (frames > 0) screen.show(top_frame(before, now));
+        if (frames > 0) screen.show(top_frame(before, now, top_width()));
         before = std::move(now);
         if ((frames > 0 && frames == options.count) || !screen.wait(options.interval)) return exit_done;
     }
