@@ -12,8 +12,11 @@ add_library(mqb_host STATIC
     admin/details.cpp
     admin/host_requests.cpp
     admin/letter_queries.cpp
+    admin/letter_search.cpp
     admin/message_preview.cpp
+    admin/route_links.cpp
     admin/server.cpp
+    admin/stage_notes.cpp
     admin/tap_request.cpp
     checkpoints/endpoint_checkpoints.cpp
     checkpoints/idle_route.cpp
@@ -34,6 +37,7 @@ add_library(mqb_host STATIC
     commands/copy_progress.cpp
     commands/describe.cpp
     commands/dlq.cpp
+    commands/dlq_edit.cpp
     commands/dlq_replay.cpp
     commands/dlq_selection.cpp
     commands/dlq_text.cpp

@@ -40,8 +40,24 @@ void add_selection(CLI::App& command, letter_selection& into) {
 
 constexpr const char* for_scripts = "Print JSON";
 
+void add_dlq_edit(CLI::App& dlq, state_words& into) {
+    dlq_edit_options& options = into.edit;
+    CLI::App& edit = add_command(dlq, "edit", "Correct the payload of a dead letter, by default in $EDITOR; the original is kept",
+                                 "mqbridge dlq edit 17 --payload-file corrected.json");
+    edit.add_option("id", options.id, "Id of the dead letter, as printed by dlq list")->required()->type_name("ID");
+    const auto set_text = [&options](const std::string& value) { options.payload = value; };
+    const auto set_file = [&options](const std::string& value) { options.payload_file = value; };
+    CLI::Option* text = edit.add_option_function<std::string>("--payload", set_text, "The new payload")->type_name("TEXT");
+    CLI::Option* file = edit.add_option_function<std::string>("--payload-file", set_file,
+                                                              "Read the new payload from this file, or from standard input with -");
+    file->type_name("FILE")->excludes(text);
+    edit.add_flag("--restore", options.restore, "Undo all edits")->excludes(text)->excludes(file);
+    add_place(edit, into.letters);
+}
+
 void add_dlq(CLI::App& app, state_words& into) {
-    CLI::App& dlq = add_command(app, "dlq", "List, show, replay or delete dead letters", "mqbridge dlq list --route orders --since 2h");
+    CLI::App& dlq =
+        add_command(app, "dlq", "List, show, edit, replay or delete dead letters", "mqbridge dlq list --route orders --since 2h");
     dlq.require_subcommand(1);
     CLI::App& list = add_command(dlq, "list", "List dead letters, oldest first", "mqbridge dlq list --class refused --json");
     add_selection(list, into.list.which);
@@ -50,7 +66,9 @@ void add_dlq(CLI::App& app, state_words& into) {
     show.add_option("id", into.show.id, "Id of the dead letter, as printed by dlq list")->required()->type_name("ID");
     show.add_flag("--json", into.show.json, "Print JSON, including the whole payload");
     show.add_flag("--reveal", into.show.reveal, "Do not mask the credentials in the metadata");
+    show.add_flag("--original", into.show.original, "Show the payload from before any edit");
     add_place(show, into.letters);
+    add_dlq_edit(dlq, into);
     CLI::App& replay = add_command(dlq, "replay", "Send dead letters through their routes again",
                                    "mqbridge dlq replay --route orders --error \"no such column\" orders.yaml");
     add_selection(replay, into.replay.which);
@@ -212,6 +230,7 @@ std::optional<int> run_state_command(const CLI::App& app, state_words& given) {
     if (!app.got_subcommand("dlq")) return std::nullopt;
     const CLI::App& dlq = *app.get_subcommand("dlq");
     if (dlq.got_subcommand("show")) return with_place(given.letters, given.show, &dlq_show);
+    if (dlq.got_subcommand("edit")) return with_place(given.letters, given.edit, &dlq_edit);
     letter_selection* which = &given.replay.which;
     if (dlq.got_subcommand("list")) which = &given.list.which;
     if (dlq.got_subcommand("purge")) which = &given.purge.which;

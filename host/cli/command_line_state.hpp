@@ -5,6 +5,7 @@
 #include "host/cli/commands/checkpoint.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/dlq.hpp"
+#include "host/cli/commands/dlq_edit.hpp"
 #include "host/cli/commands/live_commands.hpp"
 
 #include <optional>
@@ -29,6 +30,7 @@ struct state_words {
     place_options letters;  // of every word behind dlq
     dlq_list_options list;
     dlq_show_options show;
+    dlq_edit_options edit;
     dlq_purge_options purge;
     dlq_replay_options replay;
     checkpoint_options checkpoint;

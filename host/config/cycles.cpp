@@ -153,6 +153,13 @@ std::optional<endpoint_address> address_of(const schema& type, const std::string
     return out;
 }
 
+std::map<std::string, std::set<std::string>> fed_routes(const std::vector<endpoint_address>& all) {
+    std::map<std::string, std::set<std::string>> readers;
+    for (const auto& [writer, links] : links_between(all))
+        for (const route_link& link : links) readers[writer].insert(link.route);
+    return readers;
+}
+
 // Kosaraju's algorithm for strongly connected components.
 std::vector<route_cycle> find_cycles(const std::vector<endpoint_address>& all) {
     route_graph graph = links_between(all), reversed;

@@ -5,6 +5,8 @@
 #include "host/config/finding.hpp"
 #include "host/config/schema.hpp"
 
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +25,9 @@ struct endpoint_address {
 
 // None if the schema marks no option. `config` is the validated JSON.
 [[nodiscard]] std::optional<endpoint_address> address_of(const schema& type, const std::string& config, const std::string& route);
+
+// For each route, the routes that read what it writes.
+[[nodiscard]] std::map<std::string, std::set<std::string>> fed_routes(const std::vector<endpoint_address>& all);
 
 struct route_cycle {
     std::vector<std::string> routes;  // sorted

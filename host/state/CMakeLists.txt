@@ -5,6 +5,7 @@ add_library(mqb_state STATIC
     dead_letter_source_factory.cpp
     letter.cpp
     letter_archive.cpp
+    letter_edits.cpp
     letter_json.cpp
     letter_tables.cpp
     letter_writer.cpp

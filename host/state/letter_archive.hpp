@@ -47,6 +47,9 @@ public:
     };
     [[nodiscard]] core::result<void> add_attempts(std::span<const attempt> failed);
 
+    // The connection, for the functions of letter_edits.hpp.
+    [[nodiscard]] database& store() noexcept { return *in_; }
+
 private:
     explicit letter_archive(std::unique_ptr<database> in) : in_(std::move(in)) {}
     [[nodiscard]] core::failure undo();

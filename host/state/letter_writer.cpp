@@ -1,6 +1,7 @@
 #include "host/state/letter_writer.hpp"
 
 #include "host/state/letter.hpp"
+#include "host/state/letter_edits.hpp"
 #include "host/state/letter_tables.hpp"
 #include "host/state/utf8.hpp"
 
@@ -35,9 +36,11 @@ std::int64_t as_signed(std::uint64_t value) { return static_cast<std::int64_t>(v
 
 // Empty after a fault of the database.
 std::optional<bool> is_stored(database& store, const std::string& route, const core::message& message) {
-    statement select{
-        store,
-        "SELECT 1 FROM letters INDEXED BY letters_by_message WHERE route = ?1 AND message_id = ?2 AND metadata = ?3 AND payload IS ?4"};
+    const auto payload = original_payload_sql(store);
+    if (!payload) return std::nullopt;
+    statement select{store,
+                     "SELECT 1 FROM letters INDEXED BY letters_by_message WHERE route = ?1 AND message_id = ?2 AND metadata = ?3 AND " +
+                         *payload + " IS ?4"};
     select.bind_text(1, route);
     select.bind_bytes(2, {reinterpret_cast<const char*>(message.id.data()), message.id.size()});
     select.bind_bytes(3, message.metadata.data ? message.metadata.text() : std::string_view{""});

@@ -85,7 +85,7 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     if (is_at_input) {
         const std::optional<bool> unreadable = is_unreadable(record);
         if (unreadable.value_or(is_old_file_error(record.error)))
-            return "the input could not parse the record, so it is not a complete message (correct it at the source and purge it, or "
+            return "the input could not parse the record, so it is not a complete message (correct it with `mqbridge dlq edit`, or "
                    "send the stored bytes with --unchanged)";
         if (!unreadable && !names_stage && !record.error.starts_with("one of the ") && record.why == core::death::refused)
             return "it was stored by an earlier version and may be a record that the input could not parse (inspect it with `mqbridge "

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/url/parse.hpp>
 
+#include <algorithm>
 #include <charconv>
 
 namespace mqb::admin {
@@ -35,6 +36,46 @@ std::optional<std::int64_t> id_in(const std::string& text) {
     return error == std::errc() && end == text.data() + text.size() && id >= 0 ? std::optional(id) : std::nullopt;
 }
 
+constexpr std::array<std::string_view, 6> action_paths{"/api/pause", "/api/resume",  "/api/replay",
+                                                       "/api/edit",  "/api/restore", "/api/delete"};
+constexpr std::array<std::string_view, 3> letter_paths{"/api/letters", "/api/letter", "/api/groups"};
+
+bool is_valid_utf8(const json::value& content) {
+    boost::system::error_code invalid;
+    (void)json::parse(json::serialize(content), invalid);
+    return !invalid;
+}
+
+// Copies the parameters and the body into the request for the host. Returns the problem if they are not valid.
+std::optional<std::string> add_arguments(const boost::urls::url_view& url, const std::string& body, json::object& command) {
+    json::array ids;
+    for (const auto& argument : url.params()) {
+        const std::string name(argument.key);
+        const std::string value(argument.value);
+        if (name == "search" || name == "group") command.emplace(name, value);
+        if (name != "id" && name != "after") continue;
+        const std::optional<std::int64_t> id = id_in(value);
+        if (!id) return sdk::join("The parameter ", name, " must be the id of a dead letter.");
+        command.emplace(name, *id);
+        if (name == "id") ids.emplace_back(*id);
+    }
+    const std::string path = url.path();
+    if ((path == "/api/edit" || path == "/api/restore") && ids.size() != 1) return "Select one dead letter with id=ID.";
+    if (path == "/api/delete") {
+        const bool has_selection = !ids.empty() || parameter(url, "all") == "true";
+        const bool has_list_filter = command.contains("search") || command.contains("group") || command.contains("after");
+        if (!has_selection || has_list_filter) return "Select dead letters only with id=ID, or all of the route's with all=true.";
+    }
+    if (path == "/api/edit") {
+        if (body.empty())
+            return "The new payload, which is the body of the request, is empty. Use mqbridge dlq edit to store an empty one.";
+        command["payload"] = body;
+        if (!is_valid_utf8(command.at("payload"))) return "The payload is not UTF-8. Use mqbridge dlq edit for binary data.";
+    }
+    if (!ids.empty()) command["filter"].emplace_object()["ids"] = std::move(ids);
+    return std::nullopt;
+}
+
 // An error about a message may quote its payload. One about a connection or a lease does not.
 void hide_message_errors(json::object& route) {
     route.erase("warnings");
@@ -52,7 +93,7 @@ void api::handle(const request& one, const responder& respond) const {
     const auto url = boost::urls::parse_origin_form(one.target);
     if (!url) return respond({400, "The request target is not valid.\n"});
     const std::string path = url->path(), route = parameter(*url, "route");
-    const bool is_action = path == "/api/pause" || path == "/api/resume" || path == "/api/replay";
+    const bool is_action = std::ranges::count(action_paths, path) != 0;
     if (is_action ? one.method != "POST" : one.method != "GET" && one.method != "HEAD")
         return respond(wrong_method(is_action ? "POST" : "GET"));
     if (path == "/readyz") {
@@ -61,21 +102,11 @@ void api::handle(const request& one, const responder& respond) const {
         return ask({{"do", "health"}}, respond,
                    [route, is_strict](json::object& health) { return readiness_of(health, route, is_strict); });
     }
-    if (!is_action && path != "/api/letters" && path != "/api/letter") return handle_public(one, path, respond);
+    if (!is_action && std::ranges::count(letter_paths, path) == 0) return handle_public(one, path, respond);
 
     if (auto refusal = access_.check_token(one)) return respond(std::move(*refusal));
     json::object question{{"do", path.substr(std::string_view("/api/").size())}, {"route", route}};
-    for (const char* name : {"id", "after"}) {
-        if (!url->params().contains(name)) continue;
-        const std::optional<std::int64_t> id = id_in(parameter(*url, name));
-        if (!id) return respond({400, sdk::join("The parameter ", name, " must be the id of a dead letter.\n")});
-        question[name] = *id;
-    }
-    if (path == "/api/replay" && question.contains("id")) {
-        json::object filter;
-        filter["ids"] = json::array(1, question.at("id"));
-        question["filter"] = std::move(filter);
-    }
+    if (const auto problem = add_arguments(*url, one.body, question)) return respond({400, *problem + '\n'});
     ask(question, respond, as_json);
 }
 

@@ -10,6 +10,7 @@ namespace mqb::admin {
 struct request {
     std::string method, target;
     std::string host, origin, authorization, fetch_site, fetch_mode;  // headers; empty if absent
+    std::string body;
 };
 
 struct response {

@@ -5,6 +5,8 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 
+#include <cstring>
+
 namespace mqb::admin {
 
 namespace {
@@ -12,7 +14,7 @@ namespace {
 namespace http = boost::beast::http;
 using std::chrono::seconds;
 
-constexpr std::size_t max_connections = 64, max_request_bytes = 16 << 10;
+constexpr std::size_t max_connections = 64, max_request_bytes = 16 << 10, max_body_bytes = 64 << 10;
 constexpr seconds request_time{5}, host_time{5}, action_time{30}, response_time{10};
 
 // The page loads nothing from elsewhere, runs no inline script and cannot be framed.
@@ -27,6 +29,7 @@ class server::connection : public std::enable_shared_from_this<connection> {
 public:
     connection(net::tcp_socket socket, SSL_CTX* tls, const callbacks& owner) : stream_(std::move(socket), tls), owner_(owner) {
         parser_.header_limit(max_request_bytes);
+        parser_.body_limit(max_body_bytes);
         parser_.eager(true);
     }
 
@@ -69,18 +72,28 @@ private:
                                 });
     }
 
+    // Makes space for more of the body.
+    void discard_parsed() {
+        received_ -= parsed_;
+        std::memmove(input_.data(), input_.data() + parsed_, received_);
+        parsed_ = 0;
+    }
+
     void parse(std::size_t size) {
         received_ += size;
         net::error_code error;
         parsed_ += parser_.put(net::asio::buffer(input_.data() + parsed_, received_ - parsed_), error);
+        if (error == http::error::body_limit)
+            return respond({413, "The body exceeds 64 KiB. Use mqbridge dlq edit for a larger payload.\n"});
         if (error && error != http::error::need_more && error != http::error::header_limit)
             return respond({400, "The request is not valid HTTP/1.1.\n"});
+        if (parser_.is_header_done()) discard_parsed();
         if (!parser_.is_done()) return received_ == input_.size() ? respond({431, "The request exceeds 16 KiB.\n"}) : read();
         const auto& head = parser_.get();
         enter(phase::waiting, head.method() == http::verb::post ? action_time : host_time);
         const auto header = [&](const char* name) { return std::string(head[name]); };
         owner_.on_request({std::string(head.method_string()), std::string(head.target()), header("host"), header("origin"),
-                           header("authorization"), header("sec-fetch-site"), header("sec-fetch-mode")},
+                           header("authorization"), header("sec-fetch-site"), header("sec-fetch-mode"), head.body()},
                           [weak = weak_from_this()](response result) {
                               if (const auto self = weak.lock(); self && self->phase_ == phase::waiting) self->respond(std::move(result));
                           });

@@ -1,15 +1,18 @@
 """The live page in headless Chromium."""
 
+import contextlib
 import os
 import shutil
+import sqlite3
 
 import bridge
 import operations
-from operations import TOKEN, copying
+from operations import TOKEN, copying, with_middlewares
 from routes import route
 from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.keys import Keys
+from selenium.webdriver.support.expected_conditions import alert_is_present
 
 MARKUP = '<img src=x onerror="document.title=1"><script>document.title=2</script>'
 
@@ -59,6 +62,90 @@ class Page(operations.Case):
         self.browser.find_element("id", "token").send_keys(token, Keys.ENTER)
         if token == TOKEN:
             self.until(self.browser.find_element("id", "lock").is_displayed)
+
+    def click(self, selector):
+        """Finds and clicks in one step, because an update may replace the element."""
+        self.browser.execute_script("setTimeout(() => document.querySelector(arguments[0]).click())", selector)
+
+    def confirm(self, question):
+        self.until(lambda: alert_is_present()(self.browser))
+        self.assertEqual(self.browser.switch_to.alert.text, question)
+        self.browser.switch_to.alert.accept()
+
+    def open_pipeline(self):
+        """Shows a route that has written one row and has eight dead letters, with two causes."""
+        with contextlib.closing(sqlite3.connect(self.folder / "shop.db")) as database:
+            database.execute("CREATE TABLE orders (id INTEGER, customer TEXT NOT NULL, total INTEGER CHECK (total > 0))")
+        self.append([f'{{"id":{n},"customer":"Ann {n}","total":-1}}' for n in range(1, 6)])
+        self.append([f'{{"id":{n},"customer":null,"total":1}}' for n in range(6, 9)])
+        self.append(['{"id":9,"customer":"Bo","total":1,"coupon":"x"}'])
+        source = with_middlewares(copying("queue")["input"], {"transform": {"expression": "omit($root, 'card')"}})
+        table = {"sqlx": {"url": "sqlite://shop.db", "table": "orders", "columns": "auto"}}
+        self.append([], "queue")
+        self.serve({"load": route(source, table), "webhook": copying(target="queue")})
+        self.wait_for_route("load", dead_lettered=8, delivered=1)
+        self.open()
+        self.unlock()
+        self.wait_for_text("#letters td:first-child", *"12345678")
+
+    def use_phone(self):
+        screen = {"width": 390, "height": 844, "deviceScaleFactor": 1, "mobile": False}
+        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", screen)
+        self.addCleanup(self.browser.execute_cdp_cmd, "Emulation.clearDeviceMetricsOverride", {})
+
+    def edit_and_replay(self, payload):
+        self.browser.find_element("id", "edit").click()
+        editor = self.browser.find_element("id", "editor")
+        editor.clear()
+        editor.send_keys(payload)
+        self.click("#save-replay")
+
+    def test_N13_rows_are_stacked_at_390_px(self):
+        self.use_phone()
+        self.open_pipeline()
+        script = "return [...document.querySelectorAll(arguments[0])].map((node) => node.getBoundingClientRect()[arguments[1]])"
+        self.assertLessEqual(max(self.browser.execute_script(script, "button, .box", "right")), 390)
+        self.assertGreater(min(self.browser.execute_script(script, "td.error", "width")), 300)
+
+    def test_N13_the_diagram_shows_the_table_links_and_dropped_fields(self):
+        self.open_pipeline()
+        self.assertEqual(self.texts("#diagram .note"), ["drops card", "table orders"])
+        self.assertIn("dropped from 1 row", self.texts("#dropped")[0])
+        self.assertNotIn("orders", self.get("/api/topology").text)
+        self.click("[aria-label='Fed by webhook']")
+        self.wait_for_text("#diagram .links", "Feeds load")
+
+    def test_N13_a_replay_fails_again_until_the_payload_is_edited(self):
+        self.open_pipeline()
+        self.click("[aria-label='Replay dead letter 1']")
+        self.until(lambda: "store" in self.texts("#notice")[0])
+        self.assertRegex(self.texts("#notice")[0], "^Dead letter 1 failed again: .*CHECK.* 8 still in the store")
+        self.click("[aria-label='View dead letter 1']")
+        self.wait_for_text("#letter[open] h2", "Dead letter 1")
+        self.edit_and_replay('{"customer":null}')
+        self.until(lambda: "NOT NULL" in self.texts("#letter-error")[0])
+        self.assertRegex(self.texts("#letter-notice")[0], "failed again: .*NOT NULL")
+        self.assertEqual(self.texts("#original"), ['{"id":1,"customer":"Ann 1","total":-1}'])
+        self.edit_and_replay('{"id":1,"customer":"a/é"}')
+        self.wait_for_text("#notice", "Dead letter 1 delivered. 7 still in the store.")
+        with contextlib.closing(sqlite3.connect(self.folder / "shop.db")) as database:
+            self.assertEqual(database.execute("SELECT customer FROM orders WHERE id = 1").fetchall(), [("a/é",)])
+
+    def test_N13_group_search_and_delete(self):
+        self.open_pipeline()
+        self.assertEqual([text.split()[0] for text in self.texts("#groups button")], ["5", "3"])
+        self.click("#groups button:last-child")
+        self.wait_for_text("#letters td:first-child", *"678")
+        self.browser.find_element("id", "delete-all").click()
+        self.confirm("Permanently delete 3 dead letters of load?")
+        self.wait_for_text("#letter-hint", "No dead letter matches.")
+        self.click("#groups button:last-child")
+        self.wait_for_text("#letters td:first-child", *"12345")
+        self.browser.find_element("id", "search").send_keys("ann 4")
+        self.wait_for_text("#letters td:first-child", "4")
+        self.click("[aria-label='Delete dead letter 4']")
+        self.confirm("Delete dead letter 4 permanently?")
+        self.wait_for_text("#letter-count", "4 stored")
 
     def test_N04_N08_a_failed_route_shows_warnings_apart_and_can_be_restarted(self):
         self.serve({"r": copying("late", max_message_bytes=1) | {"on_error": "stop"}, "other": copying(target="other")})
@@ -112,7 +199,7 @@ class Page(operations.Case):
         self.configure({MARKUP: copying()})
         self.reload()
         self.activate("Replay dead letter 1")
-        self.wait_for_text("#notice", "Replayed 1; 0 still in the store.")
+        self.wait_for_text("#notice", "Dead letter 1 delivered. 1 still in the store.")
         self.wait_for_text("#letters td:first-child", "2")
         self.assertEqual(self.lines(), [MARKUP])
 

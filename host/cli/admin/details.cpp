@@ -1,5 +1,6 @@
 #include "host/cli/admin/details.hpp"
 
+#include "host/cli/admin/stage_notes.hpp"
 #include "host/cli/outline/station.hpp"
 
 #include <boost/json/array.hpp>
@@ -14,7 +15,7 @@ boost::json::object histogram_json(const histogram& values) {
     return {{"buckets", std::move(buckets)}, {"sum", values.sum_seconds.load()}};
 }
 
-boost::json::array stages_json(const station_line& line, bool has_details) {
+boost::json::array stages_json(const station_line& line, const stage_notes& notes, bool has_details) {
     constexpr std::array kinds{"endpoint", "step", "store"};
     constexpr std::array flows{"away", "toward", "both", "failure"};
     boost::json::array out;
@@ -23,10 +24,14 @@ boost::json::array stages_json(const station_line& line, bool has_details) {
         for (const station_line& branch : stage.branches)
             branches.push_back(boost::json::object{{"label", has_details || branch.how == station_line::flow::failure ? branch.label : ""},
                                                    {"flow", flows.at(static_cast<std::size_t>(branch.how))},
-                                                   {"stages", stages_json(branch, has_details)}});
+                                                   {"stages", stages_json(branch, notes, has_details)}});
+        boost::json::array texts;
+        if (notes.contains(stage.path))
+            for (const std::string& note : notes.at(stage.path)) texts.emplace_back(note);
         out.push_back(boost::json::object{{"kind", kinds.at(static_cast<std::size_t>(stage.what))},
                                           {"type", stage.type},
                                           {"detail", has_details ? stage.detail : ""},
+                                          {"notes", std::move(texts)},
                                           {"branches", std::move(branches)}});
     }
     return out;
@@ -68,9 +73,12 @@ void add_details(boost::json::object& status, const supervisor& routes, const re
 
 boost::json::object topology_of(const supervisor& routes, const scrubber& clean, bool has_details) {
     boost::json::object out;
-    for (const deployed_route* route : routes.deployed())
-        out[route->name()] = route->plan.broken.empty() ? stages_json(outline_of(route->plan, *route->types, clean).main, has_details)
-                                                        : boost::json::array{};
+    for (const deployed_route* route : routes.deployed()) {
+        boost::json::array& stages = out[route->name()].emplace_array();
+        if (!route->plan.broken.empty()) continue;
+        const stage_notes notes = has_details ? notes_of_stages(route->plan.definition, clean) : stage_notes{};
+        stages = stages_json(outline_of(route->plan, *route->types, clean).main, notes, has_details);
+    }
     return out;
 }
 

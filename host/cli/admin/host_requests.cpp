@@ -1,6 +1,7 @@
 #include "host/cli/admin/host_requests.hpp"
 
 #include "host/cli/admin/details.hpp"
+#include "host/cli/admin/route_links.hpp"
 #include "host/cli/admin/tap_request.hpp"
 #include "host/cli/routes/local_files.hpp"
 #include "host/config/scalar.hpp"
@@ -67,6 +68,37 @@ std::string open_files_json(const supervisor& routes) {
         for (const std::string& file : local_files_of(deployed[i]->plan.definition, *deployed[i]->types)) files.emplace_back(file);
     }
     return json::serialize(json::object{{"files", std::move(files)}});
+}
+
+void delete_letters(letter_queries& letters, const json::object& request, const requests::answer& give) {
+    const json::value* const selection = request.if_contains("filter");
+    auto filter = state::filter_of(selection ? json::serialize(*selection) : "{}");
+    if (!filter) return give("{\"error\":" + json_string("filter: " + filter.error().text) + '}');
+    filter->route = text_at(request, "route");
+    if (filter->route.empty()) return give(R"({"error":"name the route whose dead letters are to be deleted"})");
+    letters.remove(*filter, give);
+}
+
+// False if the request is not one for the dead-letter store.
+bool handle_letter_request(letter_queries& letters, const json::object& request, const requests::answer& give) {
+    const std::string action = text_at(request, "do");
+    const std::string route = text_at(request, "route");
+    const auto id = number_at<std::int64_t>(request, "id");
+    if (action == "letters")
+        letters.list({route, text_at(request, "search"), text_at(request, "group"), number_at<std::int64_t>(request, "after")}, give);
+    else if (action == "groups")
+        letters.group(route, give);
+    else if (action == "letter")
+        letters.show(id, give);
+    else if (action == "edit")
+        letters.edit(id, text_at(request, "payload"), give);
+    else if (action == "restore")
+        letters.restore(id, give);
+    else if (action == "delete")
+        delete_letters(letters, request, give);
+    else
+        return false;
+    return true;
 }
 
 }  // namespace
@@ -138,10 +170,12 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
         give(open_files_json(all_));
         return nullptr;
     }
-    if (what == "topology")
-        return give(json::serialize(json::object{{"routes", topology_of(all_, clean_, asked.contains("with_details"))}})), nullptr;
-    if (what == "letters") return letters_.list(route, number_at<std::int64_t>(asked, "after"), give), nullptr;
-    if (what == "letter") return letters_.show(number_at<std::int64_t>(asked, "id"), give), nullptr;
+    if (what == "topology") {
+        give(json::serialize(
+            json::object{{"routes", topology_of(all_, clean_, asked.contains("with_details"))}, {"feeds", route_links(all_)}}));
+        return nullptr;
+    }
+    if (handle_letter_request(letters_, asked, give)) return nullptr;
     if (what == "tap") {
         const auto probes = all_.probes_of(route);
         if (!probes) return refuse(probes.error().text), nullptr;

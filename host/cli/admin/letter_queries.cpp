@@ -3,15 +3,44 @@
 #include "host/cli/admin/message_preview.hpp"
 #include "host/cli/credential_mask.hpp"
 #include "host/config/scalar.hpp"
+#include "host/state/letter_edits.hpp"
 #include "host/state/letter_json.hpp"
 
 #include <fmt/format.h>
 #include <boost/asio/post.hpp>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include <utility>
 
 namespace mqb::host::admin {
+
+namespace {
+
+boost::json::object letter_preview(const state::letter_content& content, const scrubber& clean) {
+    constexpr std::size_t shown_bytes = 32 << 10;
+    sampled_message message{content.message_id, 0, std::nullopt, content.metadata.substr(0, shown_bytes)};
+    if (content.payload) {
+        message.size = content.payload->size();
+        message.payload = content.payload->substr(0, shown_bytes + preview_margin);
+    }
+    return preview_of(message, shown_bytes, clean);
+}
+
+// Saving a truncated or masked preview would change bytes that the user did not touch.
+bool is_exact_preview(const boost::json::object& preview, const std::optional<std::string>& payload) {
+    if (!payload) return true;
+    const boost::json::value* const text = preview.if_contains("payload");
+    return text != nullptr && std::string_view{text->as_string().c_str()} == *payload;
+}
+
+core::result<std::string> store_edit(state::letter_archive& archive, std::int64_t id, const std::optional<std::string>& payload) {
+    const auto stored = state::edit_payload(archive.store(), id, payload);
+    if (!stored) return stored.error();
+    return std::string{"{}"};
+}
+
+}  // namespace
 
 void letter_queries::read_usage(std::function<void(const usage*)> then) {
     usage_waiters_.push_back(std::move(then));
@@ -25,33 +54,58 @@ void letter_queries::read_usage(std::function<void(const usage*)> then) {
     });
 }
 
-void letter_queries::list(const std::string& route, std::int64_t after, requests::answer give) {
-    constexpr std::uint32_t page_size = 50;
-    state::letter_filter filter;
-    filter.route = route;
-    const auto query = [this, filter, after](state::letter_archive& archive) -> core::result<std::string> {
-        const auto page = archive.list(filter, after, page_size + 1);
-        if (!page) return page.error();
-        std::vector<std::string> records;
-        for (std::size_t i = 0; i < std::min<std::size_t>(page->size(), page_size); ++i)
-            records.push_back(state::to_json(masked_letter((*page)[i]), [this](std::string_view text) { return clean_.clean(text); }));
-        return fmt::format(R"({{"letters":[{}],"more":{}}})", fmt::join(records, ","), page->size() > page_size);
+void letter_queries::list(const letter_search& search, requests::answer give) {
+    respond([this, search](state::letter_archive& archive) { return search_letters(archive, search, clean_); }, std::move(give));
+}
+
+void letter_queries::group(const std::string& route, requests::answer give) {
+    respond([this, route](state::letter_archive& archive) { return group_letters(archive, route, clean_); }, std::move(give));
+}
+
+void letter_queries::show(std::int64_t id, requests::answer give) {
+    const auto query = [this, id](state::letter_archive& archive) -> core::result<std::string> {
+        const auto record = archive.find(id);
+        if (!record) return record.error();
+        auto content = archive.content(id);
+        if (!content) return content.error();
+        if (!*record || !*content) return core::failure{core::status::rejected, fmt::format("there is no dead letter {}", id)};
+        auto original = state::original_payload(archive.store(), id);
+        if (!original) return original.error();
+
+        state::letter_content& message = content->value();
+        boost::json::object preview = letter_preview(message, clean_);
+        preview["editable"] = is_exact_preview(preview, message.payload);
+        const auto clean = [this](std::string_view text) { return clean_.clean(text); };
+        boost::json::parse_options lenient;
+        lenient.allow_invalid_utf8 = true;
+        preview["record"] = boost::json::parse(state::to_json(masked_letter(record->value()), clean), {}, lenient);
+        if (*original != message.payload) {
+            message.payload = std::move(*original);
+            preview["original"] = letter_preview(message, clean_);
+        }
+        return boost::json::serialize(preview);
     };
     respond(query, std::move(give));
 }
 
-void letter_queries::show(std::int64_t id, requests::answer give) {
-    constexpr std::size_t shown_bytes = 32 << 10;
-    const auto query = [this, id](state::letter_archive& archive) -> core::result<std::string> {
-        auto content = archive.content(id);
-        if (!content) return content.error();
-        if (!*content) return core::failure{core::status::rejected, fmt::format("there is no dead letter {}", id)};
-        sampled_message message{(*content)->message_id, 0, std::move((*content)->payload), (*content)->metadata.substr(0, shown_bytes)};
-        if (message.payload) {
-            message.size = message.payload->size();
-            message.payload->resize(std::min(message.payload->size(), shown_bytes + preview_margin));
-        }
-        return boost::json::serialize(preview_of(message, shown_bytes, clean_));
+void letter_queries::edit(std::int64_t id, const std::string& payload, requests::answer give) {
+    respond([id, payload](state::letter_archive& archive) { return store_edit(archive, id, payload); }, std::move(give));
+}
+
+void letter_queries::restore(std::int64_t id, requests::answer give) {
+    const auto query = [id](state::letter_archive& archive) -> core::result<std::string> {
+        const auto original = state::original_payload(archive.store(), id);
+        if (!original) return original.error();
+        return store_edit(archive, id, *original);
+    };
+    respond(query, std::move(give));
+}
+
+void letter_queries::remove(const state::letter_filter& filter, requests::answer give) {
+    const auto query = [filter](state::letter_archive& archive) -> core::result<std::string> {
+        const auto count = archive.purge(filter);
+        if (!count) return count.error();
+        return fmt::format(R"({{"deleted":{}}})", *count);
     };
     respond(query, std::move(give));
 }

@@ -1,6 +1,7 @@
-// Reads the dead-letter store for requests, on a thread of its own, so that a slow disk does not block the supervisor.
+// Reads and changes the dead-letter store for requests, on a thread of its own, so that a slow disk does not block the supervisor.
 #pragma once
 
+#include "host/cli/admin/letter_search.hpp"
 #include "host/cli/admin/server.hpp"
 #include "host/cli/routes/wait_for_idle.hpp"
 #include "host/runtime/scrubber.hpp"
@@ -18,10 +19,14 @@ public:
 
     // Passes null if the store cannot be read.
     void read_usage(std::function<void(const usage*)> then);
-    // {"letters": […], "more": BOOLEAN}: one page of the records after this id, as in `dlq list --json`.
-    void list(const std::string& route, std::int64_t after, requests::answer give);
-    // The preview of the record's message.
+    void list(const letter_search& search, requests::answer give);
+    void group(const std::string& route, requests::answer give);
+    // The preview of the message, with its `record`, whether the preview is `editable`, and that of the `original` if it was edited.
     void show(std::int64_t id, requests::answer give);
+    void edit(std::int64_t id, const std::string& payload, requests::answer give);
+    void restore(std::int64_t id, requests::answer give);
+    // {"deleted": COUNT}
+    void remove(const state::letter_filter& filter, requests::answer give);
     // False if the destructor would block.
     [[nodiscard]] bool finish_io() { return wait_for_idle(thread_); }
 

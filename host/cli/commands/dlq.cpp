@@ -4,6 +4,7 @@
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/dlq_text.hpp"
 #include "host/cli/credential_mask.hpp"
+#include "host/state/letter_edits.hpp"
 
 #include <iostream>
 
@@ -61,6 +62,12 @@ int dlq_show(const dlq_show_options& options) {
     auto content = (*archive)->content(options.id);
     if (!content) return failed(content.error(), clean);
     if (!*head || !*content) return failed(missing, clean);
+    if (options.original) {
+        auto payload = state::original_payload((*archive)->store(), options.id);
+        if (!payload) return failed(payload.error(), clean);
+        (*head)->size = *payload ? (*payload)->size() : 0;
+        (*content)->payload = std::move(*payload);
+    }
     if (!options.reveal) {
         **head = masked_letter(**head);
         (*content)->metadata = masked_metadata((*content)->metadata);

@@ -1,93 +1,14 @@
 // The live page. Everything that comes from the host reaches the document as text, never as markup.
+import { age, button, byId, compact, duration, guarded, html, notify, on, page, request, setText, setToken, size, svg, whole } from "./common.js";
+import { showLetters, startLetters } from "./letters.js";
+
 const POLL_MS = 2000;
 const HISTORY_SECONDS = 300;
 const OUTCOMES = ["replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned"];
 const ENDED = ["completed", "stopped"];
 const RESUME_LABELS = { paused: "Resume", failed: "Restart" }; // by state
 
-const byId = (id) => document.getElementById(id);
-const page = {
-  token: sessionStorage.getItem("token") ?? "",
-  status: null,
-  topology: null,
-  topologyKey: "",
-  history: new Map(), // by route
-  rows: new Map(), // by route
-  selected: new URLSearchParams(location.hash.slice(1)).get("route"),
-  diagramKey: "",
-  letters: { key: "", route: null, after: 0, last: 0 },
-};
 let nextRowId = 0;
-
-// Elements and formats
-
-function fill(node, attributes, children) {
-  for (const [name, value] of Object.entries(attributes)) node.setAttribute(name, value);
-  node.append(...children);
-  return node;
-}
-const html = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
-const svg = (tag, attributes = {}, ...children) => fill(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
-
-function setText(node, text) {
-  if (node.textContent !== text) node.textContent = text;
-}
-
-function button(text, label, action) {
-  const node = html("button", { "aria-label": label }, text);
-  node.addEventListener("click", () => guarded(action));
-  return node;
-}
-
-const wholeFormat = new Intl.NumberFormat("en");
-const compactFormat = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
-const whole = (number) => wholeFormat.format(number);
-const compact = (number) => compactFormat.format(number);
-const duration = (seconds) => (seconds < 1 ? `${compact(seconds * 1000)} ms` : `${compact(seconds)} s`);
-
-function size(bytes) {
-  const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), 4);
-  return `${whole(Number((bytes / 1024 ** power).toPrecision(3)))} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
-}
-
-function age(time) {
-  const seconds = Math.max(0, (Date.now() - Date.parse(time)) / 1000);
-  const [unit, length] = [["d", 86400], ["h", 3600], ["min", 60]].find(([, length]) => seconds >= length) ?? ["s", 1];
-  return `${Math.floor(seconds / length)} ${unit}`;
-}
-
-// Requests
-
-async function request(path, parameters = {}, method = "GET") {
-  const headers = page.token ? { Authorization: `Bearer ${page.token}` } : {};
-  const response = await fetch(`api/${path}?${new URLSearchParams(parameters)}`, { method, headers, signal: AbortSignal.timeout(40000) });
-  if (response.status === 200) return response.json();
-  const error = Object.assign(new Error((await response.text()).trim()), { status: response.status });
-  if (response.status === 401) {
-    setToken("");
-    notify(error.message, true);
-  }
-  throw error;
-}
-
-function notify(text, isError = false) {
-  setText(byId("notice"), text);
-  byId("notice").classList.toggle("error", isError);
-}
-
-async function guarded(action) {
-  try {
-    await action();
-  } catch (error) {
-    notify(error.message, error.status !== 202);
-  }
-}
-
-function setToken(token) {
-  page.token = token;
-  sessionStorage.setItem("token", token);
-  byId("letter").close();
-}
 
 // Samples
 
@@ -174,7 +95,6 @@ function showList() {
 function select(name) {
   if (name === undefined) return;
   page.selected = name;
-  page.letters.after = 0;
   history.replaceState(null, "", `#${new URLSearchParams({ route: name })}`);
   show();
   page.rows.get(name).scrollIntoView({ block: "nearest" });
@@ -196,11 +116,23 @@ function drawLine(stages) {
   const arrows = { away: "→", failure: "⇢", toward: "←", both: "↔" };
   const drawBranch = ({ label, flow, stages }) =>
     html("div", { class: `branch ${flow}` }, html("span", {}, `${label} ${arrows[flow]}`), drawLine(stages));
-  const drawStage = ({ kind, type, detail, branches }) => {
+  const drawStage = ({ kind, type, detail, notes = [], branches }) => {
     const box = html("div", { class: `box ${kind}` }, html("strong", {}, type), html("small", {}, detail));
+    box.append(...notes.map((note) => html("small", { class: "note" }, note)));
     return html("div", { class: "stage" }, html("div", {}, box, ...branches.map(drawBranch)));
   };
   return html("div", { class: "line" }, ...stages.map(drawStage));
+}
+
+function drawDiagram(name) {
+  const links = Object.entries(page.topology.feeds ?? {});
+  const writers = links.filter(([, targets]) => targets.includes(name)).map(([source]) => source);
+  const readers = links.find(([source]) => source === name)?.[1] ?? [];
+  const drawLinks = (label, names) => {
+    const buttons = names.map((other) => button(other, `${label} ${other}`, () => select(other)));
+    return names.length ? html("p", { class: "links muted" }, `${label} `, ...buttons) : "";
+  };
+  return [drawLinks("Fed by", writers), drawLine(page.topology.routes[name] ?? []), drawLinks("Feeds", readers)];
 }
 
 function drawPlot(title, series, format, emptyText) {
@@ -246,8 +178,11 @@ function showRoute(route) {
   byId("pause").disabled = !page.token || ENDED.includes(route.state) || route.state === "standby";
 
   const diagramKey = JSON.stringify([page.selected, page.topologyKey]);
-  if (diagramKey !== page.diagramKey) byId("diagram").replaceChildren(drawLine(page.topology.routes[page.selected] ?? []));
+  if (diagramKey !== page.diagramKey) byId("diagram").replaceChildren(...drawDiagram(page.selected));
   page.diagramKey = diagramKey;
+  const lossyRows = route.counts?.rows_with_lost_cells;
+  const loss = `Fields without a column were dropped from ${whole(lossyRows)} ${lossyRows === 1 ? "row" : "rows"}. The log names the first.`;
+  setText(byId("dropped"), lossyRows ? loss : "");
 
   const counters = ["received", "delivered", ...OUTCOMES.filter((key) => route[key]), "in_flight"].map((key) => [key, whole(route[key])]);
   counters.push(["held", size(route.in_flight_bytes)], ["retries", whole(route.details.retries)], ["reconnects", whole(route.details.reconnects)]);
@@ -261,66 +196,6 @@ function showRoute(route) {
   );
 }
 
-// Dead letters
-
-async function showLetters(route) {
-  const count = route.details.dead_letters?.count;
-  const name = page.selected;
-  setText(byId("letter-count"), count === undefined ? "the store cannot be read" : `${whole(count)} stored`);
-  byId("replay-all").disabled = !page.token || !count;
-  const hint = page.topology.has_token ? "Enter the token to browse dead letters, replay them and pause routes." : "Set admin.token to enable dead letters and actions.";
-  setText(byId("letter-hint"), page.token ? "" : hint);
-  const key = JSON.stringify([name, count, page.letters.after, page.token]);
-  if (key === page.letters.key) return;
-  if (name !== page.letters.route) byId("letters").hidden = true;
-  Object.assign(page.letters, { key, route: name });
-  const loading = page.token && count ? request("letters", { route: name, after: page.letters.after }) : Promise.resolve({ letters: [] });
-  const { letters, more } = await loading.catch((error) => {
-    page.letters.key = ""; // the next poll tries again
-    throw error;
-  });
-  if (key !== page.letters.key) return;
-  page.letters.last = letters.at(-1)?.id;
-  byId("letters").hidden = !letters.length;
-  byId("first-page").hidden = !page.letters.after;
-  byId("next-page").hidden = !more;
-  const body = byId("letters").tBodies[0];
-  const focused = body.contains(document.activeElement) && document.activeElement.ariaLabel;
-  body.replaceChildren(...letters.map(drawLetter));
-  const buttons = [...body.querySelectorAll("button")];
-  if (focused) (buttons.find((one) => one.ariaLabel === focused) ?? buttons[0] ?? byId("routes")).focus();
-}
-
-function drawLetter(letter) {
-  const actions = [
-    button("View", `View dead letter ${letter.id}`, () => openLetter(letter)),
-    button("Replay", `Replay dead letter ${letter.id}`, () => replay({ route: letter.route, id: letter.id })),
-  ];
-  const cells = [String(letter.id), new Date(letter.last_at).toLocaleString(), letter.endpoint].map((text) => html("td", {}, text));
-  return html("tr", {}, ...cells, html("td", { class: "error" }, letter.error.slice(0, 300)), html("td", {}, ...actions));
-}
-
-async function openLetter(letter) {
-  const message = await request("letter", { id: letter.id });
-  const notes = [size(message.size), message.truncated && "truncated", "payload_base64" in message && "base64", message.payload === null && "null"];
-  setText(byId("letter-title"), `Dead letter ${letter.id}`);
-  setText(byId("letter-error"), `${letter.class} at ${letter.endpoint}, attempts: ${letter.attempts}. ${letter.error}`);
-  setText(byId("payload-title"), `Payload (${notes.filter(Boolean).join(", ")})`);
-  setText(byId("payload"), message.payload ?? message.payload_base64 ?? "");
-  setText(byId("metadata"), message.metadata.map(({ key, value }) => `${key}: ${value}`).join("\n") || "none");
-  byId("letter").showModal();
-}
-
-async function replay(which) {
-  notify("Replaying…");
-  const result = await request("replay", which, "POST");
-  const settled = result.delivered + result.replied + result.filtered + result.duplicate + result.discarded;
-  const remaining = result.received - settled + (result.skipped ?? 0);
-  notify(`Replayed ${settled}; ${remaining} still in the store.${result.cause ? ` ${result.cause}` : ""}`, remaining > 0 || result.state === "failed");
-  page.letters.key = "";
-  await refresh();
-}
-
 // The update loop
 
 function show() {
@@ -331,7 +206,7 @@ function show() {
   byId("route").hidden = page.selected === null;
   if (page.selected === null) return;
   showRoute(page.status.routes[page.selected]);
-  guarded(() => showLetters(page.status.routes[page.selected]));
+  guarded(showLetters);
 }
 
 async function refresh() {
@@ -352,10 +227,6 @@ async function poll() {
     byId("offline").hidden = error.status === 401;
   }
   setTimeout(poll, POLL_MS);
-}
-
-function on(id, type, action) {
-  byId(id).addEventListener(type, (event) => guarded(() => action(event)));
 }
 
 on("routes", "keydown", onListKey);
@@ -383,17 +254,11 @@ on("pause", "click", async () => {
   await request(page.status.routes[page.selected].state in RESUME_LABELS ? "resume" : "pause", { route: page.selected }, "POST");
   await refresh();
 });
-on("replay-all", "click", () => confirm(`Replay all dead letters of ${page.selected}?`) && replay({ route: page.selected }));
-for (const [id, after] of [["first-page", () => 0], ["next-page", () => page.letters.last]]) {
-  on(id, "click", () => {
-    page.letters.after = after();
-    show();
-  });
-}
-on("close-letter", "click", () => byId("letter").close());
+on("notice", "click", () => notify(""));
 document.addEventListener("keydown", (event) => {
-  if (event.key !== "/" || event.target instanceof HTMLInputElement) return;
+  if (event.key !== "/" || event.target.matches("input, textarea")) return;
   event.preventDefault();
   byId("filter").focus();
 });
+startLetters(refresh);
 poll();

@@ -1,0 +1,116 @@
+#include "host/cli/admin/letter_search.hpp"
+
+#include "host/cli/credential_mask.hpp"
+#include "host/state/letter_json.hpp"
+#include "host/state/utf8.hpp"
+
+#include <fmt/format.h>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+
+#include <algorithm>
+#include <cstring>
+#include <map>
+
+namespace mqb::host::admin {
+
+namespace {
+
+constexpr std::chrono::seconds max_scan_time{1};  // metrics wait for the same thread
+constexpr std::uint32_t records_per_read = 256;
+
+// Omits what usually differs between failures with one cause: numbers, and a quoted value at the end.
+std::string error_pattern(std::string error) {
+    if (error.empty()) return "(no error text)";
+    const std::size_t value_start = error.rfind(": \"");
+    if (value_start != std::string::npos && error.ends_with('"')) error.replace(value_start, std::string::npos, ": …");
+    std::string pattern;
+    for (const char character : state::storable_text(error, 400)) {
+        if (character < '0' || character > '9')
+            pattern += character;
+        else if (!pattern.ends_with('#'))
+            pattern += '#';
+    }
+    return pattern;
+}
+
+std::string case_folded(std::string text) {
+    for (char& character : text)
+        if (character >= 'A' && character <= 'Z') character = static_cast<char>(character - 'A' + 'a');
+    return text;
+}
+
+bool contains_folded(std::string text, const std::string& part) {
+    const std::string haystack = case_folded(std::move(text));
+    const std::string needle = case_folded(part);
+    return ::memmem(haystack.data(), haystack.size(), needle.data(), needle.size()) != nullptr;
+}
+
+core::result<bool> matches_search(state::letter_archive& archive, const state::letter& record, const letter_search& search,
+                                  const scrubber& clean) {
+    const std::string error = clean.clean(record.error);
+    if (!search.group.empty() && error_pattern(error) != search.group) return false;
+    if (search.text.empty() || contains_folded(error, search.text)) return true;
+    const auto content = archive.content(record.id);
+    if (!content) return content.error();
+    if (!*content) return false;
+    return contains_folded(clean.clean(content->value().payload.value_or("")), search.text);
+}
+
+// Visits the masked records after `cursor` until the visitor declines one or time is up, and advances `cursor` past the accepted ones.
+// Returns whether records are left.
+core::result<bool> scan_letters(state::letter_archive& archive, const std::string& route, std::int64_t& cursor,
+                                const std::function<core::result<bool>(const state::letter&)>& visitor) {
+    const auto deadline = std::chrono::steady_clock::now() + max_scan_time;
+    const std::int64_t start = cursor;
+    state::letter_filter filter;
+    filter.route = route;
+    while (true) {
+        const auto records = archive.list(filter, cursor, records_per_read);
+        if (!records) return records.error();
+        if (records->empty()) return false;
+        for (const state::letter& record : *records) {
+            if (cursor != start && std::chrono::steady_clock::now() > deadline) return true;
+            const auto accepted = visitor(masked_letter(record));
+            if (!accepted) return accepted.error();
+            if (!*accepted) return true;
+            cursor = record.id;
+        }
+    }
+}
+
+}  // namespace
+
+core::result<std::string> search_letters(state::letter_archive& archive, const letter_search& search, const scrubber& clean) {
+    constexpr std::size_t page_size = 50;
+    std::vector<std::string> page;
+    std::int64_t cursor = search.after;
+    const auto has_more = scan_letters(archive, search.route, cursor, [&](const state::letter& record) -> core::result<bool> {
+        const auto is_match = matches_search(archive, record, search, clean);
+        if (!is_match) return is_match.error();
+        if (!*is_match) return true;
+        if (page.size() == page_size) return false;
+        page.push_back(state::to_json(record, [&](std::string_view text) { return clean.clean(text); }));
+        return true;
+    });
+    if (!has_more) return has_more.error();
+    return fmt::format(R"({{"letters":[{}],"more":{},"next":{}}})", fmt::join(page, ","), *has_more, cursor);
+}
+
+core::result<std::string> group_letters(state::letter_archive& archive, const std::string& route, const scrubber& clean) {
+    constexpr std::size_t max_groups = 200;
+    std::map<std::string, std::uint64_t> counts;
+    std::int64_t cursor = 0;
+    const auto has_more = scan_letters(archive, route, cursor, [&](const state::letter& record) -> core::result<bool> {
+        const std::string pattern = error_pattern(clean.clean(record.error));
+        if (counts.size() == max_groups && !counts.contains(pattern)) return false;
+        ++counts[pattern];
+        return true;
+    });
+    if (!has_more) return has_more.error();
+    boost::json::object groups;
+    for (const auto& [pattern, count] : counts) groups[pattern] = count;
+    return boost::json::serialize(boost::json::object{{"groups", std::move(groups)}, {"more", *has_more}});
+}
+
+}  // namespace mqb::host::admin

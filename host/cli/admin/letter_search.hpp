@@ -1,0 +1,21 @@
+// Searches and groups the dead letters of a route. Both work on text without secrets, and stop after about a second.
+#pragma once
+
+#include "host/runtime/scrubber.hpp"
+#include "host/state/letter_archive.hpp"
+
+namespace mqb::host::admin {
+
+struct letter_search {
+    std::string route;
+    std::string text;   // in the error or the payload, ignoring ASCII case; empty matches all
+    std::string group;  // the pattern of a group; empty matches all
+    std::int64_t after = 0;
+};
+
+// {"letters": […], "more": BOOLEAN, "next": ID}: one page of records, as in `dlq list --json`. The search continues after `next`.
+[[nodiscard]] core::result<std::string> search_letters(state::letter_archive& archive, const letter_search& search, const scrubber& clean);
+// {"groups": {PATTERN: COUNT}, "more": BOOLEAN}. With `more`, some records were not counted.
+[[nodiscard]] core::result<std::string> group_letters(state::letter_archive& archive, const std::string& route, const scrubber& clean);
+
+}  // namespace mqb::host::admin

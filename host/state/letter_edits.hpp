@@ -1,0 +1,18 @@
+// Replaces the payload of a dead letter and keeps the original for as long as the dead letter is stored.
+#pragma once
+
+#include "host/state/database.hpp"
+
+namespace mqb::state {
+
+// Durable when it returns. Adds `edited_at` to the record's source, and marks an unparsable record as a complete message.
+// Setting the original payload again undoes all edits. An empty optional is a null payload.
+[[nodiscard]] core::result<void> edit_payload(database& store, std::int64_t id, const std::optional<std::string>& payload);
+
+// The payload as the source delivered it, whether or not it was edited.
+[[nodiscard]] core::result<std::optional<std::string>> original_payload(database& store, std::int64_t id);
+
+// An SQL expression for that payload in a query of the table `letters`.
+[[nodiscard]] core::result<std::string> original_payload_sql(database& store);
+
+}  // namespace mqb::state
