@@ -66,12 +66,14 @@ add_library(mqb_host STATIC
     completion/markdown.cpp
     completion/zsh.cpp
     credential_mask.cpp
+    env_files.cpp
     isolation/child_main.cpp
     isolation/child_process.cpp
     isolation/crash_history.cpp
     isolation/isolated_run.cpp
     isolation/quarantine.cpp
     isolation/wire.cpp
+    logs/journal.cpp
     logs/line_logger.cpp
     logs/patient_write.cpp
     outline/drawing.cpp
@@ -93,6 +95,7 @@ add_library(mqb_host STATIC
     services/admin_listener.cpp
     services/lease.cpp
     services/load_services.cpp
+    services/status_line.cpp
     services/systemd.cpp
     terminal.cpp
     testing/clock_inputs.cpp

@@ -4,7 +4,9 @@
 #include "host/cli/command_words.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/mistyped.hpp"
+#include "host/cli/env_files.hpp"
 #include "host/cli/isolation/child_main.hpp"
+#include "host/cli/logs/journal.hpp"
 #include "host/config/environment.hpp"
 #include "host/config/scalar.hpp"
 #include "host/loading/describe.hpp"
@@ -21,6 +23,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <optional>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -115,6 +118,30 @@ void add_new(CLI::App& app, new_plugin_options& into) {
     plugin.add_option("directory", into.directory, "A new or empty directory for the project (default: NAME)")->type_name("DIR");
 }
 
+// Adds --env-file to every command that loads plugins. The files are read before the parser checks for required arguments.
+void add_env_file_options(CLI::App& command) {
+    for (CLI::App* subcommand : command.get_subcommands([](CLI::App*) { return true; })) add_env_file_options(*subcommand);
+    if (command.get_option_no_throw("--plugin-dir") == nullptr) return;
+    const auto open_files = [&command](const std::vector<std::string>& files) {
+        env_files::of_process().open(files);
+        const bool accepts_route_variables = command.get_name() == "run" || command.get_name() == "check";
+        if (accepts_route_variables && has_route_variables()) command.get_option("files")->required(false);
+    };
+    command
+        .add_option_function<std::vector<std::string>>("--env-file", open_files,
+                                                       "Read environment variables from this file, in systemd's syntax (repeatable)")
+        ->type_name("FILE")
+        ->take_all()
+        ->allow_extra_args(false);
+}
+
+// False after an error.
+bool print_env_file_diagnostics() {
+    const config::findings& diagnostics = env_files::of_process().diagnostics();
+    for (const config::finding& diagnostic : diagnostics.sorted()) std::cerr << diagnostic.line() << '\n';
+    return !diagnostics.has_errors();
+}
+
 // The last one first, as the parser takes them. "-?…" and "-|…" are URIs of a standard stream, and no options.
 std::vector<std::string> arguments_of(int count, char** arguments) {
     std::vector<std::string> out;
@@ -138,7 +165,7 @@ int run_conformance(int count, char** arguments) {
 
 // Accepts `mqbridge --plugin FILE COMMAND …` by moving the options that several commands share behind the command's own arguments.
 void move_leading_options(int count, char** arguments) {
-    constexpr std::string_view shared[] = {"--plugin", "--plugin-dir", "--state-dir", "--log-level", "--log-format"};
+    constexpr std::string_view shared[] = {"--plugin", "--plugin-dir", "--state-dir", "--log-level", "--log-format", "--env-file"};
     int command = 1;
     while (command < count) {
         const std::string_view word = arguments[command], name = word.substr(0, word.find('='));
@@ -193,6 +220,7 @@ int run_command_line(int count, char** arguments) {
                             {app.get_subcommand("describe"), [&] { return describe(to.describe); }},
                             {app.get_subcommand("new")->get_subcommand("plugin"), [&] { return new_plugin(to.plugin); }}};
     add_tool_commands(app, actions);
+    add_env_file_options(app);
     std::vector<std::string> given = arguments_of(count, arguments);
     try {
         app.parse(given);
@@ -207,6 +235,10 @@ int run_command_line(int count, char** arguments) {
         std::cerr << clean.clean(told.str());
         return code == 0 ? exit_done : exit_bad_input;
     }
+    std::optional<journal_stderr> journal;
+    if (app.got_subcommand("run") || app.got_subcommand("reload")) journal.emplace();
+    const bool reports_env_files = app.got_subcommand("run") || app.got_subcommand("check");  // in its own output format
+    if (!reports_env_files && !print_env_file_diagnostics()) return exit_bad_input;
     if (const auto code = run_state_command(app, to.state)) return *code;
     for (const command_action& a : actions)
         if (a.command->parsed()) return a.act();

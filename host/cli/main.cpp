@@ -1,5 +1,6 @@
 // mqbridge: the program.
 #include "host/cli/command_line.hpp"
+#include "host/cli/logs/journal.hpp"
 #include "host/cli/terminal.hpp"
 #include "host/loading/exit_guard.hpp"
 
@@ -14,6 +15,7 @@ int run(int count, char** arguments) {
     try {
         return mqb::host::run_command_line(count, arguments);
     } catch (const std::exception& e) {
+        mqb::host::journal_stderr journal;
         std::cerr << "mqbridge: " << e.what() << '\n';
         return 1;
     }

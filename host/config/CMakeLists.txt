@@ -6,6 +6,7 @@ add_library(mqb_config STATIC
     dotenv.cpp
     endpoint_planner.cpp
     endpoint_shape.cpp
+    env_file.cpp
     environment.cpp
     equivalents.cpp
     exactly_once.cpp

@@ -58,3 +58,5 @@ mqb_add_test(loading_test LABEL unit
         sidecar_test.cpp
         watchdog_test.cpp
     LIBS mqb::loading sodium)
+
+include(plugin_packages.cmake)

@@ -7,6 +7,8 @@
 #include "host/loading/signal_guard.hpp"
 #include "host/loading/trust.hpp"
 
+#include "plugin_packages.hpp"
+
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -145,6 +147,11 @@ lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view nam
         if (!c.why.empty() && (name_in_file_name(c.found.file) == name || c.offers(kind, name)))
             return {lookup_failure::reason::unusable, "the " + what + " cannot be used: " + c.found.file.string() + ": " + c.why};
     std::string text = "no plugin offers the " + what;
+    for (const packaged_type& known : packaged_types) {
+        const auto is_its_file = [&](const candidate& file) { return name_in_file_name(file.found.file) == known.plugin; };
+        if (known.type != name || std::ranges::any_of(files_, is_its_file)) continue;
+        text.append("; the plugin ").append(known.plugin).append(" is in the package ").append(known.package);
+    }
     const std::vector<std::string> near = near_matches(kind, name);
     for (std::size_t i = 0; i < near.size(); ++i) text += (i ? ", " : "; did you mean ") + near[i];
     text += near.empty() ? "; looked in" : "? Looked in";

@@ -140,11 +140,13 @@ class Metrics(operations.Case):
         with mock.patch.dict(os.environ, NOTIFY_SOCKET="@" + self.name, WATCHDOG_USEC="3000000"):
             running = self.serve({"r": copying()})
 
+        notifications = (state for state in iter(lambda: manager.recv(100), None) if not state.startswith(b"STATUS="))
+
         def next_state():
-            return next(state for state in iter(lambda: manager.recv(100), None) if state != b"WATCHDOG=1")
+            return next(state for state in notifications if state != b"WATCHDOG=1")
 
         self.assertEqual(next_state(), b"READY=1")
-        self.assertEqual(manager.recv(100), b"WATCHDOG=1")
+        self.assertEqual(next(notifications), b"WATCHDOG=1")
         self.reload()
         self.assertRegex(next_state(), rb"\ARELOADING=1\nMONOTONIC_USEC=\d+\Z")
         self.assertEqual(next_state(), b"READY=1")

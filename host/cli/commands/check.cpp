@@ -1,16 +1,36 @@
 #include "host/cli/commands/check_connect.hpp"
 #include "host/cli/commands/check_report.hpp"
 #include "host/cli/commands/commands.hpp"
+#include "host/cli/env_files.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 
 namespace mqb::host {
 
+namespace {
+
+// The service keeps its variables in a file named `environment` beside its route file.
+void suggest_env_file(loaded_routes& loaded) {
+    if (!env_files::of_process().paths().empty()) return;
+    for (const config::finding& diagnostic : loaded.found.sorted()) {
+        if (diagnostic.how != config::severity::error || diagnostic.text.find(" is not set") == std::string::npos) continue;
+        const std::filesystem::path file = std::filesystem::path{diagnostic.file}.replace_filename("environment");
+        std::error_code missing;
+        if (!std::filesystem::is_regular_file(file, missing)) continue;
+        loaded.warnings.push_back(fmt::format("the file {0} was not read; to use its variables, add --env-file {0}", file.string()));
+        return;
+    }
+}
+
+}  // namespace
+
 int check(const check_options& options) {
-    const loaded_routes loaded = load_routes(options.files, options.plugins);
+    loaded_routes loaded = load_routes_with(options.files, options.plugins, {"", nullptr, env_files::of_process().diagnostics()});
+    suggest_env_file(loaded);
     if (!options.json) print_check(loaded, !options.connect && !options.strict);
     const auto conclude = [&](const std::vector<connect_result>& connects) -> int {
         std::size_t warnings = warning_count(loaded);

@@ -35,6 +35,8 @@ loaded_routes load_routes(const std::vector<std::string>& names, plugin_options 
 loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_options plugins, const load_options& options,
                                const stand_ins& instead) {
     loaded_routes out;
+    out.found = options.earlier;
+    if (out.found.has_errors()) return out;
     if (const config::known_types* const known = options.known) {
         out.types.endpoints = known->endpoints;
         out.types.middlewares = known->middlewares;

@@ -2,9 +2,11 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/env_files.hpp"
 #include "host/cli/logs/json_stderr.hpp"
 #include "host/cli/routes/route_recovery.hpp"
 #include "host/cli/services/admin_listener.hpp"
+#include "host/cli/services/status_line.hpp"
 
 #include <boost/asio/post.hpp>
 
@@ -32,6 +34,7 @@ struct operator_interfaces {
           requests(all, reloads, kept, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {
         all.on_stopping([this] { systemd.stopping(); });
         boost::asio::post(all.control(), [this] { systemd.ready(); });
+        systemd.report_status([this, &all] { return service_status_line(all.reports(), reloads.was_last_applied()); });
         // Messages are worth more than the status: a file system without sockets is told and no more.
         if (auto opened = admin::server::open(all.control(), kept.directory.socket_file(), requests))
             server = std::move(*opened);
@@ -62,7 +65,8 @@ failure_action failure_action_of(const run_options& options) {
 
 route_source source_of(const run_options& options) {
     const auto load = [&options](const config::known_types& known) {
-        loaded_routes loaded = load_routes_with(options.files, options.plugins, {options.metrics_addr, &known});
+        loaded_routes loaded =
+            load_routes_with(options.files, options.plugins, {options.metrics_addr, &known, env_files::of_process().diagnostics()});
         for (config::planned_route& r : loaded.routes) r.definition.drain = r.definition.drain || options.drain;
         return loaded;
     };

@@ -22,12 +22,13 @@ std::string row(const std::string& head, const command_argument& of) {
 }
 
 void one_command(const command_node& c, std::string& to) {
-    to +=
-        "\n### " + c.path + "\n\n" + c.description + (c.description.ends_with('.') ? "" : ".") + "\n\n```text\n" + c.usage() + "\n```\n\n";
-    to += "| Argument or option | Meaning |\n|---|---|\n";
-    for (const command_node& sub : c.commands) to += "| `" + sub.name + "` | " + cell(sub.description) + " |\n";
-    for (const command_argument& p : c.positionals) to += row(p.value, p);
-    for (const command_argument& o : c.options) to += row(shown_names(o), o);
+    to += "\n### " + c.path + "\n\n" + c.description + (c.description.ends_with('.') ? "" : ".") + "\n\n```text\n" + c.usage() + "\n```\n";
+    std::string rows;
+    for (const command_node& sub : c.commands) rows += "| `" + sub.name + "` | " + cell(sub.description) + " |\n";
+    for (const command_argument& p : c.positionals) rows += row(p.value, p);
+    for (const command_argument& o : c.options)
+        if (!shown_names(o).ends_with("--help")) rows += row(shown_names(o), o);
+    if (!rows.empty()) to += "\n| Argument or option | Meaning |\n|---|---|\n" + rows;
     if (!c.example.empty()) to += "\n```sh\n" + c.example + "\n```\n";
 }
 

@@ -1,5 +1,6 @@
 #include "host/cli/logs/line_logger.hpp"
 
+#include "host/cli/logs/journal.hpp"
 #include "host/cli/logs/patient_write.hpp"
 #include "host/config/scalar.hpp"
 
@@ -202,6 +203,7 @@ std::string line_logger::line_of(clock::time_point now, const event& e, std::uin
         if (times > 1) line += fmt::format(" ({} more times)", times);
         line += '\n';
     }
+    line.insert(0, journal_prefix(descriptor_, e.level));
     return line;
 }
 

@@ -1,5 +1,8 @@
 #include "host/cli/routes/reloader.hpp"
 
+#include "host/cli/env_files.hpp"
+#include "host/config/env_file.hpp"
+
 #include <fmt/format.h>
 #include <boost/asio/post.hpp>
 
@@ -22,6 +25,27 @@ bool is_connecting(const route_report& route) {
 
 bool has_failed(const route_report& route) { return route.snapshot.state == route_state::failed; }
 
+// Templates and expressions read a variable when their route starts, so its value is not part of the route's configuration.
+bool reads_variable(std::string_view options, const std::string& name) {
+    return options.find("env") != std::string_view::npos && config::mentions_variable(options, name);
+}
+
+bool reads_variable(const core::endpoint_definition& endpoint, const std::string& name) {
+    const auto in_nested = [&](const core::nested_definition& nested) { return reads_variable(nested.endpoint, name); };
+    const auto in_middleware = [&](const core::middleware_definition& middleware) {
+        return reads_variable(middleware.config, name) || std::ranges::any_of(middleware.nested, in_nested);
+    };
+    return reads_variable(endpoint.config, name) || std::ranges::any_of(endpoint.nested, in_nested) ||
+           std::ranges::any_of(endpoint.middlewares, in_middleware);
+}
+
+bool reads_variable(const config::planned_route& route, const std::string& name) {
+    const auto& dead_letters = route.definition.dead_letters.endpoint;
+    if (dead_letters && reads_variable(*dead_letters, name)) return true;
+    return reads_variable(route.options_json, name) || reads_variable(route.definition.input, name) ||
+           reads_variable(route.definition.output, name);
+}
+
 }  // namespace
 
 struct reloader::attempt {
@@ -30,6 +54,7 @@ struct reloader::attempt {
     loaded_routes loaded;
     std::shared_ptr<const config::known_types> types;
     route_changes changes;
+    std::set<std::string> changed_variables;
     std::map<std::string, route_report> before;
     std::set<std::string> completed;  // not to be run again by a rollback
     std::vector<std::string> stop_errors;
@@ -72,7 +97,15 @@ void reloader::load(attempt& one) const {
     for (const std::string& file : one.request.files)
         if (!one.files.contains(file)) errors.push_back(file + ": the host was not started with this file, and reloads only its own");
     if (!errors.empty()) return;
+    one.changed_variables = env_files::of_process().reload();
     one.loaded = source_.load(*current_.types);
+    for (const std::string& name : one.files.unmentioned(one.changed_variables)) {
+        if (name.starts_with("MQB__") || one.loaded.found.has_errors()) continue;
+        one.loaded.warnings.push_back(
+            fmt::format("the variable {} has changed, but no route file names it; a library that reads it may keep the old value until the "
+                        "host is restarted",
+                        name));
+    }
     if (!one.files.has_same_contents(source_.examine())) errors.emplace_back("the files changed while they were being read; reload again");
 }
 
@@ -97,6 +130,9 @@ void reloader::check(attempt& one) {
     for (const std::string& name : restarted)
         if (std::ranges::count(loaded, name, &deployed_route::name) == 0)
             errors.push_back(fmt::format("--restart: there is no enabled route \"{}\"", name));
+    for (const deployed_route& route : loaded)
+        for (const std::string& name : one.changed_variables)
+            if (reads_variable(route.plan, name)) restarted.insert(route.name());
     for (route_report& route : routes_.reports()) {
         if (has_failed(route) && !route.snapshot.abandoned) restarted.insert(route.name);
         one.before.emplace(route.name, std::move(route));
@@ -170,10 +206,12 @@ void reloader::verify(attempt& one) {
     if (!one.outcome.errors.empty()) return roll_back(one);
     current_.files = one.files;
     current_.types = one.types;
+    env_files::of_process().commit();
     finish(reload_result::applied);
 }
 
 void reloader::roll_back(attempt& one) {
+    env_files::of_process().restore();
     one.outcome.warnings.clear();
     for (const auto& [name, route] : one.before)
         if (route.snapshot.state == route_state::completed) one.completed.insert(name);
@@ -230,6 +268,7 @@ void reloader::finish(reload_result result) {
     queue_.pop_front();
     reload_outcome& outcome = one->outcome;
     outcome.result = result;
+    if (result == reload_result::invalid) env_files::of_process().restore();
     outcome.errors.insert(outcome.errors.end(), one->stop_errors.begin(), one->stop_errors.end());
     routes_.forget_retired();
     ++counts_[static_cast<std::size_t>(result)];

@@ -1,6 +1,9 @@
 #include "host/cli/routes/route_files.hpp"
 
+#include "host/cli/env_files.hpp"
+#include "host/config/env_file.hpp"
 #include "host/config/route_sources.hpp"
+#include "host/config/secret_file.hpp"
 #include "host/loading/discovery.hpp"
 #include "host/unique_fd.hpp"
 
@@ -61,6 +64,7 @@ route_files route_files::examine(const std::vector<std::string>& names, const st
             out.files_[path] = ending::not_a_file;
     }
     out.stamp_ += stamp_of(".env");
+    for (const std::string& path : env_files::of_process().paths()) out.stamp_ += stamp_of(path);
     loading::search_options search = loading::search_options::from_environment();
     search.plugin_dirs.assign(plugin_dirs.begin(), plugin_dirs.end());
     for (const loading::found_file& plugin : loading::find_files(search)) out.stamp_ += stamp_of(plugin.file.string());
@@ -68,6 +72,7 @@ route_files route_files::examine(const std::vector<std::string>& names, const st
 }
 
 bool route_files::is_being_written() const {
+    if (std::ranges::any_of(env_files::of_process().paths(), is_open_for_writing)) return true;
     return std::ranges::any_of(files_,
                                [](const auto& file) { return file.second != ending::not_a_file && is_open_for_writing(file.first); });
 }
@@ -75,6 +80,8 @@ bool route_files::is_being_written() const {
 // A prefix of a YAML file is often valid YAML. A prefix of a JSON file is not.
 std::vector<std::string> route_files::defects(const route_files& loaded) const {
     std::vector<std::string> out;
+    for (const std::string& path : env_files::of_process().paths())
+        if (is_open_for_writing(path)) out.push_back(path + ": is still open for writing; reload when it is complete");
     for (const auto& [path, end] : files_) {
         const auto before = loaded.files_.find(path);
         if (end == ending::not_a_file)
@@ -85,6 +92,16 @@ std::vector<std::string> route_files::defects(const route_files& loaded) const {
             out.push_back(path + ": looks truncated, because it no longer ends with a line break; add one if the file is complete");
     }
     return out;
+}
+
+std::set<std::string> route_files::unmentioned(std::set<std::string> variables) const {
+    constexpr std::size_t max_file_bytes = 4U << 20;
+    for (const auto& file : files_) {
+        if (variables.empty()) break;
+        const auto text = config::read_small_file(file.first, max_file_bytes);
+        if (text) std::erase_if(variables, [&](const std::string& name) { return config::mentions_variable(*text, name); });
+    }
+    return variables;
 }
 
 bool route_files::contains(const std::string& path) const {

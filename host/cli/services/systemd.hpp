@@ -1,9 +1,10 @@
-// The notifications of sd_notify(3): readiness, reloads, shutdown and the watchdog.
+// The notifications of sd_notify(3): readiness, reloads, shutdown, the status and the watchdog.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -16,14 +17,19 @@ public:
 
     void ready() const { send("READY=1"); }
     void reloading() const;
-    void stopping() const { send("STOPPING=1"); }
+    void stopping();
+    // Sends the line that `describe_routes` returns, once a second if it has changed.
+    void report_status(std::function<std::string()> describe_routes);
 
 private:
-    void send(std::string_view state) const;
+    bool send(std::string_view state) const;
     void feed_watchdog(std::chrono::microseconds interval);
 
     std::string socket_;
     boost::asio::steady_timer timer_;
+    boost::asio::steady_timer status_timer_;
+    std::string status_;
+    bool is_stopping_ = false;
 };
 
 }  // namespace mqb::host
