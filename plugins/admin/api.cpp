@@ -61,9 +61,11 @@ std::optional<std::string> add_arguments(const boost::urls::url_view& url, const
     }
     const std::string path = url.path();
     if ((path == "/api/edit" || path == "/api/restore") && ids.size() != 1) return "Select one dead letter with id=ID.";
+    const bool has_search = command.contains("search") || command.contains("group");
+    if (path == "/api/replay" && has_search) return "A replay selects dead letters only with id=ID.";
     if (path == "/api/delete") {
         const bool has_selection = !ids.empty() || parameter(url, "all") == "true";
-        const bool has_list_filter = command.contains("search") || command.contains("group") || command.contains("after");
+        const bool has_list_filter = has_search || command.contains("after");
         if (!has_selection || has_list_filter) return "Select dead letters only with id=ID, or all of the route's with all=true.";
     }
     if (path == "/api/edit") {

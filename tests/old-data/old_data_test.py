@@ -74,6 +74,14 @@ class Files(Fixtures):
         self.succeed("dlq", "replay", "replay.json")
         self.assert_messages((self.folder / "out").read_text())
 
+    def test_N13_dead_letters_can_be_edited_and_restored(self):
+        for letter in json.loads((self.folder / "letters.json").read_text()):
+            self.succeed("dlq", "edit", letter["id"], "--payload", "corrected")
+            original = json.loads(self.succeed("dlq", "show", letter["id"], "--original", "--json"))
+            self.assertEqual(original["payload_base64"], letter["payload_base64"])
+            self.succeed("dlq", "edit", letter["id"], "--restore")
+        self.test_dead_letters_are_shown_as_before_and_replayed()
+
 
 class MongoDb(Fixtures):
     def test_deduplication_keys_skip_what_was_read(self):

@@ -92,7 +92,7 @@ class Http(Case):
             for header in ({"Origin": "http://other.example"}, {"Sec-Fetch-Site": "cross-site"}, {"Host": "other.example"}):
                 self.assertEqual(self.post(path, "x", AUTHORIZED | header), 403)
         self.assertEqual(self.get("/api/groups?route=r").status, 401)
-        for path in ("edit", "edit?id=1&id=2", "delete?route=r", "delete?route=r&id=", "delete?route=r&all=true&search=x"):
+        for path in ("edit", "edit?id=1&id=2", "delete?route=r", "delete?route=r&id=", "delete?all=true&search=x", "replay?group=x"):
             self.assertEqual(self.post(path, "x"), 400, path)
         self.assertEqual([self.post(path, "x") for path in ("edit?id=9", "restore?id=9", "delete?all=true")], [409] * 3)
         self.assertEqual([self.post("edit?id=1", body) for body in (b"", b"\xff", b"x" * 65537)], [400, 400, 413])
@@ -110,6 +110,18 @@ class Http(Case):
             self.assertEqual((letter["size"], letter["editable"], letter["original"]["payload"]), (size, is_editable, "with ***"))
         self.assertEqual(self.post("restore?id=1"), 200)
         self.assertEqual(self.payload(), f"with {TOKEN}".encode())
+
+    def test_N13_errors_that_quote_different_values_form_one_group(self):
+        forms = (
+            'invalid input syntax for type numeric: "{}" (SQLSTATE 22P02)',
+            'null value in column "customer" (SQLSTATE 23502): Failing row contains (1, null, {}).',
+            'null value in column "total" (SQLSTATE 23502): Failing row contains (1, {}, null).',
+        )
+        refusals = [{"answer": "refused", "text": form.format(value)} for form in forms for value in ("abc", "xyz")]
+        self.append(["x"] * 6)
+        self.serve({"r": route(copying()["input"], self.scripted(*refusals), batch_size=1)})
+        self.wait_for_route(dead_lettered=6)
+        self.until(lambda: list(self.read("groups?route=r")["groups"].values()) == [2, 2, 2])
 
     def test_N13_searches_and_groups_span_pages(self):
         self.refuse(*(f"order {n} {'odd' if n % 2 else 'even'}" for n in range(1, 301)))

@@ -119,7 +119,7 @@ class Page(operations.Case):
         self.open_pipeline()
         self.click("[aria-label='Replay dead letter 1']")
         self.until(lambda: "store" in self.texts("#notice")[0])
-        self.assertRegex(self.texts("#notice")[0], "^Dead letter 1 failed again: .*CHECK.* 8 still in the store")
+        self.assertRegex(self.texts("#notice")[0], r"^Dead letter 1 failed again: .*CHECK.* \(8 still in the store")
         self.click("[aria-label='View dead letter 1']")
         self.wait_for_text("#letter[open] h2", "Dead letter 1")
         self.edit_and_replay('{"customer":null}')
@@ -127,7 +127,7 @@ class Page(operations.Case):
         self.assertRegex(self.texts("#letter-notice")[0], "failed again: .*NOT NULL")
         self.assertEqual(self.texts("#original"), ['{"id":1,"customer":"Ann 1","total":-1}'])
         self.edit_and_replay('{"id":1,"customer":"a/é"}')
-        self.wait_for_text("#notice", "Dead letter 1 delivered. 7 still in the store.")
+        self.wait_for_text("#notice", "Dead letter 1 delivered (7 still in the store)")
         with contextlib.closing(sqlite3.connect(self.folder / "shop.db")) as database:
             self.assertEqual(database.execute("SELECT customer FROM orders WHERE id = 1").fetchall(), [("a/é",)])
 
@@ -199,7 +199,7 @@ class Page(operations.Case):
         self.configure({MARKUP: copying()})
         self.reload()
         self.activate("Replay dead letter 1")
-        self.wait_for_text("#notice", "Dead letter 1 delivered. 1 still in the store.")
+        self.wait_for_text("#notice", "Dead letter 1 delivered (1 still in the store)")
         self.wait_for_text("#letters td:first-child", "2")
         self.assertEqual(self.lines(), [MARKUP])
 

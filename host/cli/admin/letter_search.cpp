@@ -19,11 +19,15 @@ namespace {
 constexpr std::chrono::seconds max_scan_time{1};  // metrics wait for the same thread
 constexpr std::uint32_t records_per_read = 256;
 
-// Omits what usually differs between failures with one cause: numbers, and a quoted value at the end.
+// Omits what usually differs between failures with one cause: the sentence of details in `TEXT (CODE): Details.`, a quoted value after
+// a colon, and numbers.
 std::string error_pattern(std::string error) {
     if (error.empty()) return "(no error text)";
+    const std::size_t code_end = error.find("): ");
+    if (code_end != std::string::npos && error.ends_with('.')) error.resize(code_end + 1);
     const std::size_t value_start = error.rfind(": \"");
-    if (value_start != std::string::npos && error.ends_with('"')) error.replace(value_start, std::string::npos, ": …");
+    const std::size_t value_end = value_start == std::string::npos ? value_start : error.find('"', value_start + 3);
+    if (value_end != std::string::npos) error.replace(value_start, value_end + 1 - value_start, ": …");
     std::string pattern;
     for (const char character : state::storable_text(error, 400)) {
         if (character < '0' || character > '9')

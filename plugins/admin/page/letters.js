@@ -136,7 +136,7 @@ async function replay(route, ids) {
   await reloadList();
   const isComplete = delivered + dropped > 0 && !reason;
   if (isComplete && ids?.includes(opened?.record.id)) byId("letter").close();
-  notify(`${summary || "Nothing was replayed"}${reason ? `: ${reason}` : ""}. ${whole(storedCount(route))} still in the store.`, !isComplete);
+  notify(`${summary || "Nothing was replayed"}${reason ? `: ${reason}` : ""} (${whole(storedCount(route))} still in the store)`, !isComplete);
   return isComplete;
 }
 
