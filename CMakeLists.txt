@@ -1,6 +1,6 @@
 # Options, then the modules in dependency order. Each module has its own CMakeLists.txt.
 cmake_minimum_required(VERSION 3.25)
-project(mqbridge VERSION 0.1.0 DESCRIPTION "Moves messages between systems; every protocol is a plugin" LANGUAGES C CXX)
+project(mqbridge VERSION 0.3.0 DESCRIPTION "Moves messages between systems; every protocol is a plugin" LANGUAGES C CXX)
 
 option(MQB_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(MQB_BUILD_BENCH "Build the benchmarks" OFF)

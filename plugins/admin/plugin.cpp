@@ -92,4 +92,4 @@ private:
 
 }  // namespace mqb::admin
 
-MQB_PLUGIN("admin", "0.1.0", "Apache-2.0", mqb::sdk::offer_admin<mqb::admin::config, mqb::admin::admin_service>);
+MQB_PLUGIN("admin", "0.3.0", "Apache-2.0", mqb::sdk::offer_admin<mqb::admin::config, mqb::admin::admin_service>);

@@ -6,7 +6,7 @@
 
 using namespace mqb::amqp;
 
-MQB_PLUGIN("amqp", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"amqp", config, consumer, publisher>,
+MQB_PLUGIN("amqp", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"amqp", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"amqps", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"rabbitmq", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"rabbitmqs", config, consumer, publisher>);

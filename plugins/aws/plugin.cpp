@@ -6,5 +6,5 @@
 
 using namespace mqb::aws;
 
-MQB_PLUGIN("aws", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"aws", config, consumer, publisher>,
+MQB_PLUGIN("aws", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"aws", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"aws_sqs", config, consumer, publisher>);

@@ -4,5 +4,5 @@
 
 #include <mqb/sdk/plugin.hpp>
 
-MQB_PLUGIN("cache", "0.1.0", "Apache-2.0",
+MQB_PLUGIN("cache", "0.3.0", "Apache-2.0",
            mqb::sdk::offer_middleware<"cache", mqb::cache::config, mqb::cache::consumer, mqb::cache::publisher>);

@@ -8,5 +8,5 @@
 
 using namespace mqb::compressing;
 
-MQB_PLUGIN("compression", "0.1.0", "Apache-2.0", mqb::sdk::offer_middleware<"compression", config, consumer, publisher>,
+MQB_PLUGIN("compression", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"compression", config, consumer, publisher>,
            mqb::sdk::offer_table<"mqb.support.compression", mqb::payload::replayable>);

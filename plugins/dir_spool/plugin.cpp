@@ -6,6 +6,6 @@
 
 using namespace mqb::dir_spool;
 
-MQB_PLUGIN("dir_spool", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"dir_spool", config, consumer, publisher>,
+MQB_PLUGIN("dir_spool", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"dir_spool", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"spool", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"dirspool", config, consumer, publisher>);

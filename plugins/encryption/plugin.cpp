@@ -8,5 +8,5 @@
 
 using namespace mqb::encrypting;
 
-MQB_PLUGIN("encryption", "0.1.0", "Apache-2.0", mqb::sdk::offer_middleware<"encryption", config, consumer, publisher>,
+MQB_PLUGIN("encryption", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"encryption", config, consumer, publisher>,
            mqb::sdk::offer_table<"mqb.support.encryption", mqb::payload::replayable>);

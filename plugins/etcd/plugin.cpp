@@ -159,4 +159,4 @@ private:
 
 }  // namespace mqb::etcd
 
-MQB_PLUGIN("etcd", "0.1.0", "Apache-2.0", mqb::sdk::offer_coordinator<mqb::etcd::config, mqb::etcd::coordinator>);
+MQB_PLUGIN("etcd", "0.3.0", "Apache-2.0", mqb::sdk::offer_coordinator<mqb::etcd::config, mqb::etcd::coordinator>);

@@ -4,5 +4,5 @@
 
 #include <mqb/sdk/plugin.hpp>
 
-MQB_PLUGIN("file", "0.1.0", "Apache-2.0",
+MQB_PLUGIN("file", "0.3.0", "Apache-2.0",
            mqb::sdk::offer_endpoint<"file", mqb::file::config, mqb::file::consumer, mqb::file::background_target>);

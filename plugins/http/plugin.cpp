@@ -31,5 +31,5 @@ private:
 
 namespace http = mqb::http;
 
-MQB_PLUGIN("http", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"http", http::config, http::consumer, http::publisher>,
+MQB_PLUGIN("http", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"http", http::config, http::consumer, http::publisher>,
            mqb::sdk::offer_endpoint<"https", http::config, http::consumer, http::publisher>);

@@ -6,4 +6,4 @@
 
 using namespace mqb::kafka;
 
-MQB_PLUGIN("kafka", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"kafka", config, consumer, publisher>);
+MQB_PLUGIN("kafka", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"kafka", config, consumer, publisher>);

@@ -163,4 +163,4 @@ private:
 
 }  // namespace mqb::kubernetes
 
-MQB_PLUGIN("kubernetes", "0.1.0", "Apache-2.0", mqb::sdk::offer_coordinator<mqb::kubernetes::config, mqb::kubernetes::coordinator>);
+MQB_PLUGIN("kubernetes", "0.3.0", "Apache-2.0", mqb::sdk::offer_coordinator<mqb::kubernetes::config, mqb::kubernetes::coordinator>);

@@ -10,6 +10,6 @@
 
 using namespace mqb::memory;
 
-MQB_PLUGIN("memory", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"memory", config, consumer, publisher>,
+MQB_PLUGIN("memory", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"memory", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"stream_buffer", stream_config, stream_consumer, stream_publisher>,
            mqb::sdk::offer_store<"memory", store_config, store>);

@@ -9,5 +9,5 @@ using namespace mqb::messageq;
 
 constexpr mqb_needs needs{sizeof needs, 0, library::missing};
 
-MQB_PLUGIN("messageq", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"messageq", config, consumer, publisher>,
+MQB_PLUGIN("messageq", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"messageq", config, consumer, publisher>,
            mqb::sdk::offer_table<MQB_NEEDS_ID, needs>);

@@ -7,5 +7,5 @@
 
 using namespace mqb::mongodb;
 
-MQB_PLUGIN("mongodb", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"mongodb", config, consumer, publisher>,
+MQB_PLUGIN("mongodb", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"mongodb", config, consumer, publisher>,
            mqb::sdk::offer_store<"mongodb", store_config, store>);

@@ -6,5 +6,5 @@
 
 using namespace mqb::mqtt;
 
-MQB_PLUGIN("mqtt", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"mqtt", config, consumer, publisher>,
+MQB_PLUGIN("mqtt", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"mqtt", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"mqtts", config, consumer, publisher>);

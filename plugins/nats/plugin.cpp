@@ -6,4 +6,4 @@
 
 using namespace mqb::nats;
 
-MQB_PLUGIN("nats", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"nats", config, consumer, publisher>);
+MQB_PLUGIN("nats", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"nats", config, consumer, publisher>);

@@ -107,4 +107,4 @@ private:
 
 using namespace mqb::otel;
 
-MQB_PLUGIN("otel", "0.1.0", "Apache-2.0", mqb::sdk::offer_middleware<"otel", config, consumer, publisher>);
+MQB_PLUGIN("otel", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"otel", config, consumer, publisher>);

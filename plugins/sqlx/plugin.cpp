@@ -14,6 +14,6 @@ using capture_endpoint = mqb::sdk::offer_endpoint<Name, capture_config, consumer
 template <mqb::sdk::fixed_text Name>
 using table_store = mqb::sdk::offer_store<Name, store_config, store>;
 
-MQB_PLUGIN("sqlx", "0.1.0", "Apache-2.0", table_endpoint<"sqlx">, table_endpoint<"postgres">, table_endpoint<"postgresql">,
+MQB_PLUGIN("sqlx", "0.3.0", "Apache-2.0", table_endpoint<"sqlx">, table_endpoint<"postgres">, table_endpoint<"postgresql">,
            table_endpoint<"mysql">, table_endpoint<"mariadb">, table_endpoint<"sqlite">, capture_endpoint<"postgres_cdc">,
            capture_endpoint<"pgcdc">, table_store<"postgres">, table_store<"postgresql">, table_store<"mysql">, table_store<"mariadb">);

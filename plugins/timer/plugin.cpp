@@ -3,4 +3,4 @@
 
 #include <mqb/sdk.hpp>
 
-MQB_PLUGIN("timer", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"timer", mqb::timer::config, mqb::timer::consumer, mqb::sdk::none>);
+MQB_PLUGIN("timer", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"timer", mqb::timer::config, mqb::timer::consumer, mqb::sdk::none>);

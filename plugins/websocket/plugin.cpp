@@ -6,7 +6,7 @@
 
 namespace websocket = mqb::websocket;
 
-MQB_PLUGIN("websocket", "0.1.0", "Apache-2.0",
+MQB_PLUGIN("websocket", "0.3.0", "Apache-2.0",
            mqb::sdk::offer_endpoint<"websocket", websocket::config, websocket::consumer, websocket::publisher>,
            mqb::sdk::offer_endpoint<"ws", websocket::config, websocket::consumer, websocket::publisher>,
            mqb::sdk::offer_endpoint<"wss", websocket::config, websocket::consumer, websocket::publisher>);

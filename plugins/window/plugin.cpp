@@ -13,4 +13,4 @@ struct mqb::sdk::detail::edge_of<mqb::windowing::consumer> : consumer_middleware
     }();
 };
 
-MQB_PLUGIN("window", "0.1.0", "Apache-2.0", mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>);
+MQB_PLUGIN("window", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>);

@@ -5,6 +5,6 @@
 
 #include <mqb/sdk.hpp>
 
-MQB_PLUGIN("xml", "0.1.0", "Apache-2.0",
+MQB_PLUGIN("xml", "0.3.0", "Apache-2.0",
            mqb::sdk::offer_middleware<"xml", mqb::xml::config, mqb::conversion::consumer, mqb::conversion::publisher>,
            mqb::sdk::offer_table<"mqb.support.xml", mqb::payload::replayable>);

@@ -6,5 +6,5 @@
 
 namespace zeromq = mqb::zeromq;
 
-MQB_PLUGIN("zeromq", "0.1.0", "Apache-2.0", mqb::sdk::offer_endpoint<"zeromq", zeromq::config, zeromq::consumer, zeromq::publisher>,
+MQB_PLUGIN("zeromq", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"zeromq", zeromq::config, zeromq::consumer, zeromq::publisher>,
            mqb::sdk::offer_endpoint<"zmq", zeromq::config, zeromq::consumer, zeromq::publisher>);

@@ -2,5 +2,5 @@ apiVersion: v2
 name: mqbridge
 description: A message bridge, as a StatefulSet with a state volume for each replica
 type: application
-version: 0.1.0
-appVersion: 0.1.0
+version: 0.3.0
+appVersion: 0.3.0
