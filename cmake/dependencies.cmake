@@ -1,6 +1,8 @@
 # Every third-party package of the house except the client libraries, which their plugins find. Debian's names stand in packages/.
 include_guard(GLOBAL)
 
+set(MQB_STATIC_LIBRARIES "" CACHE PATH "Client libraries built by packages/library.sh, which plugins prefer to the system's")
+
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers json)

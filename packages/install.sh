@@ -85,13 +85,21 @@ apt_install() {
   done
 }
 
-# install_packages NAME…: installs what wanted_packages names and the system lacks.
-install_packages() {
+# Without apt, the user installs the packages. CMake reports a missing library, so only the tools that it needs are checked here.
+require_equivalents() {
+  local tool advice missing=()
+  advice="Install the equivalents of these Debian packages with your package manager, and run the command again:
+$(wanted_packages "$@" | sed 's/|.*//' | xargs | fold -sw 120 | sed 's/^/  /')
+Or run it in a Debian 12 or 13 container. MQB_PLUGINS=\"file nats\" ./dev install needs only the libraries of those plugins."
+  for tool in "${CXX:-c++}" cmake ninja python3; do
+    command -v "${tool%% *}" >/dev/null || missing+=("$tool")
+  done
+  ((${#missing[@]} == 0)) || die "this system has no apt, and lacks: ${missing[*]}. $advice"
+  echo "dev: this system has no apt, so nothing is installed, and the build stops if a library is missing. $advice" >&2
+}
+
+install_debian_packages() {
   local line name installed missing=() unpack=()
-  if ! command -v dpkg-query >/dev/null; then
-    echo "dev: this is not a Debian system. The build needs the equivalents of: $(wanted_packages "$@" | xargs)" >&2
-    return
-  fi
   installed=" $(dpkg-query -W -f '${Package}=${db:Status-Status} ') "
   while IFS= read -r line; do
     for name in ${line//|/ }; do
@@ -103,6 +111,20 @@ install_packages() {
   for name in "${unpack[@]}"; do
     if ((EUID == 0)) && ! available_choice "$name" >/dev/null; then apt-get update -qq >&2; fi
     unpack_package "$name"
+  done
+}
+
+# install_packages NAME…: installs what wanted_packages names and the system lacks, and builds the plugins' static libraries.
+install_packages() {
+  local name library
+  if command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; then
+    install_debian_packages "$@"
+  else
+    require_equivalents "$@"
+  fi
+  for name in "$@"; do
+    [[ -f plugins/$name/manifest ]] || continue
+    for library in $(manifest_field "$name" Static-Libraries); do packages/library.sh "plugins/$name/$library.sh" || exit; done
   done
 }
 

@@ -5,9 +5,21 @@ if(NOT TARGET mqb::sdk)
     find_package(mqbridge-sdk REQUIRED)
 endif()
 find_package(PkgConfig QUIET)
-pkg_check_modules(kafka_client QUIET IMPORTED_TARGET rdkafka>=2.0)
-mqb_plugin_needs(kafka kafka_client_FOUND "librdkafka 2.0 or later (Debian: librdkafka-dev)")
+if(MQB_STATIC_LIBRARIES AND EXISTS "${MQB_STATIC_LIBRARIES}/librdkafka/version")
+    pkg_check_modules(kafka_support QUIET IMPORTED_TARGET libcurl libsasl2 openssl libzstd liblz4 zlib)
+    mqb_plugin_needs(kafka kafka_support_FOUND "libcurl, Cyrus SASL, OpenSSL, zstd, lz4 and zlib (run ./dev setup kafka)")
+    # The real path differs for each build of the library, so that a new one recompiles the plugin.
+    file(REAL_PATH "${MQB_STATIC_LIBRARIES}/librdkafka" prefix)
+    add_library(kafka_client STATIC IMPORTED)
+    set_target_properties(kafka_client PROPERTIES IMPORTED_LOCATION "${prefix}/lib/librdkafka.a")
+    target_include_directories(kafka_client INTERFACE "${prefix}/include")
+    target_link_libraries(kafka_client INTERFACE PkgConfig::kafka_support ${CMAKE_DL_LIBS})
+else()
+    pkg_check_modules(kafka_system QUIET IMPORTED_TARGET rdkafka>=2.0)
+    mqb_plugin_needs(kafka kafka_system_FOUND "librdkafka 2.0 or later (Debian: librdkafka-dev)")
+    add_library(kafka_client ALIAS PkgConfig::kafka_system)
+endif()
 
-mqb_add_plugin(kafka LIBS PkgConfig::kafka_client
+mqb_add_plugin(kafka LIBS kafka_client
     SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp ordered_pipeline.cpp
             partition_gate.cpp plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp)

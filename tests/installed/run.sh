@@ -25,7 +25,8 @@ mkdir "$work/plugins"
 # outside NAME C_COMPILER CXX_COMPILER: builds the project in $work/NAME and drops what it made.
 outside() {
   cmake -S "$work/$1" -B "$work/$1/build" -DCMAKE_C_COMPILER="$2" -DCMAKE_CXX_COMPILER="$3" -DCMAKE_BUILD_TYPE=Release \
-    -DCMAKE_PREFIX_PATH="$work/prefix" -DMQB_SDK_LIB="$tree/sdk/lib" >"$work/$1.log" 2>&1 || fail "$1 does not configure" "$work/$1.log"
+    -DCMAKE_PREFIX_PATH="$work/prefix" -DMQB_SDK_LIB="$tree/sdk/lib" -DMQB_STATIC_LIBRARIES="$tree/build/libraries" \
+    >"$work/$1.log" 2>&1 || fail "$1 does not configure" "$work/$1.log"
   cmake --build "$work/$1/build" -j "$(nproc)" >>"$work/$1.log" 2>&1 || fail "$1 does not build" "$work/$1.log"
   local made
   made=$(find "$work/$1/build" -name "libmqb_$1.so")
