@@ -159,7 +159,7 @@ void request_publisher::add_failed(one_send& s, std::uint32_t i) {
     const std::array edits{text_edit{"mqb.request.error", why}};
     counted_block block = edited(m.metadata, edits);
     if (!block.get().owner) return leave(s, i);  // no room for it: unmarked it would pass for an answer
-    if (!std::exchange(has_warned_of_failure_, true))
+    if (!how_.discards_answers && !std::exchange(has_warned_of_failure_, true))
         log_.warn("a request failed (" + why +
                   "), so the original message is forwarded in place of a response; set on_error: fail to retry or dead-letter such "
                   "messages. This is logged once");
