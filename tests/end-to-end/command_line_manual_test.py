@@ -100,7 +100,7 @@ class Manual(bridge.Case):
         self.assertEqual(self.complete_in_bash("mqbridge ch"), ["check", "checkpoint"])
         for words, options in commands.items():
             if words:
-                self.assertEqual({o for o in self.complete_in_bash(f"mqbridge {words} --")}, options, words)
+                self.assertEqual({o for o in self.complete_in_bash(f"mqbridge {words} --")}, options | {"--help"}, words)
         self.assertEqual(self.complete_in_bash("mqbridge run --log-level w"), ["warning"])
         self.assertEqual(self.complete_in_bash("mqbridge run r"), ["routes.yaml"])
         self.assertEqual(self.complete_in_bash("mqbridge run --plugin-dir f"), ["folder"])

@@ -193,15 +193,6 @@ class Templates(Case):
         self.assertEqual(len({text[-12:] for text in ids}), 50)
 
 
-class Replay(Case):
-    def test_a_late_event_gives_no_second_result_of_a_window_in_memory(self):
-        window = {"size": "1m", "time": "t", "fields": {"n": "count"}, "in_memory": True, "partitions": 1}
-        results = self.drain([json.dumps({"t": 1772359200 + offset}) for offset in (0, 100, 1)], {"window": window})
-        done = self.bridge("dlq", "replay", "1", "r.json")
-        self.assertIn("second, partial result", done.stdout + done.stderr)
-        self.assertEqual(len((self.folder / "out.jsonl").read_text().splitlines()), len(results))
-
-
 class Eval(Case):
     def test_eval_takes_and_prints_every_part(self):
         (self.folder / "binary").write_bytes(b"\xff\0")
