@@ -9,6 +9,7 @@ add_library(mqb_bindings STATIC EXCLUDE_FROM_ALL
     common/exchange.cpp
     common/foreign_types.cpp
     common/metadata.cpp
+    common/package.cpp
     common/session.cpp)
 target_link_libraries(mqb_bindings PUBLIC mqb_embedding Boost::json PRIVATE mqb_config mqb::sdk)
 
@@ -21,7 +22,7 @@ function(mqb_install_binding target component destination)
     install(TARGETS ${target} LIBRARY DESTINATION ${destination} COMPONENT ${component} EXCLUDE_FROM_ALL)
     foreach(name IN ITEMS file memory)
         install(FILES $<TARGET_FILE:plugin_${name}> "${MQB_PLUGIN_OUTPUT_DIR}/libmqb_${name}.json"
-            DESTINATION ${destination}/plugins COMPONENT ${component} EXCLUDE_FROM_ALL)
+            DESTINATION ${destination}/lib/mqbridge/plugins COMPONENT ${component} EXCLUDE_FROM_ALL)
     endforeach()
 endfunction()
 
@@ -30,14 +31,12 @@ if("python" IN_LIST MQB_BINDINGS)
 endif()
 if(python_need OR MQB_BUILD_TESTS)
     find_package(Python3 3.11 QUIET ${python_need} COMPONENTS Interpreter Development.Module)
-    set(PYBIND11_NOPYTHON ON)
-    find_package(pybind11 CONFIG QUIET ${python_need})
 endif()
-if(pybind11_FOUND AND Python3_Development.Module_FOUND)
+if(Python3_Development.Module_FOUND)
     find_package(simdjson REQUIRED)
     Python3_add_library(mqbridge_python MODULE WITH_SOABI python/json.cpp python/native.cpp)
     set_target_properties(mqbridge_python PROPERTIES OUTPUT_NAME _native)
-    target_link_libraries(mqbridge_python PRIVATE mqb::sdk pybind11::pybind11_headers simdjson::simdjson)
+    target_link_libraries(mqbridge_python PRIVATE mqb::sdk simdjson::simdjson)
     set(MQB_BINDING_PYTHON "${Python3_EXECUTABLE}" CACHE INTERNAL "The interpreter that can import the module")
     mqb_install_binding(mqbridge_python python mqbridge)
 endif()

@@ -2,6 +2,7 @@
 
 #include "bindings/common/endpoint_text.hpp"
 #include "bindings/common/foreign_types.hpp"
+#include "bindings/common/package.hpp"
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
@@ -176,10 +177,8 @@ session::session(std::string_view options_json, receiver deliver)
         with->notify({{{"op", "log"}, {"level", static_cast<int>(level)}, {"route", route}, {"endpoint", endpoint}, {"text", text}}});
     };
     options.lowest = static_cast<core::log_level>(given.number("log_level"));
-    options.plugin_files = paths_at(given, "plugin_files");
     options.plugin_dirs = paths_at(given, "plugin_dirs");
-    options.program = given.text("program");
-    options.prefix = options.program.parent_path().parent_path();
+    use_package(given.text("package"), options);
     if (!given.text("state_dir").empty()) options.state_dir = given.text("state_dir");
     bridge_ = checked(embedding::bridge::open(std::move(options)));
 }

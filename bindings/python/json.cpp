@@ -8,34 +8,34 @@
 #include <memory>
 #include <string>
 
-namespace mqb::bindings {
+namespace mqb::bindings::python {
 
 namespace {
 
-namespace py = pybind11;
 namespace dom = simdjson::dom;
 
 constexpr std::size_t max_depth = 64;
 constexpr std::size_t max_kept_capacity = 1U << 20;
 
-py::object to_python(dom::element value) {
+object to_python(dom::element value) {
     switch (value.type()) {
-        case dom::element_type::STRING: return py::str(std::string_view{value});
-        case dom::element_type::INT64: return py::int_(std::int64_t{value});
-        case dom::element_type::UINT64: return py::int_(std::uint64_t{value});
-        case dom::element_type::DOUBLE: return py::float_(double{value});
-        case dom::element_type::BOOL: return py::bool_(bool{value});
+        case dom::element_type::STRING: return string_of(std::string_view{value});
+        case dom::element_type::INT64: return own(PyLong_FromLongLong(std::int64_t{value}));
+        case dom::element_type::UINT64: return own(PyLong_FromUnsignedLongLong(std::uint64_t{value}));
+        case dom::element_type::DOUBLE: return own(PyFloat_FromDouble(double{value}));
+        case dom::element_type::BOOL: return own(PyBool_FromLong(bool{value}));
         case dom::element_type::ARRAY: {
-            py::list items;
-            for (const dom::element item : dom::array(value)) items.append(to_python(item));
+            object items = own(PyList_New(0));
+            for (const dom::element item : dom::array(value)) append(items, to_python(item));
             return items;
         }
         case dom::element_type::OBJECT: {
-            py::dict members;
-            for (const auto [key, item] : dom::object(value)) members[py::str(key)] = to_python(item);
+            object members = own(PyDict_New());
+            for (const auto [key, item] : dom::object(value))
+                require(PyDict_SetItem(members.get(), string_of(key).get(), to_python(item).get()) == 0);
             return members;
         }
-        default: return py::none();
+        default: return none();
     }
 }
 
@@ -56,7 +56,7 @@ bool append_string(std::string& to, PyObject* value) {
 bool append_float(std::string& to, double value) {
     if (!std::isfinite(value)) return false;
     const std::unique_ptr<char, void (*)(void*)> text{PyOS_double_to_string(value, 'r', 0, Py_DTSF_ADD_DOT_0, nullptr), PyMem_Free};
-    if (!text) throw py::error_already_set();
+    require(text != nullptr);
     to += text.get();
     return true;
 }
@@ -90,22 +90,22 @@ bool append_value(std::string& to, PyObject* value, std::size_t depth) {
 
 }  // namespace
 
-py::object parse_json(std::string_view text) {
+object parse_json(std::string_view text) {
     // The parser is taken out while it is in use: an allocation can run a finalizer that calls this function.
     thread_local std::unique_ptr<dom::parser> spare;
     std::unique_ptr<dom::parser> parser = spare ? std::move(spare) : std::make_unique<dom::parser>();
     dom::element root;
     const bool is_parsed = (parser->capacity() >= text.size() || parser->allocate(text.size(), max_depth) == simdjson::SUCCESS) &&
                            parser->parse(text.data(), text.size()).get(root) == simdjson::SUCCESS;
-    py::object value = is_parsed ? to_python(root) : py::ellipsis();
+    object value = is_parsed ? to_python(root) : own(Py_NewRef(Py_Ellipsis));
     if (parser->capacity() <= max_kept_capacity) spare = std::move(parser);
     return value;
 }
 
-py::object format_json(py::handle value) {
+object format_json(PyObject* value) {
     std::string text;
     text.reserve(512);
-    return append_value(text, value.ptr(), 0) ? py::object{py::bytes(text)} : py::none();
+    return append_value(text, value, 0) ? bytes_of(text) : none();
 }
 
-}  // namespace mqb::bindings
+}  // namespace mqb::bindings::python

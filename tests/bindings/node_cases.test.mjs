@@ -204,3 +204,10 @@ test("an input that does not acknowledge is at most once", async () => {
   mqbridge.registerEndpoint("lossy", () => ({ receiveBatch: () => ({ done: true }) }), { acknowledges: false });
   await assert.rejects(route("lossy", [], { input: { lossy: {} }, required_delivery: "at_least_once" }).run(), /does not acknowledge/);
 });
+
+test("an addon with a second copy of SQLite is reported", () => {
+  const script = `require.cache["/addons/better_sqlite3.node"] = {};
+    require("mqbridge").Publisher.fromConfig({ memory: { topic: "sqlite" } }).then((publisher) => publisher.close());`;
+  const child = spawnSync(process.execPath, ["-e", script], { env: { ...process.env, MQB_STATE_DIR: "sqlite-state" } });
+  assert.match(String(child.stderr), /better_sqlite3.node has its own copy of SQLite/);
+});

@@ -5,6 +5,7 @@ import datetime
 import decimal
 import types
 import unittest
+import unittest.mock
 
 import mqbridge
 from mqbridge import Consumer, Message, Publisher, Route
@@ -144,6 +145,18 @@ class Endpoints(Case):
         mqbridge.register_endpoint("lossy", lambda *_: source, acknowledges=False)
         route = Route.from_config({"input": {"lossy": {}}, "output": {"sink": {}}, "required_delivery": "at_least_once"})
         self.assertRaisesRegex(mqbridge.ConfigError, "does not acknowledge", route.run)
+
+
+class Limits(Case):
+    def test_N10_metrics_addr_is_rejected(self):
+        routes = {"copy": {"input": {"memory": {"topic": "from"}}, "output": {"memory": {"topic": "to"}}}}
+        with self.assertRaisesRegex(mqbridge.BridgeError, "metrics_addr: is supported only by the program mqbridge"):
+            Route.from_config({"metrics_addr": "127.0.0.1:9090", "routes": routes}).start()
+
+    def test_a_second_copy_of_sqlite_is_reported(self):
+        with unittest.mock.patch.dict("sys.modules", apsw=types.ModuleType("apsw")), self.assertLogs("mqbridge") as log:
+            Route.from_str("{input: {sqlx: {url: 'sqlite://shop.db', table: orders}}, output: {memory: {topic: to}}}")
+        self.assertIn("apsw has its own copy of SQLite", log.output[0])
 
 
 if __name__ == "__main__":

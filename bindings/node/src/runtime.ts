@@ -104,6 +104,20 @@ export function parseJson(text: string, mode = options.largeIntegers): unknown {
   return parse(text, mode, warnOfRounding);
 }
 
+let hasWarnedOfSqlite = false;
+
+// File locks belong to a process, so two copies of SQLite in it do not see each other's locks.
+function warnOfSecondSqlite({ text: configuration }: Partial<Source>): void {
+  if (hasWarnedOfSqlite || !configuration?.includes("sqlite")) return;
+  const addon = Object.keys(require.cache).find((file) => /sqlite[^/]*\.node$/.test(file));
+  if (!addon) return;
+  hasWarnedOfSqlite = true;
+  const text =
+    `${path.basename(addon)} has its own copy of SQLite; writes can be lost if it opens a database that mqbridge has open ` +
+    "in this process, so use such a database from another process";
+  log({ level: "warning", route: "", endpoint: "", text });
+}
+
 function deliver(text: string, messages: Buffer): void {
   const header = JSON.parse(text) as Header;
   const receiver = header.op === "result" ? requests.get(header.request) : receivers.get(header.op);
@@ -115,22 +129,15 @@ function deliver(text: string, messages: Buffer): void {
 }
 
 function open(): void {
-  const bundled = path.join(__dirname, "../native/plugins");
-  const program = (process.env.PATH ?? "").split(":").map((folder) => path.join(folder, "mqbridge")).find(isProgram);
   const settings = {
     log_level: LEVELS.indexOf(options.logLevel ?? "warning") + 1,
-    plugin_files: ["file", "memory"].map((name) => path.join(bundled, `libmqb_${name}.so`)),
+    package: path.join(__dirname, "../native"),
     plugin_dirs: options.pluginDirs ?? [],
-    program: program && fs.realpathSync(program),
     state_dir: options.stateDir ?? process.env.MQB_STATE_DIR,
   };
   native.open(JSON.stringify(settings), deliver);
   isOpen = true;
   process.on("exit", () => native.close());
-}
-
-function isProgram(file: string): boolean {
-  return path.isAbsolute(file) && fs.existsSync(file) && fs.statSync(file).isFile();
 }
 
 /** @internal */
@@ -157,6 +164,7 @@ export function hold(change: 1 | -1): void {
 /** @internal `onResult` runs before any later packet is delivered. */
 export function request(header: object, onResult: Receiver, messages?: Buffer): void {
   const number = nextNumber();
+  warnOfSecondSqlite(header);
   send({ ...header, request: number }, messages);
   hold(1);
   requests.set(number, (...result) => {

@@ -1,5 +1,6 @@
 """Runs mqbridge routes, publishers and consumers inside a Python program."""
 
+from . import _sqlite  # noqa: F401 (must precede the import of _native)
 from ._direct import Consumer, Publisher
 from ._errors import BridgeError, ConfigError, NonRetryableError, RetryableError
 from ._extensions import register_endpoint, register_middleware, unregister_endpoint, unregister_middleware

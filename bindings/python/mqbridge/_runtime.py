@@ -8,12 +8,11 @@ import logging
 import os
 import pathlib
 import queue
-import shutil
 import threading
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Protocol
 
-from . import _native
+from . import _native, _sqlite
 from ._errors import BridgeError
 from ._message import Parts
 
@@ -41,11 +40,9 @@ class Closable(Protocol):
 
 class Runtime:
     def __init__(self) -> None:
-        program = shutil.which("mqbridge")
-        bundled = sorted(map(str, (pathlib.Path(__file__).parent / "plugins").glob("*.so")))
-        defaults = {"plugin_files": bundled, "program": program and os.path.realpath(program), "state_dir": os.environ.get("MQB_STATE_DIR")}
+        defaults = {"package": str(pathlib.Path(__file__).parent), "state_dir": os.environ.get("MQB_STATE_DIR")}
         try:
-            self._session = _native.Session(json.dumps(defaults | _options))
+            self._session = _native.open(json.dumps(defaults | _options).encode())
         except RuntimeError as error:
             raise BridgeError(str(error)) from None
         self.numbers = itertools.count(1)
@@ -64,7 +61,7 @@ class Runtime:
         if os.getpid() != self._process:
             raise BridgeError('mqbridge cannot be used after a fork; use the "spawn" method of multiprocessing')
         try:
-            return _decode(self._session.send(json.dumps(header), parts or []))
+            return _decode(_native.send(self._session, json.dumps(header), parts or []))
         except RuntimeError as error:
             raise BridgeError(str(error)) from None
 
@@ -87,7 +84,7 @@ class Runtime:
 
     def _dispatch(self) -> None:
         while not self._is_closed:
-            if packet := self._session.receive(TICK_SECONDS):
+            if packet := _native.receive(self._session, TICK_SECONDS):
                 self._deliver(_decode(packet[0]), packet[1])
             for tick in on_tick:
                 tick()
@@ -118,7 +115,7 @@ class Runtime:
                     wait()
         finally:
             self._is_closed = True
-            self._session.close()
+            _native.close(self._session)
             self._thread.join()
             for on_result in list(self._requests.values()):  # of other daemon threads
                 with contextlib.suppress(BridgeError):
@@ -158,6 +155,7 @@ def init_logging(level: str = "warning") -> None:
 
 
 def source_of(text: str, file: str, name: str | None) -> Header:
+    _sqlite.warn_of_second_copy(text)
     return {"text": text, "file": file, "name": name}
 
 
