@@ -35,7 +35,10 @@ foreach(name IN LISTS mqb_all_plugins)
     string(TOUPPER "CPACK_DEBIAN_PLUGIN_${name}" prefix)
     mqb_manifest_field(${name} Package ${prefix}_PACKAGE_NAME)
     mqb_manifest_field(${name} Description ${prefix}_DESCRIPTION)
+    mqb_manifest_field(${name} Recommends ${prefix}_PACKAGE_RECOMMENDS)
     set(${prefix}_PACKAGE_DEPENDS "mqbridge (>= ${PROJECT_VERSION})")
 endforeach()
 
 include(CPack)
+
+add_subdirectory(packaging/release EXCLUDE_FROM_ALL)

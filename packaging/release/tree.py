@@ -1,0 +1,35 @@
+"""Stages a relocatable installation: the program, plugins, their libraries and the notices."""
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+import bundle
+import manifests
+import notices
+from common import copy_file, run
+
+PLUGINS = "lib/mqbridge/plugins"
+
+
+def install(build: Path, destination: Path, component: str) -> None:
+    run("cmake", "--install", build, "--prefix", destination.resolve(), "--component", component)
+
+
+def stage(build: Path, destination: Path, plugins: Sequence[str], modules: Mapping[str, Path] | None = None) -> None:
+    """`modules` are extensions for an interpreter, by their path in the destination. The result has no symbolic links."""
+    install(build, destination, "runtime")
+    for plugin in plugins:
+        if manifests.field(plugin, "Package") != "mqbridge":
+            install(build, destination, f"plugin_{plugin}")
+    for file in list((destination / PLUGINS).iterdir()):
+        if file.stem.removeprefix("libmqb_") not in plugins:
+            file.unlink()
+    for name, module in (modules or {}).items():
+        copy_file(module, destination / name)
+
+    origins = bundle.add_libraries(build, destination, is_embedded=bool(modules))
+    # An index records its plugin's size. Writing it also proves that the rewritten plugin loads.
+    for plugin in plugins:
+        library = destination / PLUGINS / f"libmqb_{plugin}.so"
+        run(build / "tools/mqb_plugin_index", library, library.with_suffix(".json"))
+    notices.add(destination, notices.libraries_of(plugins, origins))
