@@ -1,5 +1,7 @@
 #include "client.hpp"
 
+#include "login/diagnosis.hpp"
+
 #include <mqb/sdk/broker/secrets.hpp>
 
 #include <filesystem>
@@ -14,7 +16,8 @@ constexpr std::string_view fetch_backoff = "fetch.queue.backoff.ms";
 bool has_fetch_backoff() { return rd_kafka_version() >= 0x02020000; }
 
 bool is_about_access(const std::vector<std::string>& pair) {
-    return pair[0].starts_with("security.") || pair[0].find("sasl.") != std::string::npos || pair[0].find("ssl.") != std::string::npos;
+    return pair[0].starts_with("security.") || pair[0].starts_with("https.") || pair[0].find("sasl.") != std::string::npos ||
+           pair[0].find("ssl.") != std::string::npos;
 }
 
 // librdkafka refuses some combinations of properties that are set, and cannot unset one.
@@ -30,18 +33,6 @@ bool conflicts(std::string_view default_name, const properties& options) {
            number("retries", number("message.send.max.retries", 1)) == 0;
 }
 
-// A connection that ends during the TLS or SASL handshake is reported with the same codes as a refusal.
-bool is_permanent(rd_kafka_resp_err_t error, std::string_view text) {
-    if (error == RD_KAFKA_RESP_ERR__SSL) return broker::is_certificate_error(text);
-    return text.find("Disconnected") == text.npos && text.find("transport failure") == text.npos;
-}
-
-std::string login_hint(std::string_view text) {
-    if (rd_kafka_version() >= 0x02060100 || text.find("SCRAM") == text.npos) return {};
-    return sdk::join("; Kafka 4 refuses every SCRAM login from librdkafka before 2.6.1, and this is ", rd_kafka_version_str(),
-                     ": see the README of the kafka plugin");
-}
-
 properties all_properties(const config& with, rd_kafka_type_t type, const properties& ours) {
     properties all{{"bootstrap.servers", with.url},
                    {"client.id", "mqbridge"},
@@ -54,7 +45,9 @@ properties all_properties(const config& with, rd_kafka_type_t type, const proper
     const auto add = [&](const char* name, const std::optional<std::string>& value) {
         if (value) all.push_back({name, *value});
     };
-    if (with.username || with.tls.is_on()) add("security.protocol", with.username ? "sasl_ssl" : "ssl");
+    const bool uses_sasl = with.username || with.has_token_source();
+    if (uses_sasl || with.tls.is_on()) add("security.protocol", uses_sasl ? "sasl_ssl" : "ssl");
+    if (with.has_token_source()) add("sasl.mechanism", "OAUTHBEARER");
     if (with.username) add("sasl.mechanism", "PLAIN");
     add("sasl.username", with.username);
     add("sasl.password", with.password);
@@ -71,6 +64,10 @@ properties all_properties(const config& with, rd_kafka_type_t type, const proper
         add(fetch_backoff.data(), "5");
     }
     const properties& options = reads ? with.consumer_options : with.producer_options;
+    if (rd_kafka_version() >= 0x02050000) add("enable.metrics.push", "false");
+    // librdkafka would shorten a longer backoff to its default maximum.
+    const int backoff_ms = broker::number_in<int>(value_of(options, "retry.backoff.ms").value_or("")).value_or(0);
+    if (rd_kafka_version() >= 0x02030000 && backoff_ms > 1000) add("retry.backoff.max.ms", std::to_string(backoff_ms));
     std::ranges::copy_if(ours, std::back_inserter(all), [&](const auto& pair) { return !conflicts(pair[0], options); });
     // The client for replies logs in as the other one does.
     std::ranges::copy_if(reads ? with.producer_options : with.consumer_options, std::back_inserter(all), is_about_access);
@@ -97,12 +94,36 @@ bool is_warning(int level, std::string_view facility, std::string_view text) {
     return level == 4 && !is_about_own_setting;
 }
 
+void forward_log(sdk::host_ref host, int level, std::string_view facility, std::string_view text) {
+    host.log(is_warning(level, facility, text) ? MQB_LOG_WARNING : MQB_LOG_DEBUG, facility, ": ", text);
+    // This error has no event. Its text includes the command, which may contain a password.
+    if (text.find("Kerberos ticket refresh failed: ") == std::string_view::npos) return;
+    const std::string_view reason =
+        text.ends_with("code 127") ? "it is not installed (Debian: krb5-user)" : text.substr(text.rfind(": ") + 2);
+    host.warning("kinit could not renew the Kerberos ticket: ", reason);
+}
+
 }  // namespace
 
 std::string set_property(const configuration& in, const std::string& name, const std::string& value) {
     char why[512];
     if (name == fetch_backoff && !has_fetch_backoff()) return {};
     return rd_kafka_conf_set(in.get(), name.c_str(), value.c_str(), why, sizeof why) == RD_KAFKA_CONF_OK ? "" : why;
+}
+
+configuration configure(const config& settings, rd_kafka_type_t type, const properties& defaults) {
+    configuration result(rd_kafka_conf_new());
+    for (const auto& pair : all_properties(settings, type, defaults))
+        if (const std::string why = set_property(result, pair[0], pair[1]); !why.empty()) throw sdk::bad_config(why);
+    return result;
+}
+
+std::string property_of(const rd_kafka_conf_t* source, const char* name) {
+    std::size_t size = 0;
+    if (rd_kafka_conf_get(source, name, nullptr, &size) != RD_KAFKA_CONF_OK) return {};
+    std::string value(size, '\0');
+    rd_kafka_conf_get(source, name, value.data(), &size);
+    return value.c_str();
 }
 
 void require(rd_kafka_error_t* error) {
@@ -113,9 +134,7 @@ void require(rd_kafka_error_t* error) {
 client::client(sdk::host_ref host, const config& with, rd_kafka_type_t type, const properties& ours, const broker::doorbell& bell)
     : host_(host), config_(with), bell_(bell), credentials_hash_(hash_of_credentials(with, type)) {
     with.check_files();
-    configuration made(rd_kafka_conf_new());
-    for (const auto& pair : all_properties(with, type, ours))
-        if (const std::string why = set_property(made, pair[0], pair[1]); !why.empty()) throw sdk::bad_config(why);
+    configuration made = configure(with, type, ours);
     rd_kafka_conf_set_events(made.get(), RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_LOG | RD_KAFKA_EVENT_ERROR | RD_KAFKA_EVENT_REBALANCE);
     char why[512];
     handle_.reset(rd_kafka_new(type, made.get(), why, sizeof why));
@@ -125,10 +144,12 @@ client::client(sdk::host_ref host, const config& with, rd_kafka_type_t type, con
     events_.reset(type == RD_KAFKA_CONSUMER ? rd_kafka_queue_get_consumer(get()) : rd_kafka_queue_get_main(get()));
     rd_kafka_set_log_queue(get(), events());
     ring_for(events());
+    if (with.has_token_source()) tokens_.emplace(host, with, get());
 }
 
 // After a topic was deleted librdkafka 2.0 may wait for ever for a partition of it. Nothing of ours is in its reach by now.
 client::~client() {
+    tokens_.reset();
     events_.reset();
     if (!handle_) return;
     try {
@@ -161,13 +182,7 @@ queue client::new_queue() const {
     return made;
 }
 
-std::string client::property(const char* name) const {
-    std::size_t size = 0;
-    if (rd_kafka_conf_get(rd_kafka_conf(get()), name, nullptr, &size) != RD_KAFKA_CONF_OK) return {};
-    std::string value(size, '\0');
-    rd_kafka_conf_get(rd_kafka_conf(get()), name, value.data(), &size);
-    return value.c_str();
-}
+std::string client::property(const char* name) const { return property_of(rd_kafka_conf(get()), name); }
 
 std::string client::cluster_id() const {
     char* const id = rd_kafka_clusterid(get(), 0);
@@ -184,6 +199,7 @@ bool client::is_answered(int timeout_ms) const {
 }
 
 void client::reach() {
+    if (tokens_) tokens_->require_token();
     for (broker::pace waited; rd_kafka_controllerid(get(), 100) < 0;) {
         while (next_event()) {}
         if (waited.is_due(std::chrono::milliseconds(config_.connect_timeout_ms)))
@@ -197,10 +213,10 @@ event client::next_event() {
         const char *facility = nullptr, *text = nullptr;
         int level = 0;
         if (rd_kafka_event_log(one.get(), &facility, &text, &level) == 0)
-            host_.log(is_warning(level, facility, text) ? MQB_LOG_WARNING : MQB_LOG_DEBUG, facility, ": ", text);
+            forward_log(host_, level, facility, text);
         else if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_ERROR)
             note(one.get());
-        else
+        else if (rd_kafka_event_type(one.get()) != RD_KAFKA_EVENT_OAUTHBEARER_TOKEN_REFRESH)
             return one;
     }
     if (is_reached_ && is_doubted_ && probe_.is_due(std::chrono::seconds(1))) probe();

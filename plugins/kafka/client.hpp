@@ -2,6 +2,7 @@
 #pragma once
 
 #include "config.hpp"
+#include "login/token_renewer.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
 
@@ -19,6 +20,10 @@ using partition_list = broker::owned<rd_kafka_topic_partition_list_t, rd_kafka_t
 
 // Why it is refused; empty: it is set.
 std::string set_property(const configuration& in, const std::string& name, const std::string& value);
+// The options of the route file override `defaults`. Throws bad_config.
+configuration configure(const config& settings, rd_kafka_type_t type, const properties& defaults);
+// Empty if it is unset or unknown.
+std::string property_of(const rd_kafka_conf_t* source, const char* name);
 // Frees it and throws disconnected, unless it is null.
 void require(rd_kafka_error_t* error);
 
@@ -68,6 +73,7 @@ private:
     const broker::doorbell& bell_;
     broker::owned<rd_kafka_t, rd_kafka_destroy> handle_;
     queue events_;
+    std::optional<token_renewer> tokens_;
     std::size_t credentials_hash_;
     bool defers_fatal_errors_ = false;
     std::string last_error_;

@@ -1,6 +1,7 @@
 #include "config.hpp"
 
 #include "client.hpp"
+#include "login/diagnosis.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
@@ -70,6 +71,7 @@ void config::check(std::uint32_t side) const {
     (void)start_position();
     check_properties("consumer_options", consumer_options);
     check_properties("producer_options", producer_options);
+    check_login(*this, side == MQB_SIDE_PUBLISHER ? RD_KAFKA_PRODUCER : RD_KAFKA_CONSUMER);
 }
 
 }  // namespace mqb::kafka

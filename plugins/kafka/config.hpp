@@ -1,6 +1,8 @@
 // config: what a route file may say about a kafka endpoint.
 #pragma once
 
+#include "login/settings.hpp"
+
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
@@ -18,7 +20,10 @@ struct config : broker::settings {
     std::string url, partitioner;
     sdk::name_field topic, partition;
     std::optional<sdk::name_field> partition_key;
-    std::optional<std::string> group_id, reply_topic, start, transactional_id;
+    std::optional<std::string> group_id, reply_topic, start, transactional_id, token_file;
+    std::optional<oauth2_settings> oauth2;
+    std::optional<msk_iam_settings> msk_iam;
+    std::map<std::string, std::string> sasl_extensions;
     std::optional<int> transaction_interval_ms, transaction_timeout_ms;
     properties consumer_options, producer_options;
     header_style reply_headers;
@@ -122,12 +127,23 @@ struct config : broker::settings {
                    option("producer_options", &config::producer_options)
                        .doc("librdkafka producer properties as `[name, value]` pairs. They override the plugin's defaults. An "
                             "input uses them to send replies."),
+                   option("oauth2", &config::oauth2)
+                       .doc("Logs in with tokens from an OAuth 2.0 or OIDC server, by the client credentials grant."),
+                   option("token_file", &config::token_file)
+                       .not_empty()
+                       .doc("Logs in with the OAUTHBEARER token in this file, which is read every second."),
+                   option("msk_iam", &config::msk_iam)
+                       .doc("Logs in to Amazon MSK with IAM. `{}` uses the credentials of the environment, a profile or a role."),
+                   option("sasl_extensions", &config::sasl_extensions)
+                       .doc("Names and values to send with a token, such as Confluent Cloud's `logicalCluster` and `identityPoolId`."),
                    option("shared", &config::shared)
                        .by_default(true)
                        .without_effect()
                        .doc("Accepted for compatibility with mq-bridge and has no effect. Each endpoint uses its own client.")) +
                settings::options();
     }
+
+    bool has_token_source() const noexcept { return oauth2 || token_file || msk_iam; }
 
     // All throw bad_config.
     void check(std::uint32_t side) const;

@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include "admin.hpp"
+#include "login/diagnosis.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
@@ -10,7 +11,7 @@ namespace mqb::kafka {
 consumer::consumer(const sdk::context& made, config with)
     : broker::consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
       names_source_(config_.source_metadata || sdk::environment_asks_for_source()), gaps_(made, config_.group_id.value_or("")) {
-    config_.warn_of_risks(host(), config_.url, false);
+    warn_of_login_risks(host(), config_);
     if (made.transaction() != 0)
         transaction_.emplace(made, config_);
     else if (config_.transactional_id || config_.transaction_interval_ms || config_.transaction_timeout_ms)

@@ -1,6 +1,7 @@
 #include "publisher.hpp"
 
 #include "admin.hpp"
+#include "login/diagnosis.hpp"
 
 #include <mqb/sdk/broker/association.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
@@ -27,7 +28,7 @@ publisher::publisher(const sdk::context& made, config with)
       topic_name_(config_.topic.has_tokens() ? "" : config_.topics(made.route())[0]),
       reply_topic_(config_.reply_topic.value_or(topic_name_ + ".replies")), guarantee_(made), path_(made.path()) {
     if (made.transaction() != 0 && promise(config_).has(MQB_EXACTLY_ONCE)) transaction_ = transaction::of_route(made.transaction());
-    config_.warn_of_risks(host(), config_.url, false);
+    warn_of_login_risks(host(), config_);
     if (acks_of(config_) == "0") host().warning("producer_options: acks=0 makes the route at most once");
     if (transaction_) return;
     order_on_request(made, promise(config_));

@@ -18,6 +18,8 @@ std::string_view view_of(const void* data, std::size_t size) { return {static_ca
 }  // namespace
 
 bool is_fault_of_a_record(rd_kafka_resp_err_t error) noexcept {
+    constexpr int invalid_different_record = -138;  // for the rest of a refused batch; headers before librdkafka 2.4 do not name it
+    if (static_cast<int>(error) == invalid_different_record) return true;
     return error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE || error == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE ||
            error == RD_KAFKA_RESP_ERR_INVALID_RECORD || error == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP;
 }

@@ -8,3 +8,4 @@ mqb_add_python_test(chaos.kafka_exactly_once brokers/kafka_exactly_once_test.py 
 mqb_add_python_test(chaos.kafka_faults brokers/kafka_faults_test.py PLUGINS kafka COST 70)
 mqb_add_python_test(e2e.kafka_replies brokers/kafka_replies_test.py PLUGINS kafka association SHARED kafka)
 mqb_add_python_test(e2e.kafka_transform brokers/kafka_transform_test.py PLUGINS kafka SHARED kafka)
+mqb_add_python_test(e2e.broker_kafka_logins brokers/kafka_logins_test.py PLUGINS kafka COST 30)

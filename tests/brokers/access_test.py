@@ -36,22 +36,6 @@ class NKey:
 
 
 class Access(routes.Case):
-    @routes.only_current
-    def test_M16_scram_on_kafka_4_needs_a_newer_library(self):
-        front = servers.free_port()
-        self.server = servers.Kafka(f"""advertised.listeners=PLAINTEXT://127.0.0.1:PORT,SCRAM://127.0.0.1:{front}
-listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SCRAM:SASL_PLAINTEXT
-sasl.enabled.mechanisms=SCRAM-SHA-512
-listener.name.scram.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;""", front=front)
-        extra = self.server.folder / "extra.conf"
-        extra.write_text(extra.read_text().replace(":PORT,", f":{self.server.port},"))
-        self.server.environ.update(MQB_KAFKA_LISTENER=f"SCRAM://127.0.0.1:{front}", MQB_KAFKA_SCRAM="SCRAM-SHA-512=[name=ada,password=sesame]")
-        self.enterContext(self.server)
-        login = {"username": "ada", "password": "sesame", "producer_options": [["security.protocol", "sasl_plaintext"], ["sasl.mechanism", "SCRAM-SHA-512"]]}
-        self.assert_connects("output", "before 2.6.1", **login)
-        self.use_current_library("librdkafka.so.1")
-        self.assert_delivered(self.send(["x"], self.server.output(self.name, **login)).ledgers()["r"], 1)
-
     def assert_connects(self, side, error=None, **fields):
         with self.subTest(side=side, **fields):
             endpoint = getattr(self.server, side)(self.name, **fields)
@@ -110,8 +94,11 @@ super.users=User:ANONYMOUS;User:ada
         self.enterContext(self.server)
         self.send(["a"], self.server.output(self.name, **login("OAUTHBEARER", enable_sasl_oauthbearer_unsecure_jwt="true", sasl_oauthbearer_config="principal=ada")))
         self.assertEqual(self.received(self.server.input(self.name, **login("GSSAPI", sasl_kerberos_keytab=keytab, sasl_kerberos_principal="ada"))), ["a"])
-        if servers.CURRENT:
-            self.use_current_library("librdkafka.so.1")
+        kerberos = login("GSSAPI", sasl_kerberos_keytab=keytab, sasl_kerberos_principal="ada")
+        with mock.patch.dict(os.environ, SASL_PATH=str(self.folder)):
+            self.assert_connects("input", "libsasl2-modules-gssapi-mit", **kerberos)
+        with mock.patch.dict(os.environ, PATH=str(self.folder), KRB5CCNAME=f"{self.folder}/no-tickets"):
+            self.assert_connects("input", "needs kinit .Debian: krb5-user", **kerberos)
         bob = login("SCRAM-SHA-512") | {"username": "bob", "password": "sesame", "group_id": "of-bob"}
         self.assert_connects("input", "Authentication failed", **bob | {"password": "wrong"})
         self.assert_connects("input", "Topic authorization failed", **bob)

@@ -1,11 +1,11 @@
 #!/bin/bash
-# Installs current releases of the servers, and of two client libraries, into MQB_BROKER_CACHE. Tests use them with MQB_SERVERS=current.
+# Installs current releases of the servers, and of Mosquitto's client library, into MQB_BROKER_CACHE. Tests use them with MQB_SERVERS=current.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/brokers/common.sh
 . "$here/common.sh"
 
-packages=(rabbitmq-server=4.2 mosquitto=2.0.20 librdkafka=2.14)
+packages=(rabbitmq-server=4.2 mosquitto=2.0.20)
 nats=github.com/nats-io/nats-server/v2@v2.11.9
 prefix=$MQB_BROKER_CACHE/current
 if [ "$(cat "$prefix.done" 2>/dev/null)" != "${packages[*]} $nats" ]; then

@@ -71,7 +71,7 @@ class Kafka(contract.Contract, routes.Case):
         code, ledger = running.end(), running.ledgers()["r"]
         self.assertEqual((code, ledger["state"]), (int(ledger["returned"] > 0), "stopped"), running.text)
 
-    def test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(self, attempts=3):
+    def test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(self):
         window, sent = {"middlewares": [{"buffer": {"max_messages": 10000, "max_delay_ms": 5000 if LONG else 1000}}]}, []
 
         def grows(name):
@@ -87,12 +87,6 @@ class Kafka(contract.Contract, routes.Case):
         grows("a")
         self.until(lambda: len(set(self.lines("a", "b"))) == len(sent))
         self.stop_competitor(hosts[0])
-        if attempts > 1 and "generation id is not valid" in hosts[0].text and "partitions lost" in hosts[0].text:
-            # librdkafka issue 4059 prevented the orderly revocation that this test is about. Nothing may be missing even so.
-            self.assertEqual(set(self.lines("a", "b")), set(sent))
-            self.doCleanups()
-            self.setUp()
-            return self.test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(attempts - 1)
         self.assertIn("partitions revoked: 4", hosts[0].text)
         self.assert_all(self.lines("a", "b"), sent, most_repeats=len(sent) // 2)
 
@@ -254,15 +248,18 @@ class Kafka(contract.Contract, routes.Case):
         self.send(["x"], self.server.output(self.name, producer_options=[["max.in.flight", "100"]]))
         self.assertEqual(self.received(self.server.input(self.name, consumer_options=[["message.max.bytes", "10000000"]])), ["x"])
 
+    def test_a_long_retry_backoff_is_not_shortened(self):
+        running = self.send(["x"], self.server.output(self.name, producer_options=[["retry.backoff.ms", "1100"]]))
+        self.assertNotIn("retry.backoff.max.ms", running.text)
+
     @routes.only_current
     def test_M21_the_group_protocol_of_kafka_4(self):
-        self.use_current_library("librdkafka.so.1")
         self.send(numbers(5), self.server.output(self.name))
         self.assert_all(self.received(self.server.input(self.name, consumer_options=[["group.protocol", "consumer"]])), numbers(5))
 
     def test_M21_a_broker_without_lz4_gets_uncompressed_records(self):
         topic, payload = self.topic().encode(), "x" * 2000
-        unknown, partition_0 = topic.upper(), b"\0\0\0\1\0\0\0\0"
+        unknown, partition_0 = topic.upper(), b"\2\0\0\0\0"  # a compact array of one partition
 
         def refuse_compressed(data):
             """A compressed batch goes to an unknown topic, and the error of that becomes UNSUPPORTED_FOR_MESSAGE_FORMAT."""

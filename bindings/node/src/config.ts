@@ -330,6 +330,24 @@ export interface _InputIbmMq {
   "source_metadata"?: boolean | Variable;
 }
 
+export interface _InputKafkaOauth2 {
+  "token_url": string;
+  "client_id": string;
+  "client_secret": string;
+  "scope"?: string;
+  "parameters"?: Record<string, string>;
+  "client_auth"?: "basic" | "body" | Variable;
+  "ca_file"?: string;
+}
+
+export interface _InputKafkaMskIam {
+  "region"?: string;
+  "profile"?: string;
+  "access_key"?: string;
+  "secret_key"?: string;
+  "session_token"?: string;
+}
+
 export interface _InputKafka {
   "brokers"?: string;
   "url"?: string;
@@ -343,6 +361,10 @@ export interface _InputKafka {
   "reply_headers"?: "standard" | "spring" | Variable;
   "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
   "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
+  "oauth2"?: _InputKafkaOauth2;
+  "token_file"?: string;
+  "msk_iam"?: _InputKafkaMskIam;
+  "sasl_extensions"?: Record<string, string>;
   "shared"?: boolean | Variable;
   "username"?: string;
   "password"?: string;
@@ -1002,6 +1024,10 @@ export interface _OutputKafka {
   "reply_headers"?: "standard" | "spring" | Variable;
   "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
   "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
+  "oauth2"?: _InputKafkaOauth2;
+  "token_file"?: string;
+  "msk_iam"?: _InputKafkaMskIam;
+  "sasl_extensions"?: Record<string, string>;
   "shared"?: boolean | Variable;
   "username"?: string;
   "password"?: string;

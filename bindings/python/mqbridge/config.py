@@ -335,6 +335,24 @@ _InputIbmMq = TypedDict("_InputIbmMq", {
     "source_metadata": "bool",
 }, total=False)
 
+_InputKafkaOauth2 = TypedDict("_InputKafkaOauth2", {
+    "token_url": Required["_String"],
+    "client_id": Required["_String"],
+    "client_secret": Required["_String"],
+    "scope": "_String",
+    "parameters": "Mapping[str, _String]",
+    "client_auth": "Literal['basic'] | Literal['body']",
+    "ca_file": "_String",
+}, total=False)
+
+_InputKafkaMskIam = TypedDict("_InputKafkaMskIam", {
+    "region": "_String",
+    "profile": "_String",
+    "access_key": "_String",
+    "secret_key": "_String",
+    "session_token": "_String",
+}, total=False)
+
 _InputKafka = TypedDict("_InputKafka", {
     "brokers": "_String",
     "url": "_String",
@@ -348,6 +366,10 @@ _InputKafka = TypedDict("_InputKafka", {
     "reply_headers": "Literal['standard'] | Literal['spring']",
     "consumer_options": "Sequence[Sequence[_String]] | Mapping[str, _String | float | bool]",
     "producer_options": "Sequence[Sequence[_String]] | Mapping[str, _String | float | bool]",
+    "oauth2": "_InputKafkaOauth2",
+    "token_file": "_String",
+    "msk_iam": "_InputKafkaMskIam",
+    "sasl_extensions": "Mapping[str, _String]",
     "shared": "bool",
     "username": "_String",
     "password": "_String",
@@ -1007,6 +1029,10 @@ _OutputKafka = TypedDict("_OutputKafka", {
     "reply_headers": "Literal['standard'] | Literal['spring']",
     "consumer_options": "Sequence[Sequence[_String]] | Mapping[str, _String | float | bool]",
     "producer_options": "Sequence[Sequence[_String]] | Mapping[str, _String | float | bool]",
+    "oauth2": "_InputKafkaOauth2",
+    "token_file": "_String",
+    "msk_iam": "_InputKafkaMskIam",
+    "sasl_extensions": "Mapping[str, _String]",
     "shared": "bool",
     "username": "_String",
     "password": "_String",

@@ -26,6 +26,25 @@ digest hmac(sdk::byte_view key, std::string_view text) {
     return out;
 }
 
+std::string timestamp_of(wall_clock::time_point now) {
+    const std::time_t seconds = wall_clock::to_time_t(now);
+    std::tm utc{};
+    std::string time(32, '\0');
+    time.resize(std::strftime(time.data(), time.size(), "%Y%m%dT%H%M%SZ", ::gmtime_r(&seconds, &utc)));
+    return time;
+}
+
+std::string scope_of(std::string_view time, std::string_view region, std::string_view service) {
+    return sdk::join(time.substr(0, 8), '/', region, '/', service, "/aws4_request");
+}
+
+std::string signature_of(std::string_view canonical, const credentials& as, std::string_view time, std::string_view region,
+                         std::string_view service) {
+    digest key = hmac(sdk::bytes_of("AWS4" + as.secret_key), time.substr(0, 8));
+    for (const std::string_view part : {region, service, std::string_view("aws4_request")}) key = hmac(key, part);
+    return hex(hmac(key, sdk::join("AWS4-HMAC-SHA256\n", time, '\n', scope_of(time, region, service), '\n', sha256_hex(canonical))));
+}
+
 }  // namespace
 
 std::string uri_encode(std::string_view text, bool keeps_slashes) {
@@ -64,10 +83,7 @@ std::string sha256_hex(std::string_view bytes) {
 }
 
 void sign(const signed_parts& request, const credentials& as, wall_clock::time_point now, parameters& headers) {
-    const std::time_t seconds = wall_clock::to_time_t(now);
-    std::tm utc{};
-    std::string time(32, '\0');
-    time.resize(std::strftime(time.data(), time.size(), "%Y%m%dT%H%M%SZ", ::gmtime_r(&seconds, &utc)));
+    const std::string time = timestamp_of(now);
     headers["x-amz-date"] = time;
     if (!as.session_token.empty()) headers["x-amz-security-token"] = as.session_token;
 
@@ -78,12 +94,25 @@ void sign(const signed_parts& request, const credentials& as, wall_clock::time_p
     }
     const std::string canonical =
         sdk::join(request.method, '\n', request.path, '\n', request.query, '\n', lines, '\n', names, '\n', request.payload_hash);
-    const std::string date = time.substr(0, 8), scope = sdk::join(date, '/', request.region, '/', request.service, "/aws4_request");
-    digest key = hmac(sdk::bytes_of("AWS4" + as.secret_key), date);
-    for (const std::string_view part : {request.region, request.service, std::string_view("aws4_request")}) key = hmac(key, part);
-    const std::string signature = hex(hmac(key, sdk::join("AWS4-HMAC-SHA256\n", time, '\n', scope, '\n', sha256_hex(canonical))));
+    const std::string scope = scope_of(time, request.region, request.service);
+    const std::string signature = signature_of(canonical, as, time, request.region, request.service);
     headers["authorization"] =
         sdk::join("AWS4-HMAC-SHA256 Credential=", as.access_key, '/', scope, ", SignedHeaders=", names, ", Signature=", signature);
+}
+
+std::string presign(const presigned_request& request, const credentials& as, wall_clock::time_point now) {
+    const std::string time = timestamp_of(now);
+    parameters query = request.query;
+    query["X-Amz-Algorithm"] = "AWS4-HMAC-SHA256";
+    query["X-Amz-Credential"] = sdk::join(as.access_key, '/', scope_of(time, request.region, request.service));
+    query["X-Amz-Date"] = time;
+    query["X-Amz-Expires"] = std::to_string(request.lifetime.count());
+    query["X-Amz-SignedHeaders"] = "host";
+    if (!as.session_token.empty()) query["X-Amz-Security-Token"] = as.session_token;
+    const std::string encoded = encode_parameters(query);
+    const std::string canonical = sdk::join("GET\n/\n", encoded, "\nhost:", request.host, "\n\nhost\n", sha256_hex(""));
+    const std::string signature = signature_of(canonical, as, time, request.region, request.service);
+    return sdk::join("https://", request.host, "/?", encoded, "&X-Amz-Signature=", signature);
 }
 
 }  // namespace mqb::aws

@@ -33,4 +33,14 @@ struct signed_parts {
 // `headers` has lower-case names and includes `host`. Adds the date, the session token and `authorization`.
 void sign(const signed_parts& request, const credentials& as, wall_clock::time_point now, parameters& headers);
 
+// A GET of the path /.
+struct presigned_request {
+    std::string_view host, region, service;
+    parameters query;
+    std::chrono::seconds lifetime;
+};
+
+// Returns an https URL that has the signature in its query.
+std::string presign(const presigned_request& request, const credentials& as, wall_clock::time_point now);
+
 }  // namespace mqb::aws
