@@ -1,0 +1,60 @@
+name: Test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+    inputs:
+      release:
+        description: Also build, test and upload the release files
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+concurrency:
+  group: test-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    name: ${{ matrix.architecture }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { architecture: x86_64, runner: ubuntu-24.04 }
+          - { architecture: aarch64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 240
+    container:
+      image: buildpack-deps:bookworm-scm # Debian 12 with git
+      options: --init --privileged --shm-size 1g # tests leave orphans to be reaped, and mount file systems
+    env:
+      LANG: C.UTF-8
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the linters and the compatibility tests read earlier releases
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2 # for the test servers that Debian lacks
+        with:
+          init-shell: none
+      # The workspace belongs to the runner's user, and the host trusts no plugin below another user's directory.
+      - run: ./dev copy-to /source
+      - run: ./dev test --all
+        working-directory: /source
+      - run: ./dev ci
+        if: matrix.architecture == 'x86_64'
+        working-directory: /source
+      - run: ./dev ci release
+        if: inputs.release
+        working-directory: /source
+      - uses: actions/upload-artifact@v4
+        if: inputs.release
+        with:
+          name: dist-${{ matrix.architecture }}
+          path: /source/build/dist
+          if-no-files-found: error
