@@ -21,7 +21,12 @@ namespace mqb::loading {
 namespace {
 
 constexpr std::size_t stack_size = 64 * 1024;
+#if defined(__aarch64__)
+// __builtin_trap raises SIGTRAP here, and SIGILL on x86-64.
+constexpr std::array handled{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP};
+#else
 constexpr std::array handled{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
+#endif
 std::atomic<bool> is_installed{false};
 
 // What runs after our handler of one signal: the newest first. A handler among them that calls what it had found, which is ours, gets
@@ -69,6 +74,7 @@ const char* signal_name(int signal) noexcept {
         case SIGILL: return "SIGILL";
         case SIGFPE: return "SIGFPE";
         case SIGABRT: return "SIGABRT";
+        case SIGTRAP: return "SIGTRAP";
         default: return "signal";
     }
 }
@@ -76,6 +82,7 @@ const char* signal_name(int signal) noexcept {
 struct registers {
     std::uintptr_t code = 0;
     std::uintptr_t stack = 0;
+    std::uintptr_t link = 0;  // on arm64, the return address of a leaf function such as memcpy is not on the stack
 };
 
 registers registers_of(const void* context) noexcept {
@@ -83,7 +90,7 @@ registers registers_of(const void* context) noexcept {
 #if defined(__x86_64__)
     return {static_cast<std::uintptr_t>(c.gregs[REG_RIP]), static_cast<std::uintptr_t>(c.gregs[REG_RSP])};
 #elif defined(__aarch64__)
-    return {c.pc, c.sp};
+    return {c.pc, c.sp, c.regs[30]};
 #else
     static_cast<void>(c);
     return {};
@@ -94,6 +101,7 @@ registers registers_of(const void* context) noexcept {
 // stack is read by a system call that fails where memory ends, instead of faulting.
 const char* library_of(const registers& r) noexcept {
     if (const char* name = library_at(r.code)) return name;
+    if (const char* name = library_at(r.link)) return name;
     std::array<std::uintptr_t, 512> words;
     for (std::size_t part = 0; part < 16; ++part) {
         iovec to{words.data(), sizeof words};
@@ -108,7 +116,7 @@ const char* library_of(const registers& r) noexcept {
 
 void say(int signal, const void* context) noexcept {
     line l;
-    l << "mqbridge: " << signal_name(signal);
+    l << crash_report_prefix.load() << "mqbridge: " << signal_name(signal);
     const thread_entry* entry = current_entry;
     const call_site* site = entry ? entry->site.load(std::memory_order_relaxed) : nullptr;
     if (site) {

@@ -16,6 +16,8 @@ void restore_crash_naming(const std::function<void(int signal)>& changed);
 
 // Where that line goes, and the one about a plugin that calls exit().
 inline constinit std::atomic<int> crash_report_descriptor{2};
+// What both lines start with, such as a journal priority. It must stay valid until the process ends.
+inline constinit std::atomic<const char*> crash_report_prefix{""};
 
 // Gives this thread a stack for signal handlers unless it has one. Every thread that enters a plugin gets one by itself.
 void ensure_signal_stack();

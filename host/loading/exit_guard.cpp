@@ -21,7 +21,7 @@ void on_exit() {
     std::string text =
         "mqbridge: " + (site ? site->text() + " called exit()" : std::string{"exit() was called outside of any plugin function"});
     if (site && !site->place->route.empty()) text += " (route " + site->place->route + ")";
-    text += '\n';
+    text = crash_report_prefix.load() + text + '\n';
     [[maybe_unused]] const ssize_t n = ::write(crash_report_descriptor, text.data(), text.size());
     ::_exit(1);
 }

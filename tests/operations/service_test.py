@@ -112,6 +112,12 @@ class Service(operations.Case):
             self.assertRegex(self.journal_of("absent.json", "--log-format", form), "(?m)^<3>.*absent.json")
         self.assertNotRegex(self.journal_of("routes.json", stream="1:1"), "(?m)^<")
 
+    def test_N14_a_crash_is_an_error_in_the_journal(self):
+        self.configure({"r": {"input": file("in"), "output": {"unstable": {"path": "out"}}}})
+        for fault, report in [("segfault", "SIGSEGV in plugin unstable"), ("exit", "called exit")]:
+            self.write("in", fault + "\n")
+            self.assertRegex(self.journal_of("routes.json"), f"(?m)^<3>mqbridge: .*{report}")
+
     def test_N14_the_status_has_the_route_states(self):
         manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
         manager.bind("\0" + self.name)

@@ -20,7 +20,7 @@ bool is_journal(int descriptor) {
 
 }  // namespace
 
-std::string_view journal_prefix(int descriptor, core::log_level level) {
+const char* journal_prefix(int descriptor, core::log_level level) {
     if (!is_journal(descriptor)) return "";
     switch (level) {
         case core::log_level::debug: return "<7>";

@@ -4,12 +4,11 @@
 #include "core/logger.hpp"
 
 #include <sstream>
-#include <string_view>
 
 namespace mqb::host {
 
 // A prefix such as "<4>", which the journal removes. Empty unless `descriptor` is the stream that JOURNAL_STREAM names.
-[[nodiscard]] std::string_view journal_prefix(int descriptor, core::log_level level);
+[[nodiscard]] const char* journal_prefix(int descriptor, core::log_level level);
 
 // While it lives, a message on std::cerr reaches the journal as a warning if it is labelled as one, and otherwise as an error.
 // Only the main thread may use std::cerr.
