@@ -5,7 +5,7 @@ set -Eeuo pipefail
 trap 'echo "failed in line $LINENO"; journalctl -b -u mqbridge -n 40 --no-pager' ERR
 
 eventually() {
-  for _ in {1..300}; do
+  for _ in {1..600}; do
     if "$@"; then return; fi
     sleep 0.1
   done
@@ -14,6 +14,7 @@ eventually() {
 }
 property() { systemctl show -P "$1" mqbridge; }
 has_property() { [[ $(property "$1") == "$2" ]]; }
+has_changed() { ! has_property "$@"; }
 has_logged() { [[ $(journalctl -b -u mqbridge -o cat -p "$1..$1") == *"$2"* ]]; }
 set_target() { sed -i "s|^TARGET=.*|TARGET=$1|" "$variables"; }
 delivers_to() {
@@ -28,8 +29,9 @@ child_variables() {
 }
 
 variables=/etc/mqbridge/environment
-rm -rf /etc/mqbridge /var/lib/mqbridge /home/data
-/root/postinst configure
+echo "the package installs a service that is not enabled"
+dpkg --install /root/mqbridge.deb /root/http.deb >/dev/null
+has_property UnitFileState disabled
 test "$(stat -c %a:%G $variables)" = 640:mqbridge
 install -d -o mqbridge /home/data
 touch /tmp/in
@@ -50,7 +52,7 @@ echo "a file that only root can read, a privileged port, /tmp and /home"
 { echo TARGET=/home/data/first && cat /root/syntax; } >$variables
 chmod 600 $variables
 mqbridge check /etc/mqbridge/routes.yaml --env-file $variables >/dev/null
-systemctl start mqbridge
+systemctl enable --quiet --now mqbridge
 eventually has_property StatusText '2 running'
 delivers_to /home/data/first
 parsed_by_systemd=$(child_variables)
@@ -80,9 +82,30 @@ eventually has_logged err 'reload refused'
 eventually has_property StatusText '2 running; the last reload failed'
 delivers_to /home/data/third
 
-echo "a restart after SIGKILL needs no environment file"
+echo "a crash is an error in the journal, and the restart needs no environment file"
 sed -i 's|.{TARGET}|/home/data/fourth|' /etc/mqbridge/routes.yaml
-kill -KILL "$host"
+kill -ABRT "$host"
+eventually has_logged err 'mqbridge: SIGABRT'
+delivers_to /home/data/fourth
+
+echo "the service restarts after SIGKILL"
+kill -KILL "$(property MainPID)"
+eventually has_property NRestarts 2
+delivers_to /home/data/fourth
+
+echo "root's commands find the service, and the status names a paused route"
+mqbridge pause send >/dev/null
+eventually has_property StatusText '1 paused (send), 1 running'
+mqbridge resume send >/dev/null
+
+echo "the host feeds the watchdog"
+eventually has_changed WatchdogTimestampMonotonic "$(property WatchdogTimestampMonotonic)"
+has_property NRestarts 2
+
+echo "an upgrade restarts the service"
+host=$(property MainPID)
+dpkg --install /root/mqbridge.deb >/dev/null
+has_changed MainPID "$host"
 delivers_to /home/data/fourth
 
 echo "an invalid route file is an error without a restart"
@@ -92,4 +115,9 @@ has_property ActiveState failed
 eventually has_logged err mqbridge-plugin-kafka
 
 systemd-analyze security --threshold=55 mqbridge | tail -n 1
+
+echo "a purge disables the service and keeps its state"
+dpkg --purge mqbridge mqbridge-plugin-http >/dev/null
+test ! -L /etc/systemd/system/multi-user.target.wants/mqbridge.service
+test -e /var/lib/mqbridge/format
 echo "service: passed"
