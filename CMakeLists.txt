@@ -30,6 +30,10 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON) # core and codec end in shared libraries
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 # GCC 12 calls the operator delete of a coroutine's frame that of another one, once it has put one into the other.
 add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-mismatched-new-delete>)
+# A fused multiply-add rounds once instead of twice, so results would differ from those on x86-64, whose base instruction set has none.
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    add_compile_options(-ffp-contract=off)
+endif()
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)

@@ -5,6 +5,7 @@ Run it with an interpreter that has both packages: pip install ./bindings/python
 
 import importlib
 import json
+import mmap
 import pathlib
 import statistics
 import subprocess
@@ -48,7 +49,7 @@ def print_memory() -> None:
             while route.status()["delivered"] < count:
                 time.sleep(0.05)
             pages = int(pathlib.Path("/proc/self/statm").read_text().split()[1])
-            print(f"after {count:,} messages: {pages / 256:.1f} MiB resident")
+            print(f"after {count:,} messages: {pages * mmap.PAGESIZE / 2**20:.1f} MiB resident")
 
 
 def main() -> None:

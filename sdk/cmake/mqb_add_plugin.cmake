@@ -69,16 +69,21 @@ function(mqb_add_plugin name)
     else()
         mqb_index_tool_()
         add_dependencies(${target} mqb_plugin_index)
+        set(indexer $<TARGET_FILE:mqb_plugin_index>)
+        if(CMAKE_CROSSCOMPILING)
+            list(PREPEND indexer ${CMAKE_CROSSCOMPILING_EMULATOR})
+        endif()
         add_custom_command(TARGET ${target} POST_BUILD
             COMMAND "${CMAKE_COMMAND}" -E env "ASAN_OPTIONS=detect_leaks=0:verify_asan_link_order=0"
-                $<TARGET_FILE:mqb_plugin_index> $<TARGET_FILE:${target}> "${index}" ${arg_OFFERS}
+                ${indexer} $<TARGET_FILE:${target}> "${index}" ${arg_OFFERS}
             BYPRODUCTS "${index}" VERBATIM)
         if(NOT arg_NO_INSTALL)
             # Once more at the place of installation, where the library may have been stripped.
             install(CODE "
                 set(mqb_installed \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/lib/mqbridge/plugins/libmqb_${name}\")
                 set(ENV{ASAN_OPTIONS} detect_leaks=0:verify_asan_link_order=0)
-                execute_process(COMMAND \"$<TARGET_FILE:mqb_plugin_index>\" \"\${mqb_installed}.so\" \"\${mqb_installed}.json\" ${arg_OFFERS}
+                set(mqb_indexer \"${indexer}\")
+                execute_process(COMMAND \${mqb_indexer} \"\${mqb_installed}.so\" \"\${mqb_installed}.json\" ${arg_OFFERS}
                     COMMAND_ERROR_IS_FATAL ANY)")
         endif()
     endif()
