@@ -1,4 +1,4 @@
-# Build the image from packaging/Containerfile and push it to your registry.
+# Build the image with ./dev release or packaging/Containerfile, and push it to your registry.
 image:
   repository: mqbridge
   tag: ""  # the chart's appVersion
