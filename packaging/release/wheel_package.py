@@ -48,6 +48,7 @@ def write_archive(root: Path, record_name: str, wheel: Path) -> None:
 
 
 def build(build: Path, dist: Path, version: str, plugins: Sequence[str]) -> None:
+    # tree.stage checks this tag. auditwheel suggests a later one, because it counts the versions of the bundled libstdc++ as external.
     tag = f"{PYTHON_TAG}-manylinux_{elf.GLIBC[0]}_{elf.GLIBC[1]}_{MACHINE}"
     metadata = f"mqbridge-{version}.dist-info"
     # The file is named after the interpreter that CMake found, and an earlier configuration may have left another one.

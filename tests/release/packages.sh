@@ -6,7 +6,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=tests/bare/system.sh
 . tests/bare/system.sh
 
-create_system ""
+create_system python3
 inside / 'apt-get -qq update && apt-get -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
   install python3-venv python3-psycopg2 nodejs npm >/dev/null'
 rm -rf "$system/app"
