@@ -5,6 +5,7 @@
 #   version           the library's version
 #   sha256, sources   the arguments of download.sh for a tar archive
 #   build PREFIX      runs in the unpacked archive, without its top directory; it installs lib/, include/ and licenses/ in PREFIX
+# A file NAME.patch beside the recipe is the standard input of `build`.
 # PREFIX/version is written last, and marks a complete build.
 set -euo pipefail
 tree=$(cd "$(dirname "$0")/.." && pwd)
@@ -16,12 +17,14 @@ die() {
 }
 
 name=$(basename "$1" .sh)
+patch=${1%.sh}.patch
+[[ -f $patch ]] || patch=/dev/null
 version='' sha256='' sources=()
 # shellcheck source=/dev/null
 . "$1"
 
 # Systems that share a home directory must not share a build.
-key=$({ cat "$1" && uname -m && ${CC:-cc} --version | sed -n 1p; } | sha256sum | cut -c1-12)
+key=$({ cat "$1" "$patch" && uname -m && ${CC:-cc} --version | sed -n 1p; } | sha256sum | cut -c1-12)
 prefix=$cache/libraries/$name-$version-$key
 
 build_once() {
@@ -39,7 +42,7 @@ build_once() {
     cd "$scratch"
     tar --extract --no-same-owner --strip-components 1 --file "$archive"
     build "$prefix"
-  ) >"$prefix.log" 2>&1
+  ) <"$patch" >"$prefix.log" 2>&1
   local status=$?
   set -e
   ((status == 0)) || die "cannot build $name $version. The end of $prefix.log is:

@@ -16,6 +16,7 @@ sha256=$debian_sha256,$npm_sha256
 # The Node.js client omits librdkafka's CMake files. A feature that is enabled explicitly is an error if its library is missing.
 build() {
   if [[ -d deps/librdkafka ]]; then cd deps/librdkafka || return; fi
+  patch --strip 1 --batch
   ./configure --no-download --enable-{curl,gssapi,lz4-ext,ssl,zlib,zstd} --disable-debug-symbols \
     --CFLAGS="-g1 -fstack-protector-strong -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2 -ffile-prefix-map=$PWD=librdkafka"
   make -C src -j "$(nproc)" librdkafka.a

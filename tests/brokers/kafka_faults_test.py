@@ -221,6 +221,20 @@ class Faults(exactly_once.Case):
             self.assertEqual(sorted(self.lines()[-len(lines) :]), lines)
             self.assertEqual(self.status(running)["counts"], {"source_gaps": gaps})
 
+    def test_N01_a_recreated_topic_is_read_although_its_leader_epoch_is_lower(self):
+        self.topic()
+        self.server.stop()  # a restart raises the epoch
+        self.server.start()
+        self.produce(numbers(10))
+        without_group = {"kafka": {"url": self.server.url(), "topic": self.name, "start": "earliest"}}
+        running = self.host(r=route(self.server.input(self.name), file("out")), other=route(without_group, file("other")))
+        self.until(lambda: self.committed() == 10 and len(self.lines("other")) == 10)
+        with self.frozen(running):
+            self.recreate(numbers(4, 10))
+        for name, path in (("r", "out"), ("other", "other")):
+            self.until(lambda path=path: running.wait_a_moment() and self.lines(path) == numbers(14))
+            self.assertEqual(self.status(running, name)["counts"], {"source_gaps": 1})
+
     def test_N01_a_topic_that_is_recreated_while_the_host_is_down_is_one_gap(self):
         running = self.reading(2)
         self.stop(running)
