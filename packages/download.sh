@@ -42,7 +42,7 @@ fetch() { # SOURCE TARGET
 if [[ -f $file ]] && is_pinned "$file"; then exit 0; fi
 file=$(realpath -m "$file")
 mkdir -p "${file%/*}" || die "cannot download $name: ${file%/*} is not writable."
-scratch=$(mktemp -d "$file.XXXXXX") || die "cannot download $name: ${file%/*} is not writable."
+scratch=$(mktemp -d -p "${file%/*}") || die "cannot download $name: ${file%/*} is not writable."
 trap 'rm -rf "$scratch"' EXIT
 
 failures=
