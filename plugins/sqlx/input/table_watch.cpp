@@ -2,6 +2,8 @@
 
 #include "checkpoint.hpp"
 
+#include <mqb/sdk/broker/url.hpp>
+
 #include <sys/stat.h>
 #include <cmath>
 #include <iomanip>
