@@ -1,5 +1,7 @@
 #include "connector.hpp"
 
+#include "trust_store.hpp"
+
 #include <mqb/sdk/broker/connect_error.hpp>
 
 #include <future>
@@ -18,9 +20,8 @@ void set_option(natsStatus status) {
 }
 
 void set_tls(natsOptions* to, const broker::tls_settings& tls) {
-    set_option(natsOptions_SetSecure(to, true));
+    set_option(tls.ca_file ? trust_only(to, tls.ca_file->c_str()) : natsOptions_SetSecure(to, true));
     set_option(natsOptions_SkipServerVerification(to, tls.accept_invalid_certs));
-    if (tls.ca_file) set_option(natsOptions_LoadCATrustedCertificates(to, tls.ca_file->c_str()));
     if (tls.cert_file) set_option(natsOptions_LoadCertificatesChain(to, tls.cert_file->c_str(), tls.key_file->c_str()));
 }
 

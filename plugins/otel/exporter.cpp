@@ -51,7 +51,10 @@ exporter::exporter(destination where, config settings)
 #if LIBCURL_VERSION_NUM >= 0x075700
     curl_easy_setopt(raw, CURLOPT_CA_CACHE_TIMEOUT, 0L);  // each connection reads ca_file again
 #endif
-    if (!where_.ca_file.empty()) curl_easy_setopt(raw, CURLOPT_CAINFO, where_.ca_file.c_str());
+    if (!where_.ca_file.empty()) {
+        curl_easy_setopt(raw, CURLOPT_CAINFO, where_.ca_file.c_str());
+        curl_easy_setopt(raw, CURLOPT_CAPATH, nullptr);  // the system's authorities
+    }
     curl_easy_setopt(raw, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(raw, CURLOPT_TIMEOUT, 10L);
     curl_easy_setopt(

@@ -1,9 +1,11 @@
 """contract: what holds on every broker. The test of each mixes it into a routes.Case and says how its protocol shares and broadcasts."""
 import base64
 import json
+import os
 import socket
 import time
 import urllib.parse
+from unittest import mock
 
 import bridging
 import servers
@@ -200,6 +202,10 @@ class Contract(Queues, bridging.Maintenance):
                 said += done.stdout + done.stderr
                 self.assertEqual(done.returncode == 0, error is None, done.stdout + done.stderr)
                 self.assertRegex(done.stdout + done.stderr, error or ".")
+        with self.subTest("ca_file replaces the system's authorities"), mock.patch.dict(os.environ, SSL_CERT_FILE=tls["ca_file"]):
+            done = self.check({"static": "x"}, server.output(self.name, **right | {"tls": stranger}), "--connect")
+            self.assertNotEqual(done.returncode, 0)
+            self.assertRegex(done.stdout + done.stderr, "(?i)verif|certificate")
         self.assert_rereads_secrets(server, right)
         running = self.host("--log-level", "debug", r=route(server.input(self.name, **right), file("out")), w=route(self.append([]), server.output(self.name, **right)))
         self.until_state(running)
