@@ -368,7 +368,7 @@ class Credentials(Case):
         self.send("1", http(stub, tls=tls))
         running = self.send("2", http(stub, tls=tls | {"ca_file": "stranger.pem"}), max_deliveries=1)
         self.assertEqual(stub.bodies(), ["1"])
-        self.assertIn("certificate", self.errors(running)[0])
+        self.assertRegex(self.errors(running)[0], "certificate is not trusted.*ca_file")
         self.assertIn("tls.ca_file: cannot use 'none.pem'", self.send("3", http(stub, tls={"ca_file": "none.pem"}), code=1).text)
 
     def test_http2_over_tls(self):

@@ -88,6 +88,8 @@ void transfer::end(CURLcode result) {
         response.error = was_sent ? sdk::join("no complete response within ", request.timeout.count(), " ms") : "the connection timed out";
     else if (result == CURLE_COULDNT_CONNECT && system_error != 0)
         response.error = "cannot connect: " + std::generic_category().message(system_error);
+    else if (result == CURLE_PEER_FAILED_VERIFICATION)
+        response.error = "the server's certificate is not trusted, has expired or names another host; for a private authority, set ca_file";
     else
         response.error = curl_easy_strerror(result);
 }
