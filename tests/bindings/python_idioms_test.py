@@ -3,6 +3,10 @@
 import asyncio
 import datetime
 import decimal
+import os
+import signal
+import subprocess
+import sys
 import types
 import unittest
 import unittest.mock
@@ -10,6 +14,33 @@ import unittest.mock
 import mqbridge
 from mqbridge import Consumer, Message, Publisher, Route
 from python_cases_test import PATIENCE, Case, Source
+
+EXIT_WITH_A_STOPPED_LOOP = """
+import asyncio, atexit, mqbridge
+mqbridge.configure(state_dir="child-state")
+atexit.register(lambda: print(route.status()["cause"]))
+entered = asyncio.Event()
+async def handler(_):
+    entered.set()
+    await asyncio.Event().wait()
+route = mqbridge.Route.from_config({"input": {"static": "a"}, "output": {"null": {}}}).with_handler(handler)
+loop = asyncio.new_event_loop()
+loop.run_until_complete(route.start_async())
+loop.run_until_complete(entered.wait())
+"""
+INTERRUPTED_SEND = """
+import asyncio, mqbridge, os, signal, socket, threading
+mqbridge.configure(state_dir="child-state")
+signal.signal(signal.SIGINT, signal.default_int_handler)
+closed_port = socket.socket()
+closed_port.bind(("127.0.0.1", 0))
+output = {"nats": {"url": f"nats://127.0.0.1:{closed_port.getsockname()[1]}", "subject": "a"}}
+publisher = mqbridge.Publisher.from_config(output, timeout_ms=600_000)
+async def send():
+    async with publisher:
+        await publisher.send_async("a")
+threading.Timer(0.5, os.kill, [os.getpid(), signal.SIGINT]).start()
+"""
 
 
 def run(coroutine):
@@ -85,6 +116,10 @@ class Handlers(Case):
         self.assertRaisesRegex(mqbridge.BridgeError, "event loop has ended", route.join)
         self.assertEqual((self.source.commits, route.status()["dead_lettered"]), (["nack", "nack"], 0))
 
+    def test_an_exit_does_not_wait_for_a_handler_on_a_stopped_loop(self):
+        cause = subprocess.check_output([sys.executable, "-c", EXIT_WITH_A_STOPPED_LOOP], text=True, timeout=PATIENCE)
+        self.assertIn("event loop has ended", cause)
+
     def test_N10_dates_and_decimals_are_written_exactly(self):
         result = {"at": datetime.datetime(2024, 1, 2, tzinfo=datetime.UTC), "sum": [decimal.Decimal("12345678901234567890.10")]}
         self.route("a").with_handler(lambda _: result).run()
@@ -111,6 +146,26 @@ class Endpoints(Case):
                         closing = asyncio.create_task(consumer.close_async())
                 await closing
                 self.assertEqual(seen, list("abcd"))
+
+        run(main())
+
+    @unittest.skipUnless(os.path.exists(os.environ.get("MQB_PLUGIN_PATH", "") + "/libmqb_nats.so"), "needs the nats plugin")
+    def test_ctrl_c_does_not_wait_for_the_timeout_of_a_send(self):
+        for call in ("with publisher: publisher.send('a')", "asyncio.run(send())"):
+            command = [sys.executable, "-c", INTERRUPTED_SEND + call]
+            done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
+            self.assertEqual(done.returncode, -signal.SIGINT, done.stderr)
+
+    def test_an_iterator_continues_after_a_timeout(self):
+        async def main():
+            queue = {"memory": {"topic": "late"}}
+            async with Publisher.from_config(queue) as publisher, Consumer.from_config(queue) as consumer:
+                messages, batches = aiter(consumer), consumer.batches_async()
+                for iterator in (messages, batches):
+                    with self.assertRaises(TimeoutError):
+                        await asyncio.wait_for(anext(iterator), 0.05)
+                await publisher.send_batch_async(["a", "b"])
+                self.assertEqual([message.text() for message in (await anext(messages), *await anext(batches))], ["a", "b"])
 
         run(main())
 

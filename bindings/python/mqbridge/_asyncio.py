@@ -4,11 +4,11 @@ import asyncio
 import contextlib
 import functools
 import threading
-from collections.abc import Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
 from concurrent.futures import Future, wait
 from typing import TypeVar
 
-from ._runtime import TICK_SECONDS
+from ._runtime import TICK_SECONDS, exiting
 
 T = TypeVar("T")
 
@@ -17,6 +17,16 @@ _starting = threading.Lock()
 
 class Interrupted(BaseException):
     """A handler was cancelled from outside, or its loop has ended. Its message is not at fault."""
+
+
+class ResumableIterator(AsyncIterator[T]):
+    """Unlike an asynchronous generator, it does not end when a wait for an item is cancelled."""
+
+    def __init__(self, next_item: Callable[[], Awaitable[T]]) -> None:
+        self._next_item = next_item
+
+    async def __anext__(self) -> T:
+        return await self._next_item()
 
 
 async def result_of(future: Future[T]) -> T:
@@ -54,6 +64,7 @@ async def _result_or_error(call: Awaitable[object]) -> object:
 
 def run_handler(call: Awaitable[object], loop: asyncio.AbstractEventLoop | None, is_abandoned: Callable[[], bool]) -> object:
     """Blocks until `call` has finished on `loop`, or on the package's own. Returns its result or exception, or raises Interrupted."""
+    is_callers_loop = loop is not None
     with _starting:
         loop = loop or _background_loop()
     coroutine = _result_or_error(call)
@@ -65,7 +76,7 @@ def run_handler(call: Awaitable[object], loop: asyncio.AbstractEventLoop | None,
             call.close()
         raise Interrupted from None
     while not future.done():
-        if loop.is_closed():
+        if loop.is_closed() or (is_callers_loop and exiting.is_set() and not loop.is_running()):
             raise Interrupted
         if is_abandoned():
             future.cancel()

@@ -4,11 +4,11 @@ import asyncio
 import contextlib
 import time
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from typing import Any, ClassVar, Self
 
 from . import _extensions, _runtime
-from ._asyncio import result_of
+from ._asyncio import ResumableIterator, result_of
 from ._errors import BridgeError, ConfigError, NonRetryableError, RetryableError
 from ._message import Message, Parts, pack, unpack
 from ._route import CLOSE_SECONDS
@@ -17,6 +17,7 @@ from ._runtime import Header, StrPath, logger, runtime
 Payload = Message | bytes | str
 POLL_SLICE_MS = 100  # other calls wait behind a poll
 IDLE_WARNING_MS = 5000  # how long an iteration waits before it reports unsettled batches
+INTERRUPTED_CALL_SECONDS = 1  # how long a close waits for a call whose caller has stopped waiting
 
 
 class _Endpoint:
@@ -26,6 +27,7 @@ class _Endpoint:
         self._handle = next(runtime().numbers)
         self._label, self._failure = f"{self._role} {self._handle}", ""
         self._closed: Future[list[Any]] | None = None
+        self._interrupted: Future[tuple[Header, Parts]] | None = None
         runtime().endpoints.add(self)
         _extensions.watch_route(self._label, lambda cause: setattr(self, "_failure", cause))
         try:
@@ -72,7 +74,12 @@ class _Endpoint:
         await self.close_async()
 
     async def _call_async(self, header: Header, parts: Parts | None = None) -> tuple[Header, Parts]:
-        return _checked(await result_of(self._request(header, parts)))
+        future = self._request(header, parts)
+        try:
+            return _checked(await result_of(future))
+        except asyncio.CancelledError:
+            self._interrupted = future
+            raise
 
     def _request(self, header: Header, parts: Parts | None = None) -> Future[tuple[Header, Parts]]:
         if self._closed or self._failure:
@@ -82,7 +89,12 @@ class _Endpoint:
         return future
 
     def _call(self, header: Header, parts: Parts | None = None) -> tuple[Header, Parts]:
-        return _checked(self._request(header, parts).result())
+        future = self._request(header, parts)
+        try:
+            return _checked(future.result())
+        except (KeyboardInterrupt, SystemExit):
+            self._interrupted = future
+            raise
 
     def _begin_closing(self) -> Callable[[], object]:
         closed = self._closed
@@ -96,7 +108,16 @@ class _Endpoint:
         if not closed:
             closed = self._closed = Future()
             runtime().request({"op": "close", "handle": self._handle}, release)
-        return lambda: [thread.join(CLOSE_SECONDS) for thread in closed.result()]
+        return lambda: self._wait_until_closed(closed)
+
+    def _wait_until_closed(self, closed: Future[list[Any]]) -> None:
+        """The close is queued behind an interrupted call. At exit the bridge completes it, but can no longer call Python objects."""
+        if self._interrupted and not _extensions.has_instances(self._label):
+            wait([self._interrupted], INTERRUPTED_CALL_SECONDS)
+            if not self._interrupted.done():
+                return
+        for thread in closed.result():
+            thread.join(CLOSE_SECONDS)
 
 
 def _checked(result: tuple[Header, Parts]) -> tuple[Header, Parts]:
@@ -229,7 +250,10 @@ class Consumer(_Endpoint):
         return (batch[0] for batch in self.batches(1))
 
     def __aiter__(self) -> AsyncIterator[Message]:
-        return (batch[0] async for batch in self.batches_async(1))
+        async def next_message() -> Message:
+            return (await self._next_batch(1))[0]
+
+        return ResumableIterator(next_message)
 
     def batches(self, max: int = 256) -> Iterator[list[Message]]:
         """Polls until the consumer is exhausted or closed. It acknowledges nothing."""
@@ -240,13 +264,8 @@ class Consumer(_Endpoint):
                 else:
                     self._warn_of_unsettled()
 
-    async def batches_async(self, max: int = 256) -> AsyncIterator[list[Message]]:
-        while not (self.exhausted or self._closed):
-            with self._ending_on_close():
-                if messages := await self.poll_async(max, IDLE_WARNING_MS):
-                    yield messages
-                else:
-                    self._warn_of_unsettled()
+    def batches_async(self, max: int = 256) -> AsyncIterator[list[Message]]:
+        return ResumableIterator(lambda: self._next_batch(max))
 
     def commit(self) -> None:
         """Acknowledges every batch that has been polled."""
@@ -269,6 +288,14 @@ class Consumer(_Endpoint):
 
     async def nack_async(self, token: int | None = None) -> None:
         await self._settle_async(self._tokens.copy() if token is None else [token], False)
+
+    async def _next_batch(self, max: int) -> list[Message]:
+        while not (self.exhausted or self._closed):
+            with self._ending_on_close():
+                if messages := await self.poll_async(max, IDLE_WARNING_MS):
+                    return messages
+                self._warn_of_unsettled()
+        raise StopAsyncIteration
 
     def _receive(self, max: int, deadline: float) -> Future[tuple[Header, Parts]]:
         if max < 1:

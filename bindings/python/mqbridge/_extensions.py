@@ -214,6 +214,10 @@ def watch_route(route: str, on_failure: Callable[[str], None]) -> None:
     _watchers[route] = on_failure
 
 
+def has_instances(route: str) -> bool:
+    return any(instance.route == route for instance in list(_instances.values()))
+
+
 def close_instances(route: str) -> list[threading.Thread]:
     """Returns their threads, which end after `close`."""
     _watchers.pop(route, None)

@@ -23,6 +23,7 @@ StrPath = str | os.PathLike[str]
 logger = logging.getLogger("mqbridge")
 LEVELS = {"debug": 1, "info": 2, "warn": 3, "warning": 3, "error": 4}
 TICK_SECONDS = 0.1
+exiting = threading.Event()
 
 # Other modules add to these.
 receivers: dict[str, Receiver] = {}  # by operation
@@ -109,6 +110,7 @@ class Runtime:
         """Daemon threads still run at this point, so the routes can finish what is in flight."""
         if os.getpid() != self._process:
             return
+        exiting.set()
         try:
             for group in (self.routes, self.endpoints):  # handlers may use publishers until their routes have stopped
                 for wait in [one._begin_closing() for one in list(group)]:
