@@ -174,16 +174,19 @@ core::result<void> dead_letter_source::record_entries(core::settle_call& c) {
     if (!archive_) return core::failure{status::disconnected, file_.string() + ": is not open"};
     auto& from = *static_cast<batch*>(c.batch);
     std::vector<std::int64_t> gone;
+    std::vector<std::string_view> replayed;
     std::vector<letter_archive::attempt> failed;
     for (std::uint32_t i = 0; i < c.entries.count; ++i) {
         const core::settle_entry entry = c.entries.copy(i);
-        if (entry.what == core::disposition::ack)
+        if (entry.what == core::disposition::ack) {
             gone.push_back(from.ids.at(entry.index));
-        else
+            replayed.push_back(from.messages.at(entry.index).payload.text());
+        } else {
             failed.push_back({from.ids.at(entry.index), cleaned(entry.reason), now_ns()});
+        }
     }
     if (!gone.empty())
-        if (auto removed = archive_->remove(gone); !removed) return removed;
+        if (auto removed = archive_->remove(gone, replayed); !removed) return removed;
     if (!failed.empty())
         if (auto added = archive_->add_attempts(failed); !added) return added;
     for (std::uint32_t i = 0; i < c.entries.count; ++i) from.settled[c.entries[i].index] = true;

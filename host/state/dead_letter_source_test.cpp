@@ -1,6 +1,7 @@
 #include "host/state/dead_letter_source.hpp"
 
 #include "host/state/database.hpp"
+#include "host/state/letter_edits.hpp"
 #include "host/state/sqlite_dead_letters.hpp"
 #include "host/state/state_test.hpp"
 
@@ -116,6 +117,23 @@ TEST_CASE("an acknowledged letter is gone; one given back or refused stays with 
     CHECK(again.messages[0].delivery_count == 3);
     again.source.free_batch(again.batch);
     again.close();
+}
+
+TEST_CASE("a letter that is edited during its replay stays, with its original") {
+    filled_store store{3};
+    auto archive = letter_archive::open(store.file);
+    REQUIRE(archive.has_value());
+    REQUIRE(edit_payload(archive->store(), 2, std::string{}).has_value());
+    REQUIRE(edit_payload(archive->store(), 3, std::nullopt).has_value());
+    replay run{store};
+    CHECK(run.receive(10) == "payload 1,,");
+    REQUIRE(edit_payload(archive->store(), 1, "late").has_value());
+    for (std::uint32_t index = 0; index < 3; ++index) CHECK(run.settle(index, disposition::ack) == status::ok);
+    run.source.free_batch(run.batch);
+    run.close();
+    CHECK(stored(store.file).size() == 1);
+    CHECK(left_in(store).starts_with("1:1:edited during a replay"));
+    CHECK(original_payload(archive->store(), 1).value().value() == "payload 1");
 }
 
 TEST_CASE("a replay takes what the filter names, up to its limit, and nothing that comes after its begin") {

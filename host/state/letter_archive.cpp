@@ -195,12 +195,21 @@ void letter_archive::give_back() {
     (void)in_->run("PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
-result<void> letter_archive::remove(std::span<const std::int64_t> ids) {
+result<void> letter_archive::remove(std::span<const std::int64_t> ids, std::span<const std::string_view> replayed) {
     if (!in_->run("BEGIN IMMEDIATE")) return undo();
     {
         statement erase{*in_, "DELETE FROM letters WHERE id = ?1"};
-        for (const std::int64_t id : ids)
-            if (!erase.bind(1, id).run()) return undo();
+        statement keep_edited{
+            *in_,
+            "UPDATE letters SET may_have_arrived = 1, error = 'edited during a replay, which processed the earlier payload;"
+            " replay it to send the edit too, or purge it' WHERE id = ?1 AND payload IS NOT ?2"};
+        for (std::size_t i = 0; i < ids.size(); ++i) {
+            if (!replayed.empty()) {
+                if (!keep_edited.bind(1, ids[i]).bind_bytes(2, replayed[i]).run()) return undo();
+                if (in_->changes() != 0) continue;
+            }
+            if (!erase.bind(1, ids[i]).run()) return undo();
+        }
     }
     if (!in_->run("COMMIT")) return undo();
     return {};

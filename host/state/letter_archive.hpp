@@ -37,7 +37,8 @@ public:
     // disk, and gives back the room that it has won. After a fault some may be gone; then its text says how many.
     [[nodiscard]] core::result<std::uint64_t> purge(const letter_filter& filter);
     // Removes these for good; durable when it answers. Ids that are not there any more are no fault.
-    [[nodiscard]] core::result<void> remove(std::span<const std::int64_t> ids);
+    // With `replayed`, which has a payload for each id, a letter whose payload differs by now stays, with an error that explains it.
+    [[nodiscard]] core::result<void> remove(std::span<const std::int64_t> ids, std::span<const std::string_view> replayed = {});
 
     // Another attempt at a letter has failed.
     struct attempt {

@@ -1,5 +1,6 @@
 #include "host/state/sqlite_dead_letters.hpp"
 
+#include "host/state/letter_edits.hpp"
 #include "host/state/letter_tables.hpp"
 #include "host/state/state_test.hpp"
 
@@ -424,4 +425,27 @@ TEST_CASE("the store without repeats skips only an equal message of the same rou
     CHECK(bury_once("other", {0, 1}) == 4);
     CHECK(store.bury(test_letters{0, 1}.letters) == status::ok);
     CHECK(stored(file).size() == 5);
+}
+
+TEST_CASE("a store without repeats recognises an edited dead letter by its original payload") {
+    const scratch_folder folder;
+    const fs::path file = folder.path() / "letters.db";
+    opened_store store{file};
+    store.of_route = store.all->without_repeats()->open("orders", 0, store.side.box, store.side.log);
+    test_letters batch{1, 3};
+    batch.messages[1].payload = {};
+    REQUIRE(store.bury(batch.letters) == status::ok);
+    auto archive = letter_archive::open(file);
+    REQUIRE(archive.has_value());
+    REQUIRE(edit_payload(archive->store(), 1, "corrected").has_value());
+    REQUIRE(edit_payload(archive->store(), 2, "no longer null").has_value());
+
+    REQUIRE(store.bury(batch.letters) == status::ok);
+    CHECK(stored(file).size() == 3);
+    CHECK(archive->content(1).value().value().payload.value() == "corrected");
+    CHECK_FALSE(original_payload(archive->store(), 2).value().has_value());
+
+    batch.messages[0].payload = bytes_of("corrected");
+    REQUIRE(store.bury(batch.letters) == status::ok);
+    CHECK(stored(file).size() == 4);
 }
