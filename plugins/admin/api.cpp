@@ -9,6 +9,7 @@
 #include <boost/url/parse.hpp>
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 
 namespace mqb::admin {
@@ -46,6 +47,41 @@ bool is_valid_utf8(const json::value& content) {
     return !invalid;
 }
 
+// Whether a caller would expect this parameter to narrow a replay: a variant of `id`, or a filter of the list or the command line.
+bool resembles_selection(std::string name) {
+    constexpr std::array<std::string_view, 13> selectors{"id",       "ids",   "letter", "letters", "search", "group", "after",
+                                                         "endpoint", "class", "since",  "until",   "error",  "limit"};
+    for (char& character : name) character = static_cast<char>(std::tolower(static_cast<unsigned char>(character)));
+    return std::ranges::count(selectors, name.substr(0, name.find('['))) != 0;
+}
+
+bool is_known_parameter(std::string_view path, std::string_view name) {
+    if (name == "route") return true;
+    if (path == "/api/letters") return name == "after" || name == "search" || name == "group";
+    if (path == "/api/pause" || path == "/api/resume" || path == "/api/groups") return false;
+    return name == "id" || (name == "all" && path == "/api/delete");
+}
+
+// Returns the problem if ignoring a parameter could change dead letters that the caller did not mean. Other unknown parameters, such as
+// cache busters, stay valid for compatibility and are added to `ignored`.
+std::optional<std::string> check_parameters(const boost::urls::url_view& url, json::array& ignored) {
+    const std::string path = url.path();
+    const bool is_strict = path == "/api/edit" || path == "/api/restore" || path == "/api/delete";
+    const bool replays_all = path == "/api/replay" && !url.params().contains("id");
+    for (const auto& argument : url.params()) {
+        const std::string name(argument.key);
+        if (name.empty()) continue;
+        if (is_known_parameter(path, name)) {
+            if (!is_valid_utf8(json::value(std::string(argument.value)))) return sdk::join("The parameter ", name, " is not UTF-8.");
+        } else if (is_strict || (replays_all && resembles_selection(name))) {
+            return sdk::join(path, " has no parameter ", name, ". Select dead letters with id=ID.");
+        } else if (is_valid_utf8(json::value(name))) {
+            ignored.emplace_back(name);
+        }
+    }
+    return std::nullopt;
+}
+
 // Copies the parameters and the body into the request for the host. Returns the problem if they are not valid.
 std::optional<std::string> add_arguments(const boost::urls::url_view& url, const std::string& body, json::object& command) {
     json::array ids;
@@ -61,13 +97,8 @@ std::optional<std::string> add_arguments(const boost::urls::url_view& url, const
     }
     const std::string path = url.path();
     if ((path == "/api/edit" || path == "/api/restore") && ids.size() != 1) return "Select one dead letter with id=ID.";
-    const bool has_search = command.contains("search") || command.contains("group");
-    if (path == "/api/replay" && has_search) return "A replay selects dead letters only with id=ID.";
-    if (path == "/api/delete") {
-        const bool has_selection = !ids.empty() || parameter(url, "all") == "true";
-        const bool has_list_filter = has_search || command.contains("after");
-        if (!has_selection || has_list_filter) return "Select dead letters only with id=ID, or all of the route's with all=true.";
-    }
+    if (path == "/api/delete" && ids.empty() && parameter(url, "all") != "true")
+        return "Select dead letters with id=ID, or all of the route's with all=true.";
     if (path == "/api/edit") {
         if (body.empty())
             return "The new payload, which is the body of the request, is empty. Use mqbridge dlq edit to store an empty one.";
@@ -108,8 +139,13 @@ void api::handle(const request& one, const responder& respond) const {
 
     if (auto refusal = access_.check_token(one)) return respond(std::move(*refusal));
     json::object question{{"do", path.substr(std::string_view("/api/").size())}, {"route", route}};
+    json::array ignored;
+    if (const auto problem = check_parameters(*url, ignored)) return respond({400, *problem + '\n'});
     if (const auto problem = add_arguments(*url, one.body, question)) return respond({400, *problem + '\n'});
-    ask(question, respond, as_json);
+    ask(question, respond, [ignored](json::object& result) {
+        if (!ignored.empty()) result["ignored_parameters"] = ignored;
+        return as_json(result);
+    });
 }
 
 void api::handle_public(const request& one, std::string_view path, const responder& respond) const {
