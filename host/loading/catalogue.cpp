@@ -74,7 +74,10 @@ void plugin_catalogue::examine(candidate& c) {
     if (std::string why = fault_in_file(c.found.file, c.facts); !why.empty()) return refuse(c, std::move(why));
     if (!c.found.is_named) {
         std::string why = fault_in_owners(c.found.file, options_.binary, c.found.is_beside_binary);
-        if (!why.empty()) return refuse(c, "is not trusted: " + why);
+        if (!why.empty()) {
+            c.why = "is not trusted: " + why;
+            return warn(untrusted_warning(c.found.file, options_.binary, c.found.is_beside_binary));
+        }
     }
     take_index(c);
     if (c.is_described && c.about.draft != MQB_ABI_DRAFT)

@@ -71,7 +71,8 @@ std::vector<search_place> search_places(const search_options& options) {
     }
     // A packaged host also finds the plugins that `cmake --install` puts under its default prefix.
     if (options.prefix == "/usr") all.push_back({"/usr/local/lib/mqbridge/plugins", false});
-    if (!options.prefix.empty()) all.push_back({options.prefix / "lib/mqbridge/plugins", false});
+    const bool is_own_prefix = options.binary.parent_path() == options.prefix / "bin";
+    if (!options.prefix.empty()) all.push_back({options.prefix / "lib/mqbridge/plugins", is_own_prefix});
     if (!options.data_home.empty()) all.push_back({options.data_home / "mqbridge/plugins", false});
 
     std::vector<search_place> out;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <optional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -47,6 +48,12 @@ std::optional<uid_t> owner_of(const fs::path& path) {
     return s.st_uid;
 }
 
+std::string quoted_for_shell(const fs::path& path) {
+    std::string word = "'";
+    for (const char character : path.string()) word += character == '\'' ? std::string{"'\\''"} : std::string(1, character);
+    return word + '\'';
+}
+
 }  // namespace
 
 std::string fault_in_owners(const fs::path& file, const fs::path& binary, bool beside_binary) {
@@ -65,6 +72,27 @@ std::string fault_in_owners(const fs::path& file, const fs::path& binary, bool b
         if (dir == dir.parent_path()) break;
     }
     return {};
+}
+
+std::string untrusted_warning(const fs::path& file, const fs::path& binary, bool beside_binary) {
+    const std::optional<uid_t> builder = beside_binary ? owner_of(binary) : std::nullopt;
+    const std::string effect = "plugins in " + file.parent_path().string() + " are not loaded, because another user could replace them; ";
+    std::error_code ignored;
+    std::set<std::string> operands;
+    for (const fs::path& start : {fs::canonical(file, ignored), fs::absolute(file, ignored)}) {
+        for (fs::path path = start;; path = path.parent_path()) {
+            const std::string fault = fault_in(path, builder);
+            if (fault.ends_with("-writable"))
+                operands.insert(path == start ? quoted_for_shell(fs::canonical(path.parent_path(), ignored)) + "/libmqb_*"
+                                              : quoted_for_shell(fs::canonical(path, ignored)));
+            else if (!fault.empty())
+                return effect + "they and the directories above them must belong to you or to root";
+            if (path == path.parent_path()) break;
+        }
+    }
+    std::string warning = effect + "install them elsewhere, or run: chmod go-w";
+    for (const std::string& operand : operands) warning.append(" ").append(operand);
+    return warning;
 }
 
 }  // namespace mqb::loading
