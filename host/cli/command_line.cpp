@@ -118,10 +118,11 @@ void add_new(CLI::App& app, new_plugin_options& into) {
     plugin.add_option("directory", into.directory, "A new or empty directory for the project (default: NAME)")->type_name("DIR");
 }
 
-// Adds --env-file to every command that loads plugins. The files are read before the parser checks for required arguments.
+// Adds --env-file to every command that loads plugins or finds a state directory.
+// The files are read before the parser checks for required arguments.
 void add_env_file_options(CLI::App& command) {
     for (CLI::App* subcommand : command.get_subcommands([](CLI::App*) { return true; })) add_env_file_options(*subcommand);
-    if (command.get_option_no_throw("--plugin-dir") == nullptr) return;
+    if (command.get_option_no_throw("--plugin-dir") == nullptr && command.get_option_no_throw("--state-dir") == nullptr) return;
     const auto open_files = [&command](const std::vector<std::string>& files) {
         env_files::of_process().open(files);
         const bool accepts_route_variables = command.get_name() == "run" || command.get_name() == "check";

@@ -61,6 +61,8 @@ void add_dlq(CLI::App& app, state_words& into) {
     dlq.require_subcommand(1);
     CLI::App& list = add_command(dlq, "list", "List dead letters, oldest first", "mqbridge dlq list --class refused --json");
     add_selection(list, into.list.which);
+    list.add_option("--search", into.list.search, "Select dead letters whose error or payload contains this text (case-insensitive)")
+        ->type_name("TEXT");
     list.add_flag("--json", into.list.json, for_scripts);
     CLI::App& show = add_command(dlq, "show", "Show one dead letter with its metadata and payload", "mqbridge dlq show 17");
     show.add_option("id", into.show.id, "Id of the dead letter, as printed by dlq list")->required()->type_name("ID");

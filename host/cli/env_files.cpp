@@ -1,13 +1,16 @@
 #include "host/cli/env_files.hpp"
 
 #include "host/config/env_file.hpp"
-#include "host/config/secret_file.hpp"
 
 #include <fmt/format.h>
 
 #include <sys/stat.h>
 #include <unistd.h>
 #include <atomic>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
 
 namespace mqb::host {
 
@@ -21,6 +24,18 @@ std::string modification_stamp(const std::string& path) {
     return fmt::format("{} {} {}.{}", facts.st_ino, facts.st_size, facts.st_mtim.tv_sec, facts.st_mtim.tv_nsec);
 }
 
+// Waits until the writer has closed the pipe.
+core::result<std::string> read_env_pipe(const std::string& path) {
+    std::string text(max_env_file_bytes + 1, '\0');
+    std::ifstream stream{path, std::ios::binary};
+    stream.read(text.data(), static_cast<std::streamsize>(text.size()));
+    if (!stream.eof()) {
+        const std::string cause = stream ? fmt::format("is larger than {} bytes", max_env_file_bytes) : std::strerror(errno);
+        return core::failure{core::status::bad_config, fmt::format("{} cannot be read: {}", path, cause)};
+    }
+    return text.substr(0, static_cast<std::size_t>(stream.gcount()));
+}
+
 }  // namespace
 
 env_files& env_files::of_process() {
@@ -32,7 +47,9 @@ void env_files::open(const std::vector<std::string>& arguments) {
     for (const std::string& argument : arguments) {
         const bool is_optional = argument.size() > 1 && argument.starts_with('-');
         const std::string path = argument.substr(is_optional ? 1 : 0);
-        files_.push_back({path, modification_stamp(path), {}, is_optional});
+        files_.push_back({path, modification_stamp(path), {}, std::nullopt, is_optional});
+        std::error_code ignored;
+        if (std::filesystem::is_fifo(path, ignored)) files_.back().piped_text.emplace(read_env_pipe(path));
     }
     config::environment variables = read_all();
     // An inherited variable with the file's own value follows the file, because a service manager has read it from there.
@@ -59,14 +76,15 @@ std::set<std::string> env_files::reload() {
 std::vector<std::string> env_files::paths() const {
     std::vector<std::string> names;
     names.reserve(files_.size());
-    for (const file& source : files_) names.push_back(source.path);
+    for (const file& source : files_)
+        if (!source.piped_text) names.push_back(source.path);
     return names;
 }
 
 void env_files::read_file(file& source) {
     diagnostics_.in_file(source.path);
     const std::string stamp = modification_stamp(source.path);
-    const auto text = config::read_small_file(source.path, max_env_file_bytes);
+    const auto text = source.piped_text ? source.piped_text.value() : config::read_small_file(source.path, max_env_file_bytes);
     if (text) {
         source.variables = config::parse_env_file(*text, source.path, diagnostics_);
         source.stamp = stamp;

@@ -3,8 +3,10 @@
 
 #include "host/config/environment.hpp"
 #include "host/config/finding.hpp"
+#include "host/config/secret_file.hpp"
 
 #include <list>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -24,6 +26,7 @@ public:
     void commit() { committed_ = applied_; }
     void restore() { apply(committed_); }
 
+    // Of the files that a reload reads again.
     [[nodiscard]] std::vector<std::string> paths() const;
     // Of the last `open` or `reload`.
     [[nodiscard]] const config::findings& diagnostics() const noexcept { return diagnostics_; }
@@ -33,6 +36,7 @@ private:
         std::string path;
         std::string stamp;  // of the version whose values are known or inherited
         config::environment variables;
+        std::optional<core::result<std::string>> piped_text;  // a pipe is read only once
         bool is_optional = false;
     };
 

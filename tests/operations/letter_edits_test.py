@@ -60,12 +60,33 @@ class CommandLine(Case):
         ours, theirs = pty.openpty()
         self.addCleanup(os.close, ours)
         self.addCleanup(os.close, theirs)
-        for editor, code, expected in (("false", 2, b"too long"), (r"sed -i 's/ long/\n/'", 0, b"too")):
+        overtaken = f"'{bridge.BINARY}' dlq edit 1 --payload other; sed -i s/too/mine/"
+        for editor, code, expected in (("false", 2, b"too long"), (r"sed -i 's/ long/\n/'", 0, b"too"), (overtaken, 1, b"other")):
             environment = bridge.environment() | {"VISUAL": editor}
             command = [bridge.BINARY, "dlq", "edit", "1"]
             done = subprocess.run(command, cwd=self.folder, env=environment, stdin=theirs, timeout=bridge.PATIENCE, check=False)
             self.assertEqual((done.returncode, self.payload()), (code, expected))
         self.assertEqual(list(self.folder.glob("state/edit-*")), [])
+
+    def test_a_failed_replay_keeps_the_edit_and_the_original(self):
+        self.refuse("too long", "another one")
+        self.dlq("edit", 1, "--payload", "still too long")
+        for options in ((), ("--unchanged",), ("--force",)):
+            self.dlq("replay", 1, *options, code=1)
+            self.assertEqual((self.payload(), self.payload("--original")), (b"still too long", b"too long"))
+        self.assertEqual(["(edited)" in line for line in self.dlq("list").splitlines()[1:]], [True, False])
+
+    def test_an_edit_does_not_advise_a_replay_that_would_skip_the_letter(self):
+        self.refuse("too long")
+        with contextlib.closing(sqlite3.connect(self.folder / "state" / "letters.db")) as database, database:
+            database.execute("UPDATE letters SET source = json_set(source, '$.needs_handler', json('true'))")
+        self.assertIn("from the application", self.dlq("edit", 1, "--payload", "x"))
+
+    def test_the_list_searches_payloads_and_limits_the_matches(self):
+        self.refuse(*(f"order {n} {'usual' if n % 400 else 'rare'}" for n in range(1, 1202)))
+        for options, expected in (((), [400, 800, 1200]), (("--limit", 2), [400, 800]), (("--route", "other"), [])):
+            self.assertEqual([letter["id"] for letter in json.loads(self.dlq("list", "--search", "RARE", "--json", *options))], expected)
+        self.assertEqual(self.dlq("list", "--search", "absent"), "no dead letters\n")
 
     def test_N13_an_unparsable_record_is_replayed_once_it_is_edited(self):
         self.write("in.csv", 'a,b\n1,"2\n')
@@ -100,6 +121,16 @@ class Http(Case):
         self.post("delete?route=other&all=true")
         self.assertEqual(self.payload(), b"too long")
 
+    def test_a_mistaken_parameter_does_not_select_all_dead_letters(self):
+        self.refuse("too long")
+        for query in ("ids=4", "ID=4", "id%5B%5D=4", "limit=1", "error=x", "after=1"):
+            for action in ("replay?route=r", "delete?route=r&all=true"):
+                self.assertEqual(self.post(f"{action}&{query}"), 400, query)
+        self.assertEqual(self.rows("SELECT attempts FROM letters"), [(1,)])
+        self.assertEqual(self.get("/api/letters?route=r&search=%ff", AUTHORIZED).status, 400)
+        self.assertEqual(self.read("letters?route=r&serach=x")["ignored_parameters"], ["serach"])
+        self.assertEqual(self.post("replay?route=r&_=1700000000"), 200)
+
     def test_N13_masked_and_truncated_previews_are_not_editable(self):
         self.refuse(f"with {TOKEN}")
         self.assertFalse(self.read("letter?id=1")["editable"])
@@ -114,14 +145,16 @@ class Http(Case):
     def test_N13_errors_that_quote_different_values_form_one_group(self):
         forms = (
             'invalid input syntax for type numeric: "{}" (SQLSTATE 22P02)',
+            'is not UTF-8: "{}"',
             'null value in column "customer" (SQLSTATE 23502): Failing row contains (1, null, {}).',
             'null value in column "total" (SQLSTATE 23502): Failing row contains (1, {}, null).',
         )
         refusals = [{"answer": "refused", "text": form.format(value)} for form in forms for value in ("abc", "xyz")]
-        self.append(["x"] * 6)
+        self.append(["x"] * 8)
         self.serve({"r": route(copying()["input"], self.scripted(*refusals), batch_size=1)})
-        self.wait_for_route(dead_lettered=6)
-        self.until(lambda: list(self.read("groups?route=r")["groups"].values()) == [2, 2, 2])
+        self.wait_for_route(dead_lettered=8)
+        self.until(lambda: list(self.read("groups?route=r")["groups"].values()) == [2, 2, 2, 2])
+        self.assertIn("UTF-8", str(self.read("groups?route=r")))
 
     def test_N13_searches_and_groups_span_pages(self):
         self.refuse(*(f"order {n} {'odd' if n % 2 else 'even'}" for n in range(1, 301)))

@@ -5,6 +5,7 @@ import os
 import shutil
 import socket
 import subprocess
+import threading
 from unittest import mock
 
 import bridge
@@ -43,6 +44,22 @@ class Service(operations.Case):
                 done = self.bridge(command, "routes.json", "--env-file", name)
                 self.assertEqual((done.returncode, done.stderr.count(f"{name}: {error}")), (2, 1), done.stderr)
         self.assertEqual(self.bridge("check", "routes.json", "--env-file=-absent").returncode, 0)
+
+    def test_commands_for_a_running_host_read_the_file(self):
+        self.serve_with("TARGET=out\n", {"r": copying(target="${TARGET}")})
+        for command in ("status", "pause r", "resume r", "reload", "dlq list", "dlq purge --all"):
+            done = self.bridge(*command.split(), "routes.json", "--env-file", "environment")
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_a_pipe_is_read_once_and_its_variables_survive_a_reload(self):
+        pipe = self.folder / "pipe"
+        os.mkfifo(pipe)
+        threading.Thread(target=pipe.write_text, args=["TARGET=out\n"], daemon=True).start()
+        self.serve({"r": copying(target="${TARGET}")}, "--env-file", "pipe")
+        self.wait_for_route(state="running")
+        self.assertEqual(json.loads(self.reload("--json").stdout)["changed"], [])
+        threading.Thread(target=pipe.write_text, args=["#" * (2**20 + 1)], daemon=True).start()
+        self.assertIn("pipe: cannot be read: is larger than", self.bridge("check", "routes.json", "--env-file", "pipe").stderr)
 
     def test_N14_the_syntax_is_that_of_systemd(self):
         values = {"PLAIN": 'two words # and "more"', "EMPTY": "", "SINGLE": "a\\n $HOME\nb", "DOUBLE": 'a\\n "b" \\ $ ${HOME} c',
@@ -130,6 +147,50 @@ class Service(operations.Case):
         self.write("routes.json", "{")
         self.reload(code=2)
         self.until(lambda: manager.recv(200) == b"STATUS=1 paused (r), 1 running; the last reload failed")
+
+    def test_the_summary_aligns_names_that_are_not_ascii(self):
+        self.append(["a"])
+        self.configure({"grüße": copying()})
+        done = self.bridge("run", "routes.json", "--drain")
+        header, row = (line for line in (done.stdout + done.stderr).splitlines() if line.startswith(("route ", "grüße ")))
+        self.assertEqual(len(header), len(row))
+
+    def test_a_refused_copy_warns_of_uncounted_messages(self):
+        self.append(['{"a":1}', "not an object", '{"a":2}'], "in.txt")
+        done = self.bridge("copy", "file:in.txt?format=raw", "out.csv")
+        self.assertIn("may also have stored later messages", done.stderr)
+
+    def test_writable_plugins_get_one_warning_whose_command_corrects_them(self):
+        directory = self.folder / "Ann's files" / "plugins"
+        directory.mkdir(parents=True)
+        for name in ("libmqb_file.so", "libmqb_file.json", "libmqb_admin.so", "libmqb_admin.json"):
+            shutil.copy(bridge.PLUGINS / name, directory)
+        for path in (directory.parent, directory, *directory.iterdir()):
+            path.chmod(0o777)
+        self.configure({"r": copying()})
+        (warning,) = (line for line in self.bridge("check", "routes.json", "--plugin-dir", directory).stderr.splitlines()
+                      if "warning" in line and "Ann's" in line)
+        command = warning.split("run: ")[1]
+        self.assertEqual(command.count(str(self.folder)), 3)
+        subprocess.run(["sh", "-c", command], check=True)
+        done = self.bridge("check", "routes.json", "--plugin-dir", directory)
+        self.assertEqual((done.returncode, "Ann's" in done.stderr), (0, False), done.stderr)
+
+    def test_root_can_run_the_installation_of_another_user(self):
+        if os.geteuid() != 0:
+            self.skipTest("needs root")
+        prefix = self.folder / "prefix"
+        for source, directory in ((bridge.BINARY, "bin"), (bridge.PLUGINS / "libmqb_file.so", "lib/mqbridge/plugins")):
+            (prefix / directory).mkdir(parents=True)
+            shutil.copy(source, prefix / directory)
+        for path in (prefix, *prefix.rglob("*")):
+            os.chown(path, 12345, 0)
+        program = prefix / "bin/mqbridge"
+        for owner, is_trusted in ((12345, True), (0, False)):
+            os.chown(program, owner, 0)
+            done = subprocess.run([program, "describe", "file"], env=bridge.environment() | {"MQB_PLUGIN_PATH": ""},
+                                  capture_output=True, text=True, timeout=bridge.PATIENCE, check=False)
+            self.assertEqual(done.returncode == 0, is_trusted, done.stderr)
 
     def test_a_missing_plugin_names_its_package(self):
         (self.folder / "bin").mkdir()

@@ -30,7 +30,7 @@ std::string error_pattern(std::string error) {
     if (value_end != std::string::npos) error.replace(value_start, value_end + 1 - value_start, ": …");
     std::string pattern;
     for (const char character : state::storable_text(error, 400)) {
-        if (character < '0' || character > '9')
+        if (character < '0' || character > '9' || (character == '8' && pattern.ends_with("UTF-")))
             pattern += character;
         else if (!pattern.ends_with('#'))
             pattern += '#';
@@ -48,17 +48,6 @@ bool contains_folded(std::string text, const std::string& part) {
     const std::string haystack = case_folded(std::move(text));
     const std::string needle = case_folded(part);
     return ::memmem(haystack.data(), haystack.size(), needle.data(), needle.size()) != nullptr;
-}
-
-core::result<bool> matches_search(state::letter_archive& archive, const state::letter& record, const letter_search& search,
-                                  const scrubber& clean) {
-    const std::string error = clean.clean(record.error);
-    if (!search.group.empty() && error_pattern(error) != search.group) return false;
-    if (search.text.empty() || contains_folded(error, search.text)) return true;
-    const auto content = archive.content(record.id);
-    if (!content) return content.error();
-    if (!*content) return false;
-    return contains_folded(clean.clean(content->value().payload.value_or("")), search.text);
 }
 
 // Visits the masked records after `cursor` until the visitor declines one or time is up, and advances `cursor` past the accepted ones.
@@ -84,6 +73,17 @@ core::result<bool> scan_letters(state::letter_archive& archive, const std::strin
 }
 
 }  // namespace
+
+core::result<bool> matches_search(state::letter_archive& archive, const state::letter& record, const letter_search& search,
+                                  const scrubber& clean) {
+    const std::string error = clean.clean(record.error);
+    if (!search.group.empty() && error_pattern(error) != search.group) return false;
+    if (search.text.empty() || contains_folded(error, search.text)) return true;
+    const auto content = archive.content(record.id);
+    if (!content) return content.error();
+    if (!*content) return false;
+    return contains_folded(clean.clean(content->value().payload.value_or("")), search.text);
+}
 
 core::result<std::string> search_letters(state::letter_archive& archive, const letter_search& search, const scrubber& clean) {
     constexpr std::size_t page_size = 50;

@@ -13,6 +13,9 @@ struct letter_search {
     std::int64_t after = 0;
 };
 
+// Compares the text and the group.
+[[nodiscard]] core::result<bool> matches_search(state::letter_archive& archive, const state::letter& record, const letter_search& search,
+                                                const scrubber& clean);
 // {"letters": […], "more": BOOLEAN, "next": ID}: one page of records, as in `dlq list --json`. The search continues after `next`.
 [[nodiscard]] core::result<std::string> search_letters(state::letter_archive& archive, const letter_search& search, const scrubber& clean);
 // {"groups": {PATTERN: COUNT}, "more": BOOLEAN}. With `more`, some records were not counted.

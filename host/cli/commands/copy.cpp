@@ -103,6 +103,9 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
             (cause.find(": refused a message") != std::string::npos || cause.find(": a record cannot be read") != std::string::npos))
             lines.write(core::log_level::warning, "copy", "",
                         "pass --state-dir DIR to store such records as dead letters and copy the others");
+        if (cause.find(": refused a message") != std::string::npos)
+            lines.write(core::log_level::warning, "copy", "",
+                        "the target may also have stored later messages, which are not counted as copied");
         const int code = tell_end(routes, {options.summary, options.strict}, clean, lines);
         const bool is_output_taken = is_data_on_output || options.summary == "-";
         if (!is_output_taken || !is_json) (is_output_taken ? std::cerr : std::cout) << result_text(routes.front().snapshot) << std::flush;

@@ -1,5 +1,6 @@
 #include "host/cli/commands/dlq.hpp"
 
+#include "host/cli/admin/letter_search.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/dlq_text.hpp"
@@ -17,10 +18,39 @@ int failed(const core::failure& why, const state::text_filter& clean, int code =
     return code;
 }
 
-core::result<std::uint64_t> list_json(state::letter_archive& in, const state::letter_filter& filter, const state::text_filter& clean) {
+// Like each_page, for the records that also match --search. The limit counts only those.
+core::result<std::uint64_t> each_listed_page(state::letter_archive& archive, const state::letter_filter& filter,
+                                             const dlq_list_options& options,
+                                             const std::function<void(const std::vector<state::letter>&)>& visitor) {
+    if (options.search.empty()) return each_page(archive, filter, visitor);
+    const scrubber clean{options.place.secrets};
+    const std::uint64_t limit = filter.limit == 0 ? UINT64_MAX : filter.limit;
+    admin::letter_search search;
+    search.text = options.search;
+    std::uint64_t count = 0;
+    while (count < limit) {
+        const auto records = archive.list(filter, search.after, letters_of_a_page);
+        if (!records) return records.error();
+        if (records->empty()) break;
+        search.after = records->back().id;
+        std::vector<state::letter> matches;
+        for (const state::letter& record : *records) {
+            const auto is_match = admin::matches_search(archive, record, search, clean);
+            if (!is_match) return is_match.error();
+            if (*is_match) matches.push_back(record);
+            if (count + matches.size() == limit) break;
+        }
+        count += matches.size();
+        if (!matches.empty()) visitor(matches);
+    }
+    return count;
+}
+
+core::result<std::uint64_t> list_json(state::letter_archive& in, const state::letter_filter& filter, const dlq_list_options& options,
+                                      const state::text_filter& clean) {
     bool is_first = true;
     std::cout << '[';
-    const auto count = each_page(in, filter, [&](const std::vector<state::letter>& page) {
+    const auto count = each_listed_page(in, filter, options, [&](const std::vector<state::letter>& page) {
         for (const state::letter& l : page) {
             std::cout << (is_first ? "\n" : ",\n") << state::to_json(masked_letter(l), clean);
             is_first = false;
@@ -41,10 +71,10 @@ int dlq_list(const dlq_list_options& options) {
     if (!*archive) return std::cout << (options.json ? "[]\n" : "no dead letters\n"), exit_done;
     core::result<std::uint64_t> count = std::uint64_t{0};
     if (options.json) {
-        count = list_json(**archive, *filter, clean);
+        count = list_json(**archive, *filter, options, clean);
     } else {
         letter_table table{std::cout, style_of_output(), clean, wall_ns()};
-        count = each_page(**archive, *filter, [&](const std::vector<state::letter>& page) { table.add(page); });
+        count = each_listed_page(**archive, *filter, options, [&](const std::vector<state::letter>& page) { table.add(page); });
         if (count && *count == 0) std::cout << "no dead letters\n";
     }
     if (!count) return std::cout << std::flush, failed(count.error(), clean);

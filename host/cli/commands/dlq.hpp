@@ -34,6 +34,7 @@ struct dlq_list_options {
     dlq_place place;
     letter_selection which;
     bool json = false;
+    std::string search = {};  // in the error or the payload
 };
 [[nodiscard]] int dlq_list(const dlq_list_options& options);
 

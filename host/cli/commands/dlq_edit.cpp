@@ -105,11 +105,18 @@ core::result<std::string> apply_edit(const dlq_edit_options& options) {
     const auto payload = requested_payload(options, archive.store(), current.value_or(""));
     if (!payload) return payload.error();
     if (*payload == current) return fmt::format("dead letter {} is unchanged", options.id);
+    const auto latest = archive.content(options.id);  // an editor may have been open for long
+    if (!latest) return latest.error();
+    if (*latest && latest->value().payload != current)
+        return core::failure{core::status::rejected,
+                             fmt::format("dead letter {} was changed meanwhile, so this edit was not saved; edit it again", options.id)};
     if (const auto stored = state::edit_payload(archive.store(), options.id, *payload); !stored) return stored.error();
     if (options.restore) return fmt::format("dead letter {} has its original payload again", options.id);
     if (state::is_unreadable(record->value()).value_or(false))
         std::cerr << "mqbridge dlq: warning: the input does not parse this record again, so the payload must be the message that it "
                      "would have produced, such as a JSON object for a CSV row\n";
+    if (state::needs_handler(record->value()))
+        return fmt::format("dead letter {} edited; replay it from the application that has the route's handler", options.id);
     return fmt::format("dead letter {0} edited; send it with `mqbridge dlq replay {0}`", options.id);
 }
 

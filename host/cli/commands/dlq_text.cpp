@@ -92,8 +92,11 @@ std::string harmless(std::string_view text, bool keep_lines) {
 }
 
 letter_table::row letter_table::cells(const state::letter& l) const {
-    return {std::to_string(l.id),       harmless(l.route),    harmless(clean_(l.endpoint)), std::string{state::class_name(l.why)},
-            std::to_string(l.attempts), age(l.last_at, now_), size_in_words(l.size),        harmless(clean_(l.error))};
+    const bool is_edited = l.source.find(R"(,"edited_at":)") != std::string::npos;
+    return {std::to_string(l.id),         harmless(l.route),
+            harmless(clean_(l.endpoint)), std::string{state::class_name(l.why)},
+            std::to_string(l.attempts),   age(l.last_at, now_),
+            size_in_words(l.size),        (is_edited ? "(edited) " : "") + harmless(clean_(l.error))};
 }
 
 void letter_table::add(const std::vector<state::letter>& page) {

@@ -61,13 +61,16 @@ std::string on_one_line(std::string text) {
 }
 
 std::string aligned(const std::vector<std::vector<std::string>>& rows, std::size_t texts) {
+    const auto characters = [](const std::string& text) {
+        return static_cast<std::size_t>(std::ranges::count_if(text, [](unsigned char byte) { return (byte & 0xC0) != 0x80; }));
+    };
     std::vector<std::size_t> widths(rows.front().size());
     for (const auto& row : rows)
-        for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+        for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], characters(row[i]));
     std::string out;
     for (const auto& row : rows) {
         for (std::size_t i = 0; i < row.size(); ++i) {
-            const std::string blanks(widths[i] - row[i].size(), ' ');
+            const std::string blanks(widths[i] - characters(row[i]), ' ');
             const bool is_text = i < texts;
             out += is_text ? row[i] + (i + 1 < row.size() ? blanks + "  " : "") : blanks + row[i] + (i + 1 < row.size() ? "  " : "");
         }
