@@ -208,6 +208,12 @@ class Limits(Case):
         with self.assertRaisesRegex(mqbridge.BridgeError, "metrics_addr: is supported only by the program mqbridge"):
             Route.from_config({"metrics_addr": "127.0.0.1:9090", "routes": routes}).start()
 
+    def test_a_locked_state_directory_names_the_python_setting(self):
+        self.route("a").run()
+        command = [sys.executable, "-c", "import mqbridge; mqbridge.Publisher.from_config({'null': {}})"]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertIn("another directory with configure(state_dir=", done.stderr)
+
     def test_a_second_copy_of_sqlite_is_reported(self):
         with unittest.mock.patch.dict("sys.modules", apsw=types.ModuleType("apsw")), self.assertLogs("mqbridge") as log:
             Route.from_str("{input: {sqlx: {url: 'sqlite://shop.db', table: orders}}, output: {memory: {topic: to}}}")

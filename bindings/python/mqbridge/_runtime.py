@@ -45,7 +45,7 @@ class Runtime:
         try:
             self._session = _native.open(json.dumps(defaults | _options).encode())
         except RuntimeError as error:
-            raise BridgeError(str(error)) from None
+            raise BridgeError(str(error).replace("--state-dir", "configure(state_dir=...)")) from None
         self.numbers = itertools.count(1)
         self.routes: set[Closable] = set()
         self.endpoints: set[Closable] = set()
