@@ -90,7 +90,7 @@ core::result<std::optional<std::string>> requested_payload(const dlq_edit_option
 
 // Returns the report for the user.
 core::result<std::string> apply_edit(const dlq_edit_options& options) {
-    const core::failure missing{core::status::rejected, fmt::format("there is no dead letter {}", options.id)};
+    core::failure missing{core::status::rejected, fmt::format("there is no dead letter {}", options.id)};
     auto opened = open_archive(options.place);
     if (!opened) return opened.error();
     if (!*opened) return missing;
