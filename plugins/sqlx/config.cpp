@@ -1,5 +1,6 @@
 #include "config.hpp"
 
+#include "capture/settings.hpp"
 #include "drivers/connection.hpp"
 #include "input/checkpoint.hpp"
 #include "output/query_template.hpp"

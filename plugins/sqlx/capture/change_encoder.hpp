@@ -3,6 +3,7 @@
 
 #include "input/backlog.hpp"
 #include "pgoutput.hpp"
+#include "settings.hpp"
 
 namespace mqb::sqlx {
 

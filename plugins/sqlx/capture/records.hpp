@@ -1,7 +1,7 @@
 // What a capture saves between runs. The position itself is kept by the replication slot.
 #pragma once
 
-#include "config.hpp"
+#include "settings.hpp"
 #include "support/checkpoint.hpp"
 
 namespace mqb::sqlx {

@@ -3,6 +3,7 @@
 
 #include "drivers/connection.hpp"
 #include "pgoutput.hpp"
+#include "settings.hpp"
 
 #include <set>
 

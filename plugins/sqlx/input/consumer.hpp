@@ -1,6 +1,7 @@
 // The input of both endpoints, which reads through the source that the configuration selects.
 #pragma once
 
+#include "capture/settings.hpp"
 #include "source.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
