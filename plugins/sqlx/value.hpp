@@ -32,6 +32,15 @@ struct column {
     type kind = type::text;
     std::string declared_type = {};
     bool is_generated = false;
+    // Only connection::describe sets the following members.
+    bool is_nullable = true;
+    bool has_default = false;         // also for an identity or AUTO_INCREMENT column
+    bool is_always_identity = false;  // GENERATED ALWAYS AS IDENTITY, which an UPDATE cannot assign
+    bool is_invisible = false;        // SELECT * omits it
+    type element_kind = type::text;   // of an array
+    std::string base_type = {};       // `declared_type` with all levels of domains resolved
+    std::string default_sql = {};     // as the catalog prints it
+    std::string collation = {};       // on MariaDB and MySQL
     bool operator==(const column&) const = default;
 };
 using columns = std::span<const column>;

@@ -9,6 +9,8 @@
 #include <functional>
 #include <memory>
 
+struct st_mysql;
+
 namespace mqb::sqlx {
 
 // An error that the database reported. Its status is the class:
@@ -18,6 +20,9 @@ struct sql_error : sdk::failure {
     sql_error(sdk::status with, std::string_view text, bool violates_unique_key = false);
     bool is_duplicate;
     bool is_excessive = false;  // a limit of time or size ended the work, so less work may succeed
+    bool violates_foreign_key = false;
+    bool is_outdated = false;   // a connection::version_check failed
+    std::size_t parameter = 0;  // the one that PostgreSQL could not read, counted from 1 in its statement; 0 if unknown
 };
 
 // SQL text with its bound values, which are borrowed.
@@ -33,8 +38,29 @@ struct statement {
     dialect language;
     std::string sql;
     std::vector<value> parameters;
-    std::optional<std::string> copy_data;  // the rows of a PostgreSQL COPY, in its text format
-    bool has_message_values = false;       // an unknown error is then attributed to the values
+    std::optional<std::string> copy_data;         // the rows of a PostgreSQL COPY, in its text format
+    bool has_message_values = false;              // an unknown error is then attributed to the values
+    bool is_streamed = false;                     // holds one row in memory at a time, so an error can follow some rows
+    bool commits_lazily = false;                  // a crash of a PostgreSQL server may undo its transaction
+    std::optional<std::string> expected_version;  // set by connection::version_check
+};
+
+// The functions that take a table as text accept NAME, SCHEMA.NAME and the result of text(), which can express any name.
+struct table_id {
+    std::string schema, name;  // no schema: the connection's default
+
+    static table_id parse(std::string_view text);
+    // With each part in double quotes. Such a name is never folded to lower case.
+    std::string text() const;
+    bool operator==(const table_id&) const = default;
+};
+
+struct foreign_key {
+    std::string name;
+    table_id parent;
+    std::string on_update, on_delete;  // NO ACTION, RESTRICT, CASCADE, SET NULL or SET DEFAULT
+    bool is_deferrable = false;
+    std::vector<std::string> columns = {}, parent_columns = {};
 };
 
 struct table_description {
@@ -42,6 +68,8 @@ struct table_description {
     std::vector<column> columns;
     std::vector<std::vector<std::string>> unique_keys;
     std::vector<std::string> primary_key;
+    table_id location = {};    // as the catalog spells it; SQLite has no schema
+    std::string version = {};  // changes with the names and types of the columns
 
     // Prefers the exact name to one that differs in case.
     const column* find(std::string_view name) const noexcept;
@@ -49,6 +77,7 @@ struct table_description {
 };
 
 using row_visitor = std::function<void(columns, values)>;
+using stoppable_visitor = std::function<bool(columns, values)>;  // false: no more rows are wanted
 using text_rows = std::vector<std::vector<std::string>>;
 
 // Threads: one. Errors: sql_error. A visitor must not use the connection.
@@ -67,6 +96,19 @@ public:
     virtual void execute(const std::string& sql) = 0;
     // `name` is NAME or SCHEMA.NAME. Nothing: there is no such table or view.
     virtual std::optional<table_description> describe(std::string_view name) = 0;
+    // The keys by which this table refers to its parents.
+    std::vector<foreign_key> foreign_keys(const table_description& table);
+    // A statement for submit(), after the writes to `table`. If the columns have changed since describe(), the transaction is rolled back
+    // with a `disconnected` error that is_outdated. A transaction without any check is prepared anew, which is slower.
+    statement version_check(const table_description& table) const;
+    // Changes a PostgreSQL setting for this connection. Unlike SET, it is safe behind a pooler. Call it outside a transaction.
+    virtual void set_parameter(std::string_view /*name*/, std::string_view /*setting*/) {}
+    // Restores the server's own SQL syntax and modes, for which the queries of a route file were written.
+    virtual void use_server_sql_mode() {}
+    // For a visitor: its row as the client library prints it, which rounds a FLOAT. Empty if that is the same. Message ids depend on it.
+    virtual values library_row() const noexcept { return {}; }
+    // The handle of MariaDB Connector/C, or null for another driver.
+    virtual st_mysql* mariadb_handle() const noexcept { return nullptr; }
 
     // Starts the statements as one transaction. No other call is allowed until finish() has returned true or thrown.
     virtual void submit(std::span<const statement> all);
@@ -79,6 +121,9 @@ public:
     statement sql(std::string_view start = {}) const { return std::move(statement(language) << start); }
     // All cells as text, with an empty string for NULL.
     text_rows rows(const statement& what);
+    // Holds one row in memory at a time. Once `each` returns false, the remaining rows are received and discarded, so the query needs
+    // a LIMIT. Returns whether `each` always returned true.
+    bool stream(statement what, const stoppable_visitor& each);
     // Rolls back if `work` throws.
     void transaction(const std::function<void()>& work);
     // Throws bad_config if the table does not exist.
@@ -95,6 +140,10 @@ public:
 
 std::string quote(dialect language, std::string_view identifier);
 std::string quote_table(dialect language, std::string_view name);
+// What to select for the exact value of a described column.
+std::string value_expression(dialect language, const column& source);
+// What to select for a value that `COLUMN > ?` compares as ORDER BY does. MySQL sorts an ENUM by its number, for example.
+std::string ordering_expression(dialect language, const column& source);
 std::string joined(std::span<const std::string> parts, std::string_view separator = ", ");
 std::string lower_case(std::string_view text);
 // A valid table name for any text. A text that needs changes gets a hash, so that two of them do not share a table.
