@@ -22,6 +22,9 @@ void check_table_name(std::string_view option, std::string_view name) {
 }
 
 void check_input(const config& with) {
+    const bool is_queue = with.select_query || with.delete_after_read || with.auto_create_table;
+    require(!with.read_once || !(is_queue || with.cursor_column || with.publication),
+            "read_once: cannot be combined with cursor_column, publication, select_query, delete_after_read or auto_create_table");
     require(!with.publication || !with.cursor_column, "publication: cannot be combined with cursor_column");
     require(!with.select_query || !(with.publication || with.cursor_column),
             "select_query: applies only to a queue table; to filter a cursor, read from a view");
@@ -36,11 +39,16 @@ void check_output(const config& with) {
     const bool inserts = !with.insert_query.text.empty(), looks_up = !with.lookup_query.text.empty();
     require(inserts + looks_up + with.columns.has_value() <= 1, "only one of columns, insert_query and lookup_query can be set");
     require(with.columns || !with.key, "key: needs columns: auto");
+    require(!with.key || !with.key_columns().empty(), "key: the list is empty");
+    require(with.columns || !with.mirror, "mirror: needs columns: auto");
+    require(with.columns || with.format == "row", "format: needs columns: auto");
+    require(with.columns || !with.date_order, "date_order: needs columns: auto");
+    require(with.columns || !with.on_rounding, "on_rounding: needs columns: auto");
+    require(with.columns || with.on_invalid_value == "reject", "on_invalid_value: needs columns: auto");
     require(with.key || !with.version_column, "version_column: needs key");
     require(with.table.has_tokens() || !with.schemas, "schemas: applies only to a templated table");
     require(with.columns || !with.extra_column, "extra_column: needs columns: auto");
-    require(!with.auto_create_table || !(with.columns || looks_up),
-            "auto_create_table: creates only a queue table; create the table for columns or lookup_query yourself");
+    require(!with.auto_create_table || !looks_up, "auto_create_table: cannot create the table of a lookup_query");
     require(!with.bulk_copy || dialect_of(with.url) == dialect::postgres, "bulk_copy: requires PostgreSQL");
     require(!with.table.has_tokens() || !(inserts || looks_up), "table: cannot be a template with insert_query or lookup_query");
     if (inserts || looks_up) static_cast<void>(with.query());
@@ -111,6 +119,15 @@ void config::check(std::uint32_t side) const {
     broker::check_name_field("table", table, side);
     if (!table.has_tokens()) check_table_name("table", table);
     side == MQB_SIDE_CONSUMER ? check_input(*this) : check_output(*this);
+}
+
+std::vector<std::string> config::key_columns() const {
+    if (!key) return {};
+    if (!key->is(sdk::json_kind::array)) return broker::split(key->text, ',');
+    std::vector<std::string> names;
+    names.reserve(key->items.size());
+    for (const sdk::json_value& item : key->items) names.push_back(item.text);
+    return names;
 }
 
 query_template config::query() const {

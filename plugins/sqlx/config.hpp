@@ -21,7 +21,7 @@ dialect dialect_of(std::string_view url);
 bool is_table_name(std::string_view name) noexcept;
 
 struct server_settings : broker::settings {
-    std::string url;
+    std::string url, bits = "base64";
     int query_timeout_ms = 60'000;
 
     static constexpr auto server_options() {
@@ -42,14 +42,14 @@ struct capture_config;
 
 struct config : server_settings {
     sdk::name_field table;
-    std::uint32_t max_destinations;
+    std::uint32_t max_destinations, max_columns;
     sdk::json_value insert_query, lookup_query;
-    std::optional<std::string> select_query, cursor_column, cursor_id, columns, key, extra_column, publication;
-    std::optional<sdk::json_value> checkpoint_store;
-    std::optional<std::string> version_column;
+    std::optional<std::string> select_query, cursor_column, cursor_id, columns, extra_column, publication;
+    std::optional<sdk::json_value> checkpoint_store, key;
+    std::optional<std::string> version_column, date_order, on_rounding, on_unknown_field, on_delete, on_truncate;
     std::optional<std::vector<std::string>> schemas;
-    std::string slot_name, timestamps, on_unknown_field, on_delete, on_truncate;
-    bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first;
+    std::string slot_name, timestamps, format, on_invalid_value;
+    bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
     int polling_interval_ms, lease_seconds;
     std::optional<int> max_polling_interval_ms, cursor_delay_ms;
     std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
@@ -58,6 +58,10 @@ struct config : server_settings {
     static constexpr auto input_options() {
         using sdk::option;
         return sdk::options(
+            option("read_once", &config::read_once)
+                .by_default(false)
+                .consumer_only()
+                .doc("Reads all rows of the table or view once, without changing it, and ends."),
             option("delete_after_read", &config::delete_after_read)
                 .by_default(false)
                 .consumer_only()
@@ -113,6 +117,11 @@ struct config : server_settings {
                 .value("text")
                 .value("rfc3339")
                 .doc("The format of timestamps in rows that are read: the database's text or RFC 3339, both in UTC."),
+            option("bits", &config::bits)
+                .by_default("base64")
+                .value("base64")
+                .value("number")
+                .doc("The format of MySQL's `BIT` values in rows that are read. With `number`, `BIT(1)` is a boolean."),
             option("publication", &config::publication)
                 .not_empty()
                 .consumer_only()
@@ -136,9 +145,21 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("`auto` writes each JSON field to the column of the same name."),
             option("key", &config::key)
-                .not_empty()
+                .schema(R"("type":["string","array"],"minLength":1,"items":{"type":"string","minLength":1})")
                 .publisher_only()
-                .doc("The comma-separated columns of a unique key. A row with the same key is updated. Requires `columns: auto`."),
+                .doc("The columns of a unique key, as a list or separated by commas, or `auto` for each table's primary key. A row with "
+                     "the same key is updated. Requires `columns: auto`."),
+            option("mirror", &config::mirror)
+                .by_default(false)
+                .publisher_only()
+                .doc("Keeps tables equal to their captured source: uses their primary keys, applies truncates, skips redelivered changes, "
+                     "and stops at a change that is refused. Requires `columns: auto`."),
+            option("format", &config::format)
+                .by_default("row")
+                .value("row")
+                .value("debezium")
+                .publisher_only()
+                .doc("What a payload is: a row, or a change event of Debezium. Requires `columns: auto`."),
             option("version_column", &config::version_column)
                 .not_empty()
                 .publisher_only()
@@ -153,26 +174,44 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("A column that receives the fields without a column of their own, as a JSON object. Requires `columns: auto`."),
             option("on_unknown_field", &config::on_unknown_field)
-                .by_default("warn")
                 .value("warn")
                 .value("reject")
                 .publisher_only()
-                .doc("What happens to a field without a column. `warn` writes the row without it and counts `rows_with_lost_cells`."),
+                .doc("What happens to a field without a column. `warn` writes the row without it and counts `rows_with_lost_cells`. The "
+                     "default is `warn`, or `reject` with `mirror`."),
+            option("on_rounding", &config::on_rounding)
+                .value("warn")
+                .value("reject")
+                .publisher_only()
+                .doc("What happens to a number or time with more digits than its column keeps. The default is `warn`, or `reject` with "
+                     "`mirror`."),
+            option("on_invalid_value", &config::on_invalid_value)
+                .by_default("reject")
+                .value("reject")
+                .value("replace")
+                .publisher_only()
+                .doc("What happens to a zero date or a NUL character, which PostgreSQL cannot store. `replace` writes NULL and U+FFFD."),
+            option("date_order", &config::date_order)
+                .value("dmy")
+                .value("mdy")
+                .value("ymd")
+                .publisher_only()
+                .doc("The order of day, month and year in dates that are not ISO 8601, such as 03.04.2026."),
             option("on_delete", &config::on_delete)
-                .by_default("delete")
                 .value("delete")
                 .value("ignore")
                 .publisher_only()
-                .doc("What an output with `key` does with a delete from `postgres_cdc`."),
+                .doc("What an output with `key` or `mirror` does with a deletion. By default, it applies the deletes of an SQL capture. A "
+                     "tombstone deletes a row only if this is set to `delete`."),
             option("on_truncate", &config::on_truncate)
-                .by_default("reject")
                 .value("reject")
                 .value("delete")
                 .value("ignore")
                 .publisher_only()
                 .warns(R"([{"is":"delete","input":"kafka","text":"a truncate is not ordered with the changes in other partitions, )"
                        R"(so the table stays correct only if all its changes are in one partition"}])")
-                .doc("What `columns: auto` does with a truncate from `postgres_cdc`. `delete` deletes all rows of the table."),
+                .doc("What `columns: auto` does with a captured truncate. `delete` deletes all rows of the table. The default is `reject`, "
+                     "or `delete` with `mirror`."),
             option("insert_query", &config::insert_query)
                 .schema(sql)
                 .publisher_only()
@@ -183,12 +222,20 @@ struct config : server_settings {
                 .doc("A query with tokens. The output responds with its first row."),
             option("auto_create_table", &config::auto_create_table)
                 .by_default(false)
-                .doc("Creates `table` as a queue table if it does not exist."),
+                .doc("Creates `table` if it does not exist. With `columns: auto`, it gets the columns of the messages, and new ones are "
+                     "added. Otherwise it is a queue table."),
+            option("max_columns", &config::max_columns)
+                .by_default(500)
+                .at_least(1)
+                .publisher_only()
+                .warns(R"([{"without":["auto_create_table"],"text":"has no effect without auto_create_table"}])")
+                .doc("How many columns `auto_create_table` may give a table. A message that needs more is rejected."),
             option("bulk_copy", &config::bulk_copy)
                 .templated_send_window("48")
                 .by_default(false)
                 .publisher_only()
                 .warns(R"([{"is":"true","with":{"insert_query":"*"},"text":"has no effect with insert_query; use columns: auto"},)"
+                       R"({"is":"true","with":{"mirror":"true"},"text":"has no effect with mirror, because COPY cannot update rows"},)"
                        R"({"is":"true","with":{"key":"*"},"text":"has no effect with key, because COPY cannot update rows"}])")
                 .doc("Inserts with PostgreSQL's `COPY`, which is faster, and raises the default `send_window` to 48."),
             broker::max_destinations_option(&config::max_destinations));
@@ -223,6 +270,8 @@ struct config : server_settings {
 
     // Throws bad_config.
     void check(std::uint32_t side) const;
+    // The names in `key`, which may be just `auto`. Empty without the option.
+    std::vector<std::string> key_columns() const;
     // Of insert_query or lookup_query. Throws bad_config.
     query_template query() const;
     // The same input as a postgres_cdc configuration. Requires `publication`.

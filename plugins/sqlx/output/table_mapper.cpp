@@ -84,7 +84,7 @@ void table_mapper::adopt(table_description table) {
     if (config_.extra_column) extra_ = index_of(", which extra_column names", *config_.extra_column);
     if (!config_.key) return;
     std::vector<std::string> names;
-    for (const std::string& name : broker::split(*config_.key, ','))
+    for (const std::string& name : config_.key_columns())
         names.push_back(table_.columns[key_.emplace_back(index_of(", which key names", name))].name);
     if (std::ranges::none_of(table_.unique_keys, [&](const auto& unique) { return std::ranges::is_permutation(unique, names); }))
         throw sdk::bad_config("key: the table ", table_.sql_name, " has no primary key or unique index on exactly (", joined(names), ')');
@@ -245,7 +245,7 @@ void table_mapper::map_payload(std::uint64_t ticket, sdk::message_view message, 
 }
 
 bool table_mapper::map_truncate(std::uint64_t ticket, sdk::message_view message, bulk& to) {
-    if (config_.on_truncate == "reject") throw sdk::rejected("the source table was truncated; set on_truncate to delete or ignore");
+    if (config_.on_truncate.value_or("reject") == "reject") throw sdk::rejected("the source table was truncated; set on_truncate to delete or ignore");
     if (config_.on_truncate == "ignore") return false;
     if (!metadata_text(message, "postgres.partition").empty()) {
         std::string name = lower_case(table_.sql_name.substr(table_.sql_name.find('.') + 1));
@@ -267,7 +267,7 @@ bool table_mapper::map_truncate(std::uint64_t ticket, sdk::message_view message,
 void table_mapper::map_new_row(std::uint64_t ticket, sdk::message_view message, bulk& to) {
     const std::string_view old_key = metadata_text(message, "postgres.old_key");
     // After a separate delete, which may travel in another partition, the old key can already belong to a new row.
-    if (!old_key.empty() && config_.on_delete == "delete" && metadata_text(message, "postgres.old_key_deleted").empty()) {
+    if (!old_key.empty() && config_.on_delete != "ignore" && metadata_text(message, "postgres.old_key_deleted").empty()) {
         const std::span<const json_field> old_fields = read_object(old_key);
         if (names_key(old_fields)) {
             assign(old_fields, true);
