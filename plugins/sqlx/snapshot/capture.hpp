@@ -1,0 +1,46 @@
+// What the snapshot engine needs from the capture that runs it.
+#pragma once
+
+#include "drivers/connection.hpp"
+#include "events/change.hpp"
+
+namespace mqb::sqlx::snapshots {
+
+struct listed_table {
+    table_id id;                // as the stream's table definitions name it
+    std::string identity = {};  // the table is read again when this changes
+    bool is_streamed_since_creation = false;
+};
+
+struct table_query {
+    events::table_definition definition;
+    std::string from = {};    // PostgreSQL: what follows FROM
+    std::string filter = {};  // a condition in SQL
+};
+
+// A place between two transactions of the stream. All transactions before it have been passed on.
+struct stream_point {
+    std::uint64_t offset = 0;  // the LSN, or the offset in `file`
+    std::string file = {};     // MySQL and MariaDB
+    std::string gtids = {};    // MySQL: the set of the transactions before this place
+    std::string text = {};     // log_position::text for the rows that enter here
+    // With any hexadecimal digits appended, it sorts after the positions of earlier changes and points, and before those of later ones.
+    std::string order = {};
+};
+
+class capture {
+public:
+    virtual ~capture() = default;
+
+    // A new session on the stream's server, which prints values as the stream does.
+    virtual std::unique_ptr<connection> connect_for_snapshot(support::interrupter& cancellation) = 0;
+    // The captured tables, in any order.
+    virtual std::vector<listed_table> list_tables() = 0;
+    // Must query only `database`, which has locked the table. Nothing if the table is no longer captured.
+    virtual std::optional<table_query> describe_table(connection& database, const table_id& table) = 0;
+    // The progress record. An empty text stands for none. It is durable when save_progress() returns.
+    virtual std::string load_progress() = 0;
+    virtual void save_progress(const std::string& text) = 0;
+};
+
+}  // namespace mqb::sqlx::snapshots

@@ -1,0 +1,69 @@
+// Copies the existing rows of captured tables into the stream of their changes. README.md explains the algorithm.
+#pragma once
+
+#include "capture.hpp"
+#include "events/encoder.hpp"
+
+namespace mqb::sqlx::snapshots {
+
+// Metadata of a streamed change whose table is not copied completely: `pending` or `copying`.
+inline constexpr std::string_view state_key = "cdc.snapshot_state";
+
+// What the capture knows about its first snapshot. It counts only if there is no progress record.
+enum class history {
+    fresh,       // the stream begins now; the capture has removed the record before it created its position
+    unfinished,  // rows may be missing
+    finished,
+};
+
+struct settings {
+    events::server_kind server = events::server_kind::postgres;
+    history past = history::fresh;
+    bool copies_all = true;              // otherwise tables are read only on request
+    bool precedes_changes = false;       // a fresh snapshot holds the stream until it ends or is interrupted
+    std::string start = {};              // the stream's position; a part of the ids of the first snapshot's rows
+    std::string exported_snapshot = {};  // of a new PostgreSQL slot
+};
+
+// For one connection of a capture. Threads: one. Errors: as for connection and checkpoint; the engine is then unusable.
+class engine {
+public:
+    virtual ~engine() = default;
+
+    // Call it for each streamed change before encoding it. Returns the value for change::metadata.
+    virtual sdk::metadata_view observe(const events::table_definition& table, const events::change& change) = 0;
+    // Call it after each transaction and heartbeat. If it is true, read no further event before advance().
+    virtual bool is_due(std::string_view file, std::uint64_t offset) const = 0;
+    // Call it between transactions, with an empty backlog, before reading the stream. It may push rows.
+    // If it returns true, call it again instead of reading the stream.
+    virtual bool advance(const stream_point& point) = 0;
+    // The messages before this number are settled.
+    virtual void settled(std::uint64_t end) = 0;
+    // Call it regularly. It finds new tables, and ends a transaction that a blocked route would keep open.
+    virtual void serve() = 0;
+    // Saves the progress that is settled.
+    virtual void save() = 0;
+
+    // Reads these tables again, or all if there are none. The request is durable on return. Throws rejected for an unknown table.
+    virtual std::vector<std::string> request(std::span<const std::string> names) = 0;
+    // Likewise, but ignores an unknown table.
+    virtual void read_again(const table_id& table) = 0;
+    // The stream has shown the creation of this table, so it carries all of its rows.
+    virtual void created(const table_id& table) = 0;
+
+    // While this is true, a query that locks a captured table in another session can wait for ever behind an ALTER TABLE.
+    virtual bool holds_locks() const noexcept = 0;
+    // All rows have been pushed.
+    virtual bool is_read() const noexcept = 0;
+    // All rows are settled, and the record says so.
+    virtual bool is_finished() const noexcept = 0;
+};
+
+// The references must outlive the engine. It imports an exported snapshot at once, and saves nothing before it is first used.
+std::unique_ptr<engine> start_engine(sdk::host_ref host, settings options, capture& source, const events::encoder& encoder,
+                                     const backlog& messages, support::interrupter& cancellation);
+
+// A validator for the checkpoint that holds the progress record.
+void validate_progress(const std::string& text);
+
+}  // namespace mqb::sqlx::snapshots
