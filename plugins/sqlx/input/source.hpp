@@ -10,6 +10,10 @@
 
 namespace mqb::sqlx {
 
+namespace snapshots {
+class engine;
+}
+
 using std::chrono::milliseconds;
 
 struct receipt {
@@ -40,6 +44,8 @@ public:
     virtual std::optional<std::string> lag() = 0;
     // By the last open().
     virtual std::span<const std::string> created_tables() const { return {}; }
+    // Null unless it is an open capture that can take snapshots on request.
+    virtual snapshots::engine* snapshot_engine() { return nullptr; }
     // Serves `mqbridge checkpoint`, on a source that is never opened.
     virtual sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& /*request*/) const { return {}; }
 };
