@@ -16,8 +16,15 @@ inline constexpr std::string_view source = "cdc.source";      // identifies the 
 inline constexpr std::string_view position = "cdc.position";  // increases bytewise with each message of a source
 inline constexpr std::string_view snapshot = "cdc.snapshot";  // "true" for a row of a snapshot
 // With `column_types`: {"dialect":"postgres"|"mysql"|"mariadb","key":[NAME…],"columns":[COLUMN…]}. A column has `name`, `type` and
-// `nullable`, and where they apply `base_type`, `labels`, `default`, `default_value`, `collation` and `generated`.
+// `nullable`, and where they apply `base_type`, `labels`, `default`, `collation` and `generated`.
+// `foreign_keys`, if there are any, has objects with the members of cascading_key.
 inline constexpr std::string_view columns = "cdc.columns";
+// Row format: a JSON array of the columns that hold JSON's null rather than NULL.
+inline constexpr std::string_view json_nulls = "cdc.json_nulls";
+// Debezium format: a JSON object with the text of each value of `after` that its encoding cannot hold.
+inline constexpr std::string_view exact = "cdc.exact";
+// "true" beside `cdc.position` until the message passes a broker, which may reorder it.
+inline constexpr std::string_view direct = "mqb.src.cdc";
 }  // namespace keys
 
 enum class server_kind : std::uint8_t { postgres, mysql, mariadb };
@@ -37,12 +44,22 @@ struct column_definition {
     bool operator==(const column_definition&) const = default;
 };
 
+// A foreign key whose actions the server does not log.
+struct cascading_key {
+    std::vector<std::string> columns = {};
+    std::string schema = {}, table = {};
+    std::vector<std::string> referenced = {};
+    std::string on_update = {}, on_delete = {};  // SQL, such as SET NULL
+    bool operator==(const cascading_key&) const = default;
+};
+
 struct table_definition {
     std::string schema, name;
     std::vector<column_definition> columns = {};
     std::vector<std::size_t> key = {};             // indexes of the columns that identify a row, in the order of their index
     std::string root_schema = {}, root_name = {};  // empty unless it is a partition
     bool has_full_old_rows = false;                // otherwise only the key columns of an old row are known
+    std::vector<cascading_key> foreign_keys = {};
     bool operator==(const table_definition&) const = default;
 };
 
@@ -64,6 +81,7 @@ struct log_position {
     std::uint64_t previous_commit = 0;  // PostgreSQL: the end of the transaction before this one, or 0
     std::string_view file = {};         // MySQL
     std::uint64_t server_id = 0;        // MySQL
+    std::string_view snapshot_id = {};  // replaces `text` in the id of a snapshot row, which may be read again elsewhere
 };
 
 // A row is empty or has a cell for each column, in the text form that a query returns in UTC. MySQL's BIT and geometry cells are binary.

@@ -33,6 +33,8 @@ public:
 
     // Computes all that the table's messages have in common, so keep the result.
     std::shared_ptr<table_encoder> prepare(table_definition table) const;
+    // A message of pg_logical_emit_message(). Outside a transaction, the position has no transaction and no time.
+    void add_message(std::string_view prefix, std::string_view content, const log_position& position);
     // Restarts the numbering of changes, so that a redelivered transaction has the same ids.
     void begin_transaction() noexcept;
 

@@ -8,9 +8,10 @@ namespace mqb::sqlx {
 // Numbers the messages. Threads: one.
 class backlog {
 public:
+    // A payload with null data is a tombstone.
     void push(std::string_view payload, sdk::metadata_view metadata, const sdk::message_id& id, std::string position = {}) {
         if (to_skip_ > 0) return void(--to_skip_);
-        entries_.push_back({bytes_.size(), payload.size(), metadata.raw().size, id, std::move(position)});
+        entries_.push_back({bytes_.size(), payload.size(), metadata.raw().size, id, std::move(position), payload.data() == nullptr});
         bytes_.append(payload).append(sdk::view(metadata.raw()));
     }
     // Discards this many of the next messages.
@@ -23,7 +24,8 @@ public:
             entry& one = entries_[next_];
             const std::string_view rest = std::string_view(bytes_).substr(one.offset);
             const sdk::metadata_view metadata(sdk::borrowed(rest.substr(one.payload_size, one.metadata_size)));
-            to.add(rest.substr(0, one.payload_size)).id(one.id.data()).lane(lane_).metadata(metadata);
+            sdk::added_message message = one.is_tombstone ? to.add_null() : to.add(rest.substr(0, one.payload_size));
+            message.id(one.id.data()).lane(lane_).metadata(metadata);
             receipts.push_back({taken_++, std::move(one.position)});
         }
         if (next_ == entries_.size()) drop_entries();
@@ -49,6 +51,7 @@ private:
         std::size_t offset, payload_size, metadata_size;
         sdk::message_id id;
         std::string position;
+        bool is_tombstone;
     };
 
     void drop_entries() noexcept {

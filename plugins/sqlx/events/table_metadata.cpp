@@ -1,0 +1,82 @@
+#include "table_metadata.hpp"
+
+#include "json_text.hpp"
+
+namespace mqb::sqlx::events {
+
+namespace {
+
+std::string json_strings(const std::vector<std::string>& items) {
+    std::string json = "[";
+    for (const std::string& item : items) {
+        separate(json);
+        append_json_string(json, item);
+    }
+    return json + ']';
+}
+
+void append_definition(std::string& to, const column_definition& column) {
+    append(to, "{\"name\":", json_string(column.name), ",\"type\":", json_string(column.declared_type));
+    append(to, ",\"nullable\":", column.is_nullable);
+    if (!column.base_type.empty()) append(to, ",\"base_type\":", json_string(column.base_type));
+    if (!column.labels.empty()) append(to, ",\"labels\":", json_strings(column.labels));
+    if (!column.default_expression.empty()) append(to, ",\"default\":", json_string(column.default_expression));
+    if (!column.collation.empty()) append(to, ",\"collation\":", json_string(column.collation));
+    if (column.is_generated) to += ",\"generated\":true";
+    to += '}';
+}
+
+void append_definition(std::string& to, const cascading_key& key) {
+    append(to, "{\"columns\":", json_strings(key.columns), ",\"schema\":", json_string(key.schema));
+    append(to, ",\"table\":", json_string(key.table), ",\"referenced\":", json_strings(key.referenced));
+    append(to, ",\"on_update\":", json_string(key.on_update), ",\"on_delete\":", json_string(key.on_delete), '}');
+}
+
+void append_definitions(std::string& to, std::string_view member, const auto& definitions) {
+    append(to, ",\"", member, "\":[");
+    for (const auto& definition : definitions) {
+        separate(to);
+        append_definition(to, definition);
+    }
+    to += ']';
+}
+
+std::string definition_json(server_kind server, const table_definition& table) {
+    constexpr std::string_view dialects[] = {"postgres", "mysql", "mariadb"};
+    std::vector<std::string> key;
+    key.reserve(table.key.size());
+    for (const std::size_t index : table.key) key.push_back(table.columns[index].name);
+    std::string json = sdk::join("{\"dialect\":\"", dialects[static_cast<std::size_t>(server)], "\",\"key\":", json_strings(key));
+    append_definitions(json, "columns", table.columns);
+    if (!table.foreign_keys.empty()) append_definitions(json, "foreign_keys", table.foreign_keys);
+    return json + '}';
+}
+
+}  // namespace
+
+std::string topic_name(std::string_view name) {
+    constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+    constexpr std::size_t max_size = 249;
+    std::string topic;
+    for (const char character : name) {
+        const auto byte = static_cast<unsigned char>(character);
+        if (allowed.find(character) != std::string_view::npos)
+            topic += character;
+        else if ((byte & 0xc0) != 0x80)
+            topic += byte >= 0xf0 ? "__" : "_";  // Debezium replaces UTF-16 code units
+    }
+    return topic.substr(0, max_size);
+}
+
+sdk::metadata_block table_metadata(const format_settings& settings, const stream_identity& stream, const table_definition& table) {
+    const bool is_partition = !table.root_name.empty();
+    sdk::metadata_block metadata;
+    metadata.text(keys::schema, is_partition ? table.root_schema : table.schema)
+        .text(keys::table, is_partition ? table.root_name : table.name)
+        .text(keys::topic, topic_name(sdk::join(settings.topic_prefix.value_or(stream.database), '.', table.schema, '.', table.name)));
+    if (!stream.source.empty()) metadata.text(keys::source, stream.source);
+    if (settings.column_types) metadata.text(keys::columns, definition_json(stream.server, table));
+    return metadata;
+}
+
+}  // namespace mqb::sqlx::events
