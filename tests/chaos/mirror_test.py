@@ -43,7 +43,9 @@ class MySql(databases.MySql if servers.CURRENT else databases.MariaDb):
     def __init__(self):
         binlog = "--log-bin=HOME/data/bin --binlog-format=ROW --binlog-row-metadata=FULL --server-id=1 --sync-binlog=1"
         gtids = "--gtid-mode=ON --enforce-gtid-consistency" if servers.CURRENT else ""
-        super().__init__(f"{binlog} {gtids} --default-time-zone=+05:45 --sql-mode=ANSI_QUOTES,NO_BACKSLASH_ESCAPES")
+        characters = "--character-set-server=utf8mb4 --collation-server=utf8mb4_general_ci"
+        sessions = "--default-time-zone=+05:45 --sql-mode=ANSI_QUOTES,NO_BACKSLASH_ESCAPES"
+        super().__init__(f"{binlog} {gtids} {characters} {sessions}")
 
     def capture(self, **options):
         return {"mysql_cdc": {"url": self.url()} | options}
