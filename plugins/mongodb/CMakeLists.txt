@@ -12,6 +12,12 @@ mqb_plugin_needs(mongodb mongodb_client_FOUND "libmongoc 1.x (Debian: libmongoc-
 if(NOT TARGET mqb::support)
     mqb_add_room(sdk/lib/support)
 endif()
+if(COMMAND mqb_add_room)
+    mqb_add_room(sdk/lib/changes)
+else()
+    set(MQB_SDK_LIB "${CMAKE_CURRENT_SOURCE_DIR}/../../sdk/lib" CACHE PATH "The directory sdk/lib of mqbridge's sources")
+    add_subdirectory("${MQB_SDK_LIB}/changes" changes)
+endif()
 
-mqb_add_plugin(mongodb LIBS mqb::support PkgConfig::mongodb_client simdjson::simdjson
+mqb_add_plugin(mongodb LIBS mqb::changes mqb::support PkgConfig::mongodb_client simdjson::simdjson
     SOURCES capture.cpp checkpoint.cpp client.cpp config.cpp consumer.cpp extended_json.cpp joint_query.cpp oplog_mark.cpp parsed_json.cpp plugin.cpp pool.cpp publisher.cpp queue.cpp store.cpp stored_form.cpp upsert.cpp)

@@ -85,6 +85,9 @@ target_include_directories(sqlx_headers INTERFACE "${PROJECT_SOURCE_DIR}/plugins
 mqb_add_fuzz(pgoutput SOURCES pgoutput.cpp ../../plugins/sqlx/capture/pgoutput.cpp ../../plugins/sqlx/value.cpp LIBS mqb::sdk sqlx_headers)
 mqb_add_fuzz(sql_text LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_text.cpp ../../plugins/sqlx/output/json_fields.cpp
     ../../plugins/sqlx/output/query_template.cpp ../../plugins/sqlx/value.cpp)
+if(TARGET mqb_changes)
+    mqb_add_fuzz(changes RUNS 30000 SOURCES changes.cpp LIBS mqb::changes)
+endif()
 if(TARGET copybook_parts)
     mqb_add_fuzz(copybook RUNS 10000 SOURCES copybook.cpp LIBS copybook_parts)
 endif()

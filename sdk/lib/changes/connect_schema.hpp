@@ -1,0 +1,29 @@
+// Reads the schemas that Kafka Connect's JSON converter writes, and remembers the recent ones.
+#pragma once
+
+#include "field_type.hpp"
+#include "json_nodes.hpp"
+
+#include <map>
+
+namespace mqb::changes {
+
+struct connect_schema {
+    field_type row;  // for an envelope, the type of `after`
+    std::vector<column> columns;
+    bool is_notice = false;  // Debezium's own record, such as a heartbeat
+};
+
+// Threads: one.
+class schema_cache {
+public:
+    // Valid until `trim`. Throws rejected.
+    const connect_schema& get(json_parser& json, const json_node& schema, bool is_envelope, origin server);
+    void trim() noexcept;
+
+private:
+    std::map<std::pair<bool, origin>, std::map<std::string, connect_schema, std::less<>>> schemas_;
+    std::size_t bytes_ = 0;
+};
+
+}  // namespace mqb::changes

@@ -1,0 +1,51 @@
+// Undoes Debezium's encodings in a row or a key.
+#pragma once
+
+#include "field_type.hpp"
+#include "json_nodes.hpp"
+
+namespace mqb::changes {
+
+struct decoded_row {
+    std::string json;
+    std::vector<std::string> unavailable;  // columns that had Debezium's placeholder, and are left out
+    std::vector<std::string> json_nulls;
+};
+
+// The start of a text from a message, for an error.
+std::string_view excerpt(std::string_view text) noexcept;
+
+// Errors: rejected. Threads: one.
+class row_decoder {
+public:
+    // `assumption` is a string literal.
+    using assumption_handler = std::function<void(std::string_view column, std::string_view assumption)>;
+
+    row_decoder(json_parser& json, origin source, const target& table, assumption_handler on_assumption)
+        : json_(json), table_(table), on_assumption_(std::move(on_assumption)), source_(source) {}
+
+    // Without a `schema`, the target's types are used. A member of `exact` replaces the field of its name.
+    decoded_row decode_row(const json_nodes& fields, const field_type* schema, bool has_placeholders, const json_nodes& exact = {});
+    std::string decode_value(const json_node& value, const field_type& type);
+
+private:
+    std::string decode_field(const json_node& field, const field_type* type);
+    std::string decode_plain(const json_node& value, const field_type& type);
+    std::string decode_children(const json_node& value, const field_type& type, int dimension = 1);
+    std::string decode_decimal(const json_node& value, const field_type& type);
+    std::string decode_temporal(const json_node& value, const field_type& type);
+    std::string decode_json(const json_node& value);
+    std::string decode_bits(const json_node& value, const field_type& type) const;
+    std::string decode_geometry(const json_node& value);
+    void check_assumed_unit(std::int64_t ticks, const field_type& type) const;
+
+    json_parser& json_;
+    const target& table_;
+    assumption_handler on_assumption_;
+    std::string_view column_name_;  // of the field being decoded
+    sql_type column_type_;          // its type in the target
+    origin source_;
+    bool uses_target_type_ = false;
+};
+
+}  // namespace mqb::changes
