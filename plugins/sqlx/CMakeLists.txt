@@ -11,6 +11,7 @@ mqb_add_plugin(sqlx LIBS mqb::support PkgConfig::libpq PkgConfig::libmariadb SQL
     config.cpp plugin.cpp store.cpp value.cpp
     capture/change_encoder.cpp capture/change_source.cpp capture/pgoutput.cpp capture/replication_stream.cpp capture/slot.cpp
     capture/records.cpp capture/snapshot.cpp capture/publication_watch.cpp capture/table_selection.cpp
+    drivers/catalog.cpp drivers/mariadb_rows.cpp
     drivers/connection.cpp drivers/mariadb.cpp drivers/mariadb_errors.cpp drivers/postgres.cpp drivers/sqlite.cpp
     events/encoder.cpp events/message_writer.cpp events/row_format.cpp events/table_metadata.cpp
     input/checkpoint.cpp input/consumer.cpp input/cursor_source.cpp input/queue_source.cpp input/table_watch.cpp

@@ -70,6 +70,12 @@ void append_json_string(std::string& to, std::string_view utf8) {
     to += '"';
 }
 
+std::uint64_t number_of_bits(std::string_view bytes) noexcept {
+    std::uint64_t number = 0;
+    for (const char byte : bytes) number = number << 8 | static_cast<unsigned char>(byte);
+    return number;
+}
+
 std::string printable(value cell) {
     std::string text;
     cell.kind == type::binary ? sdk::append_base64(text, cell.data) : void(text = cell.data);

@@ -52,6 +52,8 @@ bool may_need_escapes(std::string_view text) noexcept;
 std::array<std::uint8_t, 16> content_id(std::string_view text) noexcept;
 void append_json_string(std::string& to, std::string_view utf8);
 
+// The number in the bytes of a MySQL BIT value.
+std::uint64_t number_of_bits(std::string_view bytes) noexcept;
 // The text of a value, with binary data as base64.
 std::string printable(value cell);
 

@@ -35,7 +35,42 @@ std::string_view queue_table_definition(dialect language) noexcept {
     }
 }
 
+// Removes the first part of a table's name from `text`.
+std::string take_name_part(std::string_view& text) {
+    std::string part;
+    if (!text.starts_with('"')) {
+        part = text.substr(0, text.find('.'));
+        text.remove_prefix(part.size());
+        return part;
+    }
+    text.remove_prefix(1);
+    while (!text.empty()) {
+        if (text.starts_with('"')) {
+            text.remove_prefix(1);
+            if (!text.starts_with('"')) break;
+        }
+        part += text.front();
+        text.remove_prefix(1);
+    }
+    return part;
+}
+
+std::string quote_parts(dialect language, const table_id& table) {
+    const std::string name = quote(language, table.name);
+    return table.schema.empty() ? name : sdk::join(quote(language, table.schema), '.', name);
+}
+
 }  // namespace
+
+table_id table_id::parse(std::string_view text) {
+    std::string first = take_name_part(text);
+    if (!text.starts_with('.')) return {{}, first.append(text)};
+    text.remove_prefix(1);
+    std::string second = take_name_part(text);
+    return {std::move(first), second.append(text)};
+}
+
+std::string table_id::text() const { return quote_parts(dialect::postgres, *this); }
 
 sql_error::sql_error(sdk::status with, std::string_view text, bool violates_unique_key)
     : failure(with, one_line(text)), is_duplicate(violates_unique_key) {}
@@ -75,13 +110,23 @@ text_rows connection::rows(const statement& what) {
     return all;
 }
 
+bool connection::stream(statement what, const stoppable_visitor& each) {
+    bool wants_more = true;
+    what.is_streamed = true;
+    query(what, [&](columns names, values row) {
+        if (wants_more) wants_more = each(names, row);
+    });
+    return wants_more;
+}
+
 void connection::transaction(const std::function<void()>& work) {
     execute(language == dialect::sqlite ? "BEGIN IMMEDIATE" : "BEGIN");
     try {
         work();
         execute("COMMIT");
     } catch (const sdk::failure& failed) {
-        if (failed.answer != sdk::status::disconnected) execute("ROLLBACK");
+        const auto* const error = dynamic_cast<const sql_error*>(&failed);
+        if (failed.answer != sdk::status::disconnected || (error != nullptr && error->is_outdated)) execute("ROLLBACK");
         throw;
     }
 }
@@ -94,9 +139,9 @@ table_description connection::require_table(std::string_view name, std::string_v
 
 table_description connection::create_table(std::string_view name, std::string_view definition, std::string_view indexed) {
     if (std::optional<table_description> found = describe(name)) return std::move(*found);
-    const std::string folded = language == dialect::postgres ? lower_case(name) : std::string(name);
+    const std::string folded = language == dialect::postgres && !name.ends_with('"') ? lower_case(name) : std::string(name);
     const std::string table = quote_table(language, folded);
-    const std::string index = quote(language, sdk::join("idx_", folded.substr(folded.find('.') + 1, 45), '_', indexed));
+    const std::string index = quote(language, sdk::join("idx_", table_id::parse(folded).name.substr(0, 45), '_', indexed));
     const bool has_inline_index = language == dialect::mariadb && !indexed.empty();
     try {
         transaction([&] {
@@ -133,10 +178,20 @@ std::string quote(dialect language, std::string_view identifier) {
     return out + mark;
 }
 
-std::string quote_table(dialect language, std::string_view name) {
-    const std::size_t dot = name.find('.');
-    if (dot == std::string_view::npos) return quote(language, name);
-    return sdk::join(quote(language, name.substr(0, dot)), '.', quote(language, name.substr(dot + 1)));
+std::string quote_table(dialect language, std::string_view name) { return quote_parts(language, table_id::parse(name)); }
+
+std::string value_expression(dialect language, const column& source) {
+    const bool is_padded = source.declared_type.ends_with("zerofill") || source.declared_type.starts_with("year");
+    const bool is_float = source.declared_type.starts_with("float");  // a sum would have the digits of a DOUBLE
+    return quote(language, source.name) + (language == dialect::mariadb && is_padded && !is_float ? " + 0" : "");
+}
+
+std::string ordering_expression(dialect language, const column& source) {
+    std::string name = quote(language, source.name);
+    if (language != dialect::mariadb) return name;
+    for (const std::string_view prefix : {"enum(", "set(", "bit("})
+        if (source.declared_type.starts_with(prefix)) return sdk::join("CAST(", name, " AS UNSIGNED)");
+    return source.declared_type.starts_with("float") ? name + " + 0e0" : name;
 }
 
 std::string joined(std::span<const std::string> parts, std::string_view separator) {

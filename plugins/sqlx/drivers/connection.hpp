@@ -41,7 +41,6 @@ struct statement {
     std::optional<std::string> copy_data;         // the rows of a PostgreSQL COPY, in its text format
     bool has_message_values = false;              // an unknown error is then attributed to the values
     bool is_streamed = false;                     // holds one row in memory at a time, so an error can follow some rows
-    bool commits_lazily = false;                  // a crash of a PostgreSQL server may undo its transaction
     std::optional<std::string> expected_version;  // set by connection::version_check
 };
 
@@ -140,7 +139,7 @@ public:
 
 std::string quote(dialect language, std::string_view identifier);
 std::string quote_table(dialect language, std::string_view name);
-// What to select for the exact value of a described column.
+// What to select for the plain value of a described column, without the padding of ZEROFILL.
 std::string value_expression(dialect language, const column& source);
 // What to select for a value that `COLUMN > ?` compares as ORDER BY does. MySQL sorts an ENUM by its number, for example.
 std::string ordering_expression(dialect language, const column& source);

@@ -1,6 +1,7 @@
 // A MariaDB or MySQL connection on MariaDB Connector/C.
-#include "connection.hpp"
+#include "catalog.hpp"
 #include "mariadb_errors.hpp"
+#include "mariadb_rows.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
@@ -23,52 +24,38 @@ struct mariadb_address : broker::url {
                 ssl_ca = setting;
             else if (name == "socket")
                 socket = setting;
-            else
-                throw sdk::bad_config("url: the parameter ", broker::quoted(name), " is not one of ssl-mode, ssl-ca and socket");
+            else if (name != "charset")
+                throw sdk::bad_config("url: the parameter ", broker::quoted(name), " is not one of ssl-mode, ssl-ca, charset and socket");
+            else if (!lower_case(setting).starts_with("utf8"))
+                throw sdk::bad_config("url: charset must be utf8mb4; the server converts the columns that have another one");
         }
-        if (!requires_tls() && ssl_mode != "disabled" && ssl_mode != "preferred")
+        if (ssl_mode.empty() && ssl_ca) ssl_mode = "verify_ca";
+        if (!ssl_mode.empty() && !requires_tls() && ssl_mode != "disabled" && ssl_mode != "preferred")
             throw sdk::bad_config("url: ssl-mode must be disabled, preferred, required, verify_ca or verify_identity");
         if (path.empty()) throw sdk::bad_config("url: the database is missing; use mysql://HOST/DATABASE");
     }
     bool verifies() const { return ssl_mode == "verify_ca" || ssl_mode == "verify_identity"; }
     bool requires_tls() const { return ssl_mode == "required" || verifies(); }
+    bool tries_tls() const { return ssl_mode.empty() ? !socket : ssl_mode != "disabled"; }
 
-    std::string ssl_mode = "disabled";
+    std::string ssl_mode;  // empty: as `preferred`, but a failed handshake is repeated without TLS
     std::optional<std::string> ssl_ca, socket;
 };
 
-type type_of_field(const MYSQL_FIELD& field) {
-    constexpr unsigned binary_charset = 63;
-    MARIADB_CONST_STRING format{};
-    if (mariadb_field_attr(&format, &field, MARIADB_FIELD_ATTR_FORMAT_NAME) == 0 && std::string_view(format.str, format.length) == "json")
-        return type::json;
-    switch (field.type) {
-        case MYSQL_TYPE_TINY: return field.length == 1 ? type::boolean : type::integer;
-        case MYSQL_TYPE_SHORT:
-        case MYSQL_TYPE_INT24:
-        case MYSQL_TYPE_LONG:
-        case MYSQL_TYPE_LONGLONG:
-        case MYSQL_TYPE_YEAR: return type::integer;
-        case MYSQL_TYPE_NEWDECIMAL:
-        case MYSQL_TYPE_FLOAT:
-        case MYSQL_TYPE_DOUBLE: return type::number;
-        case MYSQL_TYPE_DATETIME:
-        case MYSQL_TYPE_TIMESTAMP: return type::timestamp;
-        case MYSQL_TYPE_DATE:
-        case MYSQL_TYPE_TIME: return type::text;
-        case MYSQL_TYPE_JSON: return type::json;
-        default: return field.charsetnr == binary_charset ? type::binary : type::text;
-    }
+// Up to 3.3, the library checks the chain whenever it has a CA file, and its option for verification adds the host name.
+// Later versions check both or neither.
+bool can_verify_chain_alone() {
+    const std::string_view version = mysql_get_client_info();
+    return version.starts_with("3.1.") || version.starts_with("3.2.") || version.starts_with("3.3.");
 }
 
-std::vector<column> columns_of(MYSQL_STMT* handle) {
-    const broker::owned<MYSQL_RES, mysql_free_result> described(mysql_stmt_result_metadata(handle));
-    std::vector<column> all;
-    for (unsigned i = 0; described && i < mysql_num_fields(described.get()); ++i) {
-        const MYSQL_FIELD& field = *mysql_fetch_field_direct(described.get(), i);
-        all.push_back({{field.name, field.name_length}, type_of_field(field)});
-    }
-    return all;
+// Of the server's modes, only those remain that decide which times a column can hold. Others change values or the meaning of statements.
+std::string exact_sql_mode(std::string_view server_mode) {
+    std::string mode = "STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO";
+    for (const std::string_view kept :
+         {"NO_ZERO_DATE", "NO_ZERO_IN_DATE", "ALLOW_INVALID_DATES", "TIME_TRUNCATE_FRACTIONAL", "TIME_ROUND_FRACTIONAL"})
+        if (server_mode.find(kept) != std::string_view::npos) mode += sdk::join(',', kept);
+    return mode;
 }
 
 // Integers are bound as such, because the server would compare a string with an integer column as floating-point numbers.
@@ -89,6 +76,10 @@ MYSQL_BIND bind_parameter(value one, std::uint64_t& integer) {
     bound.buffer_length = one.data.size();
     return bound;
 }
+
+struct handshake_error : sql_error {
+    using sql_error::sql_error;
+};
 
 class mariadb final : public connection {
 public:
@@ -112,13 +103,16 @@ public:
                                text(with.password ? with.password : server.password), server.path.c_str(), server.port, text(server.socket),
                                0) == nullptr) {
             const sql_error error = last_error();
-            throw sql_error(error.answer, sdk::join(server.address(), ": ", error.what()));
+            const std::string reason = sdk::join(server.address(), ": ", error.what());
+            if (mysql_errno(raw()) != CR_SSL_CONNECTION_ERROR) throw sql_error(error.answer, reason);
+            if (reason.find("does not support") != std::string::npos)
+                throw sdk::bad_config(server.address(), " does not support TLS: ", error.what());
+            throw handshake_error(error.answer, reason);
         }
         if ((with.tls.is_on() || server.requires_tls()) && mysql_get_ssl_cipher(raw()) == nullptr)
             throw sdk::bad_config(server.address(), " does not support TLS");
         cancellation_.watch(static_cast<int>(mysql_get_socket(raw())));
-        execute("SET time_zone = '+00:00', autocommit = 1, sql_mode = CONCAT(@@sql_mode, ',STRICT_ALL_TABLES')");
-        execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+        configure_session();
         const text_rows state = rows(sql("SELECT @@max_allowed_packet, CAST(@@read_only AS CHAR)"));
         max_packet_ = broker::number_in<std::size_t>(state.at(0).at(0)).value_or(max_packet_);
         if (need != access::read && state[0].at(1) != "0" && state[0][1] != "OFF")
@@ -144,6 +138,10 @@ public:
         });
     }
 
+    void use_server_sql_mode() override { execute(sdk::join("SET sql_mode = '", server_mode_, ",STRICT_ALL_TABLES'")); }
+    values library_row() const noexcept override { return library_row_; }
+    st_mysql* mariadb_handle() const noexcept override { return raw(); }
+
     void check_statement(const std::string& text) override { prepare(text); }
 
     void execute(const std::string& text) override {
@@ -154,23 +152,22 @@ public:
     void query(const statement& what, const row_visitor& each) override { run(what, each, what.has_message_values); }
 
     std::optional<table_description> describe(std::string_view name) override {
-        const std::size_t dot = name.find('.');
+        const table_id wanted = table_id::parse(name);
         const auto of_table = [&](std::string_view query) {
             statement out = sql(query);
-            out << " table_name = " << value{type::text, name.substr(dot + 1)} << " AND table_schema = ";
-            return dot == std::string_view::npos ? out << "DATABASE()" : out << value{type::text, name.substr(0, dot)};
+            out << " table_name = " << value{type::text, wanted.name} << " AND table_schema = ";
+            return wanted.schema.empty() ? out << "DATABASE()" : out << value{type::text, wanted.schema};
         };
-        const text_rows declared = rows(of_table("SELECT column_name, column_type, extra FROM information_schema.columns WHERE"));
+        const text_rows found = rows(of_table("SELECT table_schema, table_name FROM information_schema.tables WHERE"));
+        if (found.empty()) return {};
+        table_description out{quote_table(language, name), {}, {}, {}, {found[0][0], found[0][1]}};
+        out.version = version_of(version_query(language, out));
+        const text_rows declared =
+            rows(of_table("SELECT column_name, column_type, extra, is_nullable, column_default, "
+                          "IF(column_default IS NULL, 'NO', 'YES'), collation_name FROM information_schema.columns WHERE")
+                 << " ORDER BY ordinal_position");
         if (declared.empty()) return {};
-        table_description out{quote_table(language, name), {}, {}, {}};
-        const std::string probe = sdk::join("SELECT * FROM ", out.sql_name, " LIMIT 0");
-        prepared_.erase(probe);
-        out.columns = columns_of(prepare(probe));
-        for (const auto& row : declared)
-            if (const auto found = std::ranges::find(out.columns, row[0], &column::name); found != out.columns.end()) {
-                found->declared_type = row[1];
-                found->is_generated = row[2].starts_with("VIRTUAL") || row[2].starts_with("STORED");
-            }
+        out.columns = describe_columns(out.sql_name, declared);
         std::string index;
         for (const auto& row : rows(of_table("SELECT index_name, column_name FROM information_schema.statistics WHERE non_unique = 0 AND")
                                     << " ORDER BY index_name, seq_in_index")) {
@@ -190,6 +187,54 @@ private:
     void begin_call() {
         cancellation_.begin_call();
         call_began_ = broker::clock::now();
+    }
+
+    // A server can ignore the character set of the handshake, and its defaults can limit or refuse ordinary statements.
+    void configure_session() {
+        execute(
+            "SET time_zone = '+00:00', autocommit = 1, completion_type = 0, sql_safe_updates = 0, sql_auto_is_null = 0, "
+            "sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1");
+        execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+        const text_rows state =
+            rows(sql("SELECT @@sql_mode, CONCAT_WS(' ', @@character_set_client, @@character_set_connection, @@character_set_results)"));
+        server_mode_ = state.at(0).at(0);
+        execute(sdk::join("SET sql_mode = '", exact_sql_mode(server_mode_), '\''));
+        if (state[0].at(1) != "utf8mb4 utf8mb4 utf8mb4") execute("SET NAMES utf8mb4");
+    }
+
+    // The kinds come from the metadata of a query, because MariaDB's catalog shows JSON as text.
+    std::vector<column> describe_columns(const std::string& table, const text_rows& declared) {
+        std::vector<std::string> names;
+        for (const auto& row : declared) names.push_back(quote(language, row[0]));
+        const std::string probe = sdk::join("SELECT ", joined(names), " FROM ", table, " LIMIT 0");
+        prepared_.erase(probe);
+        std::vector<column> described = result_columns(prepare(probe));
+        for (std::size_t i = 0; i < described.size(); ++i) {
+            const std::vector<std::string>& row = declared.at(i);
+            const std::string& extra = row[2];
+            column& target = described[i];
+            target.declared_type = row[1];
+            target.base_type = row[1];
+            target.is_generated = extra.starts_with("VIRTUAL") || extra.starts_with("STORED");
+            target.is_invisible = extra.find("INVISIBLE") != std::string::npos;
+            target.is_nullable = row[3] == "YES";
+            const bool is_null_default = row[5] == "NO" || (mariadb_connection(raw()) != 0 && row[4] == "NULL");
+            target.has_default = !is_null_default || extra.find("auto_increment") != std::string::npos;
+            if (!is_null_default) target.default_sql = row[4];
+            target.collation = row[6];
+        }
+        return described;
+    }
+
+    std::string version_of(const std::string& probe) {
+        execute(probe);
+        const broker::owned<MYSQL_RES, mysql_free_result> result(mysql_store_result(raw()));
+        if (!result) throw last_error();
+        std::string definition;
+        while (const MYSQL_FIELD* const field = mysql_fetch_field(result.get()))
+            definition += sdk::join(std::string_view(field->name), ' ', static_cast<int>(field->type), ' ', field->length, ' ',
+                                    field->decimals, ' ', field->charsetnr, ',');
+        return broker::hex_of(content_id(definition).data());
     }
 
     sql_error last_error() const {
@@ -231,6 +276,10 @@ private:
     }
 
     void run(const statement& what, const row_visitor& each, bool has_message_values) {
+        if (what.expected_version) {
+            if (version_of(what.sql) != what.expected_version) throw outdated_table_error();
+            return;
+        }
         MYSQL_STMT* const handle = prepare(what.sql);
         if (mysql_stmt_param_count(handle) != what.parameters.size())
             throw sql_error(sdk::status::bad_config,
@@ -248,11 +297,16 @@ private:
     }
 
     void configure_tls(const broker::tls_settings& tls, const mariadb_address& server) const {
-        const my_bool is_on = tls.is_on() || server.ssl_mode != "disabled" ? 1 : 0;
-        const my_bool verifies = (tls.is_on() || server.verifies()) && !tls.accept_invalid_certs ? 1 : 0;
+        const std::optional<std::string>& ca = tls.ca_file ? tls.ca_file : server.ssl_ca;
+        const bool verifies = (tls.is_on() || server.verifies()) && !tls.accept_invalid_certs;
+        const bool ignores_name = server.ssl_mode == "verify_ca" && ca && can_verify_chain_alone();
+        const my_bool is_on = tls.is_on() || server.tries_tls() ? 1 : 0;
+        const my_bool verifies_name = verifies && !ignores_name ? 1 : 0;
         set(MYSQL_OPT_SSL_ENFORCE, &is_on);
-        set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
-        if (const auto& ca = tls.ca_file ? tls.ca_file : server.ssl_ca; ca && verifies != 0) set(MYSQL_OPT_SSL_CA, ca->c_str());
+        set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies_name);
+        if (ca && verifies) set(MYSQL_OPT_SSL_CA, ca->c_str());
+        // An empty fingerprint is not compared, but makes the library refuse a server without TLS before it logs in.
+        if ((tls.is_on() || server.requires_tls()) && can_verify_chain_alone()) set(MARIADB_OPT_TLS_PEER_FP, "");
         if (tls.cert_file) set(MYSQL_OPT_SSL_CERT, tls.cert_file->c_str());
         if (tls.key_file) set(MYSQL_OPT_SSL_KEY, tls.key_file->c_str());
         if (tls.cert_password) set(MARIADB_OPT_TLS_PASSPHRASE, tls.cert_password->c_str());
@@ -268,54 +322,20 @@ private:
         return prepared_.emplace(text, std::move(handle)).first->second.get();
     }
 
-    // The library converts every value to text. A buffer grows when a value does not fit.
-    void fetch(MYSQL_STMT* handle, const row_visitor& each) const {
-        struct cell {
-            std::string buffer = std::string(512, '\0');
-            unsigned long size = 0;
-            my_bool is_null = 0;
-        };
-        const std::vector<column> names = columns_of(handle);
-        std::vector<cell> cells(names.size());
-        std::vector<MYSQL_BIND> bound(names.size());
-        std::vector<value> row(names.size());
-        const auto bind_results = [&] {
-            for (std::size_t i = 0; i < cells.size(); ++i) {
-                bound[i].buffer_type = MYSQL_TYPE_STRING;
-                bound[i].buffer = cells[i].buffer.data();
-                bound[i].buffer_length = cells[i].buffer.size();
-                bound[i].length = &cells[i].size;
-                bound[i].is_null = &cells[i].is_null;
-            }
-            if (mysql_stmt_bind_result(handle, bound.data()) != 0) throw error_of(handle);
-        };
-        bind_results();
-        const broker::owned<MYSQL_STMT, mysql_stmt_free_result> unread_rows(handle);
-        for (int state = 0; (state = mysql_stmt_fetch(handle)) != MYSQL_NO_DATA;) {
-            if (state == 1) throw error_of(handle);
-            bool has_grown = false;
-            for (std::size_t i = 0; i < cells.size(); ++i) {
-                if (cells[i].is_null == 0 && cells[i].size > cells[i].buffer.size()) {
-                    cells[i].buffer.resize(cells[i].size);
-                    bound[i].buffer = cells[i].buffer.data();
-                    bound[i].buffer_length = cells[i].buffer.size();
-                    has_grown = true;
-                    if (mysql_stmt_fetch_column(handle, &bound[i], static_cast<unsigned>(i), 0) != 0) throw error_of(handle);
-                }
-                row[i] = cells[i].is_null != 0 ? value{} : value{names[i].kind, {cells[i].buffer.data(), cells[i].size}};
-                if (row[i].kind != type::boolean) continue;
-                const std::string_view number = row[i].data;
-                row[i] =
-                    number == "0" || number == "1" ? value{type::boolean, number == "1" ? "true" : "false"} : value{type::integer, number};
-            }
-            if (each) each(names, row);
-            if (has_grown) bind_results();  // only now, because binding discards the current row
+    void fetch(MYSQL_STMT* handle, const row_visitor& each) {
+        mariadb_rows result(handle, settings_.bits == "number");
+        for (auto state = result.fetch(); state != mariadb_rows::outcome::end; state = result.fetch()) {
+            if (state == mariadb_rows::outcome::error) throw error_of(handle);
+            library_row_ = result.library_row();
+            if (each) each(result.names(), result.row());
         }
     }
 
     support::interrupter& cancellation_;
     const server_settings settings_;
     const mariadb_address server_;
+    std::string server_mode_;
+    values library_row_;
     text_rows session_;  // one row with the id and the client's address, if they are known
     std::optional<broker::clock::time_point> call_began_;
     broker::owned<MYSQL, mysql_close> handle_;
@@ -329,7 +349,19 @@ void check_mariadb_url(const std::string& url) { static_cast<void>(mariadb_addre
 
 std::unique_ptr<connection> connect_mariadb(const server_settings& with, const std::string& url, access need,
                                             support::interrupter& cancellation) {
-    auto database = std::make_unique<mariadb>(with, mariadb_address(url), need, cancellation);
+    mariadb_address server(url);
+    std::unique_ptr<mariadb> database;
+    try {
+        database = std::make_unique<mariadb>(with, server, need, cancellation);
+    } catch (const handshake_error& handshake) {
+        if (!server.ssl_mode.empty() || with.tls.is_on()) throw;
+        server.ssl_mode = "disabled";
+        try {
+            database = std::make_unique<mariadb>(with, server, need, cancellation);
+        } catch (const sql_error& error) {
+            throw sql_error(handshake.answer, sdk::join(handshake.what(), "; without TLS: ", error.what()));
+        }
+    }
     database->identify_session();
     return database;
 }

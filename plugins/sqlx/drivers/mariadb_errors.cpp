@@ -17,6 +17,7 @@ enum mysql_code : unsigned {
     mysql_replication_hook_failed = 3100,
     mysql_session_killed = 3169,
     mysql_lock_nowait = 3572,
+    mysql_insecure_transport = 3159,
     mysql_disk_full = 3675,
     mysql_check_violated = 3819,
     mysql_idle_timeout = 4031,
@@ -90,9 +91,13 @@ sdk::status class_of_error(unsigned code, std::string_view state, std::string_vi
 sql_error mariadb_error(unsigned code, std::string_view state, std::string_view message, bool has_message_values) {
     if (code == ER_DATA_OUT_OF_RANGE && message.find(other_key_marker) != std::string_view::npos)
         return {sdk::status::rejected, "a row with another key has the same value in a unique index", true};
+    if (code == mysql_insecure_transport)
+        return {sdk::status::bad_config, sdk::join(message, " (error ", code, "); set ssl-mode=required in the URL")};
     sql_error error(class_of_error(code, state, message, has_message_values), sdk::join(message, " (error ", code, ')'),
                     code == ER_DUP_ENTRY);
     error.is_excessive = is_excessive_work(code);
+    error.violates_foreign_key =
+        is_one_of(code, {ER_NO_REFERENCED_ROW, ER_NO_REFERENCED_ROW_2, ER_ROW_IS_REFERENCED, ER_ROW_IS_REFERENCED_2});
     return error;
 }
 

@@ -1,5 +1,7 @@
 #include "postgres.hpp"
 
+#include "catalog.hpp"
+
 #include <openssl/x509.h>
 
 namespace mqb::sqlx {
@@ -26,8 +28,9 @@ sdk::status class_of_sqlstate(std::string_view code, std::string_view message) {
 
 // libpq reports no SQLSTATE for a failed connection.
 bool needs_operator(std::string_view error) {
-    for (const std::string_view text : {"authentication failed", "does not exist", "pg_hba.conf", "no password supplied", "invalid ",
-                                        "does not support SSL", "private key", "must be superuser", "permission denied"})
+    for (const std::string_view text :
+         {"authentication failed", "does not exist", "pg_hba.conf", "no password supplied", "invalid ", "does not support SSL",
+          "private key", "must be superuser", "unsupported startup parameter", "no such database", "permission denied"})
         if (error.find(text) != std::string_view::npos) return true;
     return broker::is_certificate_error(error);
 }
@@ -37,7 +40,61 @@ std::string_view error_field(const PGresult* error, int field) {
     return text != nullptr ? text : "";
 }
 
-std::uint32_t oid_in(const std::string& text) { return broker::number_in<std::uint32_t>(text).value_or(0); }
+// Adds what the server's context says about a value that it could not read.
+void locate_bad_value(std::string_view context, std::string& text, std::size_t& parameter) {
+    constexpr std::string_view parameter_prefix = "portal parameter $";
+    if (const std::size_t start = context.rfind(parameter_prefix); start != std::string_view::npos)
+        std::from_chars(context.data() + start + parameter_prefix.size(), context.data() + context.size(), parameter);
+    if (const std::size_t start = context.find(", column ", context.find("COPY ")); start != std::string_view::npos)
+        text += context.substr(start, context.find(':', start) - start);
+}
+
+// Passes results to a visitor. It keeps the visitor's exception, so that the connection can first read the remaining results.
+class result_reader {
+public:
+    explicit result_reader(const row_visitor& visitor) : visitor_(visitor) {}
+
+    void read(const PGresult* rows) noexcept {
+        try {
+            for (int number = 0; visitor_ && !failure_ && number < PQntuples(rows); ++number) visit(rows, number);
+        } catch (...) { failure_ = std::current_exception(); }
+        if (PQresultStatus(rows) != PGRES_SINGLE_TUPLE) names_.clear();
+    }
+    void rethrow() const {
+        if (failure_) std::rethrow_exception(failure_);
+    }
+
+private:
+    void visit(const PGresult* rows, int number) {
+        if (names_.empty()) {
+            for (int i = 0; i < PQnfields(rows); ++i) names_.push_back({PQfname(rows, i), postgres_type(PQftype(rows, i))});
+            row_.resize(names_.size());
+            scratch_.resize(names_.size());
+        }
+        for (std::size_t i = 0; i < row_.size(); ++i) {
+            const int field = static_cast<int>(i);
+            const std::string_view text(PQgetvalue(rows, number, field), static_cast<std::size_t>(PQgetlength(rows, number, field)));
+            const bool is_null = text.empty() && PQgetisnull(rows, number, field) != 0;
+            row_[i] = is_null ? value{} : postgres_value(names_[i].kind, text, scratch_[i]);
+        }
+        visitor_(names_, row_);
+    }
+
+    const row_visitor& visitor_;
+    std::vector<column> names_;
+    std::vector<value> row_;
+    std::vector<std::string> scratch_;
+    std::exception_ptr failure_;
+};
+
+bool is_copy_statement(const statement& what) { return what.copy_data.has_value(); }
+bool is_check_statement(const statement& what) { return what.expected_version.has_value(); }
+
+sql_error pooled_replication_error() {
+    return {sdk::status::bad_config,
+            "url: this is a pooler, such as PgBouncer, that does not forward replication; change capture needs the address of PostgreSQL "
+            "itself"};
+}
 
 }  // namespace
 
@@ -81,19 +138,49 @@ postgres::postgres(const server_settings& with, const std::string& url, role as,
     handle_.reset(PQconnectdbParams(keywords.data(), settings.data(), 1));
     if (PQstatus(raw()) != CONNECTION_OK) {
         const std::string_view error = PQerrorMessage(raw());
+        if (error.find("unsupported startup parameter: replication") != std::string_view::npos) throw pooled_replication_error();
         throw sql_error(needs_operator(error) ? sdk::status::bad_config : sdk::status::disconnected, error);
     }
     PQsetNoticeReceiver(raw(), receive_notice, this);
     require(PQsetnonblocking(raw(), 1) == 0 ? 1 : 0);
     cancellation_.watch(PQsocket(raw()));
-    simple_query(
-        "SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET extra_float_digits = 3; SET bytea_output = 'hex'; "
-        "SET default_transaction_isolation = 'read committed'; SELECT pg_backend_pid(), now()",
-        [&](columns, values row) {
-            if (as == role::terminator) return;
-            process_id_ = row[0].data;
-            connected_at_ = row[1].data;
-        });
+    configure_session(as);
+}
+
+// A pooler announces a process id of its own. Of the interval styles, only sql_standard has texts that another session can misread.
+void postgres::configure_session(role as) {
+    std::vector<std::string> settings = {
+        "TimeZone = 'UTC'",    "DateStyle = 'ISO'", "extra_float_digits = 3",           "bytea_output = 'hex'",
+        "xmloption = content", "array_nulls = on",  "standard_conforming_strings = on", "client_min_messages = warning"};
+    bool is_proxied = false;
+    simple_query("SELECT pg_backend_pid(), extract(epoch FROM now()), current_setting('IntervalStyle')", [&](columns, values row) {
+        is_proxied = row[0].data != std::to_string(PQbackendPID(raw()));
+        if (row[2].data == "sql_standard") settings.emplace_back("IntervalStyle = postgres");
+        if (as == role::terminator) return;
+        process_id_ = row[0].data;
+        connected_at_ = row[1].data;
+    });
+    is_pooled_ = is_proxied && as != role::replication;
+    if (is_pooled_) {
+        local_settings_ = sdk::join("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCAL ", joined(settings, "; SET LOCAL "), "; ");
+        return;
+    }
+    try {
+        if (is_proxied) execute("IDENTIFY_SYSTEM");  // a pooler can be told to ignore the request for replication
+    } catch (const sql_error& error) { throw error.answer == sdk::status::bad_config ? pooled_replication_error() : error; }
+    execute("SET default_transaction_isolation = 'read committed'; SET " + joined(settings, "; SET "));
+}
+
+void postgres::set_parameter(std::string_view name, std::string_view setting) {
+    const std::string assignment = sdk::join(name, " = ", string_constant(language, setting), "; ");
+    if (!is_pooled_) return execute("SET " + assignment);
+    execute("SET LOCAL " + assignment);
+    local_settings_ += "SET LOCAL " + assignment;
+}
+
+void postgres::in_one_session(const std::function<void()>& work) {
+    if (is_pooled_ && is_idle()) return transaction(work);
+    work();
 }
 
 void postgres::receive_notice(void* self, const PGresult* notice) noexcept {
@@ -121,7 +208,12 @@ sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const
     const sdk::status answer = PQstatus(raw()) != CONNECTION_OK ? sdk::status::disconnected
                                : is_bad_value                   ? sdk::status::rejected
                                                                 : class_of_sqlstate(code, message);
-    sql_error error(answer, sdk::join(message, " (SQLSTATE ", code, ')', detail.empty() ? "" : ": ", detail), code == "23505");
+    std::string text = sdk::join(message, " (SQLSTATE ", code, ')');
+    std::size_t parameter = 0;
+    locate_bad_value(field(PG_DIAG_CONTEXT), text, parameter);
+    sql_error error(answer, sdk::join(text, detail.empty() ? "" : ": ", detail), code == "23505");
+    error.parameter = parameter;
+    error.violates_foreign_key = code == "23503" || code == "23001";
     error.is_excessive = code == "57014" || code == "25P04";  // statement_timeout and transaction_timeout
     return error;
 }
@@ -134,7 +226,8 @@ sql_error postgres::timed_out() const {
 }
 
 // The server notices a closed socket only after the statement. PQcancel has no timeout, so a second connection ends the session.
-// The conditions exclude another session that has got the same process id after a restart or failover.
+// The conditions exclude another session that has got the same process id after a restart or failover, and another client's
+// transaction in a pooled session.
 void postgres::terminate_session() const {
     if (process_id_.empty()) return;
     try {
@@ -142,7 +235,9 @@ void postgres::terminate_session() const {
         postgres terminator(settings_, url_, role::terminator, cancellation);
         terminator.query(sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user "
                              "AND application_name = current_setting('application_name') AND pid = ")
-                         << value{type::integer, process_id_} << " AND backend_start <= " << value{type::text, connected_at_});
+                         << value{type::integer, process_id_}
+                         << (is_pooled_ ? " AND extract(epoch FROM xact_start) = " : " AND extract(epoch FROM backend_start) <= ")
+                         << value{type::text, connected_at_});
     } catch (const sdk::failure&) {
         // The server is out of reach, and the caller reports the timeout.
     }
@@ -164,8 +259,9 @@ postgres::result postgres::next_result() {
     return result(PQgetResult(raw()));
 }
 
-postgres::result postgres::last_result() {
+postgres::result postgres::last_result(const row_visitor& each) {
     flush();
+    result_reader reader(each);
     result last;
     std::optional<sql_error> error;
     while (result one = next_result()) {
@@ -173,26 +269,43 @@ postgres::result postgres::last_result() {
         if (state == PGRES_COPY_IN || state == PGRES_COPY_OUT || state == PGRES_COPY_BOTH) return one;
         if (state == PGRES_FATAL_ERROR && !error) error = error_of(one.get());
         if (error && error->answer == sdk::status::disconnected) break;
+        reader.read(one.get());
         last = std::move(one);
     }
     if (error) throw sql_error(*error);
+    reader.rethrow();
     return last;
 }
 
-const postgres::prepared& postgres::prepare(const std::string& text) {
-    if (const auto known = prepared_.find(text); known != prepared_.end()) return known->second;
-    prepared made{sdk::join("mqb", ++statements_), {}};
-    require(PQsendPrepare(raw(), made.name.c_str(), text.c_str(), 0, nullptr));
-    last_result();
-    require(PQsendDescribePrepared(raw(), made.name.c_str()));
-    const result described = last_result();
-    for (int i = 0; i < PQnparams(described.get()); ++i)
-        made.is_bytea.push_back(postgres_type(PQparamtype(described.get(), i)) == type::binary);
-    return prepared_.emplace(text, std::move(made)).first->second;
+bool postgres::is_bytea(Oid parameter_type) {
+    constexpr Oid first_user_type = 16384;
+    if (parameter_type < first_user_type) return postgres_type(parameter_type) == type::binary;
+    if (!bytea_types_.contains(parameter_type))
+        simple_query(postgres_base_type_query(std::to_string(parameter_type), "-1"), [&](columns, values row) {
+            bytea_types_[parameter_type] = postgres_type(broker::number_in<Oid>(row[0].data).value_or(0)) == type::binary;
+        });
+    return bytea_types_[parameter_type];
 }
 
-const postgres::prepared& postgres::prepare_for(const statement& what) {
-    const prepared& plan = prepare(what.sql);
+// The name is a hash of the text, so that it cannot mean another client's statement behind a pooler that was not recognized.
+const postgres::prepared& postgres::prepare(const std::string& text, bool is_named) {
+    auto& cache = is_named ? prepared_ : unnamed_;
+    if (const auto known = cache.find(text); known != cache.end()) return known->second;
+    prepared plan{is_named ? "mqb_" + broker::hex_of(content_id(text).data()) : "", {}};
+    require(PQsendPrepare(raw(), plan.name.c_str(), text.c_str(), 0, nullptr));
+    last_result();
+    require(PQsendDescribePrepared(raw(), plan.name.c_str()));
+    const result described = last_result();
+    for (int i = 0; i < PQnparams(described.get()); ++i) plan.is_bytea.push_back(is_bytea(PQparamtype(described.get(), i)));
+    return cache.emplace(text, std::move(plan)).first->second;
+}
+
+void postgres::check_statement(const std::string& text) {
+    in_one_session([&] { prepare(text, false); });
+}
+
+const postgres::prepared& postgres::prepare_for(const statement& what, bool may_be_named) {
+    const prepared& plan = prepare(what.sql, may_be_named && !is_pooled_);
     if (what.parameters.size() != plan.is_bytea.size())
         throw sql_error(sdk::status::bad_config,
                         sdk::join("the query has ", plan.is_bytea.size(), " parameters instead of ", what.parameters.size()));
@@ -203,12 +316,21 @@ const postgres::prepared& postgres::prepare_for(const statement& what) {
 }
 
 void postgres::limit_prepared() {
-    if (prepared_.size() < max_cached_statements) return;
-    execute("DEALLOCATE ALL");
+    if (!has_outdated_statements_ && prepared_.size() + unnamed_.size() < max_cached_statements) return;
+    if (!prepared_.empty()) execute("DEALLOCATE ALL");
     prepared_.clear();
+    unnamed_.clear();
+    has_outdated_statements_ = false;
 }
 
-void postgres::send(const statement& what, const prepared& as) {
+// A column may have become bytea, whose text format gives a backslash another meaning.
+void postgres::renew_formats_for(std::span<const statement> all) {
+    const auto has_backslash = [](value parameter) { return parameter.data.find('\\') != std::string_view::npos; };
+    for (const statement& write : all)
+        if (std::ranges::any_of(write.parameters, has_backslash)) unnamed_.erase(write.sql);
+}
+
+void postgres::send(const statement& what, const prepared& as, bool is_parsed) {
     const std::size_t count = what.parameters.size();
     std::size_t bytes = count;
     for (const value one : what.parameters) bytes += one.data.size();
@@ -224,35 +346,42 @@ void postgres::send(const statement& what, const prepared& as) {
         sizes[i] = static_cast<int>(one.data.size());
         formats[i] = as.is_bytea[i] ? 1 : 0;
     }
+    if (as.name.empty() && !is_parsed)
+        return require(
+            PQsendQueryParams(raw(), what.sql.c_str(), static_cast<int>(count), nullptr, data.data(), sizes.data(), formats.data(), 0));
     require(PQsendQueryPrepared(raw(), as.name.c_str(), static_cast<int>(count), data.data(), sizes.data(), formats.data(), 0));
-}
-
-void postgres::visit(const PGresult* rows, const row_visitor& each) const {
-    if (!each || PQntuples(rows) == 0) return;
-    std::vector<column> names;
-    names.reserve(static_cast<std::size_t>(PQnfields(rows)));
-    for (int i = 0; i < PQnfields(rows); ++i) names.push_back({PQfname(rows, i), postgres_type(PQftype(rows, i))});
-    std::vector<value> row(names.size());
-    std::vector<std::string> scratch(names.size());
-    for (int r = 0; r < PQntuples(rows); ++r) {
-        for (std::size_t i = 0; i < row.size(); ++i) {
-            const int at = static_cast<int>(i);
-            const std::string_view text(PQgetvalue(rows, r, at), static_cast<std::size_t>(PQgetlength(rows, r, at)));
-            row[i] = text.empty() && PQgetisnull(rows, r, at) != 0 ? value{} : postgres_value(names[i].kind, text, scratch[i]);
-        }
-        each(names, row);
-    }
 }
 
 void postgres::query(const statement& what, const row_visitor& each) {
     limit_prepared();
-    send(what, prepare_for(what));
-    visit(last_result().get(), each);
+    try {
+        in_one_session([&] {
+            send(what, prepare_for(what, !what.has_message_values), false);
+            if (what.is_streamed) PQsetSingleRowMode(raw());
+            last_result(each);
+        });
+    } catch (const sql_error& error) {
+        if (is_check_statement(what) && error.answer == sdk::status::rejected) throw outdated_table_error();
+        throw;
+    }
+}
+
+// The commands of one message form a transaction, which a BEGIN among them extends.
+void postgres::send_text(const std::string& text) { require(PQsendQuery(raw(), (is_idle() ? local_settings_ + text : text).c_str())); }
+
+void postgres::execute(const std::string& text) {
+    const bool enters_session = is_pooled_ && text == "BEGIN" && !process_id_.empty();
+    if (!enters_session) return simple_query(text, {});
+    simple_query("BEGIN; SELECT pg_backend_pid(), extract(epoch FROM now())", [&](columns, values row) {
+        process_id_ = row[0].data;
+        connected_at_ = row[1].data;
+    });
 }
 
 void postgres::simple_query(const std::string& text, const row_visitor& each) {
-    require(PQsendQuery(raw(), text.c_str()));
-    visit(last_result().get(), each);
+    send_text(text);
+    if (each) PQsetSingleRowMode(raw());
+    last_result(each);
 }
 
 void postgres::send_copy(const statement& what) {
@@ -265,29 +394,66 @@ void postgres::send_copy(const statement& what) {
 
 // The statements of a pipeline form one transaction, which its Sync commits. That is sent only after the last result. Otherwise a
 // transaction that waits for a lock would outlive a crashed bridge, and could overwrite the newer rows of its successor.
-// COPY cannot be part of a pipeline.
-void postgres::submit(std::span<const statement> all) {
-    if (std::ranges::none_of(all, [](const statement& one) { return one.copy_data.has_value(); })) {
-        limit_prepared();
-        std::vector<const prepared*> plans;
-        for (const statement& one : all) plans.push_back(&prepare_for(one));
-        require(PQenterPipelineMode(raw()));
-        for (std::size_t i = 0; i < all.size(); ++i) send(all[i], *plans[i]);
-        require(PQsendFlushRequest(raw()));
-        awaited_results_ = all.size();
-    } else if (all.size() == 1) {
-        send_copy(all.front());
-    } else {
-        return transaction([&] {
-            for (const statement& one : all) {
-                submit({&one, 1});
-                finish(true);
-            }
-        });
+void postgres::start_pipeline(std::span<const statement> all, bool is_checked) {
+    limit_prepared();
+    if (!is_checked) renew_formats_for(all);
+    std::vector<const prepared*> plans;
+    is_version_check_.clear();
+    for (const statement& write : all) {
+        plans.push_back(&prepare_for(write, is_checked));
+        is_version_check_.push_back(is_check_statement(write));
     }
-    flush();
-    is_submitted_ = true;
-    last_progress_ = broker::clock::now();
+    require(PQenterPipelineMode(raw()));
+    for (std::size_t i = 0; i < all.size(); ++i) send(all[i], *plans[i], i > 0 && plans[i] == plans[i - 1]);
+    require(PQsendFlushRequest(raw()));
+    awaited_results_ = all.size();
+}
+
+// COPY cannot be part of a pipeline, so each COPY and each run of other statements is a step. Only the last step is left running.
+void postgres::start_writes(std::span<const statement> all, bool is_checked) {
+    while (!all.empty()) {
+        collect_results(true);
+        const auto before_copy = static_cast<std::size_t>(std::ranges::find_if(all, is_copy_statement) - all.begin());
+        if (before_copy == 0)
+            send_copy(all.front());
+        else
+            start_pipeline(all.first(before_copy), is_checked);
+        flush();
+        is_submitted_ = true;
+        last_progress_ = broker::clock::now();
+        all = all.subspan(std::max<std::size_t>(before_copy, 1));
+        if (std::ranges::all_of(all, is_check_statement)) break;
+    }
+    checks_after_copy_.assign(all.begin(), all.end());
+}
+
+void postgres::submit(std::span<const statement> all) {
+    must_commit_ = is_idle() && (is_pooled_ || std::ranges::any_of(all, is_copy_statement));
+    try {
+        if (must_commit_) execute("BEGIN");
+        start_writes(all, std::ranges::any_of(all, is_check_statement));
+    } catch (const sql_error& error) {
+        abandon_submitted(error);
+        throw;
+    }
+}
+
+bool postgres::finish(bool waits) {
+    try {
+        if (!collect_results(waits)) return false;
+        for (const statement& check : std::exchange(checks_after_copy_, {})) query(check);
+        if (std::exchange(must_commit_, false)) execute("COMMIT");
+        return true;
+    } catch (const sql_error& error) {
+        abandon_submitted(error);
+        throw;
+    }
+}
+
+void postgres::abandon_submitted(const sql_error& error) {
+    checks_after_copy_.clear();
+    const bool is_usable = error.answer != sdk::status::disconnected || error.is_outdated;
+    if (std::exchange(must_commit_, false) && is_usable) execute("ROLLBACK");
 }
 
 // After an error, the server skips the remaining statements, and the Sync rolls back.
@@ -298,7 +464,7 @@ void postgres::count_pipeline_result() {
     flush();
 }
 
-bool postgres::finish(bool waits) {
+bool postgres::collect_results(bool waits) {
     if (is_submitted_) require(PQconsumeInput(raw()));
     while (is_submitted_) {
         if (!waits && PQisBusy(raw()) != 0) {
@@ -307,8 +473,12 @@ bool postgres::finish(bool waits) {
         }
         const result one = next_result();
         last_progress_ = broker::clock::now();
-        if (one && PQresultStatus(one.get()) == PGRES_FATAL_ERROR && !first_error_) first_error_ = error_of(one.get(), true);
-        if (first_error_ && first_error_->answer == sdk::status::disconnected) break;
+        if (one && PQresultStatus(one.get()) == PGRES_FATAL_ERROR && !first_error_) {
+            const sql_error error = error_of(one.get(), true);
+            if (error.answer == sdk::status::disconnected) throw sql_error(error);
+            const bool is_check = awaited_results_ > 0 && is_version_check_[is_version_check_.size() - awaited_results_];
+            first_error_ = is_check ? outdated_table_error() : error;
+        }
         require(PQstatus(raw()) == CONNECTION_OK ? 1 : 0);
         if (one && awaited_results_ > 0) count_pipeline_result();
         if (one && PQresultStatus(one.get()) == PGRES_PIPELINE_SYNC) require(PQexitPipelineMode(raw()));
@@ -318,35 +488,19 @@ bool postgres::finish(bool waits) {
     return true;
 }
 
-// An exact name takes precedence over its lower-case form, which is what an unquoted name means.
 std::optional<table_description> postgres::describe(std::string_view name) {
-    const std::string exact = quote_table(language, name), folded = lower_case(exact);
-    const text_rows found = rows(sql("SELECT coalesce(to_regclass(")
-                                 << value{type::text, exact} << "), to_regclass(" << value{type::text, folded} << "))::text");
-    if (found.at(0).at(0).empty()) return {};
-    table_description out{found[0][0], {}, {}, {}};
-    const value table{type::text, out.sql_name};
-    for (const auto& row :
-         rows(sql("SELECT attname, CASE WHEN typtype = 'd' THEN typbasetype ELSE t.oid END, typcategory = 'A', "
-                  "format_type(atttypid, atttypmod), attgenerated <> '' FROM pg_attribute JOIN pg_type t ON t.oid = atttypid "
-                  "WHERE attnum > 0 AND NOT attisdropped AND attrelid = to_regclass(")
-              << table << ") ORDER BY attnum"))
-        out.columns.push_back({row[0], row[2] == "true" ? type::array : postgres_type(oid_in(row[1])), row[3], row[4] == "true"});
-    std::string index;
-    for (const auto& row :
-         rows(sql("SELECT indexrelid, attname, indisprimary FROM pg_index CROSS JOIN unnest(indkey) WITH ORDINALITY k(number, n) "
-                  "JOIN pg_attribute ON attrelid = indrelid AND attnum = number WHERE indisunique AND indisvalid AND indpred IS NULL "
-                  "AND indexprs IS NULL AND n <= indnkeyatts AND indrelid = to_regclass(")
-              << table << ") ORDER BY 1, n")) {
-        if (std::exchange(index, row[0]) != row[0]) out.unique_keys.emplace_back();
-        out.unique_keys.back().push_back(row[1]);
-        if (row[2] == "true") out.primary_key.push_back(row[1]);
-    }
-    return out;
+    constexpr std::size_t max_versions = 100'000;
+    std::optional<table_description> table;
+    in_one_session([&] { table = describe_postgres_table(*this, name); });
+    if (!table) return table;
+    const auto known = versions_.try_emplace(table->sql_name, table->version).first;
+    if (std::exchange(known->second, table->version) != table->version) has_outdated_statements_ = true;
+    if (versions_.size() > max_versions) throw sql_error(sdk::status::disconnected, "the connection is renewed after 100,000 tables");
+    return table;
 }
 
 void postgres::begin_copy(const std::string& command) {
-    require(PQsendQuery(raw(), command.c_str()));
+    send_text(command);
     last_result();
 }
 

@@ -8,6 +8,9 @@
 
 namespace mqb::sqlx {
 
+// A pooler may give each transaction another session. Behind one, nothing outlives a transaction: each begins with its settings, and
+// statements are unnamed. A named statement keeps the types of its parameters when a table is altered, so values from messages go
+// through one only under a version_check.
 class postgres final : public connection {
 public:
     enum class role { reader, writer, replication, terminator };  // a terminator ends the session of another connection
@@ -15,8 +18,9 @@ public:
     ~postgres() override { cancellation_.forget(); }
 
     void query(const statement& what, const row_visitor& each = {}) override;
-    void check_statement(const std::string& text) override { prepare(text); }
-    void execute(const std::string& text) override { simple_query(text, {}); }
+    void check_statement(const std::string& text) override;
+    void set_parameter(std::string_view name, std::string_view setting) override;
+    void execute(const std::string& text) override;
     std::optional<table_description> describe(std::string_view name) override;
     void submit(std::span<const statement> all) override;
     bool finish(bool waits) override;
@@ -31,7 +35,7 @@ public:
     // The server's warnings since the last call. Only the first few are kept.
     std::vector<warning> take_warnings() { return std::exchange(warnings_, {}); }
 
-    // Without preparing it, as replication commands and FETCH require.
+    // Without preparing it, as replication commands and FETCH require. The rows are streamed.
     void simple_query(const std::string& text, const row_visitor& each);
 
     // Runs a command that starts COPY or replication.
@@ -45,7 +49,7 @@ public:
 private:
     using result = broker::owned<PGresult, PQclear>;
     struct prepared {
-        std::string name;
+        std::string name;            // empty: it is parsed again in each transaction
         std::vector<bool> is_bytea;  // for each parameter
     };
 
@@ -59,24 +63,40 @@ private:
     void wait(short events);
     void flush();
     result next_result();
-    result last_result();
-    const prepared& prepare(const std::string& text);
-    const prepared& prepare_for(const statement& what);
+    result last_result(const row_visitor& each = {});
+    void configure_session(role as);
+    bool is_idle() const noexcept { return PQtransactionStatus(raw()) == PQTRANS_IDLE; }
+    // Runs `work` in a transaction if that is necessary to stay in one session.
+    void in_one_session(const std::function<void()>& work);
+    void send_text(const std::string& text);
+    bool is_bytea(Oid parameter_type);
+    const prepared& prepare(const std::string& text, bool is_named);
+    const prepared& prepare_for(const statement& what, bool may_be_named);
     void limit_prepared();
-    void send(const statement& what, const prepared& as);
+    void renew_formats_for(std::span<const statement> all);
+    void send(const statement& what, const prepared& as, bool is_parsed);
     void send_copy(const statement& what);
-    void visit(const PGresult* rows, const row_visitor& each) const;
+    void start_pipeline(std::span<const statement> all, bool is_checked);
+    void start_writes(std::span<const statement> all, bool is_checked);
+    bool collect_results(bool waits);
+    void abandon_submitted(const sql_error& error);
 
     support::interrupter& cancellation_;
     const std::chrono::milliseconds timeout_;
     const server_settings settings_;
     const std::string url_;
-    std::string process_id_, connected_at_;  // of the session; empty for a terminator
+    std::string process_id_, connected_at_;  // of the session, or behind a pooler of the transaction; empty for a terminator
+    std::string local_settings_;             // the SET LOCAL commands for each transaction behind a pooler
     std::vector<warning> warnings_;
     broker::owned<PGconn, PQfinish> handle_;
-    std::unordered_map<std::string, prepared> prepared_;
-    std::uint64_t statements_ = 0;
+    std::unordered_map<std::string, prepared> prepared_, unnamed_;
+    std::unordered_map<std::string, std::string> versions_;  // of the tables that were described
+    std::unordered_map<Oid, bool> bytea_types_;
+    bool is_pooled_ = false, has_outdated_statements_ = false;
     bool is_submitted_ = false;
+    bool must_commit_ = false;            // submit() has sent BEGIN
+    std::vector<bool> is_version_check_;  // for each statement of the pipeline
+    std::vector<statement> checks_after_copy_;
     std::size_t awaited_results_ = 0;  // of the pipeline, before it is committed
     broker::clock::time_point last_progress_;
     std::optional<sql_error> first_error_;  // of the submitted transaction

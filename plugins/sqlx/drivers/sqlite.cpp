@@ -1,5 +1,5 @@
 // A connection to an SQLite file.
-#include "connection.hpp"
+#include "catalog.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
@@ -95,15 +95,28 @@ public:
             row.resize(names.size());
             scratch.resize(names.size());
             for (std::size_t i = 0; i < row.size(); ++i) row[i] = cell(handle, static_cast<int>(i), names[i].kind, scratch[i]);
+            if (what.expected_version && row.front().data != what.expected_version) throw outdated_table_error();
             if (each) each(names, row);
         }
     }
 
     std::optional<table_description> describe(std::string_view name) override {
-        const value table{type::text, name.substr(name.find('.') + 1)};
-        table_description out{quote_table(language, name), {}, {}, {}};
-        for (const auto& row : rows(sql("SELECT name, type, hidden FROM pragma_table_xinfo(") << table << ") WHERE hidden <> 1"))
-            out.columns.push_back({row[0], type_of_declaration(row[1].c_str()), row[1], row[2] != "0"});
+        table_description out{quote_table(language, name), {}, {}, {}, {{}, table_id::parse(name).name}};
+        const value table{type::text, out.location.name};
+        out.version = rows(sql(version_query(language, out))).at(0).at(0);
+        for (const auto& row :
+             rows(sql("SELECT name, type, hidden, `notnull`, dflt_value, pk = 1 AND max(pk) OVER () = 1 FROM pragma_table_xinfo(")
+                  << table << ") WHERE hidden <> 1 ORDER BY cid")) {
+            const bool is_rowid = row[5] == "1" && lower_case(row[1]) == "integer";
+            out.columns.push_back({.name = row[0],
+                                   .kind = type_of_declaration(row[1].c_str()),
+                                   .declared_type = row[1],
+                                   .is_generated = row[2] != "0",
+                                   .is_nullable = row[3] == "0" && !is_rowid,
+                                   .has_default = !row[4].empty() || is_rowid,
+                                   .base_type = row[1],
+                                   .default_sql = row[4]});
+        }
         if (out.columns.empty()) return {};
         for (const auto& row : rows(sql("SELECT name FROM pragma_table_xinfo(") << table << ") WHERE pk > 0 ORDER BY pk"))
             out.primary_key.push_back(row[0]);
@@ -132,8 +145,11 @@ private:
         const std::string_view message = sqlite3_errmsg(handle_.get());
         const bool is_schema_error =
             !is_running || message.starts_with("no such ") || message.find("has no column") != std::string_view::npos;
-        if (code == SQLITE_CONSTRAINT || code == SQLITE_MISMATCH || code == SQLITE_TOOBIG || (code == SQLITE_ERROR && !is_schema_error))
-            throw sql_error(sdk::status::rejected, message);
+        if (code == SQLITE_CONSTRAINT || code == SQLITE_MISMATCH || code == SQLITE_TOOBIG || (code == SQLITE_ERROR && !is_schema_error)) {
+            sql_error error(sdk::status::rejected, message);
+            error.violates_foreign_key = message.starts_with("FOREIGN KEY");
+            throw sql_error(error);
+        }
         const bool is_transient = code == SQLITE_FULL || code == SQLITE_IOERR || code == SQLITE_NOMEM || code == SQLITE_PROTOCOL;
         const bool is_locked = code == SQLITE_BUSY || code == SQLITE_LOCKED;
         throw sql_error(is_locked || is_transient ? sdk::status::disconnected : sdk::status::bad_config,

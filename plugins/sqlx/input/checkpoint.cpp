@@ -70,9 +70,7 @@ public:
     }
 
     // Losing the last update of a route in a crash of the server only causes redeliveries.
-    void commit_asynchronously() const {
-        if (database_.language == dialect::postgres) database_.execute("SET synchronous_commit = off");
-    }
+    void commit_asynchronously() const { database_.set_parameter("synchronous_commit", "off"); }
 
     std::string location() const override { return "the table " + table_; }
 

@@ -31,7 +31,7 @@ void queue_source::open() {
         guarantee_.weakened(
             sdk::join("the column id of ", table_, " has no unique index, and all rows with the id of a delivered one are deleted"));
     // Losing a lease or a deletion in a crash of the server only causes a redelivery.
-    if (database_->language == dialect::postgres) database_->execute("SET synchronous_commit = off");
+    database_->set_parameter("synchronous_commit", "off");
     // The route has given up the rows of the last connection.
     for (auto& [number, id] : std::exchange(held_, {})) returned_.push_back(std::move(id));
     held_ids_.clear();
