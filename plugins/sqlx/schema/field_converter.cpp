@@ -1,0 +1,282 @@
+#include "field_converter.hpp"
+
+#include "capacity.hpp"
+#include "literals.hpp"
+#include "scanner.hpp"
+
+#include <bit>
+#include <bitset>
+
+namespace mqb::sqlx::schema {
+
+namespace {
+
+// Whether an empty string, as from an empty CSV cell, stands for NULL.
+bool lacks_empty_value(const sql_type& declared, type kind) {
+    if (kind != type::text) return kind != type::binary && kind != type::json && !declared.name.empty();
+    return declared.group == family::date || declared.group == family::time || declared.group == family::uuid ||
+           declared.name == "daterange" || declared.name == "datemultirange";
+}
+
+// NaN, Infinity, 0x1F and 1_000, which the server checks.
+bool may_be_postgres_number(std::string_view text) {
+    const std::string word = lower_case(text.substr(std::min(text.find_first_not_of(" +-"), text.size())));
+    return word.starts_with("nan") || word.starts_with("inf") || word.starts_with("0x") || word.starts_with("0o") ||
+           word.starts_with("0b") || word.find('_') != std::string::npos;
+}
+
+bool has_letters(std::string_view text) {
+    return std::ranges::any_of(text, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); });
+}
+
+bool is_bytea_hex(std::string_view text) {
+    return text.starts_with("\\x") && text.size() % 2 == 0 && text.find_first_not_of("0123456789abcdefABCDEF", 2) == std::string_view::npos;
+}
+
+void append_array_element(std::string& literal, value element) {
+    if (element.is_null()) {
+        literal += "NULL";
+        return;
+    }
+    literal += '"';
+    if (element.kind == type::binary) {
+        constexpr std::string_view digits = "0123456789abcdef";
+        literal += "\\\\x";
+        for (const unsigned byte : sdk::bytes_of(element.data)) literal += {digits[byte >> 4], digits[byte & 15]};
+    } else {
+        for (const char c : element.data) literal.append(c == '"' || c == '\\' ? "\\" : "").push_back(c);
+    }
+    literal += '"';
+}
+
+// The first number of a JSON text that is neither a 64-bit integer nor a double.
+std::optional<std::string_view> overlong_json_number(std::string_view json) {
+    bool is_in_string = false;
+    for (scanner input{json}; !input.rest.empty();) {
+        if (input.skip("\"")) {
+            is_in_string = !is_in_string;
+        } else if (is_in_string || !scanner{input.rest}.skip_one_of("-0123456789")) {
+            input.take(input.rest.starts_with('\\') ? 2 : 1);
+        } else {
+            const std::string_view text = input.take(input.rest.find_first_not_of("+-.0123456789eE"));
+            if (broker::number_in<std::int64_t>(text) || broker::number_in<std::uint64_t>(text)) continue;
+            if (const auto number = decimal_number::parse(text); number && !number->survives_as_real(64)) return text;
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+void prepare_session(connection& database, const config& settings) {
+    if (!settings.mirror || database.language != dialect::mariadb) return;
+    database.execute("SET sql_mode = REPLACE(REPLACE(@@sql_mode, 'NO_ZERO_DATE', ''), 'NO_ZERO_IN_DATE', '')");
+}
+
+void field_converter::adopt(const table_description& table) {
+    targets_.clear();
+    caseless_key_.reset();
+    for (const column& described : table.columns) {
+        if (described.collation.ends_with("_ci") && std::ranges::count(table.primary_key, described.name) != 0)
+            caseless_key_ = targets_.size();
+        std::string title =
+            sdk::join("the column ", broker::quoted(described.name), " (", described.declared_type, ") of ", table.sql_name);
+        targets_.push_back({std::move(title), type_of_column(language_, described), described.kind});
+    }
+}
+
+void field_converter::set_source(changes::origin server) {
+    source_ = server;
+    if (!caseless_key_ || server == changes::origin::unknown || server == changes::origin::mysql) return;
+    warn_once(targets_[*caseless_key_],
+              "ignores case, so source rows whose keys differ only in case are merged; give it a binary collation");
+    caseless_key_.reset();
+}
+
+value field_converter::convert(const json_field& field, std::size_t column_index, std::string& scratch,
+                               std::span<const std::string> json_nulls) {
+    const target& to = targets_[column_index];
+    const value given = field.parsed;
+    if (given.is_null() && (to.kind != type::json || std::ranges::count(json_nulls, field.name) == 0)) return given;
+    if (to.kind == type::json) return to_json(field.raw, to);
+    if (given.data.empty() && lacks_empty_value(to.declared, to.kind)) return {};
+    if (to.kind != type::array) return to_scalar(given, to, scratch);
+    if (!field.raw.starts_with('[')) return to_text(given, to, scratch);
+    scratch.clear();
+    append_array(scratch, field.raw, to, 0);
+    return {type::text, scratch};
+}
+
+value field_converter::to_scalar(value given, const target& to, std::string& scratch) {
+    if (given.is_null()) return given;
+    if (to.kind == type::boolean) given = to_boolean(given, to);
+    if (to.declared.is_number()) return to_number(given, to, scratch);
+    switch (to.declared.group) {
+        case family::date:
+        case family::time:
+        case family::timestamp: return to_time(given, to, scratch);
+        case family::bits: return to_bits(given, to, scratch);
+        case family::binary: return to_binary(given, to, scratch);
+        default: break;
+    }
+    if (to.kind == type::binary) return to_binary(given, to, scratch);
+    return to.kind == type::text || to.kind == type::array ? to_text(given, to, scratch) : given;
+}
+
+value field_converter::to_boolean(value given, const target& to) const {
+    if (given.kind == type::boolean) return given;
+    const std::string word = lower_case(given.data);
+    if (word == "true" || word == "false") return {type::boolean, word == "true" ? "true" : "false"};
+    // PostgreSQL also reads yes, no, on, off and their prefixes.
+    if (language_ == dialect::postgres && word.find_first_not_of("01truefalsyno \t\r\n") != std::string::npos)
+        throw sdk::rejected(to.title, " needs a boolean, not ", broker::quoted(given.data));
+    return given;
+}
+
+value field_converter::to_number(value given, const target& to, std::string& scratch) {
+    if (given.kind == type::boolean) return {type::integer, given.data == "true" ? "1" : "0"};
+    const fit outcome = fit_of_number(to.declared, given.data);
+    if (outcome == fit::too_large) throw sdk::rejected("the value ", broker::quoted(given.data), " is out of range for ", to.title);
+    if (outcome == fit::malformed) {
+        if (language_ == dialect::sqlite || (language_ == dialect::postgres && may_be_postgres_number(given.data))) return given;
+        throw sdk::rejected(to.title, " needs a number, not ", broker::quoted(given.data));
+    }
+    if (outcome == fit::rounded) {
+        report_rounding(given.data, to);
+    } else if (to.declared.group == family::integer && !broker::number_in<std::int64_t>(given.data)) {
+        scratch = decimal_number::parse(given.data).value().integer_text().value();
+        return {type::integer, scratch};
+    } else if (language_ == dialect::mariadb && to.declared.name == "float") {
+        // The server reads a double, in which the shortest text of a float can be out of range or unequal to the stored value.
+        float nearest = 0;
+        if (std::from_chars(given.data.data(), given.data.data() + given.data.size(), nearest).ec != std::errc{}) return given;
+        scratch = sdk::join(static_cast<double>(nearest));
+        return {type::text, scratch};
+    }
+    return given;
+}
+
+std::string_view field_converter::with_iso_date(std::string_view text, const target& to, std::string& scratch) {
+    if (begins_with_year(text) || text.ends_with("infinity")) return text;
+    if (config_.date_order) {
+        scratch = reordered_date(text, *config_.date_order).value_or("");
+        if (!scratch.empty()) return scratch;
+        throw sdk::rejected(to.title, " needs a date in ISO 8601 or in the date_order ", *config_.date_order, ", not ",
+                            broker::quoted(text));
+    }
+    if (language_ != dialect::sqlite)
+        warn_once(to, "receives a date that is not ISO 8601, so the server guesses the order of day, month and year; set date_order");
+    return text;
+}
+
+value field_converter::to_time(value given, const target& to, std::string& scratch) {
+    if (given.kind != type::text) return to.kind == type::text ? value{type::text, given.data} : given;
+    const std::string_view text = to.declared.group == family::time ? given.data : with_iso_date(given.data, to, scratch);
+    if (language_ == dialect::sqlite) return {type::text, text};
+    if (language_ == dialect::postgres && is_zero_date(text)) {
+        report_invalid("a zero date", "NULL", to);
+        return {};
+    }
+    if (fit_of_time(to.declared, text) == fit::rounded) report_rounding(text, to);
+    if (to.declared.group != family::timestamp || to.declared.name == "timestamptz") return {type::text, text};
+
+    // PostgreSQL would ignore an offset, and MariaDB refuse it.
+    const std::optional<date_time> moment = date_time::parse(text);
+    if (moment && moment->offset) {
+        scratch = moment->utc_text();
+        return {type::text, scratch};
+    }
+    const std::string_view suffix = text.substr(std::min(text.find(':'), text.size()));
+    if (!moment && language_ == dialect::postgres && has_letters(suffix) && !suffix.ends_with("BC") && !suffix.ends_with('M'))
+        warn_once(to, "ignores the name of a time zone; write an offset such as +02:00, or use timestamptz");
+    return {type::text, text};
+}
+
+// A string with a digit for each bit would be too long for the column if it were base64.
+value field_converter::to_bits(value given, const target& to, std::string& scratch) const {
+    const std::int64_t width = to.declared.size;
+    const bool is_postgres = language_ == dialect::postgres;
+    const bool is_digit_string = given.kind == type::text && is_bit_string(given.data) && std::ssize(given.data) == width;
+    std::optional<std::uint64_t> number;
+    if (given.kind == type::boolean || (width == 1 && (given.data == "true" || given.data == "false")))
+        number = given.data == "true" ? 1 : 0;
+    else if (is_postgres && (is_digit_string || (source_ != changes::origin::mysql && !given.data.ends_with('='))))
+        return {type::text, given.data};
+    else if (given.kind != type::text)
+        number = broker::number_in<std::uint64_t>(given.data);
+    else if (is_digit_string || source_ == changes::origin::postgres)
+        number = broker::number_in<std::uint64_t>(given.data, 2);
+    if (!number && given.kind == type::text) number = given.data.empty() ? 0 : bits_in_base64(given.data);
+    if (!number || std::cmp_greater(std::bit_width(*number), width))
+        throw sdk::rejected(to.title, " needs a boolean, a number or base64 that fits its bits, not ", broker::quoted(given.data));
+    if (!is_postgres) {
+        scratch = std::to_string(*number);
+        return {type::integer, scratch};
+    }
+    scratch = std::bitset<64>(*number).to_string().substr(static_cast<std::size_t>(64 - std::min<std::int64_t>(width, 64)));
+    return {type::text, scratch};
+}
+
+value field_converter::to_binary(value given, const target& to, std::string& scratch) const {
+    if (is_bytea_hex(given.data)) return postgres_value(type::binary, given.data, scratch);
+    scratch.clear();
+    if (given.kind != type::text || (!given.data.empty() && !broker::decode_base64(given.data, scratch)))
+        throw sdk::rejected("the value for ", to.title, " must be a base64 string, because the column is binary");
+    return {type::binary, scratch};
+}
+
+value field_converter::to_text(value given, const target& to, std::string& scratch) {
+    // Both servers cut off excess spaces without an error.
+    if (given.data.ends_with(' ') && to.declared.name == "varchar" && !holds(to.declared, given)) report_rounding(given.data, to);
+    if (language_ != dialect::postgres || given.data.find('\0') == std::string_view::npos) return {type::text, given.data};
+    report_invalid("a NUL character", "U+FFFD", to);
+    scratch.clear();
+    for (const char& c : given.data) scratch += c == '\0' ? "\xef\xbf\xbd" : std::string_view(&c, 1);
+    return {type::text, scratch};
+}
+
+// MySQL stores the numbers of a document in binary, whereas MariaDB keeps its text.
+value field_converter::to_json(std::string_view json, const target& to) {
+    if (language_ == dialect::mariadb && to.declared.name == "json")
+        if (const auto number = overlong_json_number(json)) report_rounding(*number, to);
+    return {type::json, json};
+}
+
+void field_converter::append_array(std::string& literal, std::string_view json, const target& to, std::size_t depth) {
+    constexpr std::size_t max_dimensions = 6;
+    if (depth >= max_dimensions) throw sdk::rejected("an array has more than 6 dimensions, in ", to.title);
+    json_fields reader;
+    std::string scratch;
+    literal += '{';
+    for (const json_field& element : reader.read(json)) {
+        if (literal.back() != '{') literal += to.declared.name == "box" ? ';' : ',';
+        if (element.raw.starts_with('['))
+            append_array(literal, element.raw, to, depth + 1);
+        else
+            append_array_element(literal, to_scalar(element.parsed, to, scratch));
+    }
+    literal += '}';
+}
+
+void field_converter::report_rounding(std::string_view text, const target& to) {
+    const bool is_integer = to.declared.group == family::integer;
+    if (is_integer && language_ == dialect::postgres) throw sdk::rejected(to.title, " needs an integer, not ", broker::quoted(text));
+    if (config_.on_rounding ? config_.on_rounding == "reject" : is_integer || config_.mirror || config_.auto_create_table)
+        throw sdk::rejected(to.title, " would round ", broker::quoted(text), "; widen the column, or set on_rounding: warn");
+    host_.count("rounded_values", 1);
+    warn_once(to, "rounds a value; further ones are only counted. Widen the column, or set on_rounding: reject");
+}
+
+void field_converter::report_invalid(std::string_view what, std::string_view replacement, const target& to) {
+    if (config_.on_invalid_value != "replace")
+        throw sdk::rejected(to.title, " cannot store ", what, "; set on_invalid_value: replace to write ", replacement);
+    host_.count("replaced_values", 1);
+    warn_once(to, sdk::join("receives ", replacement, " in place of ", what, "; further ones are only counted"));
+}
+
+void field_converter::warn_once(const target& to, std::string_view problem) {
+    const auto [warning, is_new] = warnings_.insert(sdk::join(to.title, ' ', problem));
+    if (is_new) host_.warn(*warning);
+}
+
+}  // namespace mqb::sqlx::schema

@@ -1,0 +1,59 @@
+// Converts JSON fields to the values of a table's columns, and reports each value that the database would change.
+#pragma once
+
+#include "changes/change.hpp"
+#include "drivers/connection.hpp"
+#include "output/json_fields.hpp"
+#include "sql_type.hpp"
+
+#include <set>
+
+namespace mqb::sqlx::schema {
+
+// Lets a mirror store all that its source can hold. Call it once after connecting.
+void prepare_session(connection& database, const config& settings);
+
+// Threads: one. Errors: rejected, with the name of the column.
+class field_converter {
+public:
+    // `settings` must outlive it.
+    field_converter(sdk::host_ref host, const config& settings, dialect language) : host_(host), config_(settings), language_(language) {}
+
+    void adopt(const table_description& table);
+    // The server that the following fields were captured from.
+    void set_source(changes::origin server);
+    // The result borrows from `field` or `scratch`. `json_nulls` names the fields whose `null` is the JSON value.
+    value convert(const json_field& field, std::size_t column_index, std::string& scratch, std::span<const std::string> json_nulls = {});
+
+private:
+    struct target {
+        std::string title;  // for messages
+        sql_type declared;
+        type kind;
+    };
+
+    value to_scalar(value given, const target& to, std::string& scratch);
+    value to_boolean(value given, const target& to) const;
+    value to_number(value given, const target& to, std::string& scratch);
+    value to_time(value given, const target& to, std::string& scratch);
+    value to_bits(value given, const target& to, std::string& scratch) const;
+    value to_binary(value given, const target& to, std::string& scratch) const;
+    value to_text(value given, const target& to, std::string& scratch);
+    value to_json(std::string_view json, const target& to);
+    std::string_view with_iso_date(std::string_view text, const target& to, std::string& scratch);
+    void append_array(std::string& literal, std::string_view json, const target& to, std::size_t depth);
+
+    void report_rounding(std::string_view text, const target& to);
+    void report_invalid(std::string_view what, std::string_view replacement, const target& to);
+    void warn_once(const target& to, std::string_view problem);
+
+    sdk::host_ref host_;
+    const config& config_;
+    dialect language_;
+    changes::origin source_ = changes::origin::unknown;
+    std::vector<target> targets_;
+    std::optional<std::size_t> caseless_key_;  // a key column that ignores case, until it is reported
+    std::set<std::string> warnings_;
+};
+
+}  // namespace mqb::sqlx::schema

@@ -1,0 +1,109 @@
+#include "source_table.hpp"
+
+#include "output/json_fields.hpp"
+
+namespace mqb::sqlx::schema {
+
+namespace {
+
+// A missing member is empty.
+class definition_object {
+public:
+    explicit definition_object(std::string_view json) : members_(read(reader_, json)) {}
+
+    std::string text(std::string_view name) const {
+        const auto found = std::ranges::find(members_, name, &json_field::name);
+        return std::string(found == members_.end() ? "" : found->parsed.data);
+    }
+
+    std::vector<std::string> list(std::string_view name) const {
+        const std::string json = text(name);
+        if (json.empty()) return {};
+        json_fields reader;
+        std::vector<std::string> elements;
+        for (const json_field& element : read(reader, json)) elements.emplace_back(element.parsed.data);
+        return elements;
+    }
+
+private:
+    static std::span<const json_field> read(json_fields& reader, std::string_view json) {
+        try {
+            return reader.read(json);
+        } catch (const sdk::failure&) { throw sdk::rejected("the metadata cdc.columns is malformed at ", broker::quoted(json)); }
+    }
+
+    json_fields reader_;
+    std::span<const json_field> members_;
+};
+
+sql_type validated_type(dialect language, std::string_view column_name, std::string_view text) {
+    std::optional<sql_type> parsed = parse_type(language, text);
+    if (!parsed || (parsed->group == family::other && parsed->name.find(' ') < parsed->name.find('"')))
+        throw sdk::rejected("the message declares the column ", broker::quoted(column_name), " as ", broker::quoted(text),
+                            ", which is not a type");
+    return std::move(*parsed);
+}
+
+source_column read_source_column(dialect language, const definition_object& entry) {
+    const std::string name = entry.text("name");
+    const std::string base_text = language == dialect::postgres ? entry.text("base_type") : "";
+    sql_type declared = validated_type(language, name, entry.text("type"));
+    if (auto labels = entry.list("labels"); declared.group == family::choice && !labels.empty()) declared.labels = std::move(labels);
+    const sql_type base = base_text.empty() ? declared : validated_type(language, name, base_text);
+    return {declared, base, entry.text("collation")};
+}
+
+std::string validated_action(const std::string& action) {
+    if (action == "CASCADE" || action == "SET NULL") return action;
+    if (action.empty() || action == "RESTRICT" || action == "NO ACTION") return "NO ACTION";
+    throw sdk::rejected("the metadata cdc.columns has a foreign key with the unknown action ", broker::quoted(action));
+}
+
+foreign_key read_source_foreign_key(const definition_object& entry) {
+    foreign_key result;
+    result.parent = {entry.text("schema"), entry.text("table")};
+    result.on_update = validated_action(entry.text("on_update"));
+    result.on_delete = validated_action(entry.text("on_delete"));
+    result.columns = entry.list("columns");
+    result.parent_columns = entry.list("referenced");
+    if (result.columns.empty() || result.columns.size() != result.parent_columns.size())
+        throw sdk::rejected("the metadata cdc.columns has a foreign key whose columns do not match those that it refers to");
+    return result;
+}
+
+}  // namespace
+
+source_table source_table::parse(std::string_view json) {
+    constexpr std::size_t max_foreign_keys = 64;  // each needs an index, and MySQL allows no more
+    const definition_object definition(json);
+    const std::string server = definition.text("dialect");
+    if (server != "postgres" && server != "mysql" && server != "mariadb")
+        throw sdk::rejected("the metadata cdc.columns has the unknown dialect ", broker::quoted(server));
+    source_table table;
+    for (const std::string& text : definition.list("columns")) {
+        const definition_object entry(text);
+        table.columns.emplace(entry.text("name"), read_source_column(server == "postgres" ? dialect::postgres : dialect::mariadb, entry));
+    }
+    table.key = definition.list("key");
+    for (const std::string& text : definition.list("foreign_keys"))
+        table.foreign_keys.push_back(read_source_foreign_key(definition_object(text)));
+    if (table.foreign_keys.size() > max_foreign_keys)
+        throw sdk::rejected("the metadata cdc.columns has more than ", max_foreign_keys, " foreign keys");
+    return table;
+}
+
+source_table source_table::from_connect_schema(std::span<const changes::column> fields) {
+    source_table table;
+    for (const changes::column& field : fields) {
+        const sql_type declared = validated_type(dialect::postgres, field.name, field.type);
+        table.columns.emplace(field.name, source_column{declared, declared, {}, !field.default_json.empty()});
+    }
+    return table;
+}
+
+const source_column* source_table::find(std::string_view name) const {
+    const auto found = columns.find(name);
+    return found == columns.end() ? nullptr : &found->second;
+}
+
+}  // namespace mqb::sqlx::schema

@@ -1,0 +1,32 @@
+// What a message declares about the table that it comes from.
+#pragma once
+
+#include "changes/change.hpp"
+#include "drivers/connection.hpp"
+#include "sql_type.hpp"
+
+#include <map>
+
+namespace mqb::sqlx::schema {
+
+struct source_column {
+    sql_type declared;
+    sql_type base;               // what a domain stands for; otherwise the same
+    std::string collation = {};  // not validated
+    bool has_default = false;    // only in a Connect schema
+};
+
+// Errors: rejected.
+struct source_table {
+    std::map<std::string, source_column, std::less<>> columns;
+    std::vector<std::string> key;
+    std::vector<foreign_key> foreign_keys;  // those whose actions the source does not log
+
+    // From the metadata `cdc.columns`.
+    static source_table parse(std::string_view json);
+    static source_table from_connect_schema(std::span<const changes::column> fields);
+
+    const source_column* find(std::string_view name) const;
+};
+
+}  // namespace mqb::sqlx::schema

@@ -1,0 +1,246 @@
+#include "sql_type.hpp"
+
+#include "scanner.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+namespace mqb::sqlx::schema {
+
+namespace {
+
+struct known_type {
+    std::string_view name;
+    family group;
+    std::int64_t size = unlimited;
+};
+
+constexpr known_type common_types[] = {{"smallint", family::integer, 16},
+                                       {"int", family::integer, 32},
+                                       {"integer", family::integer, 32},
+                                       {"bigint", family::integer, 64},
+                                       {"numeric", family::decimal},
+                                       {"decimal", family::decimal},
+                                       {"boolean", family::boolean},
+                                       {"char", family::text, 1},
+                                       {"varchar", family::text},
+                                       {"bit", family::bits, 1},
+                                       {"json", family::json},
+                                       {"uuid", family::uuid},
+                                       {"date", family::date},
+                                       {"time", family::time},
+                                       {"timestamp", family::timestamp}};
+
+constexpr known_type postgres_types[] = {{"real", family::real, 32},
+                                         {"double precision", family::real, 64},
+                                         {"text", family::text},
+                                         {"bpchar", family::text},
+                                         {"bytea", family::binary},
+                                         {"varbit", family::bits},
+                                         {"jsonb", family::json},
+                                         {"timetz", family::time},
+                                         {"timestamptz", family::timestamp}};
+
+constexpr known_type mysql_types[] = {{"tinyint", family::integer, 8},
+                                      {"mediumint", family::integer, 24},
+                                      {"year", family::integer, 16},
+                                      {"float", family::real, 32},
+                                      {"double", family::real, 64},
+                                      {"tinytext", family::text, 0xff},
+                                      {"text", family::text, 0xffff},
+                                      {"mediumtext", family::text, 0xffffff},
+                                      {"longtext", family::text},
+                                      {"enum", family::choice},
+                                      {"set", family::choice},
+                                      {"datetime", family::timestamp},
+                                      {"binary", family::binary, 1},
+                                      {"varbinary", family::binary},
+                                      {"tinyblob", family::binary, 0xff},
+                                      {"blob", family::binary, 0xffff},
+                                      {"mediumblob", family::binary, 0xffffff},
+                                      {"longblob", family::binary},
+                                      {"vector", family::binary},
+                                      {"geometry", family::binary},
+                                      {"point", family::binary},
+                                      {"linestring", family::binary},
+                                      {"polygon", family::binary},
+                                      {"multipoint", family::binary},
+                                      {"multilinestring", family::binary},
+                                      {"multipolygon", family::binary},
+                                      {"geometrycollection", family::binary}};
+
+constexpr std::pair<std::string_view, std::string_view> type_aliases[] = {{"character varying", "varchar"},
+                                                                          {"character", "char"},
+                                                                          {"bit varying", "varbit"},
+                                                                          {"time without time zone", "time"},
+                                                                          {"time with time zone", "timetz"},
+                                                                          {"timestamp without time zone", "timestamp"},
+                                                                          {"timestamp with time zone", "timestamptz"},
+                                                                          {"geomcollection", "geometrycollection"}};
+
+known_type look_up_type(dialect language, std::string_view name) {
+    using list = std::span<const known_type>;
+    for (const auto& [alias, meaning] : type_aliases)
+        if (name == alias) name = meaning;
+    for (const list types : {list(common_types), language == dialect::postgres ? list(postgres_types) : list(mysql_types)})
+        if (const auto found = std::ranges::find(types, name, &known_type::name); found != types.end()) return *found;
+    return {name, family::other};
+}
+
+void classify_type(sql_type& result) {
+    const known_type known = look_up_type(result.language, result.name);
+    result.name = std::string(known.name);
+    result.group = known.group;
+    result.size = known.size;
+    const auto modifier = [&](std::size_t index, std::int64_t otherwise) {
+        return index < result.modifiers.size() ? result.modifiers[index] : otherwise;
+    };
+    switch (result.group) {
+        case family::integer: result.scale = 0; break;
+        case family::real: result.scale = modifier(1, unlimited); break;
+        case family::decimal:
+            result.size = modifier(0, unlimited);
+            result.scale = modifier(1, result.modifiers.empty() ? unlimited : 0);
+            break;
+        case family::time:
+        case family::timestamp: result.scale = modifier(0, result.language == dialect::postgres ? 6 : 0); break;
+        default: result.size = result.name == "vector" ? unlimited : modifier(0, known.size);
+    }
+}
+
+bool is_word_character(char c) noexcept { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_'; }
+
+// A word can be qualified and quoted, as in shop."Order state". Empty if it is malformed.
+std::string take_type_word(scanner& text) {
+    bool is_quoted = false;
+    std::string word;
+    for (const char c : text.rest) {
+        if (c == '"')
+            is_quoted = !is_quoted;
+        else if (c == '\0' || (!is_quoted && !is_word_character(c) && c != '.'))
+            break;
+        word += !is_quoted && c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    }
+    text.take(word.size());
+    return is_quoted ? "" : word;
+}
+
+// After the opening quote.
+std::string take_type_label(scanner& text) {
+    std::string label;
+    while (!text.rest.empty()) {
+        if (text.skip("'") && !text.rest.starts_with('\'')) break;
+        const bool is_escaped = text.skip("\\");
+        if (is_escaped && text.skip("n"))
+            label += '\n';
+        else if (is_escaped && text.skip("r"))
+            label += '\r';
+        else if (is_escaped && text.skip("0"))
+            label += '\0';
+        else
+            label += text.take(1);
+    }
+    return label;
+}
+
+// After the opening parenthesis. Modifiers with words, as in geometry(Point,4326), only restrict a type and are left out.
+bool take_type_modifiers(scanner& text, sql_type& result) {
+    bool has_words = false;
+    do {
+        text.skip_spaces();
+        if (text.skip("'")) {
+            result.labels.push_back(take_type_label(text));
+            continue;
+        }
+        const std::string_view word = text.take_while([](char c) { return is_word_character(c) || c == '-'; });
+        const auto number = broker::number_in<std::int32_t>(word);
+        has_words = has_words || !number;
+        result.modifiers.push_back(number.value_or(0));
+    } while (text.skip(","));
+    if (has_words) result.modifiers.clear();
+    return text.skip(")") && result.modifiers.size() <= 2;
+}
+
+// With doubled characters, the literal ends in the same place under every sql_mode.
+std::string label_literal(std::string_view label) {
+    std::string literal = "'";
+    for (const char c : label) literal.append(c == '\'' || c == '\\' ? 2 : 1, c);
+    return literal + '\'';
+}
+
+// SQLite ignores lengths, and converts a value by the affinity that parts of the type's name imply.
+sql_type sqlite_column_type(const column& described) {
+    sql_type result = parse_type(dialect::sqlite, described.declared_type).value_or(make_type(dialect::sqlite, ""));
+    result.size = unlimited;
+    result.scale = unlimited;
+    if (result.group == family::date || result.group == family::timestamp || result.name.empty() || result.name == "any") return result;
+    const auto has_part = [&](std::string_view part) { return result.name.find(part) != std::string::npos; };
+    switch (described.kind) {
+        case type::text: result.group = family::text; break;
+        case type::binary: result.group = family::binary; break;
+        default: result.group = has_part("real") || has_part("floa") || has_part("doub") ? family::real : family::decimal;
+    }
+    return result;
+}
+
+}  // namespace
+
+std::int64_t sql_type::whole_digits() const noexcept {
+    if (group == family::decimal) return size == unlimited ? unlimited : size - scale;
+    const std::int64_t bits = is_unsigned ? size : size - 1;
+    return bits * 301 / 1000 + 1;  // log10(2)
+}
+
+std::string sql_type::sql() const {
+    std::string list;
+    for (const std::int64_t modifier : modifiers) list += sdk::join(',', modifier);
+    for (const std::string& label : labels) list += ',' + label_literal(label);
+    std::string text = name;
+    if (!list.empty()) text += sdk::join('(', list.substr(1), ')');
+    if (is_unsigned) text += " unsigned";
+    if (has_zero_fill) text += " zerofill";
+    if (is_array) text += "[]";
+    if (!collation.empty()) text += " COLLATE " + collation;
+    return text;
+}
+
+std::optional<sql_type> parse_type(dialect language, std::string_view text) {
+    const bool is_mysql = language == dialect::mariadb;
+    // MariaDB notes a storage format in a comment.
+    scanner input{is_mysql && text.ends_with("*/") ? text.substr(0, text.rfind("/*")) : text};
+    sql_type result{.name = {}, .language = language};
+    for (; !input.rest.empty(); input.skip_spaces()) {
+        if (input.skip("(")) {
+            if (!take_type_modifiers(input, result)) return {};
+        } else if (!is_mysql && input.skip("[]")) {
+            result.is_array = true;
+        } else if (const std::string word = take_type_word(input); word.empty()) {
+            return {};
+        } else if (is_mysql && word == "unsigned") {
+            result.is_unsigned = true;
+        } else if (is_mysql && word == "zerofill") {
+            result.has_zero_fill = true;
+        } else {
+            result.name += result.name.empty() ? word : ' ' + word;
+        }
+    }
+    if (result.name.starts_with("interval ")) result.name = "interval";
+    classify_type(result);
+    if (result.name.empty() || (!result.labels.empty() && result.group != family::choice)) return {};
+    return result;
+}
+
+sql_type make_type(dialect language, std::string_view name, std::vector<std::int64_t> modifiers) {
+    sql_type result{.name = std::string(name), .modifiers = std::move(modifiers), .language = language};
+    classify_type(result);
+    return result;
+}
+
+sql_type type_of_column(dialect language, const column& described) {
+    const std::string& text = described.base_type.empty() ? described.declared_type : described.base_type;
+    sql_type result =
+        language == dialect::sqlite ? sqlite_column_type(described) : parse_type(language, text).value_or(make_type(language, ""));
+    if (described.kind == type::json) result.group = family::json;  // MariaDB declares it as text
+    return result;
+}
+
+}  // namespace mqb::sqlx::schema

@@ -1,0 +1,41 @@
+// A column type, parsed from the text that a catalog or a message gives.
+#pragma once
+
+#include "config.hpp"
+#include "value.hpp"
+
+namespace mqb::sqlx::schema {
+
+// `choice` is MySQL's ENUM or SET.
+enum class family : std::uint8_t { other, boolean, integer, decimal, real, text, choice, binary, bits, json, uuid, date, time, timestamp };
+
+inline constexpr std::int64_t unlimited = INT32_MAX;
+
+// Unless its family is `other`, the name is one of a fixed list. Any other name must not be used in SQL.
+struct sql_type {
+    std::string name;
+    std::vector<std::int64_t> modifiers = {};
+    std::vector<std::string> labels = {};
+    std::string collation = {};
+    // The bits of an integer or a floating-point number, the digits of a decimal, or the length of a string.
+    std::int64_t size = unlimited;
+    std::int64_t scale = unlimited;  // digits after the point, also of seconds
+    dialect language = dialect::postgres;
+    family group = family::other;
+    bool is_unsigned = false, has_zero_fill = false, is_array = false;
+
+    bool is_exact_number() const noexcept { return group == family::integer || group == family::decimal; }
+    bool is_number() const noexcept { return is_exact_number() || group == family::real; }
+    // Of an exact number.
+    std::int64_t whole_digits() const noexcept;
+    std::string sql() const;
+    bool operator==(const sql_type&) const = default;
+};
+
+// Nothing: the text does not have the form of a type.
+std::optional<sql_type> parse_type(dialect language, std::string_view text);
+// For a name that the program or the server supplies.
+sql_type make_type(dialect language, std::string_view name, std::vector<std::int64_t> modifiers = {});
+sql_type type_of_column(dialect language, const column& described);
+
+}  // namespace mqb::sqlx::schema

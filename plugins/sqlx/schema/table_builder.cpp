@@ -1,0 +1,238 @@
+#include "table_builder.hpp"
+
+#include "capacity.hpp"
+#include "cascades.hpp"
+#include "events/change.hpp"
+#include "type_mapping.hpp"
+
+namespace mqb::sqlx::schema {
+
+namespace {
+
+// Matches names as table_description::find does.
+std::string_view required_field_name(std::span<const json_field> fields, std::string_view name, std::string_view role) {
+    auto found = std::ranges::find(fields, name, &json_field::name);
+    if (found == fields.end())
+        found = std::ranges::find(fields, lower_case(name), [](const json_field& field) { return lower_case(field.name); });
+    if (found == fields.end() || found->parsed.is_null())
+        throw sdk::rejected("the message has no value for the ", role, " column ", broker::quoted(name));
+    return found->name;
+}
+
+bool has_explicit_key(const config& settings) { return settings.key && settings.key_columns() != std::vector<std::string>{"auto"}; }
+
+// 0 if the column is not part of the key.
+std::size_t size_of_key_with(std::span<const std::string> key, std::string_view name) {
+    return std::ranges::count(key, name) != 0 ? key.size() : 0;
+}
+
+}  // namespace
+
+table_builder::table_builder(sdk::host_ref host, const config& settings, connection& database, std::string table_name,
+                             std::function<void()> drain)
+    : host_(host), config_(settings), database_(database), name_(std::move(table_name)), drain_(std::move(drain)), editor_(host, database) {
+    check_table_id(database.language, table_id::parse(name_));
+}
+
+table_description table_builder::create(const sample& row) {
+    read_declarations(row);
+    const std::vector<std::string> key = choose_key(row);
+    if (config_.version_column) required_field_name(row.fields, *config_.version_column, "version");
+    table_description outline;
+    if (config_.extra_column) outline.columns.push_back({*config_.extra_column});
+    plan steps;
+    for (const json_field& field : row.fields)
+        if (outline.find(field.name) == nullptr) plan_addition(outline, field, steps);
+    if (steps.is_empty()) throw sdk::rejected("cannot create the table ", name_, " from a message without values");
+
+    drain_();
+    std::vector<new_column> definitions;
+    definitions.reserve(steps.additions.size() + 1);
+    for (const json_field* field : steps.additions) definitions.push_back(define_column(*field, key, row));
+    if (config_.extra_column) definitions.push_back({*config_.extra_column, inferred_type({type::json, "{}"}, database_.language)});
+    std::vector<foreign_key> references;
+    if (config_.mirror) references = cascades{host_, config_, database_, source_, row.change}.wanted_by(table_id::parse(name_));
+    // SQLite cannot add them later, whereas the servers need the parents first.
+    if (database_.language != dialect::sqlite) references.clear();
+    table_description table = editor_.create(name_, definitions, key, references);
+    are_cascades_checked_ = definition_.empty();
+    return add_cascades(table, row) ? database_.require_table(name_) : std::move(table);
+}
+
+bool table_builder::extend(const table_description& table, const sample& row) {
+    read_declarations(row);
+    if (plan_for(table, row.fields).is_empty()) return add_cascades(table, row);
+    drain_();
+    add_cascades(alter(row), row);
+    return true;
+}
+
+void table_builder::read_declarations(const sample& row) {
+    const auto entry = row.message.metadata().get(events::keys::columns);
+    const std::string_view definition = entry ? entry->value() : "";
+    if (definition == definition_ && std::ranges::equal(row.change.columns, connect_columns_)) return;
+    source_ = definition.empty() ? source_table::from_connect_schema(row.change.columns) : source_table::parse(definition);
+    definition_ = definition;
+    connect_columns_.assign(row.change.columns.begin(), row.change.columns.end());
+    compared_version_.reset();
+    are_cascades_checked_ = definition.empty();
+}
+
+// The key of a plain record need not be unique, so it counts only if the route asks for it.
+std::vector<std::string> table_builder::choose_key(const sample& row) const {
+    std::vector<std::string> key = has_explicit_key(config_) ? config_.key_columns() : source_.key;
+    const bool is_record = row.change.action == changes::operation::record;
+    if (key.empty() && definition_.empty() && !row.key.empty() && (!is_record || config_.key || config_.mirror)) {
+        json_fields reader;
+        for (const json_field& field : reader.read(row.key)) key.emplace_back(field.name);
+    }
+    if (key.empty() && is_record && config_.key)
+        throw sdk::rejected("cannot create the table ", name_, ": the message does not name its key columns; list them in `key`");
+    for (std::string& name : key) name = required_field_name(row.fields, name, "key");
+    return key;
+}
+
+void table_builder::check_key(const table_description& table) const {
+    if (has_explicit_key(config_) || table.primary_key.empty()) return;
+    const auto includes_source_key = [&](const std::vector<std::string>& unique) {
+        return std::ranges::all_of(source_.key,
+                                   [&](const std::string& name) { return std::ranges::count(unique, lower_case(name), lower_case) != 0; });
+    };
+    if (std::ranges::any_of(table.unique_keys, includes_source_key)) return;
+    throw sdk::rejected("the source identifies rows by (", joined(source_.key), "), and the table ", table.sql_name, " by (",
+                        joined(table.primary_key), "), which could merge rows; change its primary key, or set `key`");
+}
+
+// JSON has the same strings for text, base64 and JSON strings, so the value cannot show this mismatch.
+void table_builder::check_encoding(const std::string& name, const sql_type& current, const sql_type& declared) const {
+    const auto is_text_and = [&](family other) {
+        return (current.group == family::text && declared.group == other) || (current.group == other && declared.group == family::text);
+    };
+    if (declared.is_array || (!is_text_and(family::binary) && !is_text_and(family::json))) return;
+    const std::string problem = sdk::join("the column ", broker::quoted(name), " of ", name_, " is ", current.name, ", but ", declared.name,
+                                          " in the source, which changes strings; alter the column");
+    if (config_.mirror && is_text_and(family::binary)) throw sdk::rejected(problem);
+    host_.warn(problem);
+}
+
+void table_builder::compare_types(const table_description& table) {
+    if (compared_version_ == table.version && states_.size() == table.columns.size()) return;
+    compared_version_.reset();
+    check_key(table);
+    states_.clear();
+    for (const column& described : table.columns) states_.push_back({type_of_column(database_.language, described)});
+    for (const auto& [name, source] : source_.columns) {
+        const column* const target = table.find(name);
+        if (target == nullptr || (target->name != name && source_.find(target->name) != nullptr)) continue;
+        column_state& state = states_[static_cast<std::size_t>(target - table.columns.data())];
+        check_encoding(name, state.current, source.base);
+        state.source = &source;
+        const std::size_t key_size = size_of_key_with(table.primary_key, target->name);
+        state.wider = widened(state.current, indexable_type(translated_type(source.base, database_.language), key_size));
+    }
+    compared_version_ = table.version;
+}
+
+table_builder::plan table_builder::plan_for(const table_description& table, std::span<const json_field> fields) {
+    compare_types(table);
+    claims_.assign(table.columns.size(), nullptr);
+    plan steps;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        const json_field* field = &fields[i];
+        const bool is_in_order = i < table.columns.size() && table.columns[i].name == field->name;
+        const column* const target = is_in_order ? &table.columns[i] : table.find(field->name);
+        if (target != nullptr) {
+            // Of two fields that differ in case, the one with the column's spelling gets it.
+            const json_field*& claim = claims_[static_cast<std::size_t>(target - table.columns.data())];
+            if (claim == nullptr || field->name == target->name || field->name == claim->name) std::swap(claim, field);
+            if (field == nullptr || field->name == claim->name) continue;
+        }
+        plan_addition(table, *field, steps);
+    }
+    for (std::size_t i = 0; i < claims_.size(); ++i) {
+        if (claims_[i] == nullptr || table.columns[i].is_generated) continue;
+        if (auto wider = widening_for(states_[i], claims_[i]->parsed)) steps.widenings.emplace_back(i, std::move(*wider));
+    }
+    return steps;
+}
+
+// Without a declared type, only a number widens a column, and never to text: one bad record must not change what a column means.
+std::optional<sql_type> table_builder::widening_for(const column_state& state, value given) const {
+    if (given.is_null()) return {};
+    if (state.source != nullptr)
+        return state.wider && (state.current.is_array || !holds(state.current, given)) ? state.wider : std::nullopt;
+    if (given.kind != type::number || !state.current.is_exact_number() || holds(state.current, given)) return {};
+    std::optional<sql_type> wider = widened(state.current, inferred_type(given, database_.language));
+    return wider && wider->is_number() ? wider : std::nullopt;
+}
+
+void table_builder::plan_addition(const table_description& table, const json_field& field, plan& steps) const {
+    if (field.parsed.is_null() && source_.find(field.name) == nullptr) return;
+    if (std::ranges::count(steps.additions, field.name, &json_field::name) != 0) return;
+    const bool is_full = table.columns.size() + steps.additions.size() >= config_.max_columns;
+    if (config_.extra_column && (is_full || !name_problem(database_.language, field.name).empty())) return;
+    if (is_full)
+        throw sdk::rejected("the field ", broker::quoted(field.name), " would give the table ", name_, " more than ", config_.max_columns,
+                            " columns; raise max_columns, or set extra_column");
+    steps.additions.push_back(&field);
+}
+
+new_column table_builder::define_column(const json_field& field, std::span<const std::string> key, const sample& row) {
+    const source_column* const source = source_.find(field.name);
+    const bool is_from_sql = row.change.server == changes::origin::postgres || row.change.server == changes::origin::mysql;
+    if (source_.columns.empty() && is_from_sql) {
+        const std::string problem = sdk::join("the changes for the table ", name_, " do not declare their types");
+        constexpr std::string_view advice = "; set column_types: true on the capture, or include the Connect schema";
+        if (config_.mirror) throw sdk::rejected(problem, ", so the column ", broker::quoted(field.name), " cannot be created", advice);
+        host_.warn(sdk::join(problem, ", so new columns store times, decimals and binary data as the payload encodes them", advice));
+    }
+    std::size_t key_size = size_of_key_with(key, field.name);
+    for (const foreign_key& reference : source_.foreign_keys)
+        key_size = std::max(key_size, size_of_key_with(reference.columns, field.name));
+    sql_type wanted = source != nullptr ? resolved_type(database_, *source) : inferred_type(field.parsed, database_.language);
+    return {std::string(field.name), indexable_type(std::move(wanted), key_size)};
+}
+
+void table_builder::apply(const table_description& table, const plan& steps, const sample& row) {
+    for (const json_field* field : steps.additions) {
+        editor_.add_column(table, define_column(*field, {}, row));
+        if (const source_column* const source = source_.find(field->name); source != nullptr && source->has_default)
+            host_.warn(sdk::join("the new column ", broker::quoted(field->name), " of ", table.sql_name,
+                                 " has a default in the source, but is NULL in the existing rows; take a new snapshot to fill it"));
+    }
+    for (const auto& [index, wider] : steps.widenings) {
+        const column& current = table.columns[index];
+        const source_column* const source = states_[index].source;
+        editor_.widen_column(table, current, indexable_type(wider, size_of_key_with(table.primary_key, current.name)),
+                             source != nullptr ? source->base.language : database_.language);
+    }
+}
+
+// Another writer can add the same columns at the same time, so a refusal counts only if the table has gained none.
+table_description table_builder::alter(const sample& row) {
+    for (;;) {
+        const table_description table = database_.require_table(name_);
+        try {
+            apply(table, plan_for(table, row.fields), row);
+            return database_.require_table(name_);
+        } catch (const sdk::failure& failed) {
+            if (failed.answer != sdk::status::rejected || database_.require_table(name_).columns.size() <= table.columns.size()) throw;
+        }
+    }
+}
+
+bool table_builder::add_cascades(const table_description& table, const sample& row) {
+    if (are_cascades_checked_ || row.change.server != changes::origin::mysql) return false;
+    bool has_added = false;
+    if (config_.mirror) {
+        drain_();
+        has_added = cascades{host_, config_, database_, source_, row.change}.add_missing(table);
+    } else if (!source_.foreign_keys.empty()) {
+        host_.warn(sdk::join("the source does not log the changes that cascade to ", table.sql_name,
+                             "; set mirror: true to give the table the same foreign keys"));
+    }
+    are_cascades_checked_ = true;
+    return has_added;
+}
+
+}  // namespace mqb::sqlx::schema

@@ -1,0 +1,44 @@
+// Runs and logs the statements that create and alter tables.
+#pragma once
+
+#include "drivers/connection.hpp"
+#include "sql_type.hpp"
+
+namespace mqb::sqlx::schema {
+
+struct new_column {
+    std::string name;
+    sql_type declared;
+};
+
+// Why the database would refuse or shorten the name of a table or column. Empty if it would not.
+std::string_view name_problem(dialect language, std::string_view name);
+// Throws rejected.
+void check_table_id(dialect language, const table_id& table);
+
+// Threads: that of its connection, which must be idle. Errors: bad_config for a missing privilege, rejected for another refusal.
+class table_editor {
+public:
+    table_editor(sdk::host_ref host, connection& database) : host_(host), database_(database) {}
+
+    // Returns the existing table if another writer was faster.
+    table_description create(const std::string& name, std::span<const new_column> definitions, std::span<const std::string> key,
+                             std::span<const foreign_key> references = {});
+    void add_column(const table_description& table, const new_column& added);
+    // `source` is the dialect that the column's values come from.
+    void widen_column(const table_description& table, const column& current, const sql_type& wider, dialect source);
+    void add_unique_key(const table_description& table, std::span<const std::string> names);
+    void add_foreign_key(const table_description& table, const foreign_key& reference);
+
+private:
+    std::string name_list(std::span<const std::string> names) const;
+    std::string column_sql(const new_column& added);
+    std::string foreign_key_sql(const foreign_key& reference) const;
+    std::string mysql_column_attributes(const table_description& table, const column& current);
+    void run(const std::string& ddl);
+
+    sdk::host_ref host_;
+    connection& database_;
+};
+
+}  // namespace mqb::sqlx::schema
