@@ -15,6 +15,8 @@ mqb_add_plugin(sqlx LIBS mqb::support PkgConfig::libpq PkgConfig::libmariadb SQL
     drivers/connection.cpp drivers/mariadb.cpp drivers/mariadb_errors.cpp drivers/postgres.cpp drivers/sqlite.cpp
     events/encoder.cpp events/message_writer.cpp events/row_format.cpp events/table_metadata.cpp
     input/checkpoint.cpp input/consumer.cpp input/cursor_source.cpp input/queue_source.cpp input/table_watch.cpp
+    snapshot/engine.cpp snapshot/mysql_view.cpp snapshot/overlay.cpp snapshot/postgres_view.cpp snapshot/progress.cpp
+    snapshot/range_reader.cpp snapshot/references.cpp snapshot/schedule.cpp binlog/gtid.cpp
     input/writer_barrier.cpp
     output/bulk.cpp output/json_fields.cpp output/publisher.cpp output/query_template.cpp output/table_mapper.cpp)
 target_include_directories(plugin_sqlx PRIVATE .)

@@ -3,6 +3,7 @@
 #include "capture/change_source.hpp"
 #include "cursor_source.hpp"
 #include "queue_source.hpp"
+#include "snapshot/engine.hpp"
 
 namespace mqb::sqlx {
 
@@ -57,10 +58,36 @@ void consumer::try_permissions() {
     source_->try_permissions();
 }
 
+void consumer::request_snapshot(sdk::operation<sdk::control_call>& call) {
+    if (why_closed() != nullptr) return call.complete(*why_closed());
+    snapshots::engine* const engine = source_->snapshot_engine();
+    if (engine == nullptr || source_->is_finite()) return call.complete(sdk::status::unsupported);
+    std::optional<sdk::failure> refusal;
+    std::string scheduled;
+    guarded([&] {
+        const sdk::json_value request = sdk::parse_json(call->request());
+        std::vector<std::string> names;
+        if (const sdk::json_value* const tables = request.find("tables"))
+            for (const sdk::json_value& name : tables->items) names.push_back(name.text);
+        try {
+            for (const std::string& name : engine->request(names))
+                append_json_string(scheduled.append(scheduled.empty() ? "" : ","), name);
+        } catch (const sdk::failure& error) {
+            if (error.answer != sdk::status::rejected) throw;
+            refusal = error;
+        }
+    });
+    if (why_closed() != nullptr) return call.complete(*why_closed());
+    if (refusal) return call.complete(*refusal);
+    call->answer(sdk::join("{\"tables\":[", scheduled, "]}"));
+    call.complete(sdk::status::done);
+}
+
 // The base class can report a lag only in messages.
 sdk::status consumer::control(sdk::control_call& call) {
     if (call.name() == sdk::checkpoint_control::name)
         return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return source_->handle_checkpoint(request); });
+    if (call.name() == "snapshot") return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) { request_snapshot(taken); });
     if (call.name() != "lag") return broker::consumer<receipt>::control(call);
     return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
         std::optional<std::string> response;

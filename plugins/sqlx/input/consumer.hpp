@@ -20,6 +20,7 @@ public:
     sdk::status control(sdk::control_call& call);
 
 private:
+    void request_snapshot(sdk::operation<sdk::control_call>& call);
     void open() override;
     void close() noexcept override { source_->close(); }
     void interrupt() noexcept override { source_->interrupt(); }

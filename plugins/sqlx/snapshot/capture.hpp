@@ -14,8 +14,9 @@ struct listed_table {
 
 struct table_query {
     events::table_definition definition;
-    std::string from = {};    // PostgreSQL: what follows FROM
-    std::string filter = {};  // a condition in SQL
+    std::string from = {};                      // PostgreSQL: what follows FROM
+    std::string filter = {};                    // a condition in SQL
+    std::function<values(values)> adjust = {};  // gives a row the form that it has in the stream; valid until the next call
 };
 
 // A place between two transactions of the stream. All transactions before it have been passed on.
@@ -26,6 +27,9 @@ struct stream_point {
     std::string text = {};     // log_position::text for the rows that enter here
     // With any hexadecimal digits appended, it sorts after the positions of earlier changes and points, and before those of later ones.
     std::string order = {};
+
+    // A snapshot that no stream follows has the highest offset.
+    bool has_stream() const noexcept { return offset != UINT64_MAX; }
 };
 
 class capture {

@@ -1,4 +1,4 @@
-// Copies the existing rows of captured tables into the stream of their changes. README.md explains the algorithm.
+// Copies the existing rows of captured tables into the stream of their changes. engine.cpp explains the algorithm.
 #pragma once
 
 #include "capture.hpp"
@@ -6,8 +6,10 @@
 
 namespace mqb::sqlx::snapshots {
 
-// Metadata of a streamed change whose table is not copied completely: `pending` or `copying`.
-inline constexpr std::string_view state_key = "cdc.snapshot_state";
+// "true" on a change that a mirror should skip: its parent rows may be missing, and its whole table is read later.
+inline constexpr std::string_view pending_key = "cdc.snapshot_pending";
+// "true" on the first row of a table without a key. The snapshot replaces all rows that were delivered before.
+inline constexpr std::string_view restart_key = "cdc.snapshot_restart";
 
 // What the capture knows about its first snapshot. It counts only if there is no progress record.
 enum class history {

@@ -1,0 +1,401 @@
+#include "engine.hpp"
+
+#include "input/checkpoint.hpp"
+#include "overlay.hpp"
+#include "range_reader.hpp"
+#include "schedule.hpp"
+
+#include <thread>
+
+namespace mqb::sqlx::snapshots {
+
+namespace {
+
+constexpr milliseconds reading_turn{1000}, listing_interval{2000}, stall_warning_interval{10'000};
+constexpr std::size_t max_page_bytes = 4 << 20;
+
+// The snapshot and the stream take turns:
+//   closed:      the stream runs. A view opens between two transactions.
+//   catching_up: the stream runs until it has passed all that the view shows. Changes that the view does not show go to the overlay.
+//   reading:     the stream waits while rows are pushed, for one turn or until a table without a key ends.
+//
+// Invariants:
+// 1. A view shows every change that was passed on before it opened. With the overlay, a pushed row is therefore exactly the row at
+//    that place of the stream. A view for which this is in doubt is closed before it yields a row.
+// 2. Every row of a table has been delivered as a whole, or lies in an unread range. A change that moves a row without carrying all of
+//    it adds a range, which is saved before the change is delivered.
+// 3. A table stops being pending after its parents are settled and before its view opens, unless that view shows all changes so far.
+class range_engine final : public engine {
+public:
+    range_engine(sdk::host_ref host, settings options, capture& source, const events::encoder& encoder, const backlog& messages,
+                 support::interrupter& cancellation)
+        : host_(host), options_(std::move(options)), source_(source), encoder_(encoder), backlog_(messages), cancellation_(cancellation),
+          schedule_(host, options_, source), settled_end_(messages.end()), is_first_row_(options_.past == history::fresh),
+          holds_stream_(options_.copies_all && options_.precedes_changes && options_.past == history::fresh) {
+        pending_.text(pending_key, "true");
+        restart_.text(restart_key, "true");
+        if (!options_.copies_all || options_.exported_snapshot.empty()) return;
+        view_ = make_postgres_view(source.connect_for_snapshot(cancellation), options_.exported_snapshot);
+        phase_ = phase::catching_up;
+    }
+
+    sdk::metadata_view observe(const events::table_definition& table, const events::change& change) override {
+        if (!schedule_.is_listed() || is_new(table)) list_tables();
+        if (is_read()) return {};
+        const std::string name = table_id{table.schema, table.name}.text();
+        const bool cascades = note_moved_rows(name, table, change);
+        if (!view().sees(change.position) && phase_ != phase::closed) note_unseen(name, table, change, cascades);
+        const table_progress* const state = schedule_.find(name);
+        return state != nullptr && state->is_pending ? pending_.view() : sdk::metadata_view{};
+    }
+
+    bool is_due(std::string_view file, std::uint64_t offset) const override {
+        if (phase_ != phase::closed) return view_->is_reached(file, offset);
+        return !is_read() && broker::clock::now() >= next_attempt_;
+    }
+
+    bool advance(const stream_point& point) override {
+        if (!schedule_.is_listed()) list_tables();
+        end_long_turn();
+        if (!is_due(point.file, point.offset)) return false;
+        if (phase_ == phase::closed && !open_view(point)) return false;
+        if (!view_->is_reached(point.file, point.offset)) return false;
+        if (phase_ == phase::catching_up && !begin_turn()) return false;
+        if (!reader_ && !begin_table(point)) return phase_ == phase::reading;
+        read_page(point);
+        schedule_.settle(settled_end_);
+        return true;
+    }
+
+    void settled(std::uint64_t end) override {
+        settled_end_ = end;
+        schedule_.settle(end);
+    }
+
+    void serve() override {
+        if (!schedule_.is_listed()) return;
+        end_long_turn();
+        schedule_.settle(settled_end_);
+        if (options_.copies_all && phase_ != phase::reading && listed_.is_due(listing_interval)) {
+            streamed_.clear();
+            list_tables();
+        }
+    }
+
+    void save() override { schedule_.save(); }
+
+    std::vector<std::string> request(std::span<const std::string> names) override {
+        list_tables();
+        std::vector<std::string> tables;
+        if (names.empty()) tables = schedule_.tables_named({});
+        for (const std::string& name : names) {
+            const std::vector<std::string> matches = schedule_.tables_named(name);
+            if (name.empty() || matches.empty()) throw sdk::rejected("the input does not capture a table ", broker::quoted(name));
+            if (matches.size() > 1) throw sdk::rejected(broker::quoted(name), " can mean ", joined(matches, " or "), "; add the schema");
+            tables.push_back(matches.front());
+        }
+        for (const std::string& table : tables) schedule_.request(table);
+        close_view();
+        plan();
+        return tables;
+    }
+
+    void read_again(const table_id& table) override {
+        list_tables();
+        if (schedule_.find(table.text()) == nullptr) return;
+        schedule_.request(table.text());
+        close_view();
+        plan();
+    }
+
+    void created(const table_id& table) override {
+        if (!options_.copies_all) return;
+        list_tables();
+        schedule_.skip(table.text());
+        close_view();
+        plan();
+    }
+
+    bool holds_locks() const noexcept override { return phase_ == phase::reading; }
+    bool is_read() const noexcept override { return schedule_.is_listed() && schedule_.queue().empty(); }
+    bool is_finished() const noexcept override { return is_read() && schedule_.is_saved(); }
+
+private:
+    enum class phase : std::uint8_t { closed, catching_up, reading };
+
+    bool is_postgres() const noexcept { return options_.server == events::server_kind::postgres; }
+
+    // It is true once for each listing interval, since the table may be gone.
+    bool is_new(const events::table_definition& table) {
+        if (!options_.copies_all || !streamed_[table.schema].insert(table.name).second) return false;
+        return schedule_.find(table_id{table.schema, table.name}.text()) == nullptr;
+    }
+
+    read_view& view() {
+        if (view_) return *view_;
+        std::unique_ptr<connection> session = source_.connect_for_snapshot(cancellation_);
+        view_ = is_postgres() ? make_postgres_view(std::move(session), {}) : make_mysql_view(std::move(session), options_.server);
+        return *view_;
+    }
+
+    // Only an exported view is open before the first listing.
+    void list_tables() {
+        const bool was_listed = schedule_.is_listed();
+        if (!schedule_.list_tables()) return;
+        if (was_listed) close_view();
+        plan();
+    }
+
+    void plan() {
+        if (schedule_.has_unread_rows()) references_ = references(view().database());
+        schedule_.plan(references_);
+        if (is_read()) return disconnect();
+        view().expect(schedule_.queue());
+        stalled_.restart();
+    }
+
+    void disconnect() {
+        close_view();
+        view_.reset();
+        holds_stream_ = false;
+    }
+
+    // Returns whether the change may have updated rows of other tables that the log does not show.
+    bool note_moved_rows(const std::string& name, const events::table_definition& table, const events::change& change) {
+        const bool has_partial_new_row =
+            !change.unchanged.empty() && (change.what == events::operation::insert || events::changes_key(table, change));
+        if (has_partial_new_row && schedule_.find(name) != nullptr) {
+            key_range range;
+            for (const std::size_t index : table.key)
+                range.equal[table.columns[index].name] = encode_position(change.after.subspan(index, 1));
+            schedule_.add_moved_rows(name, range);
+        }
+        if (is_postgres()) return false;
+        const auto effects = references_.cascades(table, change);
+        for (const auto& [child, cells] : effects) {
+            const table_progress* const state = schedule_.find(child);
+            if (state == nullptr) continue;
+            for (const auto& [column_name, cell] : cells)
+                if (const auto part = std::ranges::find(state->key, column_name, lower_case); part != state->key.end())
+                    schedule_.add_moved_rows(child, {.equal = {{*part, encode_position({&cell, 1})}}});
+        }
+        return !effects.empty() || change.what == events::operation::remove;
+    }
+
+    // MySQL cannot tell whether the view shows such a change after all, which matters if rows have no key.
+    void note_unseen(const std::string& name, const events::table_definition& table, const events::change& change, bool cascades) {
+        shows_all_changes_ = false;
+        bool is_usable = !cascades || !ancestors_.contains(name);
+        if (is_usable && name == schedule_.queue().front())
+            is_usable = (is_postgres() || !table.key.empty()) && overlay_.add(table, change);
+        if (is_usable) return;
+        ++conflicts_;
+        postpone("concurrent changes of " + name + " conflict with it", milliseconds{});
+    }
+
+    bool open_view(const stream_point& point) {
+        constexpr milliseconds retry{20};
+        if (!schedule_.begin_current()) {
+            next_attempt_ = broker::clock::now() + retry;
+            return false;
+        }
+        ancestors_ = references_.ancestors(schedule_.queue().front());
+        support::interrupter cancellation;
+        const std::unique_ptr<connection> barrier = exclude_writers(cancellation);
+        std::string obstacle = view().open(point);
+        // The stream's last transaction usually becomes visible in a moment. If the stream went on, there would be another.
+        for (milliseconds pause{1}; !obstacle.empty() && obstacle != obstacle_ && pause < milliseconds(500); pause *= 4) {
+            std::this_thread::sleep_for(pause);
+            obstacle = view_->open(point);
+        }
+        obstacle_ = obstacle;
+        if (!obstacle.empty()) {
+            postpone(obstacle, 10 * retry);
+            return false;
+        }
+        phase_ = phase::catching_up;
+        if (!view_->is_reached(point.file, point.offset)) view_->hasten([&] { return source_.connect_for_snapshot(cancellation); });
+        return true;
+    }
+
+    // The last resort on MySQL, if no view has been free of conflicts. The writers wait for as long as the result exists.
+    std::unique_ptr<connection> exclude_writers(support::interrupter& cancellation) {
+        constexpr unsigned max_conflicts = 20;
+        if (is_postgres() || conflicts_ < max_conflicts) return nullptr;
+        conflicts_ = 0;
+        std::set<std::string> tables = ancestors_;
+        tables.insert(schedule_.queue().front());
+        std::unique_ptr<connection> session = source_.connect_for_snapshot(cancellation);
+        lock_failure_ = exclude_mysql_writers(*session, tables);
+        return session;
+    }
+
+    void close_view() {
+        // Only the end of its session stops a scan.
+        if (reader_ && !reader_->has_key())
+            view_.reset();
+        else if (phase_ != phase::closed)
+            view_->close();
+        reader_.reset();
+        overlay_ = {};
+        shows_all_changes_ = true;
+        phase_ = phase::closed;
+    }
+
+    void postpone(const std::string& reason, milliseconds pause) {
+        close_view();
+        next_attempt_ = broker::clock::now() + pause;
+        if (stalled_.is_due(stall_warning_interval))
+            host_.warning("the snapshot of ", schedule_.queue().front(), " is waiting because ", reason, lock_failure_);
+    }
+
+    void end_long_turn() {
+        const bool can_resume = !reader_ || reader_->has_key();
+        if (phase_ == phase::reading && can_resume && !holds_stream_ && broker::clock::now() >= turn_end_) close_view();
+    }
+
+    void postpone_for_table(const std::string& name) {
+        postpone(name + " is locked or being altered", reading_turn);
+        list_tables();
+    }
+
+    // A view that is meant to last locks all tables at once, so that a TRUNCATE cannot end it.
+    bool begin_turn() {
+        phase_ = phase::reading;
+        turn_end_ = broker::clock::now() + reading_turn;
+        if (!holds_stream_) return true;
+        const auto busy =
+            std::ranges::find_if(schedule_.queue(), [&](const std::string& name) { return !view_->lock(table_id::parse(name)); });
+        if (busy != schedule_.queue().end()) postpone_for_table(*busy);
+        return phase_ == phase::reading;
+    }
+
+    bool begin_table(const stream_point& point) {
+        if (point.has_stream() && !schedule_.begin_current()) {
+            std::this_thread::sleep_for(milliseconds(2));  // the capture calls again at once
+            return false;
+        }
+        const std::string name = schedule_.queue().front();
+        const table_id id = table_id::parse(name);
+        std::optional<table_query> table;
+        if (view_->lock(id)) table = source_.describe_table(view_->database(), id);
+        if (!table || !overlay_.fits(table->definition)) {
+            postpone_for_table(name);
+            return false;
+        }
+        range_reader& reader = reader_.emplace(*view_, *table, page_);
+        schedule_.use_key(reader.key_names(), reader.key_types());
+        const bool is_resumed = schedule_.current().is_partly_read();
+        if (std::exchange(announced_, name) != name) host_.info(is_resumed ? "resuming" : "starting", " the snapshot of ", name);
+        table_encoder_ = encoder_.prepare(std::move(table->definition));
+        adjust_ = std::move(table->adjust);
+        table_rows_ = is_resumed ? 1 : 0;
+        conflicts_ = 0;
+        lock_failure_.clear();
+        return true;
+    }
+
+    // Ranges of moved rows come first. They are read together, so that new ones cannot keep the rest of the table waiting.
+    void read_page(const stream_point& point) {
+        stalled_.restart();
+        while (backlog_.bytes() < max_page_bytes) {
+            const bool is_last_range = schedule_.current().unread.size() == 1;
+            if (!read_range(point, is_last_range)) return;
+            if (is_last_range) return end_table(point);
+            schedule_.mark({}, backlog_.end());
+        }
+    }
+
+    bool read_range(const stream_point& point, bool is_last_range) {
+        constexpr std::size_t rows_per_mark = 64;
+        const key_range range = schedule_.current().unread.front();
+        std::vector<owned_value> last_key;
+        const auto mark = [&] {
+            std::vector<value> cells(last_key.size());
+            std::ranges::transform(last_key, cells.begin(), &owned_value::view);
+            if (!cells.empty()) schedule_.mark(encode_position(cells), backlog_.end());
+        };
+        std::size_t rows = 0;
+        const bool has_ended = reader_.value().read(range, [&](values row, values key, bool is_last) {
+            if (const std::optional<values> current = overlay_.apply(adjust_ ? adjust_(row) : row))
+                push(*current, point, is_last && is_last_range);
+            last_key.clear();
+            for (const value cell : key) last_key.emplace_back(cell);
+            if (++rows % rows_per_mark == 0) mark();
+            return backlog_.bytes() < max_page_bytes;
+        });
+        if (!has_ended) mark();
+        return has_ended;
+    }
+
+    // The overlay is for one table, so the view serves the next one only if it needs none.
+    void end_table(const stream_point& point) {
+        for (const std::vector<value>& row : overlay_.added_rows()) push(row, point, false);
+        host_.info("the snapshot has read ", std::exchange(announced_, {}));
+        schedule_.mark({}, backlog_.end());
+        reader_.reset();
+        page_ = {};
+        if (!shows_all_changes_) close_view();
+        if (is_read()) disconnect();
+    }
+
+    events::snapshot_place place_of_row(bool ends_table) const {
+        using place = events::snapshot_place;
+        if (ends_table) return schedule_.queue().size() == 1 ? place::last : place::last_in_table;
+        if (is_first_row_) return place::first;
+        return table_rows_ == 0 ? place::first_in_table : place::inside;
+    }
+
+    void push(values row, const stream_point& point, bool ends_table) {
+        order_ = point.order;
+        const std::uint64_t sequence = schedule_.next_sequence();
+        if (!order_.empty())
+            for (int shift = 60; shift >= 0; shift -= 4) order_ += "0123456789abcdef"[(sequence >> shift) & 15];
+        events::change change{.what = events::operation::read, .place = place_of_row(ends_table), .after = row};
+        change.position = {.text = point.text, .order = order_, .row = table_rows_, .file = point.file};
+        if (point.has_stream()) change.position.offset = point.offset;
+        change.position.snapshot_id = schedule_.current().snapshot_id;
+        if (table_rows_ == 0 && table_encoder_->table().key.empty()) change.metadata = restart_.view();
+        table_encoder_->add(change);
+        ++table_rows_;
+        is_first_row_ = false;
+    }
+
+    sdk::host_ref host_;
+    const settings options_;
+    capture& source_;
+    const events::encoder& encoder_;
+    const backlog& backlog_;
+    support::interrupter& cancellation_;
+    schedule schedule_;
+    references references_;
+    std::map<std::string, std::set<std::string>> streamed_;  // the tables of recent changes, by schema
+    sdk::metadata_block pending_, restart_;
+
+    std::unique_ptr<read_view> view_;  // only while there are unread tables
+    overlay overlay_;
+    std::set<std::string> ancestors_;  // of the table for which the view was opened
+    page_limit page_;
+    std::optional<range_reader> reader_;
+    std::shared_ptr<events::table_encoder> table_encoder_;
+    std::function<values(values)> adjust_;
+
+    std::string order_, announced_, obstacle_, lock_failure_;
+    broker::clock::time_point next_attempt_, turn_end_;
+    broker::pace listed_, stalled_;
+    std::uint64_t settled_end_, table_rows_ = 0;
+    unsigned conflicts_ = 0;
+    phase phase_ = phase::closed;
+    bool is_first_row_, holds_stream_, shows_all_changes_ = true;
+};
+
+}  // namespace
+
+std::unique_ptr<engine> start_engine(sdk::host_ref host, settings options, capture& source, const events::encoder& encoder,
+                                     const backlog& messages, support::interrupter& cancellation) {
+    return std::make_unique<range_engine>(host, std::move(options), source, encoder, messages, cancellation);
+}
+
+void validate_progress(const std::string& text) { static_cast<void>(parse_progress(text)); }
+
+}  // namespace mqb::sqlx::snapshots

@@ -1,0 +1,120 @@
+#include "progress.hpp"
+
+#include "value.hpp"
+
+#include <mqb/sdk/json.hpp>
+
+#include <stdexcept>
+
+namespace mqb::sqlx::snapshots {
+
+namespace {
+
+void append_range(std::string& text, const key_range& range) {
+    row_encoder equal;
+    equal.clear();
+    for (const auto& [name, cell] : range.equal) equal.add(name, {type::text, cell});
+    text.append(R"({"equal":)").append(equal.finish()).append(R"(,"after":)");
+    append_json_string(text, range.after);
+    text += '}';
+}
+
+template <class Items, class Append>
+void append_list(std::string& text, const Items& items, Append append) {
+    text += '[';
+    for (const auto& item : items) {
+        if (text.back() != '[') text += ',';
+        append(text, item);
+    }
+    text += ']';
+}
+
+void append_table(std::string& text, const progress::value_type& entry) {
+    const table_progress& table = entry.second;
+    append_json_string(text.append(R"({"table":)"), entry.first);
+    append_json_string(text.append(R"(,"identity":)"), table.identity);
+    append_list(text.append(R"(,"unread":)"), table.unread, append_range);
+    if (!table.unread.empty()) {
+        append_json_string(text.append(R"(,"snapshot":)"), table.snapshot_id);
+        append_list(text.append(R"(,"key":)"), table.key, append_json_string);
+        append_json_string(text.append(R"(,"key_types":)"), table.key_types);
+        text.append(R"(,"pending":)").append(table.is_pending ? "true" : "false");
+        text.append(R"(,"requested":)").append(table.is_requested ? "true" : "false");
+    }
+    text += '}';
+}
+
+const sdk::json_value& record_field(const sdk::json_value& object, const std::string& name, sdk::json_kind kind = sdk::json_kind::text) {
+    const sdk::json_value* const field = object.find(name);
+    if (field == nullptr || !field->is(kind)) throw std::runtime_error("the field \"" + name + "\" is missing or has the wrong type");
+    return *field;
+}
+
+table_progress parse_table(const sdk::json_value& entry) {
+    table_progress table{record_field(entry, "identity").text};
+    for (const sdk::json_value& item : record_field(entry, "unread", sdk::json_kind::array).items) {
+        key_range& range = table.unread.emplace_back();
+        range.after = record_field(item, "after").text;
+        for (const sdk::json_member& member : record_field(item, "equal", sdk::json_kind::object).members)
+            range.equal[member.name] = member.value.text;
+    }
+    if (table.unread.empty()) return table;
+    table.snapshot_id = record_field(entry, "snapshot").text;
+    for (const sdk::json_value& name : record_field(entry, "key", sdk::json_kind::array).items) table.key.push_back(name.text);
+    table.key_types = record_field(entry, "key_types").text;
+    table.is_pending = record_field(entry, "pending", sdk::json_kind::boolean).boolean;
+    table.is_requested = record_field(entry, "requested", sdk::json_kind::boolean).boolean;
+    return table;
+}
+
+}  // namespace
+
+std::string progress_text(const progress_record& record) {
+    std::string text = R"({"sequence":)" + std::to_string(record.max_sequence) + R"(,"tables":)";
+    append_list(text, record.tables, append_table);
+    return text + '}';
+}
+
+progress_record parse_progress(const std::string& text) {
+    if (text.empty()) return {};
+    progress tables;
+    const sdk::json_value record = sdk::parse_json(text, {.bytes = text.size(), .values = text.size()});
+    for (const sdk::json_value& entry : record_field(record, "tables", sdk::json_kind::array).items)
+        tables[record_field(entry, "table").text] = parse_table(entry);
+    const auto sequence = record_field(record, "sequence", sdk::json_kind::number).as_integer<std::uint64_t>();
+    if (!sequence) throw std::runtime_error("the field \"sequence\" is out of range");
+    return {std::move(tables), *sequence};
+}
+
+void journal::amend(const std::string& table, const std::function<void(table_progress&)>& edit) {
+    edit(pushed_[table]);
+    edit(settled_[table]);
+    for (progress_mark& waiting : marks_)
+        if (waiting.table == table) edit(waiting.state);
+}
+
+void journal::erase(const std::string& table) {
+    std::erase_if(marks_, [&](const progress_mark& waiting) { return waiting.table == table; });
+    settled_.erase(table);
+    pushed_.erase(table);
+}
+
+void journal::mark(const std::string& table, std::string after, std::uint64_t end) {
+    table_progress& state = pushed_.at(table);
+    const bool ends_range = after.empty();
+    if (ends_range)
+        state.unread.erase(state.unread.begin());
+    else
+        state.unread.front().after = std::move(after);
+    // A copy of the list for each of its ranges would take quadratic memory.
+    if (!ends_range || state.unread.size() <= 1) marks_.push_back({end, table, state});
+}
+
+bool journal::settle(std::uint64_t end) {
+    const std::size_t waiting = marks_.size();
+    for (; !marks_.empty() && marks_.front().end <= end; marks_.pop_front())
+        settled_[marks_.front().table] = std::move(marks_.front().state);
+    return marks_.size() != waiting;
+}
+
+}  // namespace mqb::sqlx::snapshots
