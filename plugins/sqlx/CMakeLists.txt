@@ -13,6 +13,9 @@ mqb_add_plugin(sqlx LIBS mqb::support PkgConfig::libpq PkgConfig::libmariadb SQL
     capture/records.cpp capture/snapshot.cpp capture/publication_watch.cpp capture/table_selection.cpp
     drivers/catalog.cpp drivers/mariadb_rows.cpp
     drivers/connection.cpp drivers/mariadb.cpp drivers/mariadb_errors.cpp drivers/postgres.cpp drivers/sqlite.cpp
+    events/debezium/column_field.cpp events/debezium/connect_schema.cpp events/debezium/event_format.cpp
+    events/debezium/field_type.cpp events/debezium/geometry.cpp events/debezium/numeric.cpp
+    events/debezium/source_block.cpp events/debezium/temporal.cpp events/debezium/value_writer.cpp
     events/encoder.cpp events/message_writer.cpp events/row_format.cpp events/table_metadata.cpp
     input/checkpoint.cpp input/consumer.cpp input/cursor_source.cpp input/queue_source.cpp input/table_watch.cpp
     snapshot/engine.cpp snapshot/mysql_view.cpp snapshot/overlay.cpp snapshot/postgres_view.cpp snapshot/progress.cpp

@@ -1,5 +1,6 @@
 #include "encoder.hpp"
 
+#include "debezium/event_format.hpp"
 #include "row_format.hpp"
 
 namespace mqb::sqlx::events {
@@ -21,11 +22,15 @@ encoder::encoder(sdk::host_ref host, const format_settings& settings, stream_ide
     : writer_(std::make_shared<message_writer>(host, settings, std::move(stream), messages)) {}
 
 std::shared_ptr<table_encoder> encoder::prepare(table_definition table) const {
+    if (writer_->settings().is_debezium()) return std::make_shared<debezium::event_format>(writer_, std::move(table));
     return std::make_shared<row_format>(writer_, std::move(table));
 }
 
 void encoder::add_message(std::string_view prefix, std::string_view content, const log_position& position) {
-    add_plain_log_message(*writer_, prefix, content, position);
+    if (writer_->settings().is_debezium())
+        debezium::add_log_message(*writer_, prefix, content, position);
+    else
+        add_plain_log_message(*writer_, prefix, content, position);
 }
 
 void encoder::begin_transaction() noexcept { writer_->begin_transaction(); }

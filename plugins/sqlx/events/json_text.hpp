@@ -3,6 +3,7 @@
 
 #include "value.hpp"
 
+#include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/text.hpp>
 
 namespace mqb::sqlx::events {
@@ -17,6 +18,12 @@ inline std::string json_string(std::string_view text) {
     std::string json;
     append_json_string(json, text);
     return json;
+}
+
+inline void append_base64_string(std::string& to, std::string_view bytes) {
+    to += '"';
+    sdk::append_base64(to, bytes);
+    to += '"';
 }
 
 // Precedes each item of an open array or object.

@@ -3,6 +3,8 @@
 #include "json_text.hpp"
 #include "table_metadata.hpp"
 
+#include <mqb/sdk/uuid.hpp>
+
 #include <openssl/sha.h>
 
 namespace mqb::sqlx::events {
@@ -10,6 +12,13 @@ namespace mqb::sqlx::events {
 std::string_view operation_name(operation what) noexcept {
     constexpr std::string_view names[] = {"insert", "insert", "update", "delete", "truncate"};
     return names[static_cast<std::size_t>(what)];
+}
+
+message_writer::message_writer(sdk::host_ref host, const format_settings& settings, stream_identity stream, backlog& messages)
+    : host_(host), settings_(settings), stream_(std::move(stream)), backlog_(messages) {
+    sdk::message_id uuid;
+    sdk::make_uuid(uuid.data());
+    run_id_ = sdk::uuid_text(uuid.data());
 }
 
 // Stored deduplication keys depend on each byte of `identity_`.

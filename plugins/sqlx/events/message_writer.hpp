@@ -10,18 +10,21 @@ namespace mqb::sqlx::events {
 // The messages of one change, in their order. The value is the last character of `cdc.position`.
 enum class message_part : char { removal = '0', tombstone = '1', row = '2' };
 
+// Leaves room for the other metadata.
+inline constexpr std::size_t max_row_in_metadata = 15 << 20;
+
 std::string_view operation_name(operation what) noexcept;
 
 // Shared by the tables of a stream. Each begin() is followed by one push(). Threads: one.
 class message_writer {
 public:
-    message_writer(sdk::host_ref host, const format_settings& settings, stream_identity stream, backlog& messages)
-        : host_(host), settings_(settings), stream_(std::move(stream)), backlog_(messages) {}
+    message_writer(sdk::host_ref host, const format_settings& settings, stream_identity stream, backlog& messages);
 
     sdk::host_ref host() const noexcept { return host_; }
     const format_settings& settings() const noexcept { return settings_; }
     const stream_identity& stream() const noexcept { return stream_; }
     std::string topic_prefix() const { return settings_.topic_prefix.value_or(stream_.database); }
+    const std::string& run_id() const noexcept { return run_id_; }
     // For the payload of the current message, so that a large row does not leave a large buffer with each table.
     std::string& payload_buffer() noexcept { return payload_; }
     row_encoder& row_buffer() noexcept { return row_; }
@@ -50,7 +53,7 @@ private:
     backlog& backlog_;
     sdk::metadata_block metadata_;
     row_encoder row_{settings_.timestamps == "rfc3339"};
-    std::string identity_, order_, payload_;
+    std::string run_id_, identity_, order_, payload_;
     std::optional<std::string> last_position_;
     std::int64_t ordinal_ = 0;  // among the messages with the same position
     std::set<std::string> warnings_;

@@ -91,14 +91,13 @@ sdk::metadata_block& row_format::begin_message(const change& event, operation wh
 }
 
 void row_format::add_old_row(sdk::metadata_block& metadata, values row) {
-    constexpr std::size_t max_size = 15 << 20;  // leaves room for the other metadata
     if (!table().has_full_old_rows || row.empty()) {
         writer_->warn_once(sdk::join("old_row: the server does not log the old rows of ", table().schema, '.', table().name,
                                      "; set REPLICA IDENTITY FULL on the table"));
         return;
     }
     const std::string_view json = encode_row(row);
-    if (json.size() > max_size)
+    if (json.size() > max_row_in_metadata)
         throw sdk::bad_config("an old row of ", table().schema, '.', table().name, " exceeds the 15 MiB that metadata can hold; ",
                               settings_.old_row ? "remove old_row" : "add a primary key", ", or set format: debezium");
     metadata.text(names_.old_row, json);

@@ -1,0 +1,227 @@
+#include "event_format.hpp"
+
+#include "connect_schema.hpp"
+#include "events/json_text.hpp"
+#include "events/table_metadata.hpp"
+
+namespace mqb::sqlx::events::debezium {
+
+namespace {
+
+void append_code_unit(std::string& to, unsigned unit) {
+    if (unit == '\b' || unit == '\f') return append(to, unit == '\b' ? "\\b" : "\\f");
+    to += "\\u";
+    for (int shift = 12; shift >= 0; shift -= 4) to += "0123456789ABCDEF"[unit >> shift & 15];
+}
+
+// Kafka partitions and compacts by the bytes of a key, so its escapes must be those of Connect's JSON library.
+void escape_like_connect(std::string& json) {
+    constexpr unsigned four_byte_lead = 0xf0;
+    if (std::ranges::none_of(sdk::bytes_of(json), [](unsigned byte) { return byte == '\\' || byte >= four_byte_lead; })) return;
+    const std::string original = std::exchange(json, {});
+    for (std::string_view rest = original; !rest.empty();) {
+        const sdk::byte_view bytes = sdk::bytes_of(rest);
+        std::size_t size = rest[0] == '\\' ? 2 : 1;
+        if (rest.starts_with("\\u")) {
+            size = 6;
+            append_code_unit(json, broker::number_in<unsigned>(rest.substr(2, 4), 16).value());
+        } else if (bytes[0] >= four_byte_lead && rest.size() >= 4) {
+            size = 4;
+            const unsigned code = (bytes[0] & 7u) << 18 | (bytes[1] & 63u) << 12 | (bytes[2] & 63u) << 6 | (bytes[3] & 63u);
+            append_code_unit(json, 0xd800 + ((code - 0x10000) >> 10));
+            append_code_unit(json, 0xdc00 + (code & 0x3ff));
+        } else {
+            json += rest.substr(0, size);
+        }
+        rest.remove_prefix(std::min(size, rest.size()));
+    }
+}
+
+void begin_field(std::string& to, const column_field& field) {
+    separate(to);
+    append(to, field.name, ':');
+}
+
+}  // namespace
+
+void add_log_message(message_writer& writer, std::string_view prefix, std::string_view content, const log_position& position) {
+    const bool has_schema = writer.settings().connect_schema;
+    const field_type binary = field_type_of({"content", "bytea"}, server_kind::postgres, writer.settings());
+    const change event{.position = position};
+    const auto now_us = static_cast<std::int64_t>(writer.host().wall() / 1000);
+
+    std::string key = sdk::join(has_schema ? log_message_key_prefix() : "", "{\"prefix\":", json_string(prefix), has_schema ? "}}" : "}");
+    escape_like_connect(key);
+    writer.begin_log_message(position).text(broker::keys::key, key);
+
+    std::string payload = sdk::join(has_schema ? log_message_prefix(binary) : "", R"({"op":"m","ts_ms":)", now_us / 1000);
+    source_block(writer.stream(), writer.topic_prefix(), {}).append_to(payload, event, now_us);
+    append(payload, R"(,"transaction":null,"message":{"prefix":)", json_string(prefix), R"(,"content":)");
+    value_writer(has_schema).append_value(payload, binary, {type::binary, content});
+    payload += has_schema ? "}}}" : "}}";
+    writer.push(event, message_part::row, payload);
+}
+
+event_format::event_format(std::shared_ptr<message_writer> writer, table_definition definition)
+    : table_encoder(std::move(definition)), writer_(std::move(writer)), settings_(writer_->settings()),
+      source_(writer_->stream(), writer_->topic_prefix(), table()), values_(settings_.connect_schema),
+      table_metadata_(table_metadata(settings_, writer_->stream(), table())) {
+    const server_kind server = writer_->stream().server;
+    for (const column_definition& column : table().columns) fields_.emplace_back(column, server, settings_);
+    for (const std::size_t index : table().key) fields_[index].is_key = true;
+    table_metadata_.text("__debezium.context.connectorLogicalName", writer_->topic_prefix())
+        .text("__debezium.context.taskId", "0")
+        .text("__debezium.context.connectorName", connector_name(server))
+        .text("__debezium.context.runId", writer_->run_id());
+    if (!settings_.connect_schema) return;
+    const std::string_view topic = table_metadata_.view().get(keys::topic).value().value();
+    key_prefix_ = key_prefix(topic, fields_, table().key);
+    event_prefix_ = event_prefix(topic, fields_, server);
+    suffix_ = '}';
+}
+
+void event_format::add(const change& event) {
+    if (event.what == operation::truncate && !writer_->admits_truncate(table())) return;
+    if (event.what == operation::remove) {
+        add_removal(event);
+    } else if (changes_key(table(), event)) {
+        add_removal(event);
+        add_event(event, operation::insert);
+    } else {
+        add_event(event, event.what);
+    }
+}
+
+void event_format::add_removal(const change& event) {
+    const bool has_key = !table().key.empty();
+    if (settings_.has_delete_events() || !has_key) add_event(event, operation::remove);
+    if (!settings_.has_tombstones() || !has_key) return;
+    begin_message(event, operation::remove);
+    writer_->push(event, message_part::tombstone);
+}
+
+void event_format::add_event(const change& event, operation what) {
+    constexpr std::string_view codes = "rcudt";
+    sdk::metadata_block& metadata = begin_message(event, what);
+    std::string& payload = writer_->payload_buffer();
+    payload = event_prefix_;
+
+    payload += "{\"before\":";
+    const bool has_before = what == operation::remove || (what == operation::update && table().has_full_old_rows);
+    if (has_before && !event.before.empty())
+        append_before(payload, event.before);
+    else
+        payload += "null";
+
+    payload += ",\"after\":";
+    if (what == operation::remove || what == operation::truncate)
+        payload += "null";
+    else
+        append_after(payload, event, metadata);
+
+    const auto now_ns = static_cast<std::int64_t>(writer_->host().wall());
+    source_.append_to(payload, event, now_ns / 1000);
+    append(payload, R"(,"transaction":null,"op":")", codes[static_cast<std::size_t>(what)]);
+    append(payload, R"(","ts_ms":)", now_ns / 1'000'000, R"(,"ts_us":)", now_ns / 1000, R"(,"ts_ns":)", now_ns, '}', suffix_);
+    writer_->push(event, what == operation::remove ? message_part::removal : message_part::row, payload);
+}
+
+sdk::metadata_block& event_format::begin_message(const change& event, operation what) {
+    const bool is_removal = what == operation::remove;
+    const values row = is_removal ? event.before : event.after;
+    key_.clear();
+    if (!table().key.empty() && !row.empty()) append_key(key_, row, false);
+    sdk::metadata_block& metadata = writer_->begin(table(), what, event.position, key_);
+    metadata.append(table_metadata_.view());
+    if (what == operation::truncate && !table().root_name.empty()) metadata.text("postgres.partition", "true");
+    if (key_.empty()) return metadata.null(broker::keys::key);
+
+    escape_like_connect(key_);
+    metadata.text(broker::keys::key, key_.insert(0, key_prefix_).append(suffix_));
+    if (what == event.what) return metadata;
+    key_.clear();
+    append_key(key_, is_removal ? event.after : event.before, true);
+    return metadata.text(is_removal ? "__debezium.newkey" : "__debezium.oldkey", key_);
+}
+
+// Connect's converter for headers writes a decimal as a number.
+void event_format::append_key(std::string& to, values row, bool is_header) {
+    to += '{';
+    for (const std::size_t index : table().key) {
+        const column_field& field = fields_[index];
+        if (is_header && field.type.kind == encoding::decimal && is_json_number(row[index].data)) {
+            begin_field(to, field);
+            to += row[index].data;
+        } else {
+            append_field(to, field, row[index]);
+        }
+    }
+    to += '}';
+}
+
+void event_format::append_before(std::string& to, values row) {
+    to += '{';
+    for (std::size_t i = 0; i < row.size(); ++i) {
+        if (table().has_full_old_rows || fields_[i].is_key) {
+            append_field(to, fields_[i], row[i]);
+        } else {
+            begin_field(to, fields_[i]);
+            to += fields_[i].filler;
+        }
+    }
+    to += '}';
+}
+
+void event_format::append_after(std::string& to, const change& event, sdk::metadata_block& metadata) {
+    const std::size_t start = to.size();
+    row_encoder& exact = writer_->row_buffer();
+    exact.clear();
+    to += '{';
+    for (std::size_t i = 0; i < event.after.size(); ++i) {
+        if (std::ranges::find(event.unchanged, i) != event.unchanged.end())
+            append_unchanged(to, fields_[i]);
+        else if (append_field(to, fields_[i], event.after[i]) != fidelity::exact)
+            exact.add(table().columns[i].name, event.after[i]);
+    }
+    to += '}';
+    if (event.what == operation::read) writer_->identify_snapshot_row(table(), event, std::string_view(to).substr(start));
+
+    const std::string_view exact_values = exact.finish();
+    if (exact_values.size() > max_row_in_metadata)
+        throw sdk::bad_config("a row of ", table().schema, '.', table().name,
+                              " has more than 15 MiB of values that Debezium's format cannot hold; set format: row");
+    if (exact_values != "{}") metadata.text(keys::exact, exact_values);
+}
+
+void event_format::append_unchanged(std::string& to, const column_field& field) {
+    if (field.placeholder.empty()) {
+        writer_->warn_once(sdk::join("an event lacks ", column_name(field),
+                                     ", because the server did not send the unchanged value; set REPLICA IDENTITY FULL on the table"));
+        return;
+    }
+    begin_field(to, field);
+    to += field.placeholder;
+}
+
+// A required field can be null in a change that is older than its NOT NULL constraint.
+fidelity event_format::append_field(std::string& to, const column_field& field, value cell) {
+    begin_field(to, field);
+    if (cell.is_null() && (field.is_optional || !settings_.connect_schema)) {
+        to += "null";
+        return fidelity::exact;
+    }
+    const fidelity result = cell.is_null() ? fidelity::impossible : values_.append_value(to, field.type, cell);
+    if (result <= fidelity::equivalent) return result;
+    if (result == fidelity::impossible) to += field.filler;
+    writer_->host().count("inexact_values", 1);
+    writer_->warn_once(sdk::join("Debezium's format cannot hold a value of ", column_name(field), ", so the event has ",
+                                 result == fidelity::impossible ? field.filler : "an approximation",
+                                 "; the metadata cdc.exact has the values of the new row"));
+    return result;
+}
+
+std::string event_format::column_name(const column_field& field) const {
+    return sdk::join("the column ", field.name, " of ", table().schema, '.', table().name);
+}
+
+}  // namespace mqb::sqlx::events::debezium
