@@ -10,7 +10,8 @@ mqb_add_room(sdk/lib/support)
 mqb_add_plugin(sqlx LIBS mqb::support PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 simdjson::simdjson OpenSSL::Crypto SOURCES
     config.cpp plugin.cpp store.cpp value.cpp
     capture/change_encoder.cpp capture/change_source.cpp capture/pgoutput.cpp capture/replication_stream.cpp capture/slot.cpp
-    capture/records.cpp capture/snapshot.cpp capture/publication_watch.cpp capture/table_selection.cpp
+    capture/records.cpp capture/publication_watch.cpp capture/table_selection.cpp capture/catalog.cpp capture/captured_tables.cpp
+    capture/omissions.cpp capture/schema_watch.cpp capture/session.cpp capture/stream_order.cpp capture/table_shape.cpp
     drivers/catalog.cpp drivers/mariadb_rows.cpp
     drivers/connection.cpp drivers/mariadb.cpp drivers/mariadb_errors.cpp drivers/postgres.cpp drivers/sqlite.cpp
     events/debezium/column_field.cpp events/debezium/connect_schema.cpp events/debezium/event_format.cpp

@@ -1,49 +1,48 @@
-// Turns captured changes and snapshot rows into messages.
+// Turns the events of the replication stream into changes, and passes them to the snapshot engine and the encoder of the format.
 #pragma once
 
-#include "input/backlog.hpp"
-#include "pgoutput.hpp"
-#include "settings.hpp"
+#include "captured_tables.hpp"
+#include "stream_order.hpp"
 
 namespace mqb::sqlx {
 
-inline std::string qualified_name(const relation& table) {
-    return sdk::join(quote(dialect::postgres, table.schema), '.', quote(dialect::postgres, table.name));
-}
-
-// Threads: one. Errors: as for connection.
+// For one connection. Threads: one. Errors: as for connection.
 class change_encoder {
 public:
-    // Both must outlive it.
-    change_encoder(const capture_config& with, backlog& to) : config_(with), backlog_(to), row_(with.timestamps == "rfc3339"), key_(row_) {}
+    // The references must outlive it. `database` supplies definitions, and values that a change lacks.
+    change_encoder(const capture_config& with, connection& database, captured_tables& tables, events::encoder& format,
+                   snapshots::engine& engine, stream_order& order)
+        : config_(with), database_(database), tables_(tables), format_(format), engine_(engine), order_(order) {}
 
-    // For an insert, update, delete or truncate. `database` is used to fetch values that the change lacks.
-    void add_change(const replication_event& change, connection& database);
-    // Restarts the numbering of changes, so that a redelivered transaction has the same ids.
-    void begin_transaction() noexcept { last_position_ = 0; }
-    // `start` is the slot's position, and `ordinal` counts the rows of the table.
-    void add_snapshot_row(const relation& table, values row, lsn start, std::uint64_t ordinal);
+    // For each description of a table in the stream.
+    void define(const relation& table);
+    void begin_transaction(lsn commit);
+    void end_transaction(lsn end) noexcept { previous_commit_ = end; }
+    // For an insert, update, delete or truncate.
+    void add_change(const replication_event& event);
+    void add_message(const replication_event& event);
 
 private:
     void convert(const relation& table, std::span<const tuple_cell> cells, std::vector<value>& to, std::span<std::string> scratch);
-    void add_new_row(const replication_event& change, const relation& table, connection& database);
-    void fetch_unchanged(const replication_event& change, const relation& table, connection& database);
-    void await_visibility(std::uint32_t transaction, connection& database);
-    std::string_view key_of(const relation& table, values row);
-    void begin_message(std::string_view operation, const relation& table, values row, lsn position);
-    void push_change(const replication_event& change, std::string_view payload);
-    void push(std::string_view payload);
+    void add_truncate(const replication_event& event);
+    void complete_new_row(const replication_event& event, const events::table_definition& table, events::change& change);
+    void fetch_unchanged(const events::table_definition& table);
+    void await_visibility(std::uint32_t transaction);
+    events::log_position next_position(const replication_event& event);
+    void push(events::table_encoder& table, events::change& change);
 
     const capture_config& config_;
-    backlog& backlog_;
-    row_encoder row_, key_;
-    sdk::metadata_block metadata_;
+    connection& database_;
+    captured_tables& tables_;
+    events::encoder& format_;
+    snapshots::engine& engine_;
+    stream_order& order_;
+    std::unordered_map<std::uint32_t, std::shared_ptr<events::table_encoder>> encoders_;  // by OID
     std::vector<value> old_, new_;
     std::vector<std::size_t> unchanged_;  // indexes of columns without a value in `new_`
     std::vector<std::string> scratch_;
-    std::string identity_, position_text_;
-    lsn last_position_ = 0;
-    std::int64_t ordinal_ = 0;  // among the messages with the same position
+    std::string position_text_;
+    lsn previous_commit_ = 0;
     std::uint32_t visible_transaction_ = 0;
 };
 

@@ -1,5 +1,7 @@
 #include "change_source.hpp"
 
+#include "session.hpp"
+
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
@@ -7,42 +9,90 @@
 namespace mqb::sqlx {
 
 change_source::change_source(const sdk::context& made, const capture_config& with)
-    : host_(made.host()), config_(with), records_(support::checkpoint_context(made), with), slot_(made, config_, records_.slot) {
+    : host_(made.host()), config_(with), records_(support::checkpoint_context(made), with), slot_(made, config_, records_) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
 void change_source::connect() {
     broker::reread_secrets(config_);
     try_servers(config_, [&](const std::string& url) {
-        database_ =
-            std::make_unique<postgres>(config_, url, is_finite() ? postgres::role::reader : postgres::role::writer, database_cancellation_);
-        if (!is_finite()) replication_ = std::make_unique<postgres>(config_, url, postgres::role::replication, replication_cancellation_);
+        url_ = url;
+        database_.reset();
+        database_ = open_capture_session(config_, url, postgres::role::reader, database_cancellation_);
+        if (is_finite()) return;
+        require_logical_replication(*database_);
+        replication_ = open_capture_session(config_, url, postgres::role::replication, replication_cancellation_);
     });
+    config_.status_interval_ms = static_cast<int>(status_interval(*database_, config_).count());
+}
+
+void change_source::interrupt() noexcept {
+    database_cancellation_.interrupt();
+    replication_cancellation_.interrupt();
+    snapshot_cancellation_.interrupt();
 }
 
 // The base class retries a failed reconnection for ever, so a slot that was lost in the meantime is reported by take().
 void change_source::open() {
     connect();
-    database_->execute("SET row_security = off");  // a policy that would hide rows is then an error
-    database_->execute("SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'");
-    has_created_publication_ = prepare_publication(host_, config_, *database_);
+    has_created_publication_ = prepare_publication(config_, *database_);
     selection_.emplace(host_, config_, *database_);
     backlog_.reset();
     settled_end_ = backlog_.end();
     must_rewind_ = false;
-    if (is_finite()) return void(snapshot_.emplace(config_, *database_, *selection_, "", 0));
-    const replication_slot::state found = slot_.open(*database_, *replication_);
+    const replication_slot::state slot = is_finite() ? replication_slot::state{} : open_slot();
+    if (!loss_.empty()) return;
+    check_tables(is_finite() || slot.needs_snapshot);
+    start_engine(slot);
+    if (is_finite()) return;
+    order_.emplace(*replication_, slot.timeline_number);  // only now, because any command ends the export of a snapshot
+    encoder_.emplace(config_, *database_, tables_.value(), format_.value(), *engine_, *order_);
+}
+
+replication_slot::state change_source::open_slot() {
+    replication_slot::state found = slot_.open(*database_, *replication_);
     loss_ = found.loss;
     if (!loss_.empty() && !was_open_) throw sdk::bad_config(loss_);
     was_open_ = true;
     if (std::exchange(timeline_, found.timeline) != found.timeline) history_ = {};
-    const std::string context =
-        sdk::join(timeline_, ' ', config_.publication, ' ', config_.split_key_change, selection_->signature(), '\n');
+    const std::string context = sdk::join(timeline_, ' ', config_.publication, ' ', config_.message_count_signature(),
+                                          config_.logical_messages ? " messages" : "", selection_->signature(), '\n');
     if (std::exchange(partial_context_, context) != context) load_partial();
     slot_position_ = found.position;
     report_moved_slot(found);
-    publication_.emplace(host_, config_, *database_, *selection_, records_.tables);
-    if (found.needs_snapshot) snapshot_.emplace(config_, *database_, *selection_, found.exported_snapshot, found.position);
+    has_new_slot_ = found.is_created;
+    has_pending_name_ = found.needs_snapshot && !config_.temporary_slot;
+    return found;
+}
+
+void change_source::check_tables(bool needs_snapshot) {
+    const std::vector<published_table> tables = selection_.value().tables();
+    try {
+        if (needs_snapshot) omissions_.require_readable(*database_, tables);
+    } catch (const sdk::failure& error) {
+        if (error.answer == sdk::status::bad_config) undo_creation();
+        throw;
+    }
+    omissions_.update(*database_, tables);
+}
+
+void change_source::start_engine(const replication_slot::state& slot) {
+    events::stream_identity stream;
+    stream.database = database_->rows(database_->sql("SELECT current_database()")).at(0).at(0);
+    stream.source = "postgres/" + (is_finite() ? stream.database : slot.place);
+    stream.slot = config_.slot_name;
+    stream.has_source_metadata = config_.source_metadata;
+    format_.emplace(host_, config_, std::move(stream), backlog_);
+    tables_.emplace(host_, config_, url_, *database_, selection_.value(), records_);
+
+    snapshots::settings options;
+    if (!is_finite() && !slot.is_created)
+        options.past = slot.needs_snapshot ? snapshots::history::unfinished : snapshots::history::finished;
+    options.copies_all = config_.consume != capture_mode::capture_new;
+    options.precedes_changes = is_finite() || config_.initial_snapshot == "before_changes";
+    options.start = lsn_text(slot.position);
+    options.exported_snapshot = slot.exported_snapshot;
+    engine_ = snapshots::start_engine(host_, std::move(options), *tables_, *format_, backlog_, snapshot_cancellation_);
 }
 
 // The route continues, because the reader in between may have been this route on another host.
@@ -56,20 +106,32 @@ void change_source::report_moved_slot(const replication_slot::state& slot) {
                   "; the changes in between are missing, unless the route ran on another host that does not share its checkpoint_store"));
 }
 
-void change_source::close() noexcept {
-    if (stream_) {
-        history_ = stream_->history();
-        partial_ = stream_->partial();
-    }
-    try {
-        if (stream_ && !support::is_host_store(config_.checkpoint_store)) {  // the host may have closed its store already
-            save_partial();
-            records_.stop.save(lsn_text(history_.end));
-        }
-    } catch (const std::exception& error) { host_.warning(error.what()); }
+void change_source::start_stream() {
+    if (stream_) return;
+    const std::string slot = has_pending_name_ ? slot_.pending_name() : config_.slot_name;
+    stream_.emplace(config_, slot, *replication_, selection_.value(), backlog_, settled_end_, slot_position_, history_, partial_);
+}
+
+void change_source::stop_stream() noexcept {
+    if (!stream_) return;
+    history_ = stream_->history();
+    partial_ = stream_->partial();
     stream_.reset();
-    snapshot_.reset();
-    publication_.reset();
+}
+
+void change_source::close() noexcept {
+    const bool may_save = std::exchange(is_reading_, false) && !support::is_host_store(config_.checkpoint_store);
+    try {
+        if (may_save && stream_) {  // the host may have closed its store already
+            save_partial();
+            records_.stop.save(lsn_text(stream_->history().end));
+        }
+        if (may_save) engine_->save();
+    } catch (const std::exception& error) { host_.warning(error.what()); }
+    stop_stream();
+    encoder_.reset();
+    engine_.reset();
+    tables_.reset();
     selection_.reset();
     replication_.reset();
     database_.reset();
@@ -91,8 +153,14 @@ void change_source::save_partial() {
 }
 
 void change_source::try_permissions() {
-    if (snapshot_ && !snapshot_->is_read()) database_->execute("ROLLBACK");
-    snapshot_.reset();
+    omissions_.warn_of_unpublished(*database_, selection_.value().tables());
+    undo_creation();
+}
+
+void change_source::undo_creation() {
+    is_reading_ = false;
+    encoder_.reset();
+    engine_.reset();
     slot_.undo_creation(*database_);
     if (std::exchange(has_created_publication_, false))
         database_->execute("DROP PUBLICATION " + quote(dialect::postgres, config_.publication));
@@ -102,10 +170,11 @@ void change_source::try_permissions() {
 // A server that shuts down closes ordinary sessions first, and then waits until the stream is confirmed or closed. A route that is
 // paused or blocked confirms nothing, so it has to leave.
 void change_source::serve() {
-    if (!stream_) return;
+    if (!is_reading_) return;
     database_->require_alive();
-    stream_->report();
-    if (checked_.is_due(std::chrono::seconds(2))) publication_.value().check();
+    if (stream_) stream_->report();
+    tables_.value().check_if_due(*engine_, omissions_);
+    engine_->serve();
 }
 
 // Since version 18, the server skips the changes that were made while the publication was missing, and only warns.
@@ -123,7 +192,7 @@ void change_source::report_warnings() {
 
 bool change_source::read_stream(const sdk::receive_call& call) {
     try {
-        const bool has_more = stream_.value().read(encoder_, call);
+        const bool has_more = stream_.value().read(encoder_.value(), *engine_, call);
         report_warnings();
         return has_more;
     } catch (const sdk::failure& error) {
@@ -135,7 +204,9 @@ bool change_source::read_stream(const sdk::receive_call& call) {
     }
 }
 
-pollfd change_source::watched() { return stream_ && broker::clock::now() >= next_read_ ? replication_->watched() : pollfd{-1, 0, 0}; }
+pollfd change_source::watched() {
+    return stream_ && !awaits_final_name() && broker::clock::now() >= next_read_ ? replication_->watched() : pollfd{-1, 0, 0};
+}
 
 milliseconds change_source::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     if (must_rewind_) {
@@ -149,16 +220,30 @@ milliseconds change_source::take(sdk::batch& to, std::vector<receipt>& receipts,
 }
 
 milliseconds change_source::fill(const sdk::receive_call& call) {
-    // The server sends each change in a packet of its own. Letting a few accumulate saves most of the system calls.
-    constexpr milliseconds gathering{2}, drain_poll{20}, idle{100};
-    records_.stop.save({});
-    if (snapshot_ && !snapshot_->is_read()) return snapshot_->read_page(encoder_), milliseconds{};
-    finish_settled_snapshot();
-    if (snapshot_) return idle;
-    if (!stream_) {
-        stream_.emplace(config_, *replication_, *database_, selection_.value(), backlog_, slot_position_, history_, partial_);
-        publication_.value().check();
+    constexpr milliseconds pause{20};
+    if (is_finite()) {
+        const bool has_more = engine_->advance({.offset = UINT64_MAX, .text = lsn_text(0)});
+        return has_more ? milliseconds{} : pause;
     }
+    if (!has_new_slot_) start_stream();
+    is_reading_ = true;
+    records_.stop.save({});
+    tables_.value().check_if_due(*engine_, omissions_);
+    if (is_between_transactions() && (advance_snapshot() || backlog_.size() > 0)) return {};
+    finish_settled_snapshot();
+    if (awaits_final_name()) return pause;
+    start_stream();
+    return fill_from_stream(call);
+}
+
+bool change_source::advance_snapshot() {
+    const lsn position = stream_ ? stream_->received() : slot_position_;
+    return engine_->advance({.offset = position, .text = lsn_text(position), .order = order_.value().before(position)});
+}
+
+milliseconds change_source::fill_from_stream(const sdk::receive_call& call) {
+    // The server sends each change in a packet of its own. Letting a few accumulate saves most of the system calls.
+    constexpr milliseconds gathering{2}, position_poll{10}, idle{100};
     if (const auto now = broker::clock::now(); now < next_read_) return std::chrono::ceil<milliseconds>(next_read_ - now);
     if (call.drains() && !drain_end_) drain_end_ = server_position();
     const bool had_begun = stream_->has_begun_transaction(), has_more = read_stream(call);
@@ -168,15 +253,26 @@ milliseconds change_source::fill(const sdk::receive_call& call) {
         next_read_ = broker::clock::now() + gathering;
         return gathering;
     }
-    if (call.drains() && asked_.is_due(drain_poll)) stream_->request_position();
+    const bool awaits_position = call.drains() || !engine_->is_read();
+    if (awaits_position && asked_.is_due(position_poll)) stream_->request_position();
     stream_->report();
-    return call.drains() ? drain_poll : idle;
+    return awaits_position ? position_poll : idle;
 }
 
+// A connection cannot stream from a second slot.
 void change_source::finish_settled_snapshot() {
-    if (!snapshot_ || !snapshot_->is_read() || settled_end_ != backlog_.end() || is_finite() || must_rewind_) return;
-    slot_.finish_snapshot(*database_);
-    snapshot_.reset();
+    if (!awaits_final_name() || settled_end_ != backlog_.end() || must_rewind_) return;
+    engine_->save();
+    if (!engine_->is_finished()) return;
+    if (stream_) {
+        slot_position_ = stream_->received();
+        stream_->report();
+        stop_stream();
+        replication_.reset();
+        replication_ = open_capture_session(config_, url_, postgres::role::replication, replication_cancellation_);
+    }
+    slot_.finish_snapshot(*database_, *replication_);
+    has_pending_name_ = false;
 }
 
 lsn change_source::server_position() {
@@ -184,7 +280,8 @@ lsn change_source::server_position() {
 }
 
 bool change_source::is_drained() {
-    if (is_finite()) return snapshot_ && snapshot_->is_read();
+    if (!engine_->is_read() || has_pending_name_) return false;
+    if (is_finite()) return true;
     return stream_ && drain_end_ && stream_->received() >= *drain_end_;
 }
 
@@ -201,15 +298,18 @@ void change_source::give_back(const receipt& of) {
 }
 
 void change_source::flush() {
+    if (!engine_) return;
+    engine_->settled(settled_end_);
+    if (stream_) {
+        stream_->settled(settled_end_);
+        if (support::is_host_store(config_.checkpoint_store) || saved_.is_due(milliseconds(250))) save_partial();
+        stream_->report();
+    }
     finish_settled_snapshot();
-    if (!stream_) return;
-    stream_->settled(settled_end_);
-    if (support::is_host_store(config_.checkpoint_store) || saved_.is_due(milliseconds(250))) save_partial();
-    stream_->report();
 }
 
 std::optional<std::string> change_source::lag() {
-    if (snapshot_) return {};
+    if (is_finite() || has_pending_name_) return {};
     const lsn read = stream_ ? stream_->received() : slot_position_;
     return sdk::join("{\"bytes\":", std::max(server_position(), read) - read, '}');
 }

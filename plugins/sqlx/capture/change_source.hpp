@@ -1,21 +1,21 @@
-// Change capture from PostgreSQL: an optional snapshot, and then the changes from a replication slot.
+// Change capture from PostgreSQL: the changes from a replication slot, and snapshots that enter between its transactions.
 #pragma once
 
-#include "publication_watch.hpp"
 #include "replication_stream.hpp"
 #include "slot.hpp"
-#include "snapshot.hpp"
 
 namespace mqb::sqlx {
 
 // The slot is created when connecting, but streaming starts with the first receive, so a check does not occupy the slot.
+// Snapshot rows are read only by the process that has created the slot or streams from it. When the first snapshot is read, the stream
+// pauses between transactions until all messages are settled, and continues from the slot's final name.
 class change_source final : public source {
 public:
     change_source(const sdk::context& made, const capture_config& with);
 
     void open() override;
     void close() noexcept override;
-    void interrupt() noexcept override { database_cancellation_.interrupt(), replication_cancellation_.interrupt(); }
+    void interrupt() noexcept override;
     void serve() override;
     pollfd watched() override;
     void try_permissions() override;
@@ -27,9 +27,20 @@ public:
     void flush() override;
     std::optional<std::string> lag() override;
     sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override { return records_.handle(request); }
+    snapshots::engine* snapshot_engine() override { return is_finite() ? nullptr : engine_.get(); }
 
 private:
     void connect();
+    replication_slot::state open_slot();
+    void check_tables(bool needs_snapshot);
+    void start_engine(const replication_slot::state& slot);
+    void undo_creation();
+    void start_stream();
+    void stop_stream() noexcept;
+    bool is_between_transactions() const noexcept { return !stream_ || !stream_->is_in_transaction(); }
+    bool awaits_final_name() const noexcept { return has_pending_name_ && is_reading_ && is_between_transactions() && engine_->is_read(); }
+    bool advance_snapshot();
+    milliseconds fill_from_stream(const sdk::receive_call& call);
     milliseconds fill(const sdk::receive_call& call);
     void finish_settled_snapshot();
     lsn server_position();
@@ -43,15 +54,18 @@ private:
     capture_config config_;
     capture_records records_;
     replication_slot slot_;
-    support::interrupter database_cancellation_, replication_cancellation_;
+    support::interrupter database_cancellation_, replication_cancellation_, snapshot_cancellation_;
     std::unique_ptr<postgres> database_, replication_;
     backlog backlog_;
-    change_encoder encoder_{config_, backlog_};
+    omission_report omissions_{host_, config_};
     std::optional<table_selection> selection_;
-    std::optional<publication_watch> publication_;
-    std::optional<snapshot> snapshot_;
+    std::optional<captured_tables> tables_;
+    std::optional<events::encoder> format_;
+    std::unique_ptr<snapshots::engine> engine_;
+    std::optional<stream_order> order_;
+    std::optional<change_encoder> encoder_;
     std::optional<replication_stream> stream_;
-    std::string timeline_, loss_;
+    std::string url_, timeline_, loss_;
     lsn slot_position_ = 0;                // when it connected
     settled_history history_;              // on that timeline
     std::string partial_context_;          // what decides which messages a transaction has
@@ -61,8 +75,9 @@ private:
     std::optional<lsn> drain_end_;
     std::uint64_t settled_end_ = 0;
     bool must_rewind_ = false, has_created_publication_ = false, was_open_ = false;
+    bool has_pending_name_ = false, has_new_slot_ = false, is_reading_ = false;
     broker::clock::time_point next_read_;
-    broker::pace asked_, saved_, checked_;
+    broker::pace asked_, saved_;
 };
 
 }  // namespace mqb::sqlx

@@ -23,7 +23,12 @@ type type_of_name(std::string_view name) noexcept {
     return type::text;
 }
 
-[[noreturn]] void malformed(std::string_view what) { throw sdk::disconnected("malformed replication message: ", what); }
+// The server would send the same bytes again, and skipping them could lose a change.
+[[noreturn]] void malformed(std::string_view what) {
+    throw sdk::bad_config("cannot decode a replication message: ", what, "; the slot keeps its position");
+}
+
+[[noreturn]] void unknown_message_type(char tag) { malformed(sdk::join("its type ", int{static_cast<unsigned char>(tag)}, " is unknown")); }
 
 }  // namespace
 
@@ -82,7 +87,7 @@ const replication_event& pgoutput_decoder::decode(std::string_view message) {
     event_.old_row.clear();
     event_.new_row.clear();
     const char tag = from.number<char>();
-    if (tag != 'k' && tag != 'w') malformed("its type is unknown");
+    if (tag != 'k' && tag != 'w') unknown_message_type(tag);
     event_.position = from.number<lsn>();
     from.bytes(tag == 'k' ? 8 : 16);  // the server's clock, and before it the end of the WAL
     event_.wants_reply = tag == 'k' && from.number<char>() != 0;
@@ -101,6 +106,8 @@ void pgoutput_decoder::decode_change(reader& from) {
             break;
         case 'C':
             event_.what = kind::commit;
+            event_.time_us = 0;
+            event_.transaction = 0;
             from.bytes(9);  // flags, and the position of the commit record
             event_.position = from.number<lsn>();
             break;
@@ -120,9 +127,15 @@ void pgoutput_decoder::decode_change(reader& from) {
             for (from.bytes(1); count > 0; --count) add_table(from.number<std::uint32_t>());
             break;
         }
-        case 'O':
-        case 'M': break;  // the origin of a transaction, and messages that are not changes
-        default: malformed("its type is unknown");
+        case 'M':
+            event_.what = kind::message;
+            from.bytes(1);  // whether it is transactional
+            event_.position = from.number<lsn>();
+            event_.prefix = from.text();
+            event_.content = from.bytes(from.number<std::uint32_t>());
+            break;
+        case 'O': break;  // the origin of a transaction
+        default: unknown_message_type(tag);
     }
 }
 
@@ -135,9 +148,10 @@ void pgoutput_decoder::decode_relation(reader& from) {
         if ((from.number<std::uint8_t>() & 1) != 0 && !table.has_full_identity) table.key.push_back(table.columns.size());
         const std::string_view name = from.text();
         const auto type_oid = from.number<std::uint32_t>();
-        from.bytes(4);  // the type modifier
+        const auto modifier = from.number<std::int32_t>();
         const auto domain = domains_.find(type_oid);
-        table.columns.push_back({std::string(name), domain != domains_.end() ? domain->second : postgres_type(type_oid)});
+        table.columns.push_back(
+            {std::string(name), domain != domains_.end() ? domain->second : postgres_type(type_oid), type_oid, modifier});
     }
     event_.what = replication_event::kind::relation;
     event_.tables.push_back(&(relations_[oid] = std::move(table)));

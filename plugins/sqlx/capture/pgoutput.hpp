@@ -14,11 +14,18 @@ using lsn = std::uint64_t;
 std::string lsn_text(lsn position);
 std::optional<lsn> parse_lsn(std::string_view text) noexcept;
 
+struct relation_column {
+    std::string name;
+    type kind = type::text;
+    std::uint32_t type_oid = 0;
+    std::int32_t type_modifier = -1;
+};
+
 struct relation {
     std::string schema, name;
-    std::vector<column> columns = {};
+    std::vector<relation_column> columns = {};
     std::vector<std::size_t> key = {};  // indexes of the columns that identify a row
-    bool has_full_identity = false;     // old rows are complete; `key` is then for the caller to fill
+    bool has_full_identity = false;     // old rows are complete, and `key` is empty
     std::uint32_t oid = 0;
     // For the caller to fill.
     std::string root_schema = {}, root_name = {};  // empty unless it is a partition
@@ -33,7 +40,7 @@ struct tuple_cell {
 
 // Its views are into the decoded bytes and the decoder.
 struct replication_event {
-    enum class kind { other, keepalive, begin, commit, relation, insert, update, remove, truncate };
+    enum class kind { other, keepalive, begin, commit, relation, insert, update, remove, truncate, message };
     kind what = kind::other;
     lsn position = 0;          // keepalive: how far the server has sent; commit: the end of the transaction; otherwise that of the change
     lsn commit = 0;            // of the current transaction
@@ -42,11 +49,12 @@ struct replication_event {
     bool wants_reply = false;
     std::vector<relation*> tables;  // one, except for a truncate
     std::vector<tuple_cell> old_row, new_row;
+    std::string_view prefix, content;  // of a logical message; outside a transaction, `time_us` and `transaction` are 0
 };
 
 class pgoutput_decoder {
 public:
-    // Valid until the next call. Throws disconnected for a malformed message.
+    // Valid until the next call. Throws bad_config for a malformed or unknown message.
     const replication_event& decode(std::string_view message);
 
 private:

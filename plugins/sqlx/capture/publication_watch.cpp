@@ -1,7 +1,5 @@
 #include "publication_watch.hpp"
 
-#include "change_encoder.hpp"
-
 #include <mqb/sdk/broker/guarantee.hpp>
 
 namespace mqb::sqlx {
@@ -32,14 +30,11 @@ std::optional<publication_watch::members> publication_watch::read_members() cons
 }
 
 publication_watch::table_state publication_watch::state_of(const std::string& table) const {
-    statement query = database_.sql("SELECT EXISTS (SELECT FROM pg_publication_tables WHERE pubname = ");
-    query << value{type::text, settings_.publication}
-          << " AND schemaname = nspname AND tablename = relname) "
-             "FROM pg_class c JOIN pg_namespace s ON s.oid = relnamespace WHERE c.oid = to_regclass("
-          << value{type::text, table} << ")";
-    const text_rows found = database_.rows(query);
-    if (found.empty()) return table_state::absent;
-    return found[0][0] == "true" ? table_state::published : table_state::unpublished;
+    const text_rows found = database_.rows(database_.sql("SELECT to_regclass(") << value{type::text, table} << ")");
+    if (found.at(0).at(0).empty()) return table_state::absent;
+    for (const published_table& published : published_tables(database_, settings_.publication))
+        if (published.id.text() == table) return table_state::published;
+    return table_state::unpublished;
 }
 
 // If changes are made while the whole publication is missing, the server reports that in the stream.

@@ -1,6 +1,7 @@
 #include "records.hpp"
 
 #include "pgoutput.hpp"
+#include "snapshot/engine.hpp"
 
 #include <sstream>
 
@@ -30,10 +31,10 @@ void validate_tables_record(const std::string& text) {
 }  // namespace
 
 capture_record::capture_record(const support::checkpoint_context& context, const capture_config& settings, std::string_view prefix,
-                               support::checkpoint::validator validate) {
+                               support::checkpoint::validator validate, std::string_view default_file) {
     if (settings.temporary_slot || settings.consume == capture_mode::snapshot) return;
     const std::string key = sdk::join(prefix, settings.cursor_id.value_or(settings.slot_name));
-    auto storage = context.storage(settings.checkpoint_store, key, "slots.json");
+    auto storage = context.storage(settings.checkpoint_store, key, default_file);
     if (!storage) return;
     checkpoint_.emplace(context, key, std::move(storage), support::checkpoint_source{"postgres_cdc:" + settings.slot_name},
                         std::move(validate));
@@ -53,13 +54,15 @@ capture_records::capture_records(const support::checkpoint_context& context, con
     : slot(context, settings, "postgres_cdc:", validate_slot_record),
       transaction(context, settings, "postgres_cdc_transaction:", validate_transaction_record),
       stop(context, settings, "postgres_cdc_stop:", validate_stop_record),
-      tables(context, settings, "postgres_cdc_tables:", validate_tables_record) {}
+      tables(context, settings, "postgres_cdc_tables:", validate_tables_record),
+      snapshot(context, settings, "postgres_cdc_snapshot:", snapshots::validate_progress, "snapshots.json"),
+      schema(context, settings, "postgres_cdc_schema:", validate_tables_record, "schemas.json") {}
 
 sdk::checkpoint_reports capture_records::handle(const sdk::checkpoint_request& request) const {
     if (request.action == sdk::checkpoint_action::set)
         throw sdk::rejected("the replication slot keeps the position; move it with pg_replication_slot_advance");
     sdk::checkpoint_reports reports;
-    for (const capture_record* const record : {&slot, &transaction, &stop, &tables})
+    for (const capture_record* const record : {&slot, &transaction, &stop, &tables, &snapshot, &schema})
         if (record->checkpoint()) reports.push_back(record->checkpoint()->handle(request));
     return reports;
 }

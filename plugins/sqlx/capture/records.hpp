@@ -10,7 +10,7 @@ namespace mqb::sqlx {
 class capture_record {
 public:
     capture_record(const support::checkpoint_context& context, const capture_config& settings, std::string_view prefix,
-                   support::checkpoint::validator validate);
+                   support::checkpoint::validator validate, std::string_view default_file = "slots.json");
 
     // An empty text stands for no record.
     std::string load();
@@ -32,6 +32,8 @@ struct capture_records {
     capture_record transaction;  // a line of context, then the numbers of a partial_transaction
     capture_record stop;         // the LSN at which the route left the slot; none while it reads, or after a crash
     capture_record tables;       // a JSON object with the members of the publication
+    capture_record snapshot;     // the progress of the snapshot engine
+    capture_record schema;       // a JSON object with the shapes of the tables
 };
 
 }  // namespace mqb::sqlx

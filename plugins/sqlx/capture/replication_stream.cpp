@@ -1,18 +1,18 @@
 #include "replication_stream.hpp"
 
-#include "snapshot.hpp"
-
 namespace mqb::sqlx {
 
-replication_stream::replication_stream(const capture_config& with, postgres& replication, postgres& database, table_selection& selection,
-                                       backlog& messages, lsn start, settled_history history, partial_transaction resumed)
-    : config_(with), replication_(replication), database_(database), selection_(selection), backlog_(messages), history_(history),
-      resumed_(resumed), settled_end_(messages.end()), received_(start), confirmed_(start), reported_(start) {
-    replication.begin_copy(sdk::join("START_REPLICATION SLOT \"", with.slot_name, "\" LOGICAL ", lsn_text(start),
-                                     " (proto_version '1', publication_names '\"", with.publication, "\"')"));
+replication_stream::replication_stream(const capture_config& with, const std::string& slot, postgres& replication,
+                                       table_selection& selection, backlog& messages, std::uint64_t settled_end, lsn start,
+                                       settled_history history, partial_transaction resumed)
+    : config_(with), replication_(replication), selection_(selection), backlog_(messages), history_(history), resumed_(resumed),
+      settled_end_(settled_end), received_(start), confirmed_(start), reported_(start) {
+    replication.begin_copy(sdk::join("START_REPLICATION SLOT \"", slot, "\" LOGICAL ", lsn_text(start),
+                                     " (proto_version '1', publication_names '\"", with.publication, "\"'",
+                                     with.logical_messages ? ", messages 'true')" : ")"));
 }
 
-bool replication_stream::read(change_encoder& encoder, const sdk::receive_call& call) {
+bool replication_stream::read(change_encoder& encoder, const snapshots::engine& engine, const sdk::receive_call& call) {
     constexpr std::size_t max_bytes = 2 << 20, max_events = 100'000;
     for (std::size_t events = 0; backlog_.size() < call.max_messages() && backlog_.bytes() < max_bytes && events < max_events; ++events) {
         const std::optional<std::string_view> message = replication_.next_copy_data();
@@ -23,6 +23,7 @@ bool replication_stream::read(change_encoder& encoder, const sdk::receive_call& 
         }
         unanswered_since_.reset();
         handle(decoder_.decode(*message), encoder);
+        if (!is_in_transaction_ && engine.is_due({}, received_)) break;
     }
     return true;
 }
@@ -38,21 +39,34 @@ void replication_stream::handle(const replication_event& event, change_encoder& 
             break;
         case kind::begin:
             begin_transaction(event);
-            encoder.begin_transaction();
+            encoder.begin_transaction(event.commit);
             break;
         case kind::commit:
             is_in_transaction_ = false;
+            encoder.end_transaction(event.position);
             reach(event.position);
             break;
         case kind::relation:
             selection_.classify(*event.tables.front());
-            if (event.tables.front()->has_full_identity) use_primary_key(*event.tables.front(), database_);
+            encoder.define(*event.tables.front());
             break;
+        case kind::message: add_message(event, encoder); break;
         default:
             if (is_repeated_) break;
             if (std::ranges::any_of(event.tables, [&](const relation* table) { return selection_.admits(*table); }))
-                encoder.add_change(event, database_);
+                encoder.add_change(event);
     }
+}
+
+// A message outside a transaction counts as one of its own. Its position is its end, where the next commit can begin.
+void replication_stream::add_message(const replication_event& event, change_encoder& encoder) {
+    if (is_in_transaction_) {
+        if (!is_repeated_) encoder.add_message(event);
+        return;
+    }
+    encoder.begin_transaction(event.position - 1);
+    encoder.add_message(event);
+    reach(event.position);
 }
 
 // Settled messages are skipped only in the first transaction. After an earlier one has been redelivered, they must follow it again.

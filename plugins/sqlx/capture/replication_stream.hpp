@@ -28,13 +28,13 @@ struct settled_history {
 class replication_stream {
 public:
     // All references must outlive it. `start` is the position of the slot.
-    replication_stream(const capture_config& with, postgres& replication, postgres& database, table_selection& selection, backlog& messages,
-                       lsn start, settled_history history, partial_transaction resumed);
+    replication_stream(const capture_config& with, const std::string& slot, postgres& replication, table_selection& selection,
+                       backlog& messages, std::uint64_t settled_end, lsn start, settled_history history, partial_transaction resumed);
     replication_stream(const replication_stream&) = delete;
     ~replication_stream() { replication_.end_replication(); }
 
-    // Adds what has arrived to the backlog, until that holds a batch. Returns false if it has run out of data.
-    bool read(change_encoder& encoder, const sdk::receive_call& call);
+    // Adds what has arrived to the backlog, until that holds a batch or snapshot rows are due. Returns false if it has run out of data.
+    bool read(change_encoder& encoder, const snapshots::engine& engine, const sdk::receive_call& call);
     // The messages before this number are settled.
     void settled(std::uint64_t end);
     // Sends a status update if the position has advanced or one is due.
@@ -44,6 +44,7 @@ public:
 
     settled_history history() const noexcept { return {std::max(history_.end, confirmed_), history_.latest_time_us}; }
     partial_transaction partial() const noexcept;
+    bool is_in_transaction() const noexcept { return is_in_transaction_; }
     bool has_begun_transaction() const noexcept { return !resumed_; }
     // Every transaction that was committed before this position has been read.
     lsn received() const noexcept { return received_; }
@@ -51,11 +52,12 @@ public:
 private:
     void handle(const replication_event& event, change_encoder& encoder);
     void begin_transaction(const replication_event& event);
+    void add_message(const replication_event& event, change_encoder& encoder);
     void reach(lsn position);
     void send_status(bool wants_reply);
 
     const capture_config& config_;
-    postgres &replication_, &database_;
+    postgres& replication_;
     table_selection& selection_;
     backlog& backlog_;
     settled_history history_;

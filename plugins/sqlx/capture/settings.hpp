@@ -2,15 +2,16 @@
 #pragma once
 
 #include "config.hpp"
+#include "events/options.hpp"
 
 namespace mqb::sqlx {
 
-struct capture_config : server_settings {
-    std::string publication, slot_name, id_hash = "fnv1a", timestamps = "text", unchanged_values = "fetch", on_slot_lost = "fail";
+struct capture_config : server_settings, events::format_settings {
+    std::string publication, slot_name, initial_snapshot = "before_changes", unchanged_values = "fetch", on_slot_lost = "fail";
     capture_mode consume = capture_mode::capture_new;
-    bool create_slot = true, temporary_slot = false, create_publication = false, split_key_change = false;
+    bool create_slot = true, temporary_slot = false, create_publication = false, failover_slot = true, logical_messages = false;
     std::vector<std::string> publication_tables;
-    std::optional<std::string> cursor_id;
+    std::optional<std::string> cursor_id, on_schema_change;
     std::optional<sdk::json_value> checkpoint_store;
     int status_interval_ms = 10'000;
     bool has_table_option = false;  // it stands for a sqlx input, whose `table` is in `publication_tables`
@@ -28,12 +29,22 @@ struct capture_config : server_settings {
                        .value("snapshot", capture_mode::snapshot)
                        .doc("`capture_new` reads the changes since the slot was created. `capture_all` first reads the existing rows. "
                             "`snapshot` reads only those, without a slot, and ends."),
+                   option("initial_snapshot", &self::initial_snapshot)
+                       .by_default("before_changes")
+                       .value("before_changes")
+                       .value("beside_changes")
+                       .warns(R"([{"without":["consume"],"text":"has no effect without consume: capture_all"}])")
+                       .doc("Whether the first snapshot holds back the changes and reads in one transaction, or runs beside them in short "
+                            "ones. An interrupted snapshot always resumes beside them."),
                    option("slot_name", &self::slot_name).by_default("mq_bridge_slot").doc("The replication slot that keeps the position."),
                    option("create_slot", &self::create_slot).by_default(true).doc("Creates the slot if it does not exist."),
                    option("temporary_slot", &self::temporary_slot)
                        .by_default(false)
                        .warns(R"([{"is":"true","loss":true,"text":"changes made while the route is not connected are not captured"}])")
                        .doc("Uses a slot that the server drops when the connection ends."),
+                   option("failover_slot", &self::failover_slot)
+                       .by_default(true)
+                       .doc("On PostgreSQL 17 and later, creates the slot so that standbys can synchronize it."),
                    option("on_slot_lost", &self::on_slot_lost)
                        .by_default("fail")
                        .value("fail")
@@ -59,32 +70,33 @@ struct capture_config : server_settings {
                    option("status_interval_ms", &self::status_interval_ms)
                        .by_default(10'000)
                        .at_least(1)
-                       .doc("How often an idle input reports its position. It must be shorter than the server's `wal_sender_timeout`."),
-                   option("id_hash", &self::id_hash)
-                       .by_default("fnv1a")
-                       .value("fnv1a")
-                       .value("sha256")
-                       .doc("The hash that makes message ids."),
-                   option("split_key_change", &self::split_key_change)
+                       .doc("How often an idle input reports its position. It is limited to a third of `wal_sender_timeout`."),
+                   option("logical_messages", &self::logical_messages)
                        .by_default(false)
-                       .doc("Delivers an update of the key as a delete of the old key followed by the update."),
+                       .doc("Also delivers the messages of `pg_logical_emit_message`. It needs PostgreSQL 14."),
                    option("unchanged_values", &self::unchanged_values)
                        .by_default("fetch")
                        .value("fetch")
                        .value("omit")
                        .doc("What happens to a large value that an update did not change, which the server does not send. `fetch` reads "
                             "its current value from the table."),
-                   option("timestamps", &self::timestamps)
-                       .by_default("text")
-                       .value("text")
-                       .value("rfc3339")
-                       .doc("The format of timestamps: the database's text or RFC 3339, both in UTC.")) +
-               server_options() + source_options();
+                   option("on_schema_change", &self::on_schema_change)
+                       .value("snapshot")
+                       .value("warn")
+                       .value("fail")
+                       .doc("What happens when `ALTER TABLE` changes existing rows, which the server does not log. `snapshot` reads the "
+                            "table again, and is the default with `capture_all` and `column_types`. Otherwise the default is `warn`.")) +
+               postgres_format_options() + server_options() + source_options();
     }
     // Throws bad_config.
     void check(std::uint32_t side) const;
     // An element of `publication_tables` may hold several names, separated by commas.
     std::vector<std::string> listed_tables() const;
+    bool names_tables() const noexcept { return (create_publication || has_table_option) && !publication_tables.empty(); }
+    std::string_view schema_change_policy() const noexcept {
+        if (on_schema_change) return *on_schema_change;
+        return consume == capture_mode::capture_all && column_types ? "snapshot" : "warn";
+    }
 };
 
 }  // namespace mqb::sqlx

@@ -1,5 +1,7 @@
 #include "slot.hpp"
 
+#include "catalog.hpp"
+
 #include <mqb/sdk/broker/guarantee.hpp>
 
 namespace mqb::sqlx {
@@ -29,23 +31,16 @@ void create_publication(const capture_config& with, postgres& database) {
                               " is in use for another publication; give each route a slot of its own");
     std::vector<std::string> tables;
     for (const std::string& table : with.listed_tables()) tables.push_back(database.require_table(table).sql_name);
-    database.execute(sdk::join("CREATE PUBLICATION ", quote(dialect::postgres, with.publication), " FOR ",
-                               tables.empty() ? "ALL TABLES" : "TABLE " + joined(tables), " WITH (publish_via_partition_root)"));
-}
-
-void warn_of_tables(sdk::host_ref host, const capture_config& with, postgres& database, bool is_new) {
-    const text_rows tables = database.rows(database.sql("SELECT c.oid::regclass::text, relreplident IN ('d', 'n') AND indimmediate IS NOT "
-                                                        "TRUE, indimmediate IS FALSE FROM pg_publication_tables "
-                                                        "JOIN pg_class c ON c.oid = format('%I.%I', schemaname, tablename)::regclass LEFT "
-                                                        "JOIN pg_index ON indrelid = c.oid AND indisprimary WHERE pubname = ")
-                                           << value{type::text, with.publication});
-    for (const auto& row : tables) {
-        if (is_new && row[1] == "true")
-            host.warning("the server now refuses UPDATE and DELETE on the published table ", row[0],
-                         "; give it a primary key or REPLICA IDENTITY FULL");
-        if (row[2] == "true")
-            host.warning("the primary key of ", row[0],
-                         " is deferrable, so two rows can have the same key within a transaction, and an upsert would lose one");
+    // Generated columns would change the payloads of plain rows, but a table that is created from the column types needs them.
+    const bool has_generated_columns = with.column_types && major_version(database) >= 18;
+    const std::string command = sdk::join("CREATE PUBLICATION ", quote(dialect::postgres, with.publication), " FOR ",
+                                          tables.empty() ? "ALL TABLES" : "TABLE " + joined(tables), " WITH (publish_via_partition_root",
+                                          has_generated_columns ? ", publish_generated_columns = stored)" : ")");
+    try {
+        database.execute(command);
+    } catch (const sql_error& error) {
+        if (!has_sqlstate(error, "42501") && !has_sqlstate(error, "25006")) throw;
+        throw sdk::bad_config("create_publication: ", error.what(), "; let an administrator run ", command);
     }
 }
 
@@ -65,16 +60,15 @@ std::shared_ptr<const std::string> claim_slot(const std::string& place, const ca
 
 }  // namespace
 
-bool prepare_publication(sdk::host_ref host, const capture_config& with, postgres& database) {
+bool prepare_publication(const capture_config& with, postgres& database) {
     const bool is_missing =
         database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << value{type::text, with.publication}).empty();
     if (is_missing) create_publication(with, database);
-    warn_of_tables(host, with, database, is_missing);
     return is_missing;
 }
 
-replication_slot::replication_slot(const sdk::context& made, const capture_config& with, capture_record& record)
-    : host_(made.host()), config_(with), record_(record), route_(made.route()) {}
+replication_slot::replication_slot(const sdk::context& made, const capture_config& with, capture_records& records)
+    : host_(made.host()), config_(with), records_(records), route_(made.route()) {}
 
 std::optional<replication_slot::listing> replication_slot::find(postgres& database, const std::string& name) const {
     const text_rows found = database.rows(database.sql("SELECT plugin = 'pgoutput' AND database = current_database(), confirmed_flush_lsn, "
@@ -110,12 +104,15 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     claim_ = claim_slot(place, config_);
     state out;
     out.timeline = sdk::join(system[0], '/', system[1]);
+    out.timeline_number = broker::number_in<std::uint32_t>(system[1]).value_or(0);
+    out.place = place;
+    has_failover_ = config_.failover_slot && !config_.temporary_slot && major_version(database) >= 17;
     created_.clear();
     if (config_.temporary_slot) return create(replication, out), out;
     const std::optional<listing> finished = find(database, config_.slot_name), pending = find(database, pending_name());
     const std::optional<listing>& found = finished ? finished : pending;
-    if (finished && pending) drop_slot(database, pending_name());
-    used_in_ = record_.load();
+    if (finished && pending) retire_pending(replication);
+    used_in_ = records_.slot.load();
     const std::string loss = describe_loss(found, place);
     const bool is_invalidated = found && found->is_invalidated;
     if (!loss.empty() && config_.on_slot_lost == "fail") {
@@ -124,7 +121,7 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
         return out;
     }
     if (is_invalidated) {
-        record_.save(place);  // so that the loss is still known if creating the new slot fails
+        records_.slot.save(place);  // so that the loss is still known if creating the new slot fails
         drop_slot(database, finished ? config_.slot_name : pending_name());
     }
     if (found && !found->is_invalidated) {
@@ -135,12 +132,12 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
             host_.warning(
                 "the default slot exists already; if it belongs to another publication, set slot_name, or that one's changes are lost");
         out.needs_snapshot = !finished && config_.consume == capture_mode::capture_all;
-        if (!finished && !out.needs_snapshot) finish_snapshot(database);
+        if (!finished && !out.needs_snapshot) finish_snapshot(database, replication);
     } else {
         create(replication, out);
     }
     if (!loss.empty()) broker::report_gap(host_, loss);
-    record_.save(place);
+    records_.slot.save(place);
     return out;
 }
 
@@ -150,21 +147,28 @@ void replication_slot::create(postgres& replication, state& to) {
         throw sdk::bad_config("the replication slot ", broker::quoted(config_.slot_name), " does not exist, and create_slot is false");
     to.needs_snapshot = config_.consume == capture_mode::capture_all;
     const std::string name = to.needs_snapshot && !config_.temporary_slot ? pending_name() : config_.slot_name;
+    to.is_created = true;
+    for (capture_record* const record : {&records_.snapshot, &records_.schema}) {
+        record->load();
+        record->save({});
+    }
+    std::string options = to.needs_snapshot ? "EXPORT_SNAPSHOT" : "NOEXPORT_SNAPSHOT";
+    if (has_failover_) options = sdk::join("(FAILOVER, SNAPSHOT '", to.needs_snapshot ? "export" : "nothing", "')");
     try {
-        const std::vector<std::string> made =
-            replication_command(replication, sdk::join("CREATE_REPLICATION_SLOT \"", name, config_.temporary_slot ? "\" TEMPORARY" : "\"",
-                                                       " LOGICAL pgoutput ", to.needs_snapshot ? "EXPORT_SNAPSHOT" : "NOEXPORT_SNAPSHOT"));
+        const std::vector<std::string> made = replication_command(
+            replication,
+            sdk::join("CREATE_REPLICATION_SLOT \"", name, config_.temporary_slot ? "\" TEMPORARY" : "\"", " LOGICAL pgoutput ", options));
         to.position = parse_lsn(made[1]).value_or(0);
         to.exported_snapshot = made[2];
     } catch (const sql_error& error) {
-        if (std::string_view(error.what()).find("SQLSTATE 42710") == std::string_view::npos) throw;
+        if (has_sqlstate(error, "53400")) throw sdk::disconnected(error.what(), "; drop an unused slot, or raise max_replication_slots");
+        if (!has_sqlstate(error, "42710")) throw;
         throw sdk::disconnected("another connection has the replication slot ", broker::quoted(name));
     }
     if (!config_.temporary_slot) created_ = name;
 }
 
-void replication_slot::finish_snapshot(postgres& database) const {
-    if (config_.temporary_slot) return;
+void replication_slot::finish_snapshot(postgres& database, postgres& replication) const {
     const std::string pending = pending_name();
     try {
         database.query(database.sql("SELECT pg_copy_logical_replication_slot(")
@@ -173,11 +177,17 @@ void replication_slot::finish_snapshot(postgres& database) const {
         if (std::string_view(error.what()).find("SQLSTATE 53400") == std::string_view::npos) throw;
         throw sdk::bad_config("finishing the snapshot needs a second replication slot for a moment; raise max_replication_slots");
     }
-    drop_slot(database, pending);
+    retire_pending(replication);
+}
+
+// The copy of a slot lacks its failover property. The session that has streamed from the original may still be ending.
+void replication_slot::retire_pending(postgres& replication) const {
+    if (has_failover_) replication.execute(sdk::join("ALTER_REPLICATION_SLOT \"", config_.slot_name, "\" (FAILOVER)"));
+    replication.execute(sdk::join("DROP_REPLICATION_SLOT \"", pending_name(), "\" WAIT"));
 }
 
 void replication_slot::undo_creation(postgres& database) {
-    record_.save(used_in_);
+    records_.slot.save(used_in_);
     if (created_.empty()) return;
     drop_slot(database, std::exchange(created_, {}));
 }

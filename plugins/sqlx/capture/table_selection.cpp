@@ -6,7 +6,7 @@ namespace mqb::sqlx {
 
 table_selection::table_selection(sdk::host_ref host, const capture_config& settings, connection& database)
     : host_(host), settings_(settings), database_(database) {
-    if (!settings.create_publication && !settings.has_table_option) return;
+    if (!settings.names_tables()) return;
     std::vector<std::string> names;
     for (const std::string& name : settings.listed_tables()) names.push_back(quote_table(dialect::postgres, name));
     if (names.empty()) return;
@@ -26,11 +26,17 @@ table_selection::table_selection(sdk::host_ref host, const capture_config& setti
 }
 
 std::set<std::string> table_selection::published_oids() {
-    statement query =
-        database_.sql("SELECT format('%I.%I', schemaname, tablename)::regclass::oid FROM pg_publication_tables WHERE pubname = ");
     std::set<std::string> oids;
-    for (const auto& row : database_.rows(query << value{type::text, settings_.publication})) oids.insert(row[0]);
+    for (const published_table& table : published_tables(database_, settings_.publication)) oids.insert(std::to_string(table.oid));
     return oids;
+}
+
+std::vector<published_table> table_selection::tables() {
+    std::vector<published_table> selected = published_tables(database_, settings_.publication);
+    if (listed_.empty()) return selected;
+    add_listed_tables();
+    std::erase_if(selected, [&](const published_table& table) { return !oids_.contains(std::to_string(table.oid)); });
+    return selected;
 }
 
 // Returns a row for each listed table and each of its descendants, which begins with the listed name and the OID.
@@ -53,15 +59,7 @@ text_rows table_selection::add_listed_tables() {
 
 void table_selection::classify(relation& table) {
     const std::string oid = std::to_string(table.oid);
-    statement query = database_.sql(
-        "SELECT nspname, root.relname FROM pg_class c LEFT JOIN pg_class root ON c.relispartition AND root.oid = pg_partition_root(c.oid) "
-        "LEFT JOIN pg_namespace s ON s.oid = root.relnamespace WHERE c.oid = ");
-    const text_rows found = database_.rows(query << value{type::integer, oid});
-    const bool exists = !found.empty();
-    if (exists) {
-        table.root_schema = found[0][0];
-        table.root_name = found[0][1];
-    }
+    const bool exists = find_root(database_, table);
     const auto matches = [&] { return has_name(table) || oids_.contains(oid); };
     if (!matches()) add_listed_tables();
     table.is_selected = matches();

@@ -1,9 +1,7 @@
 // Selects the tables that a route names, and their partitions, from a publication that may have more.
 #pragma once
 
-#include "drivers/connection.hpp"
-#include "pgoutput.hpp"
-#include "settings.hpp"
+#include "catalog.hpp"
 
 #include <set>
 
@@ -16,6 +14,8 @@ public:
     // For one connection. Throws bad_config if the publication has none of the tables. The references must outlive it.
     table_selection(sdk::host_ref host, const capture_config& settings, connection& database);
 
+    // The selected tables that are published now.
+    std::vector<published_table> tables();
     // Sets the table's root and whether it is selected.
     void classify(relation& table);
     // For each change. Reports those that it skips.

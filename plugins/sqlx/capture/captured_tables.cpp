@@ -1,0 +1,59 @@
+#include "captured_tables.hpp"
+
+#include "session.hpp"
+
+namespace mqb::sqlx {
+
+captured_tables::captured_tables(sdk::host_ref host, const capture_config& settings, std::string url, connection& database,
+                                 table_selection& selection, capture_records& records)
+    : settings_(settings), url_(std::move(url)), database_(database), selection_(selection), progress_(records.snapshot),
+      publication_(host, settings, database, selection, records.tables), schema_(host, settings, database, records.schema) {}
+
+std::unique_ptr<connection> captured_tables::connect_for_snapshot(support::interrupter& cancellation) {
+    return open_capture_session(settings_, url_, postgres::role::reader, cancellation);
+}
+
+// A table is listed after its shape is recorded, so that either the listing or the next check shows an ALTER TABLE.
+std::vector<snapshots::listed_table> captured_tables::list_tables() {
+    std::vector<published_table> tables = selection_.tables();
+    while (schema_.add_new(tables)) tables = selection_.tables();
+    std::vector<snapshots::listed_table> listed;
+    listed.reserve(tables.size());
+    for (const published_table& table : tables)
+        listed.push_back(
+            {table.id, sdk::join(table.oid, '/', table.membership), table.is_pristine && schema_.is_newer_than_selection(table)});
+    return listed;
+}
+
+std::optional<snapshots::table_query> captured_tables::describe_table(connection& database, const table_id& table) {
+    return published_query(database, table, settings_);
+}
+
+// Without a stream, only a snapshot that starts again is consistent.
+std::string captured_tables::load_progress() { return settings_.consume == capture_mode::snapshot ? "" : progress_.load(); }
+
+// A large catalog is checked less often, so that the checks take a small share of the time.
+void captured_tables::check_if_due(snapshots::engine& engine, omission_report& omissions) {
+    using namespace std::chrono_literals;
+    const auto start = broker::clock::now();
+    if (start < next_check_) return;
+    publication_.check();
+    const std::vector<published_table> tables = selection_.tables();
+    schema_.check(tables, engine);
+    schema_.add_new(tables);
+    schema_.check_removed(tables);
+    omissions.update(database_, tables);
+    const auto end = broker::clock::now();
+    next_check_ = end + std::clamp<broker::clock::duration>(20 * (end - start), 2s, 15s);
+}
+
+// The stream can be behind a rename, and then has a name that now belongs to another table.
+void captured_tables::check(const relation& table, snapshots::engine& engine) {
+    const published_table described{{table.schema, table.name}, table.oid};
+    const std::string oid = std::to_string(table.oid);
+    statement query = database_.sql("SELECT nspname, relname FROM pg_class c JOIN pg_namespace s ON s.oid = relnamespace WHERE c.oid = ");
+    for (const auto& row : database_.rows(query << value{type::integer, oid}))
+        if (table_id{row[0], row[1]} == described.id) schema_.check({&described, 1}, engine);
+}
+
+}  // namespace mqb::sqlx

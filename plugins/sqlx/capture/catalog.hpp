@@ -1,0 +1,39 @@
+// Reads the tables of a publication and their definitions from PostgreSQL's catalog. Errors: as for connection.
+#pragma once
+
+#include "drivers/connection.hpp"
+#include "pgoutput.hpp"
+#include "settings.hpp"
+#include "snapshot/capture.hpp"
+
+namespace mqb::sqlx {
+
+inline std::string qualified_name(const relation& table) { return table_id{table.schema, table.name}.text(); }
+
+// Such as 15.
+int major_version(connection& database);
+bool has_sqlstate(const std::exception& error, std::string_view code);
+
+struct published_table {
+    table_id id;
+    std::uint32_t oid = 0;
+    std::string membership = {};  // changes when the table joins the publication again, or gets another column list or row filter
+    bool is_pristine = false;     // it was published from its creation, and has not been altered since
+};
+
+// Takes no table lock, unlike the view pg_publication_tables, so it does not wait for a migration.
+std::vector<published_table> published_tables(connection& database, const std::string& publication);
+// The text of an oid[].
+std::string oid_array(std::span<const published_table> tables);
+
+// Sets the root of a partition. Returns false if the table no longer exists.
+bool find_root(connection& database, relation& table);
+// Names and types are those of `table`, which can be older than the catalog that supplies the rest.
+events::table_definition define_table(connection& database, const relation& table, const capture_config& settings);
+// The rows and columns that the stream has. Nothing if the table is not published.
+std::optional<snapshots::table_query> published_query(connection& database, const table_id& table, const capture_config& settings);
+
+// Moves each table behind those that refer to it, as far as cycles allow. Tables without such a relation keep their order.
+std::vector<relation*> children_first(connection& database, std::vector<relation*> tables);
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,91 @@
+#include "schema_watch.hpp"
+
+#include <set>
+
+namespace mqb::sqlx {
+
+// The record is a JSON object with a member for each table, and one that maps the selection to `last_older_oid_`.
+schema_watch::schema_watch(sdk::host_ref host, const capture_config& settings, connection& database, capture_record& record)
+    : host_(host), settings_(settings), database_(database), record_(record),
+      selection_(sdk::join("selection ", settings.publication, ' ', settings.names_tables() ? joined(settings.listed_tables()) : "")) {
+    const std::string text = record.load();
+    const sdk::json_value saved = text.empty() ? sdk::json_value{} : sdk::parse_json(text, {.bytes = text.size()});
+    std::string last_oid;
+    for (const sdk::json_member& member : saved.members) {
+        if (member.name == selection_) last_oid = member.value.text;
+        for (const sdk::json_member& entry : member.value.members) shapes_[member.name].emplace(entry.name, entry.value.text);
+    }
+    if (last_oid.empty()) last_oid = database.rows(database.sql("SELECT max(oid) FROM pg_class")).at(0).at(0);
+    last_older_oid_ = broker::number_in<std::uint32_t>(last_oid).value_or(UINT32_MAX);
+}
+
+bool schema_watch::add_new(std::span<const published_table> tables) {
+    std::vector<published_table> added;
+    for (const published_table& table : tables)
+        if (!shapes_.contains(table.id.text())) added.push_back(table);
+    if (added.empty()) return false;
+    auto shapes = read_shapes(database_, added);
+    for (const published_table& table : added) shapes_[table.id.text()] = std::move(shapes[table.oid]);
+    if (has_checked_) save();
+    return true;
+}
+
+void schema_watch::check(std::span<const published_table> tables, snapshots::engine& engine) {
+    bool must_save = !std::exchange(has_checked_, true);
+    auto shapes = read_shapes(database_, tables);
+    for (const published_table& table : tables) {
+        const auto known = shapes_.find(table.id.text());
+        table_shape& present = shapes[table.oid];
+        if (known == shapes_.end() || present.empty()) continue;
+        for (const schema_change& change : compare_shapes(known->second, present)) respond(table.id, change, engine);
+        if (known->second != present) must_save = true;
+        known->second = std::move(present);
+    }
+    if (must_save) save();
+}
+
+void schema_watch::respond(const table_id& table, const schema_change& change, snapshots::engine& engine) const {
+    using effect = schema_change::effect;
+    const std::string event = sdk::join("the table ", table.schema, '.', table.name, " has changed: ", change.description);
+    if (change.result == effect::leftover) return host_.warning(event, "; a copy of the table keeps its data");
+    const std::string_view policy = settings_.schema_change_policy();
+    if (policy == "snapshot" && change.result == effect::stale_values) {
+        host_.info(event, "; its rows are read again");
+        return engine.read_again(table);
+    }
+    const std::string problem = event + ". The server logs no rows for this, so those that were delivered are out of date. ";
+    const std::string_view repair =
+        change.result == effect::stale_keys ? "recreate the table's copy and run `mqbridge snapshot`" : "run `mqbridge snapshot`";
+    if (policy != "warn") throw sdk::bad_config(problem, "The position is kept: continue once with on_schema_change: warn, then ", repair);
+    host_.warning(problem, "To deliver them again, ", repair);
+}
+
+void schema_watch::check_removed(std::span<const published_table> captured) {
+    constexpr std::size_t max_removed = 1024;
+    std::set<std::string> names;
+    for (const published_table& table : captured) names.insert(table.id.text());
+    if (shapes_.size() > names.size() + max_removed) std::erase_if(shapes_, [](const auto& entry) { return entry.second.size() <= 1; });
+    bool must_save = false;
+    for (auto& [name, shape] : shapes_) {
+        if (names.contains(name) || shape.size() <= 1) continue;
+        host_.warning("the table ", name, " was dropped or renamed, or is no longer captured; a copy of it keeps its rows");
+        std::erase_if(shape, [](const auto& entry) { return entry.first != "table"; });
+        must_save = true;
+    }
+    if (must_save) save();
+}
+
+void schema_watch::save() {
+    row_encoder document;
+    row_encoder entries;
+    document.clear();
+    document.add(selection_, {type::text, std::to_string(last_older_oid_)});
+    for (const auto& [name, shape] : shapes_) {
+        entries.clear();
+        for (const auto& [key, text] : shape) entries.add(key, {type::text, text});
+        document.add(name, {type::json, entries.finish()});
+    }
+    record_.save(std::string(document.finish()));
+}
+
+}  // namespace mqb::sqlx
