@@ -72,6 +72,8 @@ class Docs(bridge.Case):
         for name in ("amqp", "amqp1", "http", "ibmmq", "kafka", "mongodb", "mqtt", "nats", "websocket", "zeromq"):
             # Blocks copied from examples/ have tests of their own.
             text = re.sub(r"<!-- from .*?\n```\n", "", (DOCS.parent / "plugins" / name / "README.md").read_text(), flags=re.S)
+            # Kafka's login recipes are single endpoints, which kafka_logins_test checks.
+            text = re.sub(r"```yaml\nkafka:\n.*?```\n", "", text, flags=re.S)
             self.check_text(text, 1)
 
     def test_examples_of_templates(self):
