@@ -20,7 +20,15 @@ mqb_add_plugin(sqlx LIBS mqb::support PkgConfig::libpq PkgConfig::libmariadb SQL
     events/encoder.cpp events/message_writer.cpp events/row_format.cpp events/table_metadata.cpp
     input/checkpoint.cpp input/consumer.cpp input/cursor_source.cpp input/queue_source.cpp input/table_watch.cpp
     snapshot/engine.cpp snapshot/mysql_view.cpp snapshot/overlay.cpp snapshot/postgres_view.cpp snapshot/progress.cpp
-    snapshot/range_reader.cpp snapshot/references.cpp snapshot/schedule.cpp binlog/gtid.cpp
+    snapshot/range_reader.cpp snapshot/references.cpp snapshot/schedule.cpp
     input/writer_barrier.cpp
     output/bulk.cpp output/json_fields.cpp output/publisher.cpp output/query_template.cpp output/table_mapper.cpp)
 target_include_directories(plugin_sqlx PRIVATE .)
+
+# mysql_cdc
+find_package(ZLIB REQUIRED)
+find_library(MQB_zstd_LIBRARY zstd REQUIRED)
+target_link_libraries(plugin_sqlx PRIVATE ZLIB::ZLIB ${MQB_zstd_LIBRARY})
+target_sources(plugin_sqlx PRIVATE
+    binlog/assembler.cpp binlog/binary_json.cpp binlog/compression.cpp binlog/event.cpp binlog/gtid.cpp binlog/logged_statement.cpp
+    binlog/rows.cpp binlog/scalars.cpp binlog/spool.cpp binlog/sql_tokens.cpp binlog/table_map.cpp)

@@ -57,7 +57,7 @@ gtid_set gtid_set::parse(std::string_view text) {
     const bool is_mysql = compact.find(':') != std::string::npos;
     for (const std::string& part : sdk::broker::split(compact, ',')) {
         const bool is_valid = is_mysql ? set.parse_mysql_origin(part) : set.parse_mariadb_domain(part);
-        if (!is_valid) throw sdk::bad_config(sdk::broker::quoted(part), " is not a GTID set such as UUID:1-42, or 0-1-42 on MariaDB");
+        if (!is_valid) throw sdk::bad_config('\'', part, "' is not a GTID set such as UUID:1-42, or 0-1-42 on MariaDB");
     }
     return set;
 }
