@@ -365,6 +365,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         return out;
     }
     warn_of_content(what, out, to_);
+    if (what.type == "filter" && what.config && input_) warn_of_filter(*what.config, where, *input_, to_);
     warn_of_options(what.config ? *what.config : node{}, **schema, where, {accepts_loss_, is_exclusive_, input_ ? &*input_ : nullptr}, to_);
     if (what.config && is_enabled_ && !route_.empty()) add_process_resources(*what.config, **schema, where, route_, resources_);
     if (what.config && where.side == core::publisher_side)

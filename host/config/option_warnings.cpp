@@ -1,5 +1,6 @@
 #include "host/config/option_warnings.hpp"
 
+#include "core/expressions/program.hpp"
 #include "host/config/scalar.hpp"
 
 #include <fnmatch.h>
@@ -43,7 +44,7 @@ bool applies(const warning_rule& rule, const std::string& value, const node& opt
 }
 
 bool warns_in_route(const warning_rule& rule, route_traits route) {
-    if (rule.needs_one_process || rule.is_limit || rule.listens) return false;
+    if (rule.needs_one_process || rule.is_limit || rule.listens || rule.is_about_filter) return false;
     if ((rule.is_about_loss && route.accepts_loss) || (rule.is_about_local_state && !route.is_exclusive)) return false;
     if (rule.input_type.empty()) return true;
     if (!route.input || route.input->type != rule.input_type) return false;
@@ -116,6 +117,20 @@ void warn_of_options(const node& options, const schema& against, const place& wh
         if (written->value->what == shape::null && !has_warned && holds_credential(option.what))
             to.warning(here.at, here.path, "has no value, so it is switched off; give it a value, or remove the key if that is intended");
     }
+}
+
+void warn_of_filter(const node& options, const place& where, const input_options& input, findings& to) {
+    const entry* const expression = options.find("expression");
+    const auto program =
+        core::expressions::compile(expression ? expression->value->text : options.text, core::expressions::purpose::filter);
+    if (!program || !program->needs_payload() || !program->metadata_keys().empty()) return;
+    for (const property& option : input.against->properties)
+        for (const warning_rule& rule : option.what.warnings) {
+            if (!rule.is_about_filter) continue;
+            const auto value = given_value(input.options, *input.against, option.name);
+            if (rule.is_unset == value.has_value()) continue;
+            if (applies(rule, value.value_or(""), input.options, *input.against)) to.warning(where.at, where.path, rule.text);
+        }
 }
 
 std::vector<std::string> limit_notes(const node& options, const schema& against, std::uint32_t side) {

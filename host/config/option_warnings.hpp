@@ -21,6 +21,9 @@ struct route_traits {
 // `options` is the map of one endpoint or middleware.
 void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to);
 
+// `options` are those of a `filter` in the route of `input`.
+void warn_of_filter(const node& options, const place& where, const input_options& input, findings& to);
+
 // The limits of an endpoint that qualify its route's guarantee, as sentences.
 [[nodiscard]] std::vector<std::string> limit_notes(const node& options, const schema& against, std::uint32_t side);
 

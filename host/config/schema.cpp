@@ -92,6 +92,7 @@ warning_rule read_warning(const json::object& from) {
     rule.is_about_null = is_set(from, "null");
     rule.is_limit = is_set(from, "limit");
     rule.listens = is_set(from, "listens");
+    rule.is_about_filter = is_set(from, "payload_filter");
     rule.has_empty_item = is_set(from, "empty_item");
     const bool is_silent = rule.listens || (rule.is_unset && !rule.warns_if_unset && !rule.is_limit);
     if (!is_silent || from.contains("text")) rule.text = text_of(from.at("text"));

@@ -36,10 +36,11 @@ struct warning_rule {
     std::string prefix = {};                                // of the value
     bool needs_one_process = false;                         // applies only to routes that share the value, if one of them is isolated
     bool warns_if_unset = false;
-    bool is_about_null = false;   // applies if the key is written without a value
-    bool is_limit = false;        // a note beside the guarantee instead of a warning; applies to the default value too
-    bool listens = false;         // no warning: the value is an address that the endpoint listens on
-    bool has_empty_item = false;  // the last item of the value is an empty string
+    bool is_about_null = false;    // applies if the key is written without a value
+    bool is_limit = false;         // a note beside the guarantee instead of a warning; applies to the default value too
+    bool listens = false;          // no warning: the value is an address that the endpoint listens on
+    bool has_empty_item = false;   // the last item of the value is an empty string
+    bool is_about_filter = false;  // of an input; it warns at each `filter` of the route that reads only the payload
     std::optional<double> above = {};
     std::string pattern = {};     // a glob that the value matches
     std::string input_type = {};  // of the route's input
