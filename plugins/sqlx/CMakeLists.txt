@@ -5,9 +5,11 @@ mqb_plugin_needs(sqlx libpq_FOUND "libpq 14 or later (Debian: libpq-dev)")
 pkg_check_modules(libmariadb QUIET IMPORTED_TARGET libmariadb)
 mqb_plugin_needs(sqlx libmariadb_FOUND "MariaDB Connector/C (Debian: libmariadb-dev)")
 find_package(OpenSSL REQUIRED)
+mqb_add_room(sdk/lib/changes)
 mqb_add_room(sdk/lib/support)
 
-mqb_add_plugin(sqlx LIBS mqb::support PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 simdjson::simdjson OpenSSL::Crypto SOURCES
+mqb_add_plugin(sqlx LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 simdjson::simdjson OpenSSL::Crypto
+    SOURCES
     config.cpp plugin.cpp store.cpp value.cpp
     capture/change_encoder.cpp capture/change_source.cpp capture/pgoutput.cpp capture/replication_stream.cpp capture/slot.cpp
     capture/records.cpp capture/publication_watch.cpp capture/table_selection.cpp capture/catalog.cpp capture/captured_tables.cpp
@@ -22,7 +24,11 @@ mqb_add_plugin(sqlx LIBS mqb::support PkgConfig::libpq PkgConfig::libmariadb SQL
     snapshot/engine.cpp snapshot/mysql_view.cpp snapshot/overlay.cpp snapshot/postgres_view.cpp snapshot/progress.cpp
     snapshot/range_reader.cpp snapshot/references.cpp snapshot/schedule.cpp
     input/writer_barrier.cpp
-    output/bulk.cpp output/json_fields.cpp output/publisher.cpp output/query_template.cpp output/table_mapper.cpp)
+    output/batch_writer.cpp output/catalog_queries.cpp output/change_plans.cpp output/mirror_positions.cpp output/row_builder.cpp
+    output/table_names.cpp output/table_statements.cpp
+    output/bulk.cpp output/json_fields.cpp output/publisher.cpp output/query_template.cpp output/table_mapper.cpp
+    schema/capacity.cpp schema/cascades.cpp schema/field_converter.cpp schema/literals.cpp schema/source_table.cpp schema/sql_type.cpp
+    schema/table_builder.cpp schema/table_editor.cpp schema/type_mapping.cpp)
 target_include_directories(plugin_sqlx PRIVATE .)
 
 # mysql_cdc

@@ -21,6 +21,12 @@ void check_table_name(std::string_view option, std::string_view name) {
                               " is not NAME or SCHEMA.NAME with 1 to 63 letters, digits and _ in each part");
 }
 
+void check_name_size(std::string_view name) {
+    const table_id table = table_id::parse(name);
+    if (table.name.empty() || std::max(table.name.size(), table.schema.size()) > 63 || name.find('\0') != std::string_view::npos)
+        throw sdk::bad_config("table: ", broker::quoted(name), " is not NAME or SCHEMA.NAME with 1 to 63 bytes in each part");
+}
+
 void check_input(const config& with) {
     const bool is_queue = with.select_query || with.delete_after_read || with.auto_create_table;
     require(!with.read_once || !(is_queue || with.cursor_column || with.publication),
@@ -117,7 +123,10 @@ std::vector<std::string> capture_config::listed_tables() const {
 void config::check(std::uint32_t side) const {
     check_server();
     broker::check_name_field("table", table, side);
-    if (!table.has_tokens()) check_table_name("table", table);
+    // A query takes the name without quotes.
+    const bool needs_plain_name = publication || select_query || !insert_query.text.empty() || !lookup_query.text.empty();
+    if (!table.has_tokens() && needs_plain_name) check_table_name("table", table);
+    if (!table.has_tokens()) check_name_size(table);
     side == MQB_SIDE_CONSUMER ? check_input(*this) : check_output(*this);
 }
 

@@ -343,7 +343,8 @@ class PostgreSql(Servers, Case):
             [
                 ("output", {"url": "oracle://h/d"}, "must begin with postgres://"),
                 ("output", {"url": "postgres://h/d?tabel=t"}, "tabel"),
-                ("output", {"table": "a b"}, "is not NAME or SCHEMA.NAME"),
+                ("output", {"table": "a" * 64}, "is not NAME or SCHEMA.NAME"),
+                ("output", {"table": "a b", "insert_query": "INSERT INTO {table} VALUES (?)"}, "is not NAME or SCHEMA.NAME"),
                 ("output", {"key": "id"}, "key: needs columns: auto"),
                 ("output", {"insert_query": "INSERT INTO t VALUES ('${payload:a}')"}, "remove the quotes"),
                 ("output", {"insert_query": "INSERT INTO t VALUES (${gen:uuid})"}, "${gen:uuid} is not"),

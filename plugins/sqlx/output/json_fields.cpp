@@ -64,4 +64,10 @@ std::span<const json_field> json_fields::read(std::string_view json) {
     return fields_;
 }
 
+std::span<const json_field> json_fields::read_object(std::string_view json) {
+    read(json);
+    if (!is_object_) throw sdk::rejected("the payload is a JSON array; the `split` middleware makes a message of each element");
+    return fields_;
+}
+
 }  // namespace mqb::sqlx

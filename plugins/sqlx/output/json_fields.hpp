@@ -21,6 +21,8 @@ public:
 
     // The result is valid until the next call. Throws rejected unless `json` is one object or array.
     std::span<const json_field> read(std::string_view json);
+    // The same, but it rejects an array.
+    std::span<const json_field> read_object(std::string_view json);
     bool is_object() const noexcept { return is_object_; }
 
 private:

@@ -1,72 +1,86 @@
-// Turns messages into rows of one table: by column name with `columns: auto`, and otherwise into the column `payload`.
+// Turns messages into writes to one table: by column name with `columns: auto`, and otherwise into the column `payload`.
 #pragma once
 
-#include "bulk.hpp"
-#include "json_fields.hpp"
+#include "mirror_positions.hpp"
+#include "row_builder.hpp"
+#include "schema/table_builder.hpp"
 #include "truncate_guard.hpp"
 
-#include <mqb/sdk/message.hpp>
-
-#include <map>
 #include <set>
 
 namespace mqb::sqlx {
 
+// What the tables of an output share. It must outlive their mappers.
+struct output_context {
+    sdk::host_ref host;
+    const config& options;
+    connection& database;  // free after writer.drain()
+    batch_writer& writer;
+    mirror_positions* positions;  // only for a mirror
+};
+
+// A message is mapped in two steps. The first may query and alter the table, and plans the actions. The second adds them to the
+// pending batch, so that they share a transaction.
 // Threads: one. Errors: bad_config if the table does not suit the configuration, rejected for a message that does not suit the table.
 class table_mapper {
 public:
-    // `describe` reads the table's current definition. `with` and `database` must outlive the mapper.
-    table_mapper(sdk::host_ref host, const config& with, const connection& database, std::function<table_description()> describe);
+    table_mapper(const output_context& output, std::string name);
 
-    // False: the configuration says to ignore this message. It may have added rows when it throws.
-    bool map(std::uint64_t ticket, sdk::message_view message, bulk& to);
-    bool has_changed() const { return describe_() != table_; }
-    // A statement that needs the privileges for writing, and changes nothing.
-    std::string permission_probe() const;
+    // False: the message is ignored, and has added no rows.
+    bool map(const outgoing& item);
+    void try_permissions();
 
 private:
-    enum class action : char { insert, update, remove, remove_all };
+    void adopt(table_description description);
+    bool refresh(const outgoing& item);
+    bool create_table(const outgoing& item);
+    schema::table_builder& builder();
+    const changes::row_values& decode(const outgoing& item) const;
+    const changes::row_values& assign_row(const outgoing& item);
+    bool has_children(const outgoing& item);
+    bool has_cascading_key();
 
-    void adopt(table_description table);
-    std::size_t index_of(std::string_view option, std::string_view name) const;
-    const column* column_for(std::string_view name, std::size_t position) const;
-    std::span<const json_field> read_object(std::string_view json);
-    void notice_new_columns(std::span<const json_field> fields);
-    void assign(std::span<const json_field> fields, bool only_key);
-    bool names_key(std::span<const json_field> fields) const;
-    void drop_field(std::string_view name);
-    value convert(const json_field& field, const column& to, std::string& scratch) const;
-    void map_payload(std::uint64_t ticket, sdk::message_view message, bulk& to);
-    bool map_truncate(std::uint64_t ticket, sdk::message_view message, bulk& to);
-    void map_new_row(std::uint64_t ticket, sdk::message_view message, bulk& to);
-    void assign_payload(sdk::message_view message, bool only_key);
-    void notice_source_table(sdk::message_view message);
-    bool has_version() const { return version_ && is_present_[*version_] != 0 && !cells_[*version_].is_null(); }
-    void require_version() const;
-    void add_row(std::uint64_t ticket, action what, bulk& to);
-    std::string upsert_clause(std::span<const std::string> key, std::span<const std::string> others) const;
-    row_shape make_shape(action what) const;
+    void plan_for_current_table(const outgoing& item);
+    void plan(const outgoing& item);
+    void plan_payload(sdk::message_view message);
+    void plan_record(const outgoing& item);
+    void plan_upsert();
+    void plan_new_row(const outgoing& item);
+    void plan_move(const outgoing& item, std::string_view old_key);
+    void plan_tombstone(const outgoing& item);
+    void plan_removal(const outgoing& item);
+    void plan_without_key(const outgoing& item);
+    void plan_truncate(const outgoing& item);
+    void notice_source_table(const outgoing& item);
+    bool has_stored_row(row_action search);
+    void warn_once(std::string_view text);
+    bool bypasses_cascades(const outgoing& item);
 
-    sdk::host_ref host_;
+    values parameters_of(const row_shape& shape);
+    void add_planned_rows(std::uint64_t ticket);
+
+    const output_context output_;
     const config& config_;
-    const connection& database_;
-    std::function<table_description()> describe_;
-    table_description table_;
-    std::vector<std::size_t> key_;  // indexes of columns
-    std::optional<std::size_t> extra_, payload_, version_;
-    std::map<std::string, std::shared_ptr<const row_shape>, std::less<>> shapes_;  // by action and `is_present_`
-    std::set<std::string, std::less<>> unknown_names_;
+    std::string name_;
+    std::shared_ptr<const target_table> table_;  // null until auto_create_table has seen a row
+    std::optional<table_statements> statements_;
+    std::optional<schema::table_builder> builder_;
+    row_builder rows_;
+    table_id source_;  // of the first captured change
+    truncate_guard truncates_;
+    std::uint64_t described_turn_ = 0, children_turn_ = 0;
+    std::set<std::string, std::less<>> warnings_;
     broker::pace described_;
-    bool has_warned_ = false, has_warned_of_changes_ = false, has_warned_of_sources_ = false, has_warned_of_deletes_ = false;
-    std::string source_schema_, source_table_;  // of the first captured change
-    truncate_guard truncates_{host_};
 
-    // The current row, by column.
-    std::string is_present_;
-    std::vector<value> cells_, ordered_;
-    std::vector<std::string> scratch_;
-    json_fields reader_;
-    std::string signature_;
+    // Of the current message.
+    std::vector<row_action> actions_;
+    table_row row_, old_row_;
+    json_fields fields_, old_fields_;
+    std::vector<value> parameters_;
+
+    std::optional<bool> has_cascading_key_;  // read when it is needed
+    bool prefers_own_key_ = config_.mirror || config_.format == "debezium";
+    bool has_children_ = false, has_several_sources_ = false, has_met_unknown_field_ = false;
 };
 
 }  // namespace mqb::sqlx

@@ -1,0 +1,151 @@
+#include "batch_writer.hpp"
+
+#include <set>
+
+namespace mqb::sqlx {
+
+namespace {
+
+std::set<const table_description*> tables_written_by(std::span<const bulk::row> rows) {
+    std::set<const table_description*> tables;
+    for (const bulk::row& row : rows)
+        if (row.shape->table) tables.insert(row.shape->table.get());
+    return tables;
+}
+
+// The first statement of a message binds all its values, so it is the one that fails on a value that PostgreSQL cannot read.
+std::string refusal_reason(const row_shape& shape, const sql_error& error) {
+    if (error.parameter == 0 || error.parameter > shape.parameters.size()) return error.what();
+    const column& target = shape.table->columns[shape.parameters[error.parameter - 1].column];
+    return sdk::join("column ", broker::quoted(target.name), ": ", error.what());
+}
+
+}  // namespace
+
+batch_writer::batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report)
+    : host_(host), config_(options), database_(database), limit_(limit), report_(std::move(report)),
+      pending_(std::make_unique<bulk>(database.language)) {}
+
+bool batch_writer::start() {
+    pending_->statements();  // built while the server works
+    if (running_ || pending_->rows().empty()) return false;
+    running_ = std::exchange(pending_, std::make_unique<bulk>(database_.language));
+    try {
+        submit(running_->take_statements(), running_->rows(), ignores_foreign_keys_);
+    } catch (const sql_error& error) { recover(error); }
+    finish(false);
+    return true;
+}
+
+void batch_writer::finish(bool waits) {
+    if (!running_) return;
+    try {
+        if (!database_.finish(waits)) return;
+    } catch (const sql_error& error) { return recover(error); }
+    limit_.committed(running_->rows().size());
+    confirm(running_->rows());
+    submitted_.clear();
+    running_.reset();
+}
+
+connection& batch_writer::drain() {
+    has_failed_ = true;
+    finish(true);
+    start();
+    finish(true);
+    has_failed_ = false;
+    return database_;
+}
+
+void batch_writer::ignore_foreign_keys(bool ignores) {
+    if (ignores == ignores_foreign_keys_) return;
+    drain();
+    ignores_foreign_keys_ = ignores;
+}
+
+void batch_writer::submit(std::vector<statement> statements, row_span rows, bool ignores_foreign_keys) {
+    limit_.begin();
+    if (statements.empty()) return;
+    if (database_.language != dialect::postgres)
+        switch_foreign_keys(ignores_foreign_keys);
+    else if (ignores_foreign_keys)
+        statements.insert(statements.begin(), database_.sql("SELECT set_config('session_replication_role', 'replica', true)"));
+    for (const table_description* const table : tables_written_by(rows)) statements.push_back(database_.version_check(*table));
+    submitted_ = std::move(statements);
+    database_.submit(submitted_);
+}
+
+void batch_writer::switch_foreign_keys(bool ignores) {
+    if (!ignores && !session_ignores_foreign_keys_) return;
+    session_ignores_foreign_keys_ = ignores;
+    const std::string_view setting = database_.language == dialect::sqlite ? "PRAGMA foreign_keys = " : "SET foreign_key_checks = ";
+    database_.execute(sdk::join(setting, ignores ? "0" : "1"));
+}
+
+// Rows that were mapped to an outdated definition of the table are not at fault. Reconnecting maps them again.
+void batch_writer::recover(const sql_error& error) {
+    const std::unique_ptr<bulk> failed = std::move(running_);
+    if (error.is_excessive) limit_.timed_out(failed->rows().size());
+    if (error.answer == sdk::status::disconnected) throw sql_error(error);
+    for (const table_description* const table : tables_written_by(failed->rows())) {
+        const std::optional<table_description> current = database_.describe(table->location.text());
+        if (!current && !config_.table.has_tokens() && !config_.auto_create_table) database_.require_table(config_.table);
+        const bool is_same = current && current->columns == table->columns && current->unique_keys == table->unique_keys;
+        if (!is_same) throw sdk::disconnected("the definition of the table has changed");
+    }
+    isolate(*failed, failed->rows(), error, 1);
+}
+
+// Halves the failed rows until each bad message is alone. The good ones are written in their order.
+void batch_writer::isolate(const bulk& batch, row_span rows, const sql_error& error, int attempts) {
+    constexpr int max_attempts = 3;
+    if (error.answer == sdk::status::retry && attempts < max_attempts) return write(batch, rows, attempts + 1);
+    const bool blames_rows =
+        error.answer == sdk::status::rejected || (error.answer == sdk::status::bad_config && config_.table.has_tokens());
+    if (!blames_rows) throw sql_error(error);
+    const std::uint64_t first = rows.front().ticket, last = rows.back().ticket;
+    if (first == last && config_.mirror && error.violates_foreign_key) return write_despite_foreign_key(batch, rows, error);
+    if (first == last) return report_.refused(first, refusal_reason(*rows.front().shape, error));
+    const auto middle = std::ranges::upper_bound(rows, first + (last - first) / 2, {}, &bulk::row::ticket);
+    write(batch, {rows.begin(), middle}, 1);
+    write(batch, {middle, rows.end()}, 1);
+}
+
+void batch_writer::write(const bulk& batch, row_span rows, int attempts) {
+    try {
+        submit(batch.statements_for(rows), rows, ignores_foreign_keys_);
+        database_.finish(true);
+    } catch (const sql_error& error) {
+        if (error.is_excessive) limit_.timed_out(rows.size());
+        return isolate(batch, rows, error, attempts);
+    }
+    confirm(rows);
+}
+
+// A source checks a foreign key at the end of a statement or transaction, and a snapshot can reach a row before the row of the same
+// table that it refers to. The changes that follow make the reference valid.
+void batch_writer::write_despite_foreign_key(const bulk& batch, row_span rows, const sql_error& violation) {
+    try {
+        submit(batch.statements_for(rows), rows, true);
+        database_.finish(true);
+    } catch (const sql_error& error) {
+        if (error.answer == sdk::status::rejected) return report_.refused(rows.front().ticket, error.what());
+        if (error.answer != sdk::status::bad_config || database_.language != dialect::postgres) throw;
+        return report_.refused(rows.front().ticket,
+                               sdk::join(violation.what(),
+                                         " To apply a change ahead of the rows that it depends on, drop the foreign key "
+                                         "or GRANT SET ON PARAMETER session_replication_role to the user"));
+    }
+    host_.count("foreign_key_checks_skipped", 1);
+    if (!std::exchange(has_warned_of_foreign_key_, true))
+        host_.warn(sdk::join(
+            "a change was applied without checking foreign keys, because its source has accepted it; further ones are only counted: ",
+            violation.what()));
+    confirm(rows);
+}
+
+void batch_writer::confirm(row_span rows) const {
+    for (const bulk::row& row : rows) report_.written(row);
+}
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,57 @@
+// Writes rows in transactions, and finds the messages that the server refuses.
+#pragma once
+
+#include "batch_limit.hpp"
+#include "bulk.hpp"
+
+namespace mqb::sqlx {
+
+// Rows collect in the pending batch while the server works on the running one. Batches commit in order, and the connection is free
+// only while none is running. After an exception, the writer must be destroyed. Threads: one.
+class batch_writer {
+public:
+    struct outcomes {
+        std::function<void(const bulk::row&)> written;
+        std::function<void(std::uint64_t ticket, const std::string& reason)> refused;
+    };
+
+    // The references must outlive the writer.
+    batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report);
+
+    bulk& pending() noexcept { return *pending_; }
+    bool is_full() const noexcept { return pending_->is_full() || pending_->rows().size() >= limit_.rows(); }
+    bool is_running() const noexcept { return running_ != nullptr; }
+
+    // Submits the pending batch unless one is running, and returns whether it did.
+    bool start();
+    void finish(bool waits);
+    // Writes all rows, which frees the connection. Do not call it between the rows of one message.
+    connection& drain();
+    // Whether the following rows are written without the checks and cascades of foreign keys. A change drains.
+    void ignore_foreign_keys(bool ignores);
+    // Every exception that it has thrown concerns earlier messages or the connection.
+    bool has_failed() const noexcept { return has_failed_; }
+
+private:
+    using row_span = std::span<const bulk::row>;
+
+    void submit(std::vector<statement> statements, row_span rows, bool ignores_foreign_keys);
+    void switch_foreign_keys(bool ignores);
+    void recover(const sql_error& error);
+    void isolate(const bulk& batch, row_span rows, const sql_error& error, int attempts);
+    void write(const bulk& batch, row_span rows, int attempts);
+    void write_despite_foreign_key(const bulk& batch, row_span rows, const sql_error& violation);
+    void confirm(row_span rows) const;
+
+    sdk::host_ref host_;
+    const config& config_;
+    connection& database_;
+    batch_limit& limit_;
+    outcomes report_;
+    std::unique_ptr<bulk> pending_, running_;
+    std::vector<statement> submitted_;
+    bool ignores_foreign_keys_ = false, session_ignores_foreign_keys_ = false;
+    bool has_warned_of_foreign_key_ = false, has_failed_ = false;
+};
+
+}  // namespace mqb::sqlx

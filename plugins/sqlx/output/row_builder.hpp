@@ -1,0 +1,38 @@
+// Assigns the fields of a JSON object to the columns of a table.
+#pragma once
+
+#include "json_fields.hpp"
+#include "schema/field_converter.hpp"
+#include "table_statements.hpp"
+
+namespace mqb::sqlx {
+
+using field_span = std::span<const json_field>;
+
+// The cells of a row borrow from the fields. Errors: rejected. Threads: one.
+class row_builder {
+public:
+    row_builder(sdk::host_ref host, const config& options, dialect language);
+
+    // The table must live until the next call.
+    void adopt(const target_table& table);
+    void set_source(changes::origin server) { converter_.set_source(server); }
+
+    bool has_unknown(field_span fields) const;
+    void assign_row(field_span fields, std::span<const std::string> json_nulls, table_row& row);
+    // Assigns only what finds a row: the key and the version, or all columns of a table without a key.
+    void assign_identity(field_span fields, table_row& row);
+    void require_key(const table_row& row) const;
+
+private:
+    std::optional<std::size_t> column_for(field_span fields, std::size_t position) const;
+    void drop_field(std::string_view name);
+    void require_version(const table_row& row) const;
+
+    sdk::host_ref host_;
+    schema::field_converter converter_;
+    const target_table* table_ = nullptr;
+    bool rejects_unknown_, adds_columns_, has_warned_ = false;
+};
+
+}  // namespace mqb::sqlx

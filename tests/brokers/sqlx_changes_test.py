@@ -1,0 +1,280 @@
+"""The sqlx output applies changes: key changes, deletions, Debezium events and mirrors."""
+
+import contextlib
+import json
+
+import bridge
+import databases
+import durable
+from routes import Case, route
+
+CASCADE = "ON UPDATE CASCADE ON DELETE CASCADE"
+ANY_TABLE = "${metadata:postgres.table}"
+
+
+def change(operation, table, row, server="postgres", **more):
+    entries = {"operation": operation, "schema": "public", "table": table} | {name: json.dumps(value) for name, value in more.items()}
+    return {"metadata": {f"{server}.{name}": value for name, value in entries.items()}, "payload": json.dumps(row)}
+
+
+def event(operation, key, before=None, after=None, **headers):
+    metadata = {"key": json.dumps({"id": key})} | {f"__debezium.{name}": json.dumps({"id": value}) for name, value in headers.items()}
+    source = {"connector": "postgresql", "schema": "public", "table": "t"}
+    return {"metadata": metadata, "payload": json.dumps({"op": operation, "before": before, "after": after, "source": source})}
+
+
+def tombstone(key):
+    return {"metadata": {"key": json.dumps({"id": key}), "mqb.kafka.tombstone": "true"}, "payload": ""}
+
+
+class Changes:
+    """In SQL text, {t} is the table of the test."""
+
+    errors, send_envelopes = durable.Queue.errors, durable.Queue.send_envelopes
+    quote = '"'
+
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(cls.kind())
+
+    def sql(self, *statements):
+        return self.server.sql(*(text.replace("{t}", self.name).replace('"', self.quote) for text in statements))
+
+    def rows(self, suffix=""):
+        return self.sql(f'SELECT * FROM "{{t}}{suffix}" ORDER BY 1')
+
+    def table(self, name=None, **options):
+        return self.server.table(name or self.name, columns="auto", **options)
+
+    def apply(self, changes, target):
+        running = self.send_envelopes(changes, target)
+        self.assertEqual(self.errors(running), [])
+        return running
+
+    def create_family(self):
+        self.sql(
+            "CREATE TABLE {t} (id INT PRIMARY KEY, note TEXT)",
+            f"CREATE TABLE {{t}}c (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES {{t}} (id) {CASCADE})",
+            "INSERT INTO {t} VALUES (1, 'own')",
+            "INSERT INTO {t}c VALUES (7, 1)",
+        )
+
+    def test_D07_a_key_change_keeps_dependent_rows_and_can_be_repeated(self):
+        self.create_family()
+        changes = [change("insert", "t", {"id": 1}), change("update", "t", {"id": 2}, old_key={"id": 1})]
+        self.apply(changes * 2, self.table(key="id"))
+        self.assertEqual((self.rows(), self.rows("c")), ([(2, "own")], [(7, 2)]))
+
+    def test_D07_a_key_change_that_arrives_as_delete_and_create(self):
+        self.create_family()
+        events = [event("d", 1, before={"id": 1}, newkey=2), tombstone(1), event("c", 2, after={"id": 2}, oldkey=1)]
+        self.apply(events, self.table(format="debezium", on_delete="delete"))
+        self.assertEqual((self.rows(), self.rows("c")), ([(2, "own")], [(7, 2)]))
+
+    def test_D07_a_key_that_changes_only_in_case(self):
+        self.sql("CREATE TABLE {t} (id VARCHAR(9) PRIMARY KEY, note TEXT)", "INSERT INTO {t} VALUES ('a', 'own')")
+        self.apply([change("update", "t", {"id": "A"}, old_key={"id": "a"})], self.table(key="id"))
+        self.assertEqual(self.rows(), [("A", "own")])
+
+    def test_a_truncate_from_mysql_does_not_cascade(self):
+        self.create_family()
+        self.apply([change("truncate", "t", {}, "mysql"), change("insert", "t", {"id": 1}, "mysql")], self.table(mirror=True))
+        self.assertEqual((self.rows(), self.rows("c")), ([(1, None)], [(7, 1)]))
+
+    def test_D20_each_table_has_its_own_key_and_any_name(self):
+        keys = {"": "id", "-items": "sku", ".v2; it's": "n"}
+        changes = []
+        for suffix, key in keys.items():
+            self.sql(f'CREATE TABLE "{{t}}{suffix}" ({key} INT PRIMARY KEY, v INT)')
+            changes += [change("insert", self.name + suffix, {key: 1, "v": value}) for value in (1, 2)]
+        running = self.send_envelopes([*changes, change("insert", "x" * 200, {"id": 1})], self.table(ANY_TABLE, key="auto"))
+        self.assertEqual([self.rows(suffix) for suffix in keys], [[(1, 2)]] * 3)
+        self.assertEqual(["has more than" in error for error in self.errors(running)], [True])
+        self.send(['{"sku":1,"v":3}'], self.table(self.name + "-items", key="sku"))
+        self.assertEqual(self.rows("-items"), [(1, 3)])
+
+    def test_D20_a_tombstone_deletes_only_with_on_delete(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)")
+        self.apply([tombstone(1)], self.table(key="id", on_delete="delete"))
+        self.assertIn("on_delete: delete", self.errors(self.send_envelopes([tombstone(2)], self.table(key="id")))[0])
+        self.apply([tombstone(2)], self.table(mirror=True, format="debezium"))
+        self.apply([tombstone(2)], self.table(key="id", on_delete="ignore"))
+        self.assertEqual(self.rows(), [(2,)])
+
+    def test_debezium_events_are_applied(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, day DATE, body TEXT NOT NULL)")
+        omitted = {"day": 2, "body": "__debezium_unavailable_value"}
+        events = [event("r", key, after={"id": key, "day": 1, "body": "long"}) for key in (1, 2)]
+        events += [event("u", 1, after={"id": 1} | omitted), event("d", 2, before={"id": 2}), event("c", 3, after={"id": 3} | omitted)]
+        running = self.send_envelopes(events, self.table(format="debezium"))
+        self.assertEqual([(key, str(day), body) for key, day, body in self.rows()], [(1, "1970-01-03", "long")])
+        self.assertEqual(["REPLICA IDENTITY FULL" in error for error in self.errors(running)], [True])
+
+    def test_N15_a_partial_row_updates_its_columns(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, customer TEXT NOT NULL, total INT)", "INSERT INTO {t} VALUES (1, 'ada', 1)")
+        for key, total in (("id", 98), (["id"], 99)):
+            running = self.send([json.dumps({"id": 1, "total": total}), '{"id":1}', '{"id":2,"total":1}'], self.table(key=key))
+            self.assertEqual(self.rows(), [(1, "ada", total)])
+            self.assertEqual(["customer" in error for error in self.errors(running)], [True])
+
+    def test_a_mirror_changes_one_of_the_equal_rows_of_a_table_without_a_key(self):
+        self.sql("CREATE TABLE {t} (n INT, s VARCHAR(9), f FLOAT, j JSON, z INT)")
+        row = {"n": 1, "s": "a", "f": 0.1, "j": {"a": 1}, "z": None}
+        changes = [change("insert", "t", row | {"s": text}) for text in "Aaaa"]
+        changes += [change("delete", "t", row), change("update", "t", row | {"n": 2}, old_row=row), change("delete", "t", row | {"n": 9})]
+        running = self.apply(changes, self.table(mirror=True))
+        self.assertEqual(sorted(self.sql("SELECT n, s FROM {t}")), [(1, "A"), (1, "a"), (2, "a")])
+        self.assertEqual(self.counts(running)["changes_without_row"], 1)
+
+    def test_a_mirror_takes_a_row_before_the_one_that_it_refers_to(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, boss INT, FOREIGN KEY (boss) REFERENCES {t} (id) ON DELETE CASCADE)")
+        running = self.apply(
+            [change("insert", "t", {"id": key, "boss": boss}) for key, boss in ((1, 2), (3, None), (4, 3))]
+            + [change("delete", "t", {"id": 3})],
+            self.table(mirror=True),
+        )
+        self.assertEqual(self.rows(), [(1, 2)])
+        self.assertEqual(self.counts(running)["foreign_key_checks_skipped"], 1)
+
+    def mirror_partitions(self, *records, year=2026, code=0):
+        """Each record is a partition, an offset, an operation, an id and a unique value."""
+        lines = []
+        for partition, offset, operation, key, unique in records:
+            metadata = {"mqb.src.kafka_partition": str(partition), "mqb.src.kafka_offset": str(offset)}
+            envelope = change(operation, "t", {"id": key, "e": unique})
+            envelope["metadata"] |= metadata | {"timestamp": f"{year}-01-01T00:00:00Z"}
+            lines.append(json.dumps(envelope | {"message_id": offset + 1}))
+        source = self.append(lines)
+        source["file"]["format"] = "text"
+        return self.drain(source, self.table(mirror=True), code, require=["ordered"])
+
+    def test_D17_a_mirror_skips_only_what_it_has_applied(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, e VARCHAR(9) UNIQUE)")
+        records = [(0, 8, "insert", 1, "a"), (0, 9, "delete", 1, "a"), (0, 10, "insert", 2, "a")]
+        self.mirror_partitions(*records, *records)
+        self.mirror_partitions(*records, (1, 1, "insert", 3, "other"))
+        self.mirror_partitions((0, 1, "insert", 4, "reset"), (0, 2, "insert", 5, "next"), year=2027)
+        self.assertEqual(self.rows(), [(2, "a"), (3, "other"), (4, "reset"), (5, "next")])
+
+    def test_D17_a_mirror_stops_at_a_refused_change(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, e VARCHAR(9) UNIQUE)", "INSERT INTO {t} VALUES (9, 'b')")
+        running = self.mirror_partitions(*((0, key, "insert", key, unique) for key, unique in enumerate("abc")), code=1)
+        self.assertIn("the mirror stops", running.text)
+        self.assertEqual((self.rows(), self.errors(running)), ([(0, "a"), (9, "b")], []))
+        self.sql("DELETE FROM {t} WHERE id = 9")
+        self.mirror_partitions()
+        self.assertEqual(self.rows(), list(enumerate("abc")))
+
+
+class ServerChanges(Changes):
+    def test_D30_rows_with_different_fields_share_statements(self):
+        names = [f"c{bit}" for bit in range(9)]
+        self.sql(f"CREATE TABLE {{t}} (id {self.serial}, n INT, {', '.join(f'{name} INT DEFAULT 7' for name in names)})")
+        objects = [{"n": n} | {name: n % 3 or None for bit, name in enumerate(names) if n >> bit & 1} for n in range(512)]
+        objects[3]["id"] = -1
+        count_inserts = self.watch_inserts()
+        self.send(map(json.dumps, objects), self.table(bulk_copy=self.kind is databases.Postgres))
+        self.assertEqual(sorted(row[1:] for row in self.rows()), [(row["n"], *(row.get(name, 7) for name in names)) for row in objects])
+        self.assertEqual(self.sql("SELECT n FROM {t} WHERE id <= 0"), [(3,)])
+        self.assertLess(count_inserts(), 64)
+
+
+class PostgreSql(ServerChanges, Case):
+    kind, serial = databases.Postgres, "INT GENERATED ALWAYS AS IDENTITY"
+
+    def watch_inserts(self):
+        return lambda: self.sql("SELECT count(DISTINCT (xmin::text, cmin::text)) FROM {t}")[0][0]
+
+    def test_D20_an_upsert_leaves_an_identity_column_alone(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, n INT GENERATED ALWAYS AS IDENTITY, v INT)")
+        self.send(['{"id":1,"n":5,"v":1}', '{"id":1,"n":5,"v":2}'], self.table(key="id"))
+        self.assertEqual(self.rows(), [(1, 5, 2)])
+
+    def test_N15_an_invalid_value_names_its_column(self):
+        self.sql("CREATE TABLE {t} (id INT, total NUMERIC, address INET)")
+        errors = self.errors(self.send(['{"id":1,"total":"abc"}', '{"id":1,"address":"abc"}'], self.table()))
+        self.assertEqual(sorted(('"total"' in error, '"address"' in error) for error in errors), [(False, True), (True, False)])
+
+    def test_a_mirror_names_the_privilege_for_a_row_ahead_of_its_parent(self):
+        self.sql("CREATE USER {t}", "CREATE SCHEMA AUTHORIZATION {t} CREATE TABLE {t} (id INT PRIMARY KEY, boss INT REFERENCES {t})")
+        target = self.table(mirror=True, url=self.server.url(user=self.name))
+        self.assertIn("GRANT SET ON PARAMETER", self.send(['{"id":1,"boss":2}'], target, code=1).text)
+        self.sql("GRANT SET ON PARAMETER session_replication_role TO {t}")
+        self.send([], target)
+        self.assertEqual(self.sql("SELECT * FROM {t}.{t}"), [(1, 2)])
+
+    def capture(self, **options):
+        return {
+            "postgres_cdc": {"url": self.server.url(), "slot_name": self.name, "publication": self.name, "column_types": True} | options
+        }
+
+    def test_D07_changes_that_the_cascade_of_the_mirror_has_applied(self):
+        for prefix in ("{t}", "m{t}"):
+            self.sql(
+                f"CREATE TABLE {prefix} (id INT PRIMARY KEY)",
+                f"CREATE TABLE {prefix}c (id INT PRIMARY KEY REFERENCES {prefix} ON UPDATE CASCADE, v INT)",
+                f"CREATE TABLE {prefix}g (n INT PRIMARY KEY, id INT REFERENCES {prefix}c ON UPDATE CASCADE)",
+            )
+        self.sql("CREATE PUBLICATION {t} FOR TABLE {t}, {t}c, {t}g")
+        steps = [
+            "SELECT 1",
+            "INSERT INTO {t} VALUES (2), (3); INSERT INTO {t}c VALUES (2, 2), (3, 3); INSERT INTO {t}g TABLE {t}c",
+            "UPDATE {t} SET id = id - 1",
+            "TRUNCATE {t} CASCADE",
+        ]
+        for step in steps:
+            self.sql(step)
+            running = self.drain(self.capture(), self.table("m" + ANY_TABLE, mirror=True), require=["effectively_once", "ordered"])
+            self.assertNotIn("foreign_key_checks_skipped", self.counts(running))
+            for suffix in ("", "c", "g"):
+                self.assertEqual(self.sql(f"SELECT * FROM m{{t}}{suffix} ORDER BY 1"), self.rows(suffix))
+
+    def test_a_mirror_stops_at_changes_that_it_has_caused(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "CREATE PUBLICATION {t} FOR ALL TABLES")
+        self.addCleanup(self.sql, "DROP PUBLICATION {t}")
+        self.drain(self.capture(), None)
+        self.sql("INSERT INTO {t} VALUES (1)")
+        for name in (ANY_TABLE, "m" + ANY_TABLE):
+            running = self.host(r=route(self.capture(), self.table(name, mirror=True, auto_create_table=True), require=["ordered"]))
+            with contextlib.closing(running):
+                self.assertTrue(running.wait_for("both captures and writes"))
+
+    def test_D17_a_replay_does_not_undo_later_changes(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "CREATE TABLE m{t} (id INT PRIMARY KEY)", "CREATE PUBLICATION {t} FOR TABLE {t}")
+        self.drain(self.capture(), None)
+        self.sql("INSERT INTO {t} VALUES (1)", "DELETE FROM {t}")
+        target = self.table("m" + self.name, mirror=True)
+        fails_inserts = {"middlewares": [{"transform": {"expression": "meta['postgres.operation'] == 'insert' ? absent + 1 : $root"}}]}
+        running = self.drain(self.capture() | fails_inserts, target, require=["ordered"])
+        routes = self.write("replay.json", json.dumps({"r": route(self.capture(), target, require=["ordered"])}))
+        replay = self.bridge("dlq", "replay", routes, "--state-dir", running.state)
+        self.assertIn("has later changes", replay.stdout + replay.stderr)
+        self.assertEqual((self.sql("TABLE m{t}"), len(self.errors(running))), ([], 1))
+
+    def test_D17_check_warns_of_a_filter_on_captured_rows(self):
+        for expression, warns in (("total > 100", True), ("meta['postgres.operation'] == 'delete' || total > 100", False)):
+            done = self.check(self.capture() | {"middlewares": [{"filter": expression}]}, self.table(key="id"))
+            self.assertEqual((done.returncode, "only the key" in done.stderr), (0, warns), done.stderr)
+
+
+class MariaDb(ServerChanges, Case):
+    kind, serial, quote = databases.MariaDb, "INT AUTO_INCREMENT PRIMARY KEY", "`"
+
+    def watch_inserts(self):
+        def total():
+            return int(self.sql("SHOW GLOBAL STATUS LIKE 'Com_insert'")[0][1])
+
+        before = total()
+        return lambda: total() - before
+
+
+class MySql(MariaDb):
+    kind = databases.MySql
+
+
+class Sqlite(Changes, Case):
+    kind = databases.Sqlite
+
+
+if __name__ == "__main__":
+    bridge.main()
