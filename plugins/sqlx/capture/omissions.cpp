@@ -8,7 +8,7 @@ namespace {
 constexpr std::string_view omission_views =
     "tables AS (SELECT c.*, c.oid::regclass::text AS name, nullif(to_jsonb(r) -> 'prattrs', 'null') AS list, "
     "to_jsonb(r) ->> 'prqual' AS filter, EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND (indisprimary OR indisreplident)) "
-    "AS has_key FROM p CROSS JOIN captured JOIN pg_class c USING (oid) "
+    "AS has_key FROM captured JOIN pg_class c USING (oid) CROSS JOIN p "
     "LEFT JOIN pg_publication_rel r ON prpubid = p.oid AND prrelid = c.oid), "
     "columns AS (SELECT attrelid, attnum, attgenerated, name || '.' || quote_ident(attname) AS name, coalesce(list @> to_jsonb(attnum), "
     "attgenerated = '' OR attgenerated::text = to_jsonb(p) ->> 'pubgencols', false) AS is_sent "
