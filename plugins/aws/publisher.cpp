@@ -27,6 +27,7 @@ bool is_overloaded(const sdk::failure& failed) {
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with) {
+    order_on_request(made, promise(with));
     state_.drains = made.drains();
     with.warn_of_risks(host(), "the service", false);
     if (with.deduplication_id && !destination_.is_templated() && !is_fifo(with.destination()))
@@ -35,7 +36,7 @@ publisher::publisher(const sdk::context& made, const config& with) : broker::pub
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
-    return is_fifo(with.destination()) ? all : all.clear(MQB_ORDERED);
+    return is_fifo(with.destination()) ? all.orders_on_request() : all.clear(MQB_ORDERED);
 }
 
 void publisher::open() {
@@ -49,6 +50,7 @@ void publisher::close() noexcept {
     batches_.clear();
     addresses_.clear();
     failure_.reset();
+    blamed_.clear();
 }
 
 std::string publisher::resolve(const std::string& name) {
@@ -80,7 +82,9 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const auto last = std::find_if(batches_.rbegin(), batches_.rend(), [&](const batch& other) { return other.address == address; });
     const bool fits =
         last != batches_.rend() && !last->is_closed && last->entries.size() < max_entries && last->bytes + one.bytes <= max_batch_bytes;
-    batch& to = fits ? *last : batches_.emplace_back(batch{address});
+    std::pair group(message.lane(), one.group);
+    batch& to = fits && !last->groups.contains(group) ? *last : batches_.emplace_back(batch{address});
+    if (is_order_required()) to.groups.insert(std::move(group));
     to.bytes += one.bytes;
     to.entries.push_back(std::move(one));
     return true;
@@ -97,7 +101,10 @@ void publisher::flush() {
         one.is_closed = true;
         ++running;
     }
-    if (failure_ && running == 0) throw sdk::failure(*failure_);
+    if (!failure_ || running > 0) return;
+    // Ending the connection in the same step keeps the sends that the route has already started behind these messages.
+    for (const broker::ticket number : blamed_) put_off(number, failure_->what());
+    throw sdk::failure(*failure_);
 }
 
 void publisher::serve() {
@@ -120,7 +127,7 @@ void publisher::finish(std::list<batch>::iterator done) {
             if (is_overloaded(failed))
                 throttle(one.ticket, failed.what());
             else if (failed.answer == sdk::status::retry)
-                put_off(one.ticket, failed.what());
+                retry(*done, one.ticket, failed.what());
             else if (is_rejected && done->entries.size() == 1)
                 refused(one.ticket, failed.what());
             else if (is_rejected)  // one entry can invalidate the whole request, so each is sent alone
@@ -132,6 +139,19 @@ void publisher::finish(std::list<batch>::iterator done) {
 // The batches that have not started wait too, so that they neither add load nor overtake this message.
 void publisher::throttle(broker::ticket number, std::string_view reason) {
     back_off(number, reason);
+    return_waiting_batches();
+}
+
+// In an ordered route, the message is first sent again alone. Only if that fails is it returned to the route, with all later ones.
+void publisher::retry(const batch& failed, broker::ticket number, std::string_view reason) {
+    if (!is_order_required()) return put_off(number, reason);
+    if (failed.entries.size() > 1) return throttle(number, reason);
+    return_waiting_batches();
+    blamed_.push_back(number);
+    failure_ = sdk::disconnected(reason);
+}
+
+void publisher::return_waiting_batches() {
     for (const batch& waiting : batches_) {
         if (waiting.call) continue;
         for (const entry& message : waiting.entries) resend(message.ticket);
@@ -144,7 +164,11 @@ void publisher::take_results(const batch& done, const std::vector<entry_result>&
         const broker::ticket number = done.entries[i].ticket;
         const auto result = std::ranges::find(results, std::to_string(i), &entry_result::id);
         if (result == results.end()) {
-            uncertain(number, "the service's response does not mention the message");
+            constexpr std::string_view reason = "the service's response does not mention the message";
+            if (is_order_required())
+                retry(done, number, reason);
+            else
+                uncertain(number, reason);
         } else if (result->code.empty()) {
             confirmed(number);
         } else {
@@ -155,7 +179,7 @@ void publisher::take_results(const batch& done, const std::vector<entry_result>&
             else if (result->is_sender_fault && class_of_entry_error(result->code) == sdk::status::rejected)
                 refused(number, reason);
             else
-                put_off(number, reason);
+                retry(done, number, reason);
         }
     }
 }

@@ -9,7 +9,8 @@
 
 namespace mqb::aws {
 
-// A FIFO destination has one request at a time, which keeps the order.
+// A FIFO destination has one request at a time, which keeps the order. The entries of a request can fail separately, so in an
+// ordered route it has at most one message of each group and lane, and a failure holds back all later requests.
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with);
@@ -31,12 +32,15 @@ private:
         std::size_t bytes = 0;
         bool is_closed = false;
         std::optional<service::call> call = {};
+        std::set<std::pair<std::uint64_t, std::string>> groups = {};  // with their lanes, in an ordered route
     };
 
     std::string resolve(const std::string& name);
     const std::string& address_of(sdk::message_view message);
     void finish(std::list<batch>::iterator done);
     void throttle(broker::ticket number, std::string_view reason);
+    void return_waiting_batches();
+    void retry(const batch& failed, broker::ticket number, std::string_view reason);
     void take_results(const batch& done, const std::vector<entry_result>& results);
 
     config config_;
@@ -47,6 +51,7 @@ private:
     std::string fixed_address_;
     std::list<batch> batches_;             // in the order of their messages
     std::optional<sdk::failure> failure_;  // thrown when the running requests have ended, so that their messages are not sent twice
+    std::vector<broker::ticket> blamed_;   // for `failure_`, which counts as an attempt of theirs
     broker::omissions left_out_{host()};
 };
 

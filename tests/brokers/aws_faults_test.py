@@ -93,6 +93,43 @@ class Sqs(ReplacedKeys, Case):
         running = self.send(numbers(100), self.endpoint(script, queue="q.fifo"), max_deliveries=1)
         self.assertEqual((stored, self.dead_letters(running)), (numbers(100), []))
 
+    def send_in_groups(self, count, groups, failure=lambda _: False, **options):
+        """The numbers that an ordered route stores. `failure` decides for each entry."""
+        stored = []
+
+        def script(call):
+            results = {"Successful": [], "Failed": []}
+            for entry in call.arguments["Entries"]:
+                number = json.loads(entry["MessageBody"])["n"]
+                if failure(number):
+                    results["Failed"].append({"Id": entry["Id"], "Code": "InternalError", "SenderFault": False})
+                else:
+                    results["Successful"].append({"Id": entry["Id"]})
+                    stored.append(number)
+            call.reply(results)
+
+        target = self.endpoint(script, queue="q.fifo")
+        target["aws"]["message_group_id"] = "${payload:g}"
+        lines = [json.dumps({"n": n, "g": n % groups}) for n in range(count)]
+        self.running = self.send(lines, target, require=["ordered"], reconnect_interval_ms=20, **options)
+        return stored
+
+    def test_D30_an_ordered_route_batches_across_groups(self):
+        self.assertEqual(self.send_in_groups(300, 300), list(range(300)))
+        self.assertLess(len(self.stub.seen), 45)
+
+    def test_D30_a_failed_entry_is_not_overtaken_in_its_group(self):
+        failures = {4: 1, 20: 2, 21: 1, 40: 1000}
+
+        def fails(number):
+            failures[number] = failures.get(number, 0) - 1
+            return failures[number] >= 0
+
+        stored = self.send_in_groups(60, 3, fails, max_deliveries=3, batch_size=16)
+        for group in range(3):
+            self.assertEqual([n for n in stored if n % 3 == group], [n for n in range(group, 60, 3) if n != 40])
+        self.assertEqual(len(self.dead_letters(self.running)), 1)
+
     def test_N02_only_a_fifo_queue_is_ordered(self):
         for queue, verdict in (("q", ", not ordered"), ("q.fifo", ", ordered")):
             routes = {"r": route(self.endpoint(None, queue=queue), file("out"), require=["ordered"])}
