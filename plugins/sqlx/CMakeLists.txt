@@ -23,7 +23,7 @@ mqb_add_plugin(sqlx LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::l
     input/checkpoint.cpp input/consumer.cpp input/cursor_source.cpp input/queue_source.cpp input/table_watch.cpp
     snapshot/engine.cpp snapshot/mysql_view.cpp snapshot/overlay.cpp snapshot/postgres_view.cpp snapshot/progress.cpp
     snapshot/range_reader.cpp snapshot/references.cpp snapshot/schedule.cpp
-    input/writer_barrier.cpp
+    input/table_rows.cpp input/table_scan.cpp input/writer_barrier.cpp
     output/batch_writer.cpp output/catalog_queries.cpp output/change_plans.cpp output/mirror_positions.cpp output/row_builder.cpp
     output/table_names.cpp output/table_statements.cpp
     output/bulk.cpp output/json_fields.cpp output/publisher.cpp output/query_template.cpp output/table_mapper.cpp

@@ -6,7 +6,7 @@
 namespace mqb::sqlx {
 
 cursor_source::cursor_source(const sdk::context& made, const config& with)
-    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with), encoder_(with.timestamps == "rfc3339") {
+    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
@@ -19,6 +19,7 @@ void cursor_source::open() {
         throw sdk::bad_config("cursor_column: the table ", table.sql_name, " has no column ",
                               broker::quoted(config_.cursor_column.value_or("")));
     table_ = table.sql_name;
+    rows_.open(*database_, table);
     choose_order(table, *cursor);
     barrier_.emplace(host_, config_, *database_, table, *cursor, guarantee_);
     if (config_.cursor_id) checkpoint_ = open_checkpoint(context_, config_, *database_, checkpoint_cancellation_);
@@ -86,7 +87,7 @@ void cursor_source::choose_order(const table_description& table, const column& c
     if (is_order_unique_) return;
     for (const std::string& name : table.primary_key)
         if (name != cursor.name) order_.push_back(quote(database_->language, name));
-    const value name{type::text, config_.table};
+    const value name{type::text, table.location.name};
     if (order_.size() == 1 && database_->language == dialect::sqlite &&
         !database_->rows(database_->sql("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ") << name << " COLLATE NOCASE")
              .empty())
@@ -107,10 +108,10 @@ void cursor_source::report_null_rows() {
 void cursor_source::report_cursor_ahead() {
     if (read_.empty() || watch_.saw_plain_deletion()) return;
     const std::string rows = "SELECT 1 FROM " + table_;
+    const owned_value bound = rows_.comparable(order_.front(), read_.front());
     const bool was_ahead = is_ahead_;
-    is_ahead_ =
-        database_->rows(database_->sql(rows) << " WHERE " << order_.front() << " >= " << read_.front().view() << " LIMIT 1").empty() &&
-        !database_->rows(database_->sql(rows) << " LIMIT 1").empty();
+    is_ahead_ = database_->rows(database_->sql(rows) << " WHERE " << order_.front() << " >= " << bound.view() << " LIMIT 1").empty() &&
+                !database_->rows(database_->sql(rows) << " LIMIT 1").empty();
     if (is_ahead_ && !was_ahead)
         host_.warn(sdk::join("the saved cursor ", broker::quoted(printable(read_.front().view())), " is beyond all rows of ", table_,
                              "; if the table was recreated, run `mqbridge checkpoint reset`, or its rows are not read"));
@@ -124,19 +125,29 @@ void cursor_source::rewind() {
 }
 
 // A position that was saved under another primary key still has a valid first value.
-statement cursor_source::unread_rows(std::string_view selected) const {
-    statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_, " t WHERE t.", order_.front()));
-    if (read_.empty()) return std::move(query << " IS NOT NULL");
-    query << (read_.size() == 1 ? " > " : " >= ") << read_.front().view();
-    if (read_.size() == 1 || read_.size() != order_.size()) return query;
-    query << " AND (t." << joined(order_, ", t.") << ") > (";
-    for (const owned_value& cell : read_) query << (&cell == read_.data() ? "" : ",") << cell.view();
-    return std::move(query << ")");
+statement cursor_source::unread_rows(std::string_view selected) {
+    statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_, " t WHERE "));
+    if (read_.empty())
+        query << "t." << order_.front() << " IS NOT NULL";
+    else if (read_.size() == 1 || read_.size() == order_.size())
+        rows_.append_after(query, std::span(order_).first(read_.size()), read_);
+    else
+        query << "t." << order_.front() << " >= " << lower_bound_.emplace(rows_.comparable(order_.front(), read_.front())).view();
+    return query;
 }
 
+// Ends with LIMIT.
+statement cursor_source::rows_up_to(std::string_view selected, const owned_value& last) {
+    statement query = unread_rows(selected);
+    query << " AND t." << order_.front() << " <= " << last.view() << " ORDER BY t." << joined(order_, ", t.") << " LIMIT ";
+    return query;
+}
+
+// Of the cursor column, in its comparable form.
 std::optional<owned_value> cursor_source::first_value(const statement& query) {
     std::optional<owned_value> found;
     database_->query(query, [&](columns, values row) { found.emplace(row.front()); });
+    if (found) found = rows_.comparable(order_.front(), *found);
     return found;
 }
 
@@ -173,38 +184,61 @@ milliseconds cursor_source::fill(bool drains) {
 bool cursor_source::read_page(const owned_value& horizon) {
     constexpr std::size_t max_ties = 100'000;
     const std::string order = "t." + joined(order_, ", t.");
-    const auto up_to = [&](std::string_view selected, const owned_value& last) {
-        return std::move(unread_rows(selected) << " AND t." << order_.front() << " <= " << last.view() << " ORDER BY " << order
-                                               << " LIMIT ");
-    };
+    rows_.refresh();
+    const std::string selected = sdk::join(rows_.all_columns(), ", ", order);
     const std::optional<owned_value> page_end =
-        is_order_unique_ ? std::nullopt : first_value(up_to(order, horizon) << sdk::join("1 OFFSET ", page_.rows() - 1));
+        is_order_unique_ ? std::nullopt : first_value(rows_up_to(order, horizon) << sdk::join("1 OFFSET ", page_.rows() - 1));
     copies_.clear();
+    contents_.clear();
+    known_copies_.clear();
     const std::size_t limit = page_.rows() + (is_order_unique_ ? 0 : max_ties);
-    database_->query(up_to("t.*, " + order, page_end ? *page_end : horizon) << std::to_string(limit),
-                     [&](columns names, values row) { add_row(names, row); });
+    const statement page = rows_up_to(selected, page_end ? *page_end : horizon) << std::to_string(limit);
+    const bool is_whole_page = database_->stream(page, [&](columns names, values row) {
+        add_row(names, row);
+        return backlog_.bytes() < max_page_bytes;
+    });
+    if (!is_whole_page && !is_order_unique_) finish_tie(selected, limit);
     const std::size_t rows = backlog_.size();
-    if (!is_order_unique_ && rows == limit)
+    if (!is_order_unique_ && rows >= limit)
         throw sdk::bad_config("more than ", max_ties, " rows of ", table_, " have the same ", order_.front(),
                               "; add a primary key to the table");
     if (rows > 0) read_ = decode_position(backlog_.last_position());
     page_.adapt(rows, backlog_.bytes());
-    return page_end || rows == limit;
+    return page_end || rows == limit || !is_whole_page;
+}
+
+// Adds the rows that tie with the last one of a page that was cut short. Only the database knows which values are equal.
+void cursor_source::finish_tie(std::string_view selected, std::size_t limit) {
+    const owned_value last = rows_.comparable(order_.front(), decode_position(backlog_.last_position()).front());
+    known_copies_ = contents_;
+    database_->stream(rows_up_to(selected, last) << std::to_string(limit), [&](columns names, values row) {
+        add_row(names, row);
+        return true;
+    });
 }
 
 // Only the last row of a tie may save the position. The database may also consider different texts equal.
 void cursor_source::add_row(columns names, values row) {
     const values ordering = row.last(order_.size());
     std::string position = encode_position(ordering);
+    const std::string_view payload = rows_.encode(names, row.first(row.size() - order_.size()));
+    const values printed = database_->library_row();
+    identity_.assign(table_).append(printed.empty() ? position : encode_position(printed.last(order_.size()))).append(rows_.identity());
+    if (!is_order_unique_) {
+        const sdk::message_id content = content_id(sdk::join(position, payload));
+        if (const auto known = known_copies_.find(content); known != known_copies_.end() && known->second > 0) {
+            --known->second;
+            return;
+        }
+        ++contents_[content];
+        identity_ += std::to_string(copies_[content_id(identity_)]++);  // identical rows get different ids
+    }
     const bool may_tie = !is_order_unique_ && backlog_.size() > 0, ties = may_tie && backlog_.last_position() == position;
     if (ties || (may_tie && (ordering.front().kind == type::text || ordering.front().kind == type::number)))
         backlog_.last_position().clear();
-    const std::string_view payload = encoder_.encode(names, row.first(row.size() - order_.size()));
     metadata_.clear();
     if (config_.source_metadata)
         metadata_.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(ordering.front()));
-    identity_.assign(table_).append(position).append(payload);
-    if (!is_order_unique_) identity_ += std::to_string(copies_[content_id(identity_)]++);  // identical rows get different ids
     backlog_.push(payload, metadata_.view(), content_id(identity_), std::move(position));
 }
 

@@ -3,6 +3,7 @@
 
 #include "backlog.hpp"
 #include "checkpoint.hpp"
+#include "table_rows.hpp"
 #include "table_watch.hpp"
 #include "writer_barrier.hpp"
 
@@ -35,10 +36,12 @@ private:
     void follow(const table_watch::renumbering& change);
     void require_same_table();
     void rewind();
-    statement unread_rows(std::string_view selected) const;
+    statement unread_rows(std::string_view selected);
     std::optional<owned_value> first_value(const statement& query);
     milliseconds fill(bool drains);
     bool read_page(const owned_value& horizon);
+    statement rows_up_to(std::string_view selected, const owned_value& last);
+    void finish_tie(std::string_view selected, std::size_t limit);
     void add_row(columns names, values row);
 
     sdk::host_ref host_;
@@ -58,11 +61,14 @@ private:
     std::string settled_, saved_;    // positions
     std::vector<owned_value> read_;  // the position of the last row that was read
     std::optional<owned_value> horizon_;
-    std::map<sdk::message_id, std::size_t> copies_;  // of each row in the page, if the order is not unique
+    std::map<sdk::message_id, std::size_t> copies_;        // of each row in the page, if the order is not unique
+    std::map<sdk::message_id, std::size_t> contents_;      // the same by exact payload, which an id does not always cover
+    std::map<sdk::message_id, std::size_t> known_copies_;  // those that finish_tie reads a second time
+    std::optional<owned_value> lower_bound_;               // a parameter of unread_rows
     backlog backlog_;
     poll_timer polls_;
     page_size page_;
-    row_encoder encoder_;
+    table_rows rows_{host_, config_};
     sdk::metadata_block metadata_;
     std::string identity_;  // scratch
 };

@@ -8,25 +8,41 @@
 namespace mqb::sqlx {
 
 queue_source::queue_source(const sdk::context& made, const config& with)
-    : host_(made.host()), config_(with), guarantee_(made), keeps_order_(made.requires_order() && can_keep_order(with)), polls_(with),
-      encoder_(with.timestamps == "rfc3339") {
+    : host_(made.host()), config_(with), guarantee_(made), keeps_order_(made.requires_order() && can_keep_order(with)),
+      may_scan_(made.drains() && !with.delete_after_read && !with.select_query && !with.auto_create_table), polls_(with) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
-    if (!with.delete_after_read && !with.select_query)
-        made.host().warning("each row of ", broker::quoted(with.table), " is delivered again every ", with.lease_seconds,
-                            " s; set delete_after_read: true, or cursor_column to read the table without changing it");
 }
 
 void queue_source::open() {
     broker::reread_secrets(config_);
+    // A queue needs a server that accepts writes, and a scan does not.
+    if (config_.read_once || (may_scan_ && (scan_ || table_.empty()))) {
+        database_ = connect_to(config_, access::read, cancellation_);
+        const table_description table = database_->require_table(config_.table);
+        if (scan_ || config_.read_once || table.find("id") == nullptr || table.find("locked_until") == nullptr) {
+            table_ = table.sql_name;
+            if (!scan_) scan_.emplace(host_, config_);
+            return scan_->open(*database_, table);
+        }
+        database_.reset();
+    }
     database_ = connect_to(config_, config_.auto_create_table ? access::create : access::write, cancellation_);
-    const table_description table =
-        config_.auto_create_table ? database_->create_queue_table(config_.table) : database_->require_table(config_.table);
-    table_ = table.sql_name;
+    open_queue(config_.auto_create_table ? database_->create_queue_table(config_.table) : database_->require_table(config_.table));
+}
+
+void queue_source::open_queue(const table_description& table) {
+    const bool is_first_connection = std::exchange(table_, table.sql_name).empty();
+    const bool keeps_rows = !config_.delete_after_read && !config_.select_query;
     has_leases_ = table.find("locked_until") != nullptr;
-    if (table.find("id") == nullptr || (!has_leases_ && !config_.delete_after_read && !config_.select_query))
+    if (table.find("id") == nullptr || (!has_leases_ && keeps_rows))
         throw sdk::bad_config(table_,
                               " is not a queue table: that needs the column id, and locked_until or delete_after_read; "
-                              "set cursor_column to read any other table");
+                              "set cursor_column to follow any other table, or read_once to read it once");
+    if (keeps_rows && is_first_connection)
+        host_.warning("each row of ", broker::quoted(config_.table), " is delivered again every ", config_.lease_seconds,
+                      " s; set delete_after_read: true, or cursor_column or read_once to read the table without changing it");
+    rows_.open(*database_, table, "locked_until");
+    if (config_.select_query) database_->use_server_sql_mode();
     if (config_.delete_after_read && std::ranges::find(table.unique_keys, std::vector{table.find("id")->name}) == table.unique_keys.end())
         guarantee_.weakened(
             sdk::join("the column id of ", table_, " has no unique index, and all rows with the id of a delivered one are deleted"));
@@ -55,7 +71,7 @@ std::string queue_source::time_from_now(int seconds) const {
 }
 
 statement queue_source::available_rows(std::string_view selected) const {
-    statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_));
+    statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_, " t"));
     if (has_leases_) query << " WHERE (locked_until IS NULL OR locked_until < " << time_from_now(0) << ")";
     return query;
 }
@@ -94,7 +110,7 @@ statement queue_source::fetch(std::size_t rows) {
     const bool locks = has_leases_ && database_->language != dialect::sqlite;
     // Rows that stay in the table must not keep the new ones waiting.
     const std::string_view order = config_.delete_after_read ? " ORDER BY id" : " ORDER BY locked_until IS NOT NULL, id";
-    statement query = available_rows("*");
+    statement query = available_rows(rows_.all_columns());
     if (pending_id_) query << " AND id < " << pending_id_->view();
     return std::move(query << order << " LIMIT " << limit << (locks ? " FOR UPDATE SKIP LOCKED" : ""));
 }
@@ -108,32 +124,31 @@ bool queue_source::add_row(columns names, values row, sdk::batch& to, const sdk:
     const std::size_t id = index_of("id"), payload = index_of("payload");
     if (id == names.size() || row[id].is_null()) throw sdk::bad_config("a row of ", table_, " has no id");
     if (held_ids_.contains(row[id].data)) return true;
-    value body = payload < row.size() ? row[payload] : value{type::json, {}};
-    if (payload == row.size()) {
-        encoder_.clear();
-        for (std::size_t i = 0; i < row.size(); ++i)
-            if (names[i].name != "locked_until") encoder_.add(names[i].name, row[i]);
-        body.data = encoder_.finish();
-    }
+    const bool has_payload = payload < row.size();
+    const value body = has_payload ? row[payload] : value{type::json, rows_.encode(names, row)};
     if (!to.takes(call, body.data.size())) return false;
     sdk::added_message message = body.is_null() ? to.add_null() : to.add(body.data);
     // With the payload in it, an id that a recreated table uses again is not taken for a duplicate.
-    message.id(content_id(sdk::join(table_, '\n', row[id].data, '\n', body.data)).data());
+    message.id(content_id(sdk::join(table_, '\n', row[id].data, '\n', has_payload ? body.data : rows_.identity())).data());
     if (config_.source_metadata) message.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(row[id]));
     claimed_.emplace_back(row[id]);
-    return true;
+    return to.payload_bytes() < max_page_bytes;
 }
 
 milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    if (scan_) {
+        scan_->take(to, receipts, call);
+        return {};
+    }
     if (polls_.remaining() > milliseconds{}) return polls_.remaining();
+    rows_.refresh();
     claimed_.clear();
     const auto claim = [&] {
         pending_id_.reset();
         if (keeps_order_ && has_leases_ && !others_.have_live_owner()) find_pending_row();
         if (pending_id_ && held_.empty() && acknowledged_.empty() && returned_.empty()) watch_other_leases();
-        bool has_room = true;
-        database_->query(fetch(std::min<std::size_t>(page_.rows(), call.max_messages())),
-                         [&](columns names, values row) { has_room = has_room && add_row(names, row, to, call); });
+        database_->stream(fetch(std::min<std::size_t>(page_.rows(), call.max_messages())),
+                          [&](columns names, values row) { return add_row(names, row, to, call); });
         set_lease(time_from_now(config_.lease_seconds), claimed_);
     };
     has_leases_ ? database_->transaction(claim) : claim();
@@ -150,6 +165,7 @@ milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, 
 
 // Rows that a crashed input has leased become available again, so a drain waits for them.
 bool queue_source::is_drained() {
+    if (scan_) return scan_->is_drained();
     if (config_.select_query) return true;
     const bool counts_leased = config_.delete_after_read;
     statement rows = counts_leased ? database_->sql("SELECT 1 FROM " + table_) : available_rows("1");
@@ -187,6 +203,17 @@ void queue_source::release(const receipt& of, std::vector<owned_value>& to) {
     to.push_back(std::move(held.mapped()));
 }
 
+bool queue_source::record(const receipt& of) {
+    if (scan_) return scan_->record(of);
+    release(of, acknowledged_);
+    return true;
+}
+
+void queue_source::give_back(const receipt& of) {
+    if (scan_) return scan_->give_back(of);
+    release(of, returned_);
+}
+
 void queue_source::flush() {
     try {
         if (config_.delete_after_read) change("DELETE FROM " + table_, acknowledged_);
@@ -200,7 +227,7 @@ void queue_source::flush() {
 }
 
 std::optional<std::string> queue_source::lag() {
-    if (config_.select_query) return {};
+    if (config_.select_query || scan_) return {};
     statement rows = available_rows("1");
     if (!has_leases_) rows.sql = sdk::join("SELECT 1 FROM (", rows.sql, " LIMIT 1000000 OFFSET ", held_.size(), ") waiting");
     return count_as_lag(*database_, std::move(rows));

@@ -1,7 +1,8 @@
 // Reads a table as a work queue. Rows are leased through the column `locked_until`, so several inputs can share the table.
+// With read_once, or in a drain of a table that is no queue, it delegates to a table_scan.
 #pragma once
 
-#include "source.hpp"
+#include "table_scan.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 
@@ -23,8 +24,9 @@ public:
     void try_permissions() override;
     milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
-    bool record(const receipt& of) override { return release(of, acknowledged_), true; }
-    void give_back(const receipt& of) override { release(of, returned_); }
+    bool is_finite() const noexcept override { return config_.read_once; }
+    bool record(const receipt& of) override;
+    void give_back(const receipt& of) override;
     void flush() override;
     std::optional<std::string> lag() override;
     std::span<const std::string> created_tables() const override { return database_->created_tables; }
@@ -39,6 +41,7 @@ private:
         bool have_live_owner() const noexcept { return changes >= 2; }
     };
 
+    void open_queue(const table_description& table);
     std::string time_from_now(int seconds) const;
     statement available_rows(std::string_view selected) const;
     void find_pending_row();
@@ -56,7 +59,7 @@ private:
     std::unique_ptr<connection> database_;
     std::string table_, limit_;
     bool has_leases_ = false;
-    const bool keeps_order_;
+    const bool keeps_order_, may_scan_;
     other_leases others_;
     std::optional<owned_value> pending_id_;      // of the first row that another input has leased
     std::map<std::uint64_t, owned_value> held_;  // the ids of unsettled rows, by receipt
@@ -66,7 +69,8 @@ private:
     poll_timer polls_;
     page_size page_;
     broker::pace renewed_;
-    row_encoder encoder_;
+    table_rows rows_{host_, config_};
+    std::optional<table_scan> scan_;
 };
 
 }  // namespace mqb::sqlx

@@ -56,8 +56,7 @@ void table_watch::remove_saved() const {
 
 // The first column identifies the table, and the second the server.
 std::string table_watch::generation() const {
-    const std::string_view name = settings_.table;
-    const std::size_t dot = name.find('.');
+    const table_id table = table_id::parse(settings_.table);
     statement query = database_->sql();
     switch (database_->language) {
         case dialect::postgres:
@@ -68,11 +67,11 @@ std::string table_watch::generation() const {
             // The creation time has whole seconds, so a new table gets a new generation each time.
             query << "SELECT CONCAT(create_time, IF(create_time BETWEEN NOW() - INTERVAL 1 SECOND AND NOW(), NOW(6), '')), @@server_id "
                      "FROM information_schema.tables WHERE table_name = "
-                  << value{type::text, name.substr(dot + 1)};
-            if (dot == std::string_view::npos)
+                  << value{type::text, table.name};
+            if (table.schema.empty())
                 query << " AND table_schema = DATABASE()";
             else
-                query << " AND table_schema = " << value{type::text, name.substr(0, dot)};
+                query << " AND table_schema = " << value{type::text, table.schema};
             break;
         case dialect::sqlite: query << "SELECT schema_version, file FROM pragma_schema_version, pragma_database_list WHERE name = 'main'";
     }
@@ -92,6 +91,7 @@ table_watch::row_sample table_watch::sample(statement condition, std::string_vie
     row_sample seen;
     database_->query(condition, [&](columns names, values row) {
         constexpr std::size_t hash_size = 8;
+        if (const values printed = database_->library_row(); !printed.empty()) row = printed;
         seen.number = row.front().data;
         for (std::size_t i = 1; i < row.size(); ++i)
             seen.cells +=

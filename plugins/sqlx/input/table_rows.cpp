@@ -1,0 +1,116 @@
+#include "table_rows.hpp"
+
+#include <charconv>
+
+namespace mqb::sqlx {
+
+table_rows::table_rows(sdk::host_ref host, const config& settings)
+    : host_(host), settings_(settings), payload_encoder_(settings.timestamps == "rfc3339"), identity_encoder_(payload_encoder_) {}
+
+void table_rows::open(connection& database, table_description table, std::string_view omitted) {
+    database_ = &database;
+    omitted_ = omitted;
+    adopt(std::move(table));
+}
+
+void table_rows::adopt(table_description table) {
+    table_ = std::move(table);
+    described_.restart();
+    invisible_.clear();
+    if (settings_.select_query) return;
+    for (const column& source : table_.columns) {
+        if (source.is_invisible) invisible_.push_back(quote(database_->language, source.name));
+        const bool is_encoded_bit = source.kind == type::binary && source.base_type.starts_with("bit(") && settings_.bits != "number";
+        if (is_encoded_bit && !std::exchange(has_warned_of_bits_, true))
+            host_.warning("the BIT column ", broker::quoted(source.name),
+                          " is read as base64; set `bits: number` for numbers and booleans");
+    }
+}
+
+// A query that names a dropped column would fail the route.
+void table_rows::refresh() {
+    if (database_->language != dialect::mariadb) return;
+    if (!invisible_.empty() || described_.is_due(std::chrono::seconds(1))) adopt(database_->require_table(settings_.table));
+}
+
+std::string table_rows::all_columns() const { return invisible_.empty() ? "t.*" : "t.*, t." + joined(invisible_, ", t."); }
+
+// The catalog lists the labels as SQL constants. It has `?` for a character beyond U+FFFF, so such a label is looked up in the rows.
+// A label that no longer exists counts as the lowest, which repeats rows instead of skipping them.
+std::string table_rows::number_of_labels(const column& source, const owned_value& cell) const {
+    const std::string_view labels = std::string_view(source.declared_type).substr(source.declared_type.find('(') + 1);
+    const bool is_set = source.declared_type.starts_with("set(");
+    std::uint64_t number = 0;
+    for (std::string_view rest = cell.data;;) {
+        const std::string_view label = is_set ? rest.substr(0, rest.find(',')) : rest;
+        statement search = database_->sql("SELECT FIELD(CAST(");
+        search << value{type::text, label} << " AS BINARY), " << labels;
+        const std::uint64_t index = broker::number_in<std::uint64_t>(database_->rows(search).at(0).at(0)).value_or(0);
+        if (index == 0) break;
+        number |= is_set ? std::uint64_t{1} << (index - 1) : index;
+        if (label.size() == rest.size()) return std::to_string(number);
+        rest.remove_prefix(label.size() + 1);
+    }
+    statement lookup = database_->sql(sdk::join("SELECT ", ordering_expression(dialect::mariadb, source), " FROM ", table_.sql_name));
+    lookup << " WHERE CAST(CONVERT(" << quote(dialect::mariadb, source.name) << " USING utf8mb4) AS BINARY) = " << cell.view()
+           << " LIMIT 1";
+    const text_rows found = database_->rows(lookup);
+    return found.empty() ? "0" : found[0].at(0);
+}
+
+// MySQL sorts ENUM, SET and BIT by their numbers, and compares a FLOAT as a DOUBLE.
+owned_value table_rows::comparable(std::string_view name, const owned_value& cell) const {
+    if (database_->language != dialect::mariadb) return cell;
+    const auto source = std::ranges::find(table_.columns, name, [](const column& other) { return quote(dialect::mariadb, other.name); });
+    if (source == table_.columns.end()) return cell;
+    const std::string& declared = source->declared_type;
+    if (declared.starts_with("enum(") || declared.starts_with("set(")) return owned_value({type::integer, number_of_labels(*source, cell)});
+    if (declared.starts_with("bit(") && cell.kind == type::binary)
+        return owned_value({type::integer, std::to_string(number_of_bits(cell.data))});
+    if (!declared.starts_with("float")) return cell;
+    float number = 0;
+    std::from_chars(cell.data.data(), cell.data.data() + cell.data.size(), number);
+    return owned_value({type::number, sdk::join(double{number})});
+}
+
+// MySQL uses no index for a comparison of rows. SQLite allows NULL in a primary key, and sorts it first.
+void table_rows::append_after(statement& query, std::span<const std::string> order, std::span<const owned_value> position) {
+    bounds_.clear();
+    for (std::size_t i = 0; i < position.size(); ++i) bounds_.push_back(comparable(order[i], position[i]));
+    query << "t." << order.front() << (bounds_.size() > 1 ? " >= " : " > ") << bounds_.front().view();
+    if (bounds_.size() == 1) return;
+    const bool has_null = std::ranges::count(bounds_, type::null, &owned_value::kind) > 0;
+    if (query.language != dialect::mariadb && !has_null) {
+        query << " AND (t." << joined(order, ", t.") << ") > (";
+        for (const owned_value& bound : bounds_) query << (&bound == bounds_.data() ? "" : ",") << bound.view();
+        query << ")";
+        return;
+    }
+    for (std::size_t i = 0; i < bounds_.size(); ++i) {
+        const value bound = bounds_[i].view();
+        query << " AND (t." << order[i];
+        if (bound.is_null())
+            query << " IS NOT NULL OR t." << order[i] << " IS NULL";
+        else
+            query << " > " << bound << " OR t." << order[i] << " = " << bound;
+    }
+    query << " AND 1 = 0" << std::string(bounds_.size(), ')');
+}
+
+std::string_view table_rows::encode_with(row_encoder& encoder, columns names, values row) const {
+    encoder.clear();
+    for (std::size_t i = 0; i < row.size(); ++i)
+        if (omitted_.empty() || names[i].name != omitted_) encoder.add(names[i].name, row[i]);
+    return encoder.finish();
+}
+
+std::string_view table_rows::encode(columns names, values row) {
+    const std::string_view payload = encode_with(payload_encoder_, names, row);
+    const values printed = database_->library_row();
+    identity_ = payload;
+    if (!printed.empty() || !invisible_.empty())
+        identity_ = encode_with(identity_encoder_, names, (printed.empty() ? row : printed).first(row.size() - invisible_.size()));
+    return payload;
+}
+
+}  // namespace mqb::sqlx

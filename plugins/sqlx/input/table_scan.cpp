@@ -1,0 +1,136 @@
+#include "table_scan.hpp"
+
+#include "checkpoint.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+namespace mqb::sqlx {
+
+namespace {
+
+void require_spool(bool has_succeeded) {
+    if (has_succeeded) return;
+    throw sdk::bad_config("cannot keep the rows of a table without a primary key in a temporary file: ",
+                          std::generic_category().message(errno), "; set TMPDIR to a directory with enough space, or use cursor_column");
+}
+
+std::FILE* create_spool_file() {
+    std::error_code unusable;
+    std::string path = std::filesystem::temp_directory_path(unusable) / "mqbridge-XXXXXX";
+    errno = unusable.value();
+    require_spool(!unusable);
+    const int descriptor = ::mkostemp(path.data(), O_CLOEXEC);
+    require_spool(descriptor >= 0);
+    ::unlink(path.c_str());
+    std::FILE* const file = ::fdopen(descriptor, "w+");
+    if (file == nullptr) ::close(descriptor);
+    require_spool(file != nullptr);
+    return file;
+}
+
+// Empty unless the primary key identifies each row that a SELECT returns. SQLite allows NULL in it, and in PostgreSQL it does not
+// cover the tables that inherit.
+std::vector<std::string> scan_key(connection& database, const table_description& table) {
+    if (database.language == dialect::postgres) {
+        statement children = database.sql("SELECT 1 FROM pg_class WHERE relkind = 'r' AND relhassubclass AND oid = to_regclass(");
+        if (!database.rows(children << value{type::text, table.sql_name} << ")").empty()) return {};
+    }
+    std::vector<std::string> key;
+    for (const std::string& name : table.primary_key) {
+        const column* const part = table.find(name);
+        if (part == nullptr || part->is_nullable) return {};
+        key.push_back(quote(database.language, name));
+    }
+    return key;
+}
+
+}  // namespace
+
+void table_scan::open(connection& database, const table_description& table) {
+    if (database_ == nullptr) key_ = scan_key(database, table);
+    database_ = &database;
+    table_ = table.sql_name;
+    rows_.open(database, table);
+    metadata_.clear();
+    if (settings_.source_metadata) metadata_.text("mqb.src.sqlx_table", settings_.table);
+    rewind();
+}
+
+void table_scan::rewind() {
+    if (!unsettled_.empty()) position_ = unsettled_.begin()->second;
+    unsettled_.clear();
+    backlog_.reset();
+    is_read_ = false;
+}
+
+void table_scan::give_back(const receipt& of) {
+    if (!backlog_.is_current(of)) return;
+    backlog_.end_lane();
+    rewind();
+}
+
+void table_scan::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    if (backlog_.size() == 0 && !is_read_) {
+        if (key_.empty())
+            read_spool();
+        else
+            read_key_range();
+    }
+    backlog_.move_to(to, receipts, call);
+}
+
+void table_scan::push(std::string_view payload, std::string position) {
+    unsettled_.emplace_hint(unsettled_.end(), backlog_.end(), std::exchange(position_, std::move(position)));
+    backlog_.push(payload, metadata_.view(), content_id(sdk::join(table_, position_, payload)));
+}
+
+void table_scan::read_key_range() {
+    rows_.refresh();
+    const std::string order = "t." + joined(key_, ", t.");
+    statement query = database_->sql(sdk::join("SELECT ", rows_.all_columns(), ", ", order, " FROM ", table_, " t"));
+    if (!position_.empty()) rows_.append_after(query << " WHERE ", key_, decode_position(position_));
+    query << " ORDER BY " << order << " LIMIT " << std::to_string(page_.rows());
+    const bool is_whole_page = database_->stream(std::move(query), [&](columns names, values row) {
+        push(rows_.encode(names, row.first(row.size() - key_.size())), encode_position(row.last(key_.size())));
+        return backlog_.bytes() < max_page_bytes;
+    });
+    is_read_ = is_whole_page && backlog_.size() < page_.rows();
+    page_.adapt(backlog_.size(), backlog_.bytes());
+}
+
+// Each record is a size and a payload.
+void table_scan::fill_spool() {
+    broker::owned<std::FILE, std::fclose> file(create_spool_file());
+    database_->stream(database_->sql(sdk::join("SELECT ", rows_.all_columns(), " FROM ", table_, " t")), [&](columns names, values row) {
+        const std::string_view payload = rows_.encode(names, row);
+        const std::size_t size = payload.size();
+        require_spool(std::fwrite(&size, sizeof size, 1, file.get()) == 1);
+        require_spool(std::fwrite(payload.data(), size, 1, file.get()) == 1);
+        return true;
+    });
+    require_spool(std::fflush(file.get()) == 0);
+    spool_ = std::move(file);
+}
+
+void table_scan::read_spool() {
+    constexpr std::size_t max_rows = 2048;
+    if (!spool_) fill_spool();
+    off_t offset = broker::number_in<off_t>(position_).value_or(0);
+    require_spool(::fseeko(spool_.get(), offset, SEEK_SET) == 0);
+    std::string payload;
+    while (backlog_.size() < max_rows && backlog_.bytes() < max_page_bytes) {
+        std::size_t size = 0;
+        if (std::fread(&size, sizeof size, 1, spool_.get()) != 1) {
+            require_spool(std::ferror(spool_.get()) == 0);
+            is_read_ = true;
+            return;
+        }
+        payload.resize(size);
+        require_spool(std::fread(payload.data(), size, 1, spool_.get()) == 1);
+        offset += static_cast<off_t>(sizeof size + size);
+        push(payload, std::to_string(offset));
+    }
+}
+
+}  // namespace mqb::sqlx

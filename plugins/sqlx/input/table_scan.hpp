@@ -1,0 +1,49 @@
+// Reads all rows of a table or view once.
+#pragma once
+
+#include "backlog.hpp"
+#include "table_rows.hpp"
+
+#include <cstdio>
+#include <map>
+
+namespace mqb::sqlx {
+
+// A table with a primary key is read in pages of that key. Other rows have no position to resume from, so one query copies them to a
+// temporary file, and the position is an offset in it. Either way, a slow output holds no transaction or lock on the server.
+// `unsettled_` has the position before each row that was read and is not settled. A rewind returns to the first of them.
+// Threads: one. Errors: as for connection.
+class table_scan {
+public:
+    // `settings` must outlive it.
+    table_scan(sdk::host_ref host, const config& settings) : settings_(settings), rows_(host, settings) {}
+
+    // For each connection.
+    void open(connection& database, const table_description& table);
+    void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call);
+    bool is_drained() const noexcept { return is_read_ && backlog_.size() == 0; }
+    bool record(const receipt& of) { return unsettled_.erase(of.number) > 0; }
+    void give_back(const receipt& of);
+
+private:
+    void rewind();
+    void read_key_range();
+    void fill_spool();
+    void read_spool();
+    void push(std::string_view payload, std::string position);
+
+    const config& settings_;
+    connection* database_ = nullptr;
+    table_rows rows_;
+    std::string table_;
+    std::vector<std::string> key_;  // quoted
+    broker::owned<std::FILE, std::fclose> spool_;
+    std::string position_;                            // after the last row that was read
+    std::map<std::uint64_t, std::string> unsettled_;  // by receipt
+    backlog backlog_;
+    page_size page_;
+    sdk::metadata_block metadata_;
+    bool is_read_ = false;
+};
+
+}  // namespace mqb::sqlx
