@@ -1,4 +1,4 @@
-# sqlx: SQL tables as inputs, outputs and stores, and change capture from PostgreSQL.
+# sqlx: SQL tables as inputs, outputs and stores, and change capture from PostgreSQL and MySQL.
 find_package(PkgConfig QUIET)
 pkg_check_modules(libpq QUIET IMPORTED_TARGET libpq>=14)
 mqb_plugin_needs(sqlx libpq_FOUND "libpq 14 or later (Debian: libpq-dev)")
@@ -37,4 +37,7 @@ find_library(MQB_zstd_LIBRARY zstd REQUIRED)
 target_link_libraries(plugin_sqlx PRIVATE ZLIB::ZLIB ${MQB_zstd_LIBRARY})
 target_sources(plugin_sqlx PRIVATE
     binlog/assembler.cpp binlog/binary_json.cpp binlog/compression.cpp binlog/event.cpp binlog/gtid.cpp binlog/logged_statement.cpp
-    binlog/rows.cpp binlog/scalars.cpp binlog/spool.cpp binlog/sql_tokens.cpp binlog/table_map.cpp)
+    binlog/rows.cpp binlog/scalars.cpp binlog/spool.cpp binlog/sql_tokens.cpp binlog/table_map.cpp
+    mysql/capture_source.cpp mysql/catalog.cpp mysql/change_stream.cpp mysql/character_sets.cpp mysql/log_link.cpp mysql/position.cpp
+    mysql/schema_changes.cpp mysql/selection.cpp mysql/server.cpp mysql/session.cpp mysql/settings.cpp mysql/streamed_table.cpp
+    mysql/transaction_reader.cpp)

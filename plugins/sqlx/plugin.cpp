@@ -1,4 +1,4 @@
-// The endpoints sqlx and postgres_cdc and the SQL stores, each also under the schemes of its URLs.
+// The endpoints sqlx, postgres_cdc and mysql_cdc and the SQL stores, also under the schemes of its URLs.
 #include "input/consumer.hpp"
 #include "output/publisher.hpp"
 #include "store.hpp"
@@ -13,7 +13,9 @@ template <mqb::sdk::fixed_text Name>
 using capture_endpoint = mqb::sdk::offer_endpoint<Name, capture_config, consumer>;
 template <mqb::sdk::fixed_text Name>
 using table_store = mqb::sdk::offer_store<Name, store_config, store>;
+using mysql_capture_endpoint = mqb::sdk::offer_endpoint<"mysql_cdc", mysql::capture_settings, consumer>;
 
 MQB_PLUGIN("sqlx", "0.3.0", "Apache-2.0", table_endpoint<"sqlx">, table_endpoint<"postgres">, table_endpoint<"postgresql">,
            table_endpoint<"mysql">, table_endpoint<"mariadb">, table_endpoint<"sqlite">, capture_endpoint<"postgres_cdc">,
-           capture_endpoint<"pgcdc">, table_store<"postgres">, table_store<"postgresql">, table_store<"mysql">, table_store<"mariadb">);
+           capture_endpoint<"pgcdc">, mysql_capture_endpoint, table_store<"postgres">, table_store<"postgresql">, table_store<"mysql">,
+           table_store<"mariadb">);

@@ -2,6 +2,7 @@
 
 #include "capture/change_source.hpp"
 #include "cursor_source.hpp"
+#include "mysql/capture_source.hpp"
 #include "queue_source.hpp"
 #include "snapshot/engine.hpp"
 
@@ -22,6 +23,11 @@ consumer::consumer(const sdk::context& made, const capture_config& with)
     with.warn_of_server_risks(host());
 }
 
+consumer::consumer(const sdk::context& context, const mysql::capture_settings& settings)
+    : broker::consumer<receipt>(context), source_(mysql::make_capture_source(context, settings)) {
+    settings.warn_of_server_risks(host());
+}
+
 sdk::promises consumer::promise(const config& with) {
     if (with.publication) return promise(with.as_capture());
     sdk::promises all;
@@ -39,6 +45,12 @@ sdk::promises consumer::promise(const capture_config& with) {
     all.acknowledges(sdk::settles::prefix).stable_identity();
     if (with.consume == capture_mode::snapshot) return all.finite();
     return with.temporary_slot ? all.clear(MQB_ACKNOWLEDGES) : all.keeps_position();
+}
+
+sdk::promises consumer::promise(const mysql::capture_settings& settings) {
+    sdk::promises all;
+    all.acknowledges(sdk::settles::prefix).stable_identity();
+    return settings.consume == capture_mode::snapshot ? all.finite() : all.keeps_position();
 }
 
 void consumer::open() { source_->open(); }
@@ -70,8 +82,7 @@ void consumer::request_snapshot(sdk::operation<sdk::control_call>& call) {
         if (const sdk::json_value* const tables = request.find("tables"))
             for (const sdk::json_value& name : tables->items) names.push_back(name.text);
         try {
-            for (const std::string& name : engine->request(names))
-                append_json_string(scheduled.append(scheduled.empty() ? "" : ","), name);
+            for (const std::string& name : engine->request(names)) append_json_string(scheduled.append(scheduled.empty() ? "" : ","), name);
         } catch (const sdk::failure& error) {
             if (error.answer != sdk::status::rejected) throw;
             refusal = error;

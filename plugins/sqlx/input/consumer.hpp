@@ -1,7 +1,8 @@
-// The input of both endpoints, which reads through the source that the configuration selects.
+// The input of all endpoints, which reads through the source that the configuration selects.
 #pragma once
 
 #include "capture/settings.hpp"
+#include "mysql/settings.hpp"
 #include "source.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -13,9 +14,11 @@ class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with);
     consumer(const sdk::context& made, const capture_config& with);
+    consumer(const sdk::context& context, const mysql::capture_settings& settings);
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
     static sdk::promises promise(const capture_config& with);
+    static sdk::promises promise(const mysql::capture_settings& settings);
 
     sdk::status control(sdk::control_call& call);
 

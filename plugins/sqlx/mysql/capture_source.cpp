@@ -1,0 +1,309 @@
+#include "capture_source.hpp"
+
+#include "change_stream.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/broker/secrets.hpp>
+#include <mqb/sdk/source_metadata.hpp>
+
+#include <random>
+
+namespace mqb::sqlx::mysql {
+
+namespace {
+
+// The server keeps nothing for a reader, so the checkpoint is the only record of the position. `position_` outlives connections, and is
+// never behind the checkpoint. A first position is saved when connecting, and later ones only after the first receive, so that
+// `check --connect` cannot overwrite those of a running route.
+// While it is open, it has a stream and a snapshot engine; or only the engine, with `consume: snapshot`; or only a `loss_`.
+class capture_source final : public source, private snapshots::capture {
+public:
+    capture_source(const sdk::context& context, capture_settings settings)
+        : host_(context.host()), settings_(std::move(settings)), context_(context), guarantee_(context),
+          saved_position_(context_, settings_, "mysql_cdc:", position::parse),
+          saved_progress_(context_, settings_, "mysql_cdc_snapshot:", snapshots::validate_progress) {}
+
+    void open() override {
+        broker::reread_secrets(settings_);
+        try_servers(settings_,
+                    [&](const std::string& url) { session_ = std::make_unique<session>(host_, settings_, url, query_cancellation_); });
+        if (!was_open_) session_->tables.check();
+        backlog_.reset();
+        settled_end_ = backlog_.end();
+        must_rewind_ = false;
+        if (is_finite()) {
+            saved_progress_.save({});
+            start_snapshots(snapshots::history::fresh);
+        } else {
+            open_stream();
+        }
+        was_open_ = true;
+    }
+
+    void close() noexcept override {
+        if (stream_) position_ = stream_->ledger().settled();
+        try {
+            if (stream_ && is_receiving_ && !has_host_store()) {  // the host may have closed its store already
+                save_position();
+                snapshot_->save();
+            }
+        } catch (const std::exception& error) { host_.warning(error.what()); }
+        stream_.reset();
+        snapshot_.reset();
+        reader_.reset();
+        session_.reset();
+        drain_end_.reset();
+        loss_.clear();
+    }
+
+    void interrupt() noexcept override {
+        query_cancellation_.interrupt();
+        log_cancellation_.interrupt();
+        snapshot_cancellation_.interrupt();
+    }
+
+    // The query also notices a server that shuts down while the route does not read.
+    void serve() override {
+        if (snapshot_ && is_receiving_ && !must_rewind_) snapshot_->serve();
+        if (!stream_) return;
+        save_position_if_due();
+        if (checked_.is_due(std::chrono::seconds(2)) && session_->origin.log_end() < reader_->place())
+            throw sdk::disconnected("the server's binary log was reset");
+    }
+
+    pollfd watched() override { return stream_ && awaits_events_ ? reader_->watched() : pollfd{-1, 0, 0}; }
+
+    void try_permissions() override {
+        if (!loss_.empty()) host_.warning(loss_);
+        if (has_created_position_ && !is_receiving_) saved_position_.save({});
+    }
+
+    milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override {
+        if (must_rewind_) reopen();
+        if (!loss_.empty()) accept_loss();
+        if (!std::exchange(is_receiving_, true)) save_position();
+        const milliseconds pause = backlog_.size() == 0 ? fill(call) : milliseconds{};
+        backlog_.move_to(to, receipts, call);
+        return pause;
+    }
+
+    bool is_drained() override {
+        if (!snapshot_->is_read()) return false;
+        if (is_finite()) return true;
+        if (!drain_end_ || stream_->stopped_by() || !stream_->has_passed(*drain_end_)) return false;
+        save_position();
+        return true;
+    }
+
+    bool is_finite() const noexcept override { return settings_.consume == capture_mode::snapshot; }
+
+    bool record(const receipt& of) override {
+        if (!backlog_.is_current(of)) return false;
+        settled_end_ = of.number + 1;
+        has_unsaved_messages_ = true;
+        return true;
+    }
+
+    void give_back(const receipt& of) override {
+        if (!backlog_.is_current(of)) return;
+        backlog_.end_lane();
+        backlog_.reset();
+        must_rewind_ = true;
+    }
+
+    void flush() override {
+        if (stream_) stream_->ledger().settle(settled_end_);
+        if (snapshot_) snapshot_->settled(settled_end_);
+        save_position_if_due();
+    }
+
+    std::optional<std::string> lag() override {
+        if (!stream_) return {};
+        const log_coordinates place = std::max(reader_->place(), reader_->mark().place);
+        if (place.file.empty()) return {};
+        return sdk::join("{\"bytes\":", session_->origin.bytes_after(place), '}');
+    }
+
+    snapshots::engine* snapshot_engine() override { return stream_ ? snapshot_.get() : nullptr; }
+
+    // The progress of snapshots belongs to the position: `reset` removes both, and `set` keeps it.
+    sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override {
+        if (!saved_position_.checkpoint()) return {};
+        sdk::checkpoint_reports reports{saved_position_.checkpoint()->handle(request)};
+        const bool resets = request.action == sdk::checkpoint_action::reset;
+        sdk::checkpoint_report progress = saved_progress_.checkpoint().value().handle(resets ? request : sdk::checkpoint_request{});
+        if (!progress.problem.empty()) reports.push_back(std::move(progress));
+        return reports;
+    }
+
+private:
+    std::unique_ptr<connection> connect_for_snapshot(support::interrupter& cancellation) override {
+        return session_->connect(cancellation);
+    }
+
+    std::vector<snapshots::listed_table> list_tables() override {
+        std::vector<snapshots::listed_table> tables;
+        for (const table_name& name : session_->tables.list()) tables.push_back({{name.database, name.table}});
+        return tables;
+    }
+
+    std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override {
+        std::optional<catalog_table> current = session_->tables.inspect(database, {table.schema, table.name});
+        if (!current || !current->can_be_captured()) return {};
+        return snapshots::table_query{.definition = current->definition, .adjust = real_number_printer(current->definition)};
+    }
+
+    std::string load_progress() override { return saved_progress_.load(); }
+
+    void save_progress(const std::string& text) override { saved_progress_.save(text); }
+
+    void reopen() {
+        close();
+        open();
+    }
+
+    // The base class retries a failed reconnection for ever, so a loss that happens later is reported by take().
+    void open_stream() {
+        if (!was_open_) load_position();
+        try {
+            session_->require_history(position_, log_cancellation_);
+            renew_context();
+            const bool is_mariadb = session_->origin.is_mariadb();
+            reader_ = std::make_unique<transaction_reader>(session_->connect(log_cancellation_), is_mariadb, position_, *session_,
+                                                           context_.directory);
+        } catch (const history_lost& error) {
+            loss_ =
+                sdk::join("the binary log does not continue after '", position_.gtids.text(), "', so changes are missing: ", error.what());
+            if (!was_open_) require_acceptable_loss();
+            return;
+        }
+        session_->announce(position_.context->id);
+        if (is_fresh_) saved_progress_.save({});
+        if (is_fresh_ || is_receiving_) saved_position_.save(position_.text());
+        using enum snapshots::history;
+        const snapshots::history past = std::exchange(is_fresh_, false) ? fresh : unfinished;
+        start_snapshots(position_.has_rows ? finished : past);
+        stream_ = std::make_unique<change_stream>(host_, settings_, *session_, *reader_, encoder_.value(), *snapshot_, backlog_, position_);
+    }
+
+    void load_position() {
+        session_->origin.warn_of_unsafe_log(host_);
+        if (!saved_position_.checkpoint()) guarantee_.weakened("the position is not saved; set checkpoint_store or a state directory");
+        const std::string saved = saved_position_.load();
+        has_created_position_ = saved.empty();
+        is_fresh_ = saved.empty();
+        if (!saved.empty())
+            position_ = position::parse(saved);
+        else if (settings_.start_gtids)
+            position_ = position::parse(*settings_.start_gtids);
+        else
+            position_ = {session_->origin.executed()};
+    }
+
+    // Another server may have logged the same transactions in another order.
+    void renew_context() {
+        const std::string server_id = session_->origin.identity();
+        const std::string options =
+            sdk::join(settings_.message_count_signature(), ' ', session_->origin.default_database(), ' ', joined(settings_.tables, ","));
+        if (position_.context->server == server_id && position_.context->options == options) return;
+        if (position_.context->server != server_id) position_.mark = {};
+        std::random_device entropy;
+        const std::string id = sdk::join(server_id, '/', session_->origin.default_database(), '/', entropy(), entropy());
+        position_.context = std::make_shared<stream_context>(stream_context{id, server_id, options, position_.context->dropped});
+        position_.partial_messages = 0;
+    }
+
+    void start_snapshots(snapshots::history past) {
+        const auto kind = session_->origin.is_mariadb() ? events::server_kind::mariadb : events::server_kind::mysql;
+        const std::string& database = session_->origin.default_database();
+        const events::stream_identity stream{.server = kind,
+                                             .database = database,
+                                             .source = is_finite() ? database : position_.context->id,
+                                             .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source()};
+        const snapshots::settings options{.server = kind,
+                                          .past = past,
+                                          .copies_all = settings_.consume != capture_mode::capture_new,
+                                          .precedes_changes = is_finite() || settings_.initial_snapshot == "before_changes",
+                                          .start = position_.gtids.text()};
+        const events::encoder& encoder = encoder_.emplace(host_, settings_, stream, backlog_);
+        snapshot_ = snapshots::start_engine(host_, options, *this, encoder, backlog_, snapshot_cancellation_);
+    }
+
+    void require_acceptable_loss() const {
+        if (settings_.on_history_lost != "fail") return;
+        throw sdk::bad_config(loss_, "; to accept the gap, set on_history_lost: start_from_now, or run `mqbridge checkpoint reset ",
+                              context_.route, " ROUTE_FILE`");
+    }
+
+    void accept_loss() {
+        require_acceptable_loss();
+        position_ = {session_->origin.executed()};
+        is_fresh_ = true;
+        broker::report_gap(host_, loss_);
+        reopen();
+        if (!loss_.empty()) throw sdk::bad_config(loss_);
+    }
+
+    milliseconds fill(const sdk::receive_call& call) {
+        constexpr milliseconds snapshot_poll{10}, idle{100};
+        awaits_events_ = false;
+        if (is_finite()) return snapshot_->advance({UINT64_MAX}) ? milliseconds{} : snapshot_poll;
+        if (stream_->stopped_by()) {
+            if (settled_end_ == backlog_.end()) fail_at(*stream_->stopped_by());
+            return idle;
+        }
+        if (call.drains() && !drain_end_) drain_end_ = session_->origin.log_end();
+        if (stream_->is_between_transactions() && snapshot_->advance(stream_->point())) return {};
+        if (stream_->read(call.max_messages())) return {};
+        awaits_events_ = true;
+        return snapshot_->is_read() ? idle : snapshot_poll;
+    }
+
+    [[noreturn]] void fail_at(const change_stream::obstacle& obstacle) {
+        save_position();
+        throw sdk::bad_config(obstacle.description, ". The position is kept; to skip the transaction, run `mqbridge checkpoint set ",
+                              context_.route, " ROUTE_FILE --to ", obstacle.gtids_behind, '`');
+    }
+
+    bool has_host_store() const noexcept { return support::is_host_store(settings_.checkpoint_store); }
+
+    // Transactions without messages advance the position too, so that it does not expire while the captured tables are idle.
+    void save_position_if_due() {
+        const milliseconds busy_interval{has_host_store() ? 0 : 100}, idle_interval{5000};
+        if (saved_.is_due(has_unsaved_messages_ ? busy_interval : idle_interval)) save_position();
+    }
+
+    void save_position() {
+        if (stream_ && is_receiving_) saved_position_.save(stream_->ledger().settled().text());
+        has_unsaved_messages_ = false;
+    }
+
+    sdk::host_ref host_;
+    capture_settings settings_;
+    support::checkpoint_context context_;
+    broker::guarantee guarantee_;
+    saved_text saved_position_, saved_progress_;
+    support::interrupter query_cancellation_, log_cancellation_, snapshot_cancellation_;
+    position position_;
+    backlog backlog_;
+    std::unique_ptr<session> session_;
+    std::unique_ptr<transaction_reader> reader_;
+    std::optional<events::encoder> encoder_;
+    std::unique_ptr<snapshots::engine> snapshot_;
+    std::unique_ptr<change_stream> stream_;
+    std::string loss_;
+    std::optional<log_coordinates> drain_end_;
+    std::uint64_t settled_end_ = 0;
+    broker::pace saved_, checked_;
+    bool is_fresh_ = false;  // `position_` begins a stream, and is not saved yet
+    bool has_created_position_ = false, was_open_ = false, is_receiving_ = false;
+    bool must_rewind_ = false, awaits_events_ = false, has_unsaved_messages_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<source> make_capture_source(const sdk::context& context, const capture_settings& settings) {
+    return std::make_unique<capture_source>(context, settings);
+}
+
+}  // namespace mqb::sqlx::mysql

@@ -1,0 +1,177 @@
+#include "change_stream.hpp"
+
+#include "binlog/scalars.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+
+namespace mqb::sqlx::mysql {
+
+namespace {
+
+// `cdc.position` is the number of a transaction, followed by `c` and the number of a change, or by `s` for snapshot rows after it.
+constexpr std::size_t transaction_digits = 15, change_digits = 12;
+
+}  // namespace
+
+change_stream::change_stream(sdk::host_ref host, const capture_settings& settings, session& link, transaction_reader& reader,
+                             events::encoder& encoder, snapshots::engine& snapshot, backlog& messages, const position& start)
+    : host_(host), session_(link), reader_(reader), encoder_(encoder), snapshot_(snapshot), backlog_(messages),
+      schema_changes_(host, settings, snapshot), reached_(start), ledger_(start, messages.end()) {}
+
+snapshots::stream_point change_stream::point() const {
+    snapshots::stream_point here{reader_.place().offset, reader_.place().file, reached_.gtids.text(), gtid_};
+    binlog::append_integer(here.order, reached_.transactions, transaction_digits);
+    here.order += 's';
+    return here;
+}
+
+bool change_stream::read(std::size_t max_messages) {
+    constexpr std::size_t max_bytes = 2 << 20, max_steps = 10'000;
+    try {
+        for (std::size_t steps = 0; steps < max_steps && backlog_.size() < max_messages && backlog_.bytes() < max_bytes; ++steps) {
+            if (!step()) return false;
+            if (is_between_transactions() && snapshot_.is_due(reader_.place().file, reader_.place().offset)) break;
+        }
+    } catch (const binlog::unreadable& error) { stop_at(error); }
+    return true;
+}
+
+bool change_stream::step() {
+    if (!transaction_) {
+        if (!reader_.read_event(transaction_)) return false;
+        if (transaction_) begin_transaction(*transaction_);
+        return true;
+    }
+    if (rows_ && rows_->next(before_, after_)) {
+        encode_row();
+        return true;
+    }
+    rows_.reset();
+    const std::optional<binlog::event> next = transaction_->rows.next();
+    if (!next)
+        end_transaction();
+    else if (next->type == binlog::event_type::table_map)
+        use_table_map(next->body);
+    else
+        begin_rows(*next);
+    return true;
+}
+
+// The server can only send a transaction as a whole, so the messages that were settled before a restart are dropped here.
+void change_stream::begin_transaction(const binlog::transaction& current) {
+    gtid_ = current.start.id.text();
+    changes_ = 0;
+    origin_ = {.text = gtid_,
+               .time_us = current.start.time_us,
+               .offset = current.first_event.offset(),
+               .file = reader_.place().file,
+               .server_id = current.first_event.server_id};
+    if (reached_.partial_gtid != gtid_) reached_.partial_messages = 0;
+    reached_.partial_gtid = gtid_;
+    reached_.mark = reader_.mark();
+    ledger_.add(reached_, backlog_.end(), true);
+    backlog_.skip(reached_.partial_messages);
+    encoder_.begin_transaction();
+    if (!current.effects.empty()) follow_definitions(current);
+    if (current.result == binlog::outcome::xa_committed)
+        broker::report_gap(host_, sdk::join("the XA transaction that ", gtid_, " commits was prepared before the capture began, so its ",
+                                            "changes are missing; `mqbridge snapshot` reads the current rows"));
+}
+
+void change_stream::follow_definitions(const binlog::transaction& current) {
+    auto context = std::make_shared<stream_context>(*reached_.context);
+    for (const binlog::table_effect& change : current.effects) {
+        const table_name name = session_.tables.folded(change.name);
+        tables_.erase(name);
+        if (change.what == binlog::effect::truncated) encode_truncate(name);
+        if (change.what == binlog::effect::altered) session_.tables.inspect(*session_.database, name);  // it may have a new cascade
+        schema_changes_.follow({name, change.what}, *context);
+    }
+    reached_.context = std::move(context);
+}
+
+void change_stream::end_transaction() {
+    reached_.gtids.add(transaction_.value().start.id);
+    reached_.xa_gtids = reader_.xa_gtids();
+    reached_.partial_messages = 0;
+    ++reached_.transactions;
+    ledger_.add(reached_, backlog_.end(), false);
+    backlog_.skip(0);
+    mapped_.clear();
+    transaction_.reset();
+}
+
+void change_stream::use_table_map(std::string_view body) {
+    constexpr std::size_t max_known_tables = 4096, id_and_flags_size = 8;
+    if (tables_.size() > max_known_tables) tables_.clear();
+    const table_name name = binlog::table_map::parse_name(body);
+    const std::string_view map_bytes = body.substr(id_and_flags_size);
+    std::shared_ptr<known_table>& table = tables_[name];
+    if (!table || table->map_bytes != map_bytes) {
+        const std::optional<catalog_table> current = session_.tables.inspect(*session_.database, name);
+        if (!current)
+            session_.tables.warn_once(name.text() +
+                                      " no longer exists, so its BOOLEAN values and MariaDB's own types are delivered as stored");
+        streamed_table layout(binlog::table_map::parse(body, session_.origin.is_mariadb()),
+                              current ? current->definition : events::table_definition{}, session_.collations);
+        table = std::make_shared<known_table>(known_table{std::string(map_bytes), std::move(layout)});
+        if (!current || current->can_be_captured()) table->encoder = encoder_.prepare(table->layout.definition());
+    }
+    mapped_[binlog::table_id(body)] = table;
+}
+
+void change_stream::begin_rows(const binlog::event& source) {
+    table_ = mapped_[binlog::table_id(source.body)].get();
+    binlog::require_valid(table_ != nullptr, "table id");
+    if (table_->encoder) rows_.emplace(source, table_->layout.map());
+    const bool was_prepared_earlier = !transaction_.value().xa_id.empty();
+    if (source.end_offset != 0 && !was_prepared_earlier) origin_.offset = source.offset();
+    origin_.row = 0;
+    ignores_foreign_keys_ = binlog::ignores_foreign_keys(source);
+}
+
+void change_stream::encode_row() {
+    events::change change{.before = table_->layout.convert(before_), .after = table_->layout.convert(after_)};
+    if (!change.before.empty()) change.what = change.after.empty() ? events::operation::remove : events::operation::update;
+    encode(*table_->encoder, change);
+    ++origin_.row;
+}
+
+void change_stream::encode_truncate(const table_name& name) {
+    const std::optional<catalog_table> current = session_.tables.inspect(*session_.database, name);
+    const auto table = encoder_.prepare(current ? current->definition : events::table_definition{name.database, name.table});
+    ignores_foreign_keys_ = true;  // a truncate never cascades
+    encode(*table, {events::operation::truncate});
+}
+
+void change_stream::encode(events::table_encoder& table, events::change change) {
+    order_.clear();
+    binlog::append_integer(order_, reached_.transactions + 1, transaction_digits);
+    order_ += 'c';
+    binlog::append_integer(order_, changes_++, change_digits);
+    change.position = origin_;
+    change.position.order = order_;
+    change.metadata = snapshot_.observe(table.table(), change);
+    if (ignores_foreign_keys_) {
+        metadata_.clear();
+        metadata_.text("mysql.foreign_key_checks", "false").append(change.metadata);
+        change.metadata = metadata_.view();
+    }
+    table.add(change);
+}
+
+void change_stream::stop_at(const binlog::unreadable& error) {
+    const std::optional<binlog::transaction>& current = transaction_ ? transaction_ : reader_.incomplete();
+    const log_coordinates& place = reader_.place();
+    if (!current) {
+        obstacle_ = {sdk::join("cannot read the binary log at ", place.file, ':', place.offset, ": ", error.what()), "GTID_SET"};
+        return;
+    }
+    binlog::gtid_set behind = reached_.gtids;
+    behind.add(current->start.id);
+    obstacle_ = {sdk::join("cannot capture the transaction ", current->start.id.text(), " at ", place.file, ':',
+                           current->first_event.offset(), ": ", error.what()),
+                 behind.text()};
+}
+
+}  // namespace mqb::sqlx::mysql

@@ -1,0 +1,50 @@
+#include "schema_changes.hpp"
+
+#include <mqb/sdk/broker/guarantee.hpp>
+
+namespace mqb::sqlx::mysql {
+
+void schema_changes::follow(const binlog::table_effect& change, stream_context& context) const {
+    using enum binlog::effect;
+    constexpr std::size_t max_remembered_tables = 1000;
+    const std::string name = change.name.table.empty() ? "the database " + change.name.database : change.name.text();
+    switch (change.what) {
+        case column_dropped: return warn_unless_failing("a column of " + name + " was dropped; a copy keeps its values");
+        case key_changed: return stop_unless_warning("the primary key of " + name + " was changed");
+        case rows_removed: return stop_unless_warning("ALTER TABLE has removed or exchanged rows of " + name + " without logging them");
+        case rewritten:
+            if (policy_ == "snapshot") return snapshot_.read_again({change.name.database, change.name.table});
+            return warn_unless_failing("ALTER TABLE may have changed rows of " + name +
+                                       " without logging them; `mqbridge snapshot` reads them");
+        case dropped:
+            if (context.dropped.size() >= max_remembered_tables) context.dropped.erase(context.dropped.begin());
+            context.dropped.push_back(change.name.text());
+            return warn_unless_failing(name + " was dropped or renamed; a copy keeps its rows");
+        case created:
+        case created_if_missing:
+        case moved_in: return follow_new_table(change, context);
+        default: return;
+    }
+}
+
+void schema_changes::follow_new_table(const binlog::table_effect& change, stream_context& context) const {
+    const table_id table{change.name.database, change.name.table};
+    const std::size_t predecessors = std::erase(context.dropped, change.name.text()) + std::erase(context.dropped, table.schema + '.');
+    if (predecessors > 0) stop_unless_warning(change.name.text() + " was replaced by another table; a copy keeps the rows of the old one");
+    if (change.what == binlog::effect::created) snapshot_.created(table);
+    if (change.what != binlog::effect::moved_in) return;
+    if (copies_all_ || policy_ == "snapshot") return snapshot_.read_again(table);
+    warn_unless_failing("a table was renamed to " + change.name.text() + "; `mqbridge snapshot` reads its rows");
+}
+
+void schema_changes::warn_unless_failing(const std::string& description) const {
+    if (policy_ == "fail") return stop_unless_warning(description);
+    host_.warning(description);
+}
+
+void schema_changes::stop_unless_warning(const std::string& description) const {
+    if (policy_ != "warn") throw binlog::unreadable(description + "; correct the copy, and continue with on_schema_change: warn");
+    broker::report_gap(host_, description);
+}
+
+}  // namespace mqb::sqlx::mysql

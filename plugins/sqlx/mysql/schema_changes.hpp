@@ -1,0 +1,30 @@
+// Applies `on_schema_change` to statements that change rows without logging them.
+#pragma once
+
+#include "binlog/logged_statement.hpp"
+#include "position.hpp"
+#include "snapshot/engine.hpp"
+
+namespace mqb::sqlx::mysql {
+
+class schema_changes {
+public:
+    schema_changes(sdk::host_ref host, const capture_settings& settings, snapshots::engine& snapshot)
+        : host_(host), snapshot_(snapshot), policy_(settings.schema_change_policy()),
+          copies_all_(settings.consume == capture_mode::capture_all) {}
+
+    // Throws binlog::unreadable if the route must stop.
+    void follow(const binlog::table_effect& change, stream_context& context) const;
+
+private:
+    void follow_new_table(const binlog::table_effect& change, stream_context& context) const;
+    void warn_unless_failing(const std::string& description) const;
+    void stop_unless_warning(const std::string& description) const;
+
+    sdk::host_ref host_;
+    snapshots::engine& snapshot_;
+    std::string policy_;
+    bool copies_all_;
+};
+
+}  // namespace mqb::sqlx::mysql

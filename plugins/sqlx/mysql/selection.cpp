@@ -1,0 +1,92 @@
+#include "selection.hpp"
+
+#include <mysqld_error.h>
+
+namespace mqb::sqlx::mysql {
+
+selection::selection(sdk::host_ref host, const capture_settings& settings, const server& origin, connection& database)
+    : host_(host), settings_(settings), database_(database), is_mariadb_(origin.is_mariadb()), folds_names_(origin.folds_table_names()) {
+    for (const std::string& text : settings.listed_tables()) {
+        const std::size_t dot = text.find('.');
+        const table_name pattern =
+            folded({dot == std::string::npos ? origin.default_database() : text.substr(0, dot), text.substr(dot + 1)});
+        patterns_.insert(pattern);
+        if (!selects({pattern.database, {}})) databases_.push_back(pattern.database);
+    }
+}
+
+table_name selection::folded(const table_name& name) const {
+    return folds_names_ ? table_name{lower_case(name.database), lower_case(name.table)} : name;
+}
+
+// Capturing the table of a checkpoint store would turn each saved position into another change.
+bool selection::selects(const table_name& name) const {
+    const table_name stored = folded(name);
+    if (stored.table.empty()) return std::ranges::count(databases_, stored.database) > 0;
+    if (patterns_.contains(stored)) return true;
+    return patterns_.contains({stored.database, "*"}) && !stored.table.starts_with("mqb_checkpoints_");
+}
+
+std::vector<table_name> selection::list_where(std::string_view condition) const {
+    std::vector<table_name> tables;
+    for (const std::string& name : databases_) {
+        statement query = database_.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = ");
+        for (const auto& row : database_.rows(query << value{type::text, name} << " AND " << condition))
+            if (selects({name, row.at(0)})) tables.push_back({name, row[0]});
+    }
+    return tables;
+}
+
+// The catalog omits tables that the user may not read. The server checks privileges before it looks for a table, so the name * tests
+// those on the whole database.
+void selection::require_readable(const table_name& pattern) const {
+    try {
+        database_.rows(database_.sql(sdk::join("SELECT * FROM ", sql_name(pattern), " LIMIT 0")));
+    } catch (const sql_error& error) {
+        if (has_code(error, ER_TABLEACCESS_DENIED_ERROR) || has_code(error, ER_COLUMNACCESS_DENIED_ERROR))
+            throw sdk::bad_config("the user may not read all captured tables; grant SELECT ON ", pattern.text(), ", or change `tables`");
+        if (!has_code(error, ER_NO_SUCH_TABLE) && !has_code(error, ER_BAD_DB_ERROR)) throw;
+    }
+}
+
+void selection::check() {
+    const std::vector<table_name> existing = list_where("table_type <> 'VIEW'");
+    for (const table_name& pattern : patterns_) {
+        require_readable(pattern);
+        const auto matches = [&](const table_name& name) {
+            return pattern.table == "*" ? name.database == pattern.database : folded(name) == pattern;
+        };
+        if (std::ranges::any_of(existing, matches)) continue;
+        if (settings_.consume == capture_mode::snapshot) throw sdk::bad_config("tables: there is no table ", pattern.text());
+        warn_once(sdk::join("there is no table ", pattern.text(), "; it will be captured once it is created"));
+    }
+    for (const table_name& name : existing) inspect(database_, name);
+}
+
+std::optional<catalog_table> selection::inspect(connection& session, const table_name& name) {
+    std::optional<catalog_table> table = read_catalog(session, is_mariadb_, name);
+    if (table) warn_of_limits(name, *table);
+    return table;
+}
+
+void selection::warn_of_limits(const table_name& name, const catalog_table& table) {
+    if (!table.can_be_captured()) return warn_once(sdk::join(name.text(), " is not captured, because its type is ", table.table_type));
+    if (table.engine != "InnoDB" && settings_.consume != capture_mode::capture_new)
+        warn_once(
+            sdk::join(name.text(), " uses ", table.engine, " instead of InnoDB, so its snapshot is exact only while it is not written"));
+    if (settings_.consume == capture_mode::snapshot) return;
+    if (table.definition.key.empty())
+        warn_once(name.text() + " has no primary key, so its changes have no key and its snapshot cannot resume; add one");
+    for (const events::cascading_key& key : table.definition.foreign_keys)
+        warn_once(sdk::join("the server does not log changes that cascade from ", key.schema, '.', key.table, " to ", name.text(),
+                            " (ON UPDATE ", key.on_update, " ON DELETE ", key.on_delete,
+                            "); a mirror needs both tables and the same foreign key"));
+}
+
+void selection::warn_once(const std::string& text) {
+    constexpr std::size_t max_remembered = 10'000;
+    if (warnings_.size() == max_remembered) warnings_.clear();
+    if (warnings_.insert(text).second) host_.warning(text);
+}
+
+}  // namespace mqb::sqlx::mysql

@@ -1,0 +1,45 @@
+// The tables that the option `tables` selects. Errors: as for connection.
+#pragma once
+
+#include "catalog.hpp"
+#include "server.hpp"
+#include "settings.hpp"
+
+#include <set>
+
+namespace mqb::sqlx::mysql {
+
+class selection {
+public:
+    // The references must outlive it.
+    selection(sdk::host_ref host, const capture_settings& settings, const server& origin, connection& database);
+
+    // For a name without a table: whether any table of the database is selected.
+    bool selects(const table_name& name) const;
+    // The name as the server stores it.
+    table_name folded(const table_name& name) const;
+    const std::vector<std::string>& databases() const noexcept { return databases_; }
+    // The existing tables that can be captured.
+    std::vector<table_name> list() const { return list_where("table_type = 'BASE TABLE'"); }
+
+    // Throws bad_config for a missing privilege, and warns of everything that the capture leaves out.
+    void check();
+    // Reads the catalog, and warns once of what the capture leaves out of this table.
+    std::optional<catalog_table> inspect(connection& session, const table_name& name);
+    void warn_once(const std::string& text);
+
+private:
+    std::vector<table_name> list_where(std::string_view condition) const;
+    void require_readable(const table_name& pattern) const;
+    void warn_of_limits(const table_name& name, const catalog_table& table);
+
+    sdk::host_ref host_;
+    const capture_settings& settings_;
+    connection& database_;
+    std::set<table_name> patterns_;  // the table may be *
+    std::vector<std::string> databases_;
+    std::set<std::string> warnings_;
+    bool is_mariadb_, folds_names_;
+};
+
+}  // namespace mqb::sqlx::mysql

@@ -1,0 +1,77 @@
+// The options of the mysql_cdc endpoint.
+#pragma once
+
+#include "config.hpp"
+#include "events/options.hpp"
+
+namespace mqb::sqlx::mysql {
+
+struct capture_settings : server_settings, events::format_settings {
+    std::vector<std::string> tables;
+    std::string initial_snapshot, on_history_lost;
+    std::optional<std::string> cursor_id, start_gtids, on_schema_change;
+    std::optional<sdk::json_value> checkpoint_store;
+    capture_mode consume = capture_mode::capture_new;
+
+    static constexpr auto options() {
+        using sdk::option;
+        using self = capture_settings;
+        constexpr std::string_view needs_log = R"([{"with":{"consume":"snapshot"},"text":"has no effect with consume: snapshot"}])";
+        return sdk::options(
+                   option("url", &self::url).required().not_empty().uri_driver().address("server").doc("A `mysql://` or `mariadb://` URL."),
+                   option("tables", &self::tables)
+                       .by_default_json("[]")
+                       .doc("The tables to capture, as `NAME`, `DATABASE.NAME` or `DATABASE.*`. The default is all tables of the URL's "
+                            "database."),
+                   option("consume", &self::consume)
+                       .by_default("capture_new")
+                       .value("capture_new", capture_mode::capture_new)
+                       .value("capture_all", capture_mode::capture_all)
+                       .value("snapshot", capture_mode::snapshot)
+                       .doc("`capture_new` reads the changes since the route's first start. `capture_all` also reads the existing rows. "
+                            "`snapshot` reads only those, without the binary log, and ends."),
+                   option("initial_snapshot", &self::initial_snapshot)
+                       .by_default("beside_changes")
+                       .value("beside_changes")
+                       .value("before_changes")
+                       .warns(R"([{"without":["consume"],"text":"has no effect without consume: capture_all"},)"
+                              R"({"with":{"consume":"capture_new"},"text":"has no effect without consume: capture_all"}])")
+                       .doc("Whether changes are delivered while `capture_all` reads the existing rows, or wait for them."),
+                   option("start_gtids", &self::start_gtids)
+                       .warns(needs_log)
+                       .doc("The GTID set after which the first run starts, without a snapshot, such as `gtids` of Debezium's offset. A "
+                            "saved position takes precedence."),
+                   option("on_history_lost", &self::on_history_lost)
+                       .by_default("fail")
+                       .value("fail")
+                       .value("start_from_now")
+                       .warns(needs_log)
+                       .doc("What happens if the binary log no longer continues the saved position. `start_from_now` accepts the gap."),
+                   option("on_schema_change", &self::on_schema_change)
+                       .value("snapshot")
+                       .value("warn")
+                       .value("fail")
+                       .warns(needs_log)
+                       .doc("What happens if a statement such as `ALTER TABLE` changes rows without logging them. `snapshot` reads the "
+                            "table again, and is the default with `capture_all` and `column_types`. Otherwise the default is `warn`."),
+                   option("cursor_id", &self::cursor_id)
+                       .not_empty()
+                       .warns(needs_log)
+                       .doc("The name of the entries in `checkpoint_store`. The default is the route's name."),
+                   option("checkpoint_store", &self::checkpoint_store)
+                       .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
+                       .not_empty()
+                       .warns(needs_log)
+                       .doc("The file or store that holds the position and the progress of snapshots. The default is in the state "
+                            "directory.")) +
+               mysql_format_options() + server_options() + source_options();
+    }
+
+    // Throws bad_config.
+    void check(std::uint32_t side) const;
+    // An element of `tables` may hold several names, separated by commas.
+    std::vector<std::string> listed_tables() const;
+    std::string schema_change_policy() const;
+};
+
+}  // namespace mqb::sqlx::mysql
