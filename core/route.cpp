@@ -37,6 +37,10 @@ void route::resume() { running_->resume(); }
 void route::abandon(std::string cause) { running_->abandon(std::move(cause)); }
 void route::set_blocked(std::string cause) { running_->set_blocked(std::move(cause)); }
 void route::ask_lag(std::function<void()> told) { running_->ask_lag(std::move(told)); }
+
+void route::control_input(std::string name, std::string request, control_callback done) {
+    running_->control_input(std::move(name), std::move(request), std::move(done));
+}
 route_snapshot route::snapshot() const { return running_->snapshot(); }
 const route_definition& route::definition() const noexcept { return running_->definition(); }
 

@@ -171,7 +171,13 @@ struct route_environment {
     [[nodiscard]] std::unique_ptr<timers> clock_for(mailbox& box) const;
 };
 
-// start once. stop, pause, resume, abandon, snapshot, set_blocked, ask_lag: any thread.
+struct control_outcome {
+    status answer = status::retry;
+    std::string text = {};  // the JSON response, or the reason for any other answer
+};
+using control_callback = std::function<void(const control_outcome&)>;
+
+// start once. stop, pause, resume, abandon, snapshot, set_blocked, ask_lag, control_input: any thread.
 class route {
 public:
     route(route_definition definition, const route_environment& in);
@@ -195,6 +201,9 @@ public:
     // Asks the source how much waits there. `told` is called once, in here or from the route's side: snapshot() has the answer then, or
     // none where the source does not tell, is not connected, or the route ends. A source that answers late keeps `told` waiting.
     void ask_lag(std::function<void()> told);
+    // Sends a control to the input. `done` is called once, like `told`. The answer is `retry` if the input is not connected, is busy with
+    // an earlier request, or stops first.
+    void control_input(std::string name, std::string request, control_callback done);
 
     [[nodiscard]] route_snapshot snapshot() const;
     [[nodiscard]] const route_definition& definition() const noexcept;

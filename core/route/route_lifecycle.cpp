@@ -260,6 +260,7 @@ void running_route::look_at_requests() {
     check_fence();
     if (stop_requested_ && !stopping_ && !begins_emptying()) begin_stopping();
     if (lag_requested_.exchange(false)) ask_the_source();
+    if (input_control_.is_due.exchange(false) && !stopping_) send_input_control();
     const bool wanted = pause_requested_.load(std::memory_order_relaxed);
     if (wanted == paused_ || stopping_) return;
     if (wanted) return pause_for("paused");
@@ -590,6 +591,7 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     stopping_ = true;
     input_->book->stop_presenting();
     answer_lag(std::nullopt);
+    complete_input_control({});
     if (startup_.pending) clock_.cancel(startup_);
     if (dead_letter_timer_.pending) clock_.cancel(dead_letter_timer_);
     while (!is_too_late_ && (receive_.pending || under_way_ != 0 || !ready_.empty() || queued_ != 0 || is_flush_pending())) {
@@ -1009,6 +1011,39 @@ void running_route::answer_lag(std::optional<source_lag> now) {
         if (stopping_) answers_lag_ = false;
     }
     for (const auto& told : askers) told();
+}
+
+void running_route::control_input(std::string name, std::string request, control_callback done) {
+    {
+        const std::lock_guard lock{mutex_};
+        if (answers_lag_ && !input_control_.requester) {
+            input_control_.id = std::move(name);
+            input_control_.request = std::move(request);
+            input_control_.requester = std::exchange(done, nullptr);
+        }
+    }
+    if (done) return done({});
+    input_control_.is_due = true;
+    if (!wake_.posted.exchange(true)) box_.put(wake_);
+}
+
+void running_route::send_input_control() {
+    input_control_.self = this;
+    input_control_.done = [](call& ended, status answer) noexcept {
+        auto& control = static_cast<input_control&>(ended);
+        control.self->complete_input_control({answer, answer == status::ok ? control.answer : std::string{control.texts.best(whole_call)}});
+    };
+    input_control_.answer.clear();
+    input_control_.texts.clear();
+    const status answer = input_->book->control(input_control_);
+    if (answer != status::pending) input_control_.done(input_control_, answer);
+}
+
+void running_route::complete_input_control(const control_outcome& outcome) {
+    std::unique_lock lock{mutex_};
+    const control_callback requester = std::exchange(input_control_.requester, nullptr);
+    lock.unlock();
+    if (requester) requester(outcome);
 }
 
 }  // namespace mqb::core

@@ -63,6 +63,7 @@ public:
     void abandon(std::string cause);
     void set_blocked(std::string cause);
     void ask_lag(std::function<void()> told);
+    void control_input(std::string name, std::string request, control_callback done);
     [[nodiscard]] route_snapshot snapshot() const;
     [[nodiscard]] const route_definition& definition() const noexcept { return definition_; }
 
@@ -85,6 +86,11 @@ private:
     };
     struct wake_up : mail {
         std::atomic<bool> posted{false};
+    };
+    struct input_control : control_call {
+        running_route* self = nullptr;
+        control_callback requester;  // under mutex_; the call is in use while it is set
+        std::atomic<bool> is_due{false};
     };
     struct lag_question : control_call {
         running_route* self = nullptr;
@@ -173,6 +179,10 @@ private:
     void ask_the_source();
     void lag_told(status answer);
     void answer_lag(std::optional<source_lag> now);
+
+    // An operator's control (route_lifecycle.cpp)
+    void send_input_control();
+    void complete_input_control(const control_outcome& outcome);
 
     // Sending (route_flow.cpp)
     bool send_next();
@@ -306,6 +316,7 @@ private:
     std::atomic<bool> pause_requested_{false};
     std::atomic<bool> lag_requested_{false};
     lag_question lag_question_;
+    input_control input_control_;
     last_word last_word_;     // to the output; with connect_only to either end
     control_call stop_word_;  // to an input that is emptied
     bool paused_ = false;

@@ -57,6 +57,7 @@ add_library(mqb_host STATIC
     commands/state_option.cpp
     commands/state_place.cpp
     commands/status.cpp
+    commands/snapshot.cpp
     commands/tap.cpp
     commands/top.cpp
     completion/bash.cpp

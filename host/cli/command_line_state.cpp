@@ -125,6 +125,11 @@ void add_live_commands(CLI::App& app, state_words& into) {
         ->allow_extra_args(false);
     reload.add_flag("--json", into.reload.json, for_scripts);
     add_place(reload, into.reload.place, "Route files of the host; their state_dir applies unless --state-dir is given");
+    CLI::App& snapshot = add_command(app, "snapshot", "Make a running change capture read the rows of its tables again",
+                                     "mqbridge snapshot mirror --table orders");
+    snapshot.add_option("route", into.snapshot.route, "Name of the route")->required()->type_name("ROUTE");
+    snapshot.add_option("--table", into.snapshot.tables, "Read only this table (repeatable)")->type_name("TABLE")->allow_extra_args(false);
+    add_place(snapshot, into.snapshot.place);
     CLI::App& top = add_command(app, "top", "Show the rates, lag and latency of the routes of a running host", "mqbridge top --interval 2");
     top.add_option("--interval", into.top.interval, "Time between updates (default: 1)")
         ->type_name("SECONDS")
@@ -223,6 +228,7 @@ std::optional<int> run_state_command(const CLI::App& app, state_words& given) {
     if (app.got_subcommand("pause")) return pause(given.pause);
     if (app.got_subcommand("resume")) return resume(given.resume);
     if (app.got_subcommand("reload")) return reload(given.reload);
+    if (app.got_subcommand("snapshot")) return request_snapshot(given.snapshot);
     if (app.got_subcommand("top")) {
         given.top.routes = take_plain_words(given.top.place.files);
         return top(given.top);

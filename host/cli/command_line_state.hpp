@@ -1,5 +1,5 @@
 // command_line_state: the words that are about a state directory and the host that runs on it: status, pause, resume, reload, top,
-// tap, dlq, checkpoint.
+// tap, snapshot, dlq, checkpoint.
 #pragma once
 
 #include "host/cli/commands/checkpoint.hpp"
@@ -25,6 +25,7 @@ struct state_words {
     pause_options pause;
     pause_options resume;
     reload_options reload;
+    snapshot_options snapshot;
     top_options top;
     tap_options tap;
     place_options letters;  // of every word behind dlq

@@ -101,6 +101,26 @@ bool handle_letter_request(letter_queries& letters, const json::object& request,
     return true;
 }
 
+// Keeps only the member `tables`, and only its strings.
+json::object table_list(const json::object& message) {
+    json::array tables;
+    for (const std::string& table : strings_at<std::vector<std::string>>(message, "tables")) tables.emplace_back(table);
+    return {{"tables", std::move(tables)}};
+}
+
+std::string snapshot_response(const std::string& route, const core::control_outcome& outcome, const scrubber& clean) {
+    if (outcome.answer == core::status::ok) {
+        boost::system::error_code malformed;
+        const json::value response = json::parse(outcome.text, malformed);
+        return json::serialize(table_list(response.is_object() ? response.get_object() : json::object{}));
+    }
+    const std::string input = "the input of route \"" + route + '"';
+    std::string reason = outcome.text;
+    if (outcome.answer == core::status::unsupported) reason = input + " takes no snapshots on request";
+    if (reason.empty()) reason = input + " is not connected or is busy; try again";
+    return "{\"error\":" + json_string(clean.clean(reason)) + '}';
+}
+
 }  // namespace
 
 std::string status_request() { return R"({"do":"status"})"; }
@@ -187,6 +207,11 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
         if (all_.is_stopping()) return refuse("the host is stopping"), nullptr;
         reloads_.reload({strings_at<std::set<std::string>>(asked, "restart"), strings_at<std::vector<std::string>>(asked, "files"),
                          [give](const reload_outcome& outcome) { give(outcome_json(outcome)); }});
+        return nullptr;
+    }
+    if (what == "snapshot") {
+        all_.control_input(route, what, json::serialize(table_list(asked)),
+                           [this, route, give](const core::control_outcome& outcome) { give(snapshot_response(route, outcome, clean_)); });
         return nullptr;
     }
     if (what == "replay") {

@@ -1,4 +1,4 @@
-// The commands reload, top and tap. Each returns the exit code.
+// The commands reload, snapshot, top and tap. Each returns the exit code.
 #pragma once
 
 #include "host/cli/commands/state_place.hpp"
@@ -11,6 +11,13 @@ struct reload_options {
     bool json = false;
 };
 [[nodiscard]] int reload(const reload_options& options);
+
+struct snapshot_options {
+    place_options place;
+    std::string route;
+    std::vector<std::string> tables;  // empty: all
+};
+[[nodiscard]] int request_snapshot(const snapshot_options& options);
 
 struct top_options {
     place_options place;

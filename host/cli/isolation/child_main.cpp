@@ -167,7 +167,18 @@ private:
         if (next.lag_questions != command_.lag_questions)
             route_->ask_lag(
                 [this, number = next.lag_questions] { update([&] { status_.lag_answers = std::max(status_.lag_answers, number); }); });
+        if (next.controls != command_.controls) control_input(next);
         command_ = next;
+    }
+
+    void control_input(const child_command& command) {
+        const auto report = [this, number = command.controls](const core::control_outcome& outcome) {
+            update([&] {
+                status_.controls = number;
+                status_.control = outcome;
+            });
+        };
+        route_->control_input(command.control_name, command.control_request, report);
     }
 
     child_status current_status() {

@@ -75,6 +75,7 @@ void isolated_run::spawn() {
     log_.write_uncollapsed(core::log_level::info, name_, "", fmt::format("runs in process {}", next.process->id()));
     next.process->listen([this](std::string_view line) { on_line(line); }, [this] { current_->is_closed = true, schedule(1ms); });
     order_.command.lag_questions = 0;
+    order_.command.controls = 0;
     order_.secret_files = config::rotated_secrets::of_process().paths();
     send_command();
     ticked_ = clock::now();
@@ -123,6 +124,7 @@ void isolated_run::on_line(std::string_view line) try {
     monitor_->probes().tap.relay(now.status.samples);
     collect_metrics();
     if (now.status.lag_answers == order_.command.lag_questions) answer_lags();
+    if (now.status.controls == order_.command.controls) complete_control(now.status.control);
 } catch (const std::exception&) {
     current_->killed_for = "a plugin has written to the connection with the host";
     current_->process->kill();
@@ -216,6 +218,7 @@ void isolated_run::on_exit(const std::string& how) {
     earlier_.needs_operator = seen.needs_operator;
     current_.reset();
     answer_lags();
+    complete_control({});
     if (!has_ended) return on_crash(cause, has_progressed);
     if (seen.state != route_state::stopped || order_.command.is_stopping) return rest(seen.state, std::move(seen.cause));
     // The child took its lease for lost. If the supervisor agrees, it stops this run.
@@ -278,6 +281,7 @@ void isolated_run::abandon(std::string cause) {
     current_.reset();
     on_ended_ = nullptr;
     answer_lags();
+    complete_control({});
     rest(route_state::failed, std::move(cause));
 }
 
@@ -287,6 +291,19 @@ void isolated_run::ask_lag(std::function<void()> told) {
     lag_waiters_.push_back(std::move(told));
     ++order_.command.lag_questions;
     send_command();
+}
+
+void isolated_run::control_input(std::string name, std::string request, core::control_callback done) {
+    if (!current_ || control_requester_) return done({});
+    control_requester_ = std::move(done);
+    order_.command.control_name = std::move(name);
+    order_.command.control_request = std::move(request);
+    ++order_.command.controls;
+    send_command();
+}
+
+void isolated_run::complete_control(const core::control_outcome& outcome) {
+    if (const auto requester = std::exchange(control_requester_, nullptr)) requester(outcome);
 }
 
 void isolated_run::answer_lags() {

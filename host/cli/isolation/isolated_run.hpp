@@ -36,6 +36,7 @@ public:
     void resume() override;
     void abandon(std::string cause) override;
     void ask_lag(std::function<void()> told) override;
+    void control_input(std::string name, std::string request, core::control_callback done) override;
     [[nodiscard]] core::route_snapshot snapshot() const override;
     void complete(route_report& report) const override;
 
@@ -54,6 +55,7 @@ private:
     void on_crash(const std::string& cause, bool has_progressed);
     void rest(core::route_state state, std::string cause);
     void answer_lags();
+    void complete_control(const core::control_outcome& outcome);
 
     boost::asio::io_context& control_;
     const std::string name_;
@@ -73,6 +75,7 @@ private:
     unsigned crashes_in_a_row_ = 0;
     crash_history history_;
     std::vector<std::function<void()>> lag_waiters_;
+    core::control_callback control_requester_;
     std::function<void()> on_ended_;
 };
 

@@ -33,6 +33,7 @@ MQB_WIRE_MEMBERS(core::route_definition, name, input, output, drain, connect_onl
                  shutdown_timeout, requires_at_least_once, counts_source_deliveries, replayed_route, borrows_output, requires_exactly_once)
 MQB_WIRE_MEMBERS(core::ledger_totals, received, delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked,
                  returned, in_flight)
+MQB_WIRE_MEMBERS(core::control_outcome, answer, text)
 MQB_WIRE_MEMBERS(core::source_lag, messages, bytes)
 MQB_WIRE_MEMBERS(core::route_snapshot, state, since, cause, totals, in_flight_bytes, seconds, is_quiet, abandoned, next_try, lag, counts,
                  has_connected, needs_operator, awaits_dead_letters, created)
@@ -43,10 +44,10 @@ MQB_WIRE_MEMBERS(replay_options, which, mode)
 MQB_WIRE_MEMBERS(replay_order, options, is_route_running, borrows_output)
 MQB_WIRE_MEMBERS(sampled_message, id, size, payload, metadata)
 MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumptions, lag_questions, tap_messages, tap_bytes, lease_duration,
-                 lease_extended_from)
+                 lease_extended_from, controls, control_name, control_request)
 MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files)
 MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text, is_recovery)
-MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples)
+MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control)
 MQB_WIRE_MEMBERS(child_event, log, status)
 #undef MQB_WIRE_MEMBERS
 

@@ -21,6 +21,8 @@ struct child_command {
     std::uint64_t lag_questions = 0;
     std::size_t tap_messages = 0, tap_bytes = 0;
     std::chrono::nanoseconds lease_duration{0}, lease_extended_from{0};  // a duration of 0: the route is not exclusive
+    std::uint64_t controls = 0;                                          // counts the controls for the input, of which the last one follows
+    std::string control_name = {}, control_request = {};
 
     bool operator==(const child_command&) const = default;
 };
@@ -50,6 +52,8 @@ struct child_status {
     std::uint64_t lag_answers = 0, skipped = 0;
     bool has_ended = false;
     std::vector<sampled_message> samples;
+    std::uint64_t controls = 0;  // those that have completed
+    core::control_outcome control = {};
 };
 
 // From the child.

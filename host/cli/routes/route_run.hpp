@@ -21,6 +21,7 @@ public:
     virtual void abandon(std::string cause) = 0;
     virtual void set_blocked(std::string) {}
     virtual void ask_lag(std::function<void()> told) = 0;
+    virtual void control_input(std::string name, std::string request, core::control_callback done) = 0;
     [[nodiscard]] virtual core::route_snapshot snapshot() const = 0;
     // Adds what the snapshot does not say.
     virtual void complete(route_report&) const {}
@@ -38,6 +39,9 @@ public:
     void abandon(std::string cause) override { route_.abandon(std::move(cause)); }
     void set_blocked(std::string cause) override { route_.set_blocked(std::move(cause)); }
     void ask_lag(std::function<void()> told) override { route_.ask_lag(std::move(told)); }
+    void control_input(std::string name, std::string request, core::control_callback done) override {
+        route_.control_input(std::move(name), std::move(request), std::move(done));
+    }
     [[nodiscard]] core::route_snapshot snapshot() const override { return route_.snapshot(); }
 
 private:

@@ -51,6 +51,8 @@ public:
     // Asks the sources of the routes how much waits there; `then` is called once, later, when all have answered or after 200 ms.
     // Reports have what was answered.
     void ask_lags(std::function<void()> then);
+    // As core::route::control_input. `done` runs on the supervisor's thread.
+    void control_input(const std::string& route, std::string name, std::string request, core::control_callback done);
     // Of a failed route, it cancels the restart.
     [[nodiscard]] core::result<void> pause(const std::string& route);
     // It also restarts a failed route.

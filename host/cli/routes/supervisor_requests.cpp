@@ -68,6 +68,15 @@ void supervisor::ask_lags(std::function<void()> then) {
     one_less();
 }
 
+void supervisor::control_input(const std::string& route, std::string name, std::string request, core::control_callback done) {
+    const auto found = find_living(route);
+    if (!found) return done({status::rejected, found.error().text});
+    if (!(*found)->route) return done({});
+    (*found)->route->control_input(std::move(name), std::move(request), [this, done](const core::control_outcome& outcome) {
+        boost::asio::post(control_, [done, outcome] { done(outcome); });
+    });
+}
+
 result<supervisor::watched*> supervisor::find(const std::string& route) const {
     std::vector<std::string> names;
     for (const auto& w : routes_) {
