@@ -40,6 +40,8 @@ public:
     virtual std::unique_ptr<connection> connect_for_snapshot(support::interrupter& cancellation) = 0;
     // The captured tables, in any order.
     virtual std::vector<listed_table> list_tables() = 0;
+    // Whether the same tables were captured at the time of the exported snapshot that `database` has imported.
+    virtual bool shows_listed_tables(connection& /*database*/) { return true; }
     // Must query only `database`, which has locked the table. Nothing if the table is no longer captured.
     virtual std::optional<table_query> describe_table(connection& database, const table_id& table) = 0;
     // The progress record. An empty text stands for none. It is durable when save_progress() returns.

@@ -142,7 +142,8 @@ private:
     void list_tables() {
         const bool was_listed = schedule_.is_listed();
         if (!schedule_.list_tables()) return;
-        if (was_listed) close_view();
+        const bool keeps_view = !was_listed && phase_ != phase::closed && source_.shows_listed_tables(view_->database());
+        if (!keeps_view) close_view();
         plan();
     }
 
