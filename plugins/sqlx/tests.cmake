@@ -2,6 +2,7 @@ mqb_add_python_test(e2e.postgres brokers/sqlx_test.py PostgreSql PLUGINS sqlx CO
 mqb_add_python_test(e2e.mariadb brokers/sqlx_test.py MariaDb PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_sqlite brokers/sqlx_test.py Sqlite PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.postgres_cdc brokers/postgres_cdc_test.py PLUGINS sqlx COST 40)
+mqb_add_python_test(e2e.sqlx_snapshots brokers/snapshot_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_faults brokers/sqlx_faults_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.postgres_cdc_faults brokers/postgres_cdc_faults_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(conformance.sqlx brokers/database_kit_test.py -k sqlx -k postgres_cdc PLUGINS sqlx COST 40)

@@ -83,6 +83,8 @@ endif()
 add_library(sqlx_headers INTERFACE)
 target_include_directories(sqlx_headers INTERFACE "${PROJECT_SOURCE_DIR}/plugins/sqlx")
 mqb_add_fuzz(pgoutput SOURCES pgoutput.cpp ../../plugins/sqlx/capture/pgoutput.cpp ../../plugins/sqlx/value.cpp LIBS mqb::sdk sqlx_headers)
+mqb_add_fuzz(snapshot_progress LIBS mqb::sdk sqlx_headers
+    SOURCES snapshot_progress.cpp ../../plugins/sqlx/snapshot/progress.cpp ../../plugins/sqlx/value.cpp)
 mqb_add_fuzz(sql_text LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_text.cpp ../../plugins/sqlx/output/json_fields.cpp
     ../../plugins/sqlx/output/query_template.cpp ../../plugins/sqlx/value.cpp)
 if(TARGET mqb_changes)
