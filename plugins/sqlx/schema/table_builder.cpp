@@ -159,8 +159,12 @@ table_builder::plan table_builder::plan_for(const table_description& table, std:
 // Without a declared type, only a number widens a column, and never to text: one bad record must not change what a column means.
 std::optional<sql_type> table_builder::widening_for(const column_state& state, value given) const {
     if (given.is_null()) return {};
-    if (state.source != nullptr)
-        return state.wider && (state.current.is_array || !holds(state.current, given)) ? state.wider : std::nullopt;
+    if (state.source != nullptr) {
+        if (!state.wider) return {};
+        // The double 0.1 seems to fit a float, but would come out as 0.10000000149 once the column is widened.
+        const bool is_needed = state.wider->group == family::real || state.current.is_array || !holds(state.current, given);
+        return is_needed ? state.wider : std::nullopt;
+    }
     if (given.kind != type::number || !state.current.is_exact_number() || holds(state.current, given)) return {};
     std::optional<sql_type> wider = widened(state.current, inferred_type(given, database_.language));
     return wider && wider->is_number() ? wider : std::nullopt;

@@ -1,0 +1,38 @@
+// Reads any bytes as a table's definition, and as three lines with two column types and a value.
+#include "plugins/sqlx/schema/capacity.hpp"
+#include "plugins/sqlx/schema/literals.hpp"
+#include "plugins/sqlx/schema/source_table.hpp"
+
+#include <mqb/sdk/broker/url.hpp>
+
+#include <cstdlib>
+
+namespace {
+
+using namespace mqb::sqlx;
+using namespace mqb::sqlx::schema;
+
+void try_types(dialect language, const std::vector<std::string>& lines) {
+    const auto current = parse_type(language, lines[0]);
+    const auto wanted = parse_type(language, lines[1]);
+    if (!current || current->group == family::other) return;
+    if (parse_type(language, current->sql()) != current) std::abort();
+    holds(*current, {type::text, lines[2]});
+    if (wanted) widened(*current, *wanted);
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    const std::string_view text(reinterpret_cast<const char*>(data), size);
+    std::vector<std::string> lines = mqb::sdk::broker::split(text, '\n');
+    lines.resize(3);
+    try_types(dialect::postgres, lines);
+    try_types(dialect::mariadb, lines);
+    if (const auto moment = date_time::parse(lines[2])) moment->utc_text();
+    if (const auto date = reordered_date(lines[2], "dmy"); date && !begins_with_year(*date)) std::abort();
+    try {
+        source_table::parse(text);
+    } catch (const mqb::sdk::failure&) { return 0; }
+    return 0;
+}
