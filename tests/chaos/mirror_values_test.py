@@ -18,7 +18,9 @@ class Values(routes.Case):
         config = self.write("mirror.json", json.dumps({"r": routes.route(capture, output)}))
         count = max(map(len, values.values()))
         for keys in (range(count), range(count, 2 * count)):
-            source.sql(*(f"INSERT INTO t VALUES ({key}, {', '.join(edges[key % len(edges)] for edges in values.values())})" for key in keys))
+            source.sql(
+                *(f"INSERT INTO t VALUES ({key}, {', '.join(edges[key % len(edges)] for edges in values.values())})" for key in keys)
+            )
             running = self.start("run", config, "--drain")
             self.assertEqual(running.end(), 0, running.text)
         expected, actual = (sorted(read_rows(server, "t", columns)) for server in (source, target))

@@ -81,7 +81,7 @@ if(TARGET plugin_window)
         SOURCES window_state.cpp ../../plugins/window/decimal.cpp ../../plugins/window/event_time.cpp ../../plugins/window/window_table.cpp)
 endif()
 add_library(sqlx_headers INTERFACE)
-target_include_directories(sqlx_headers INTERFACE "${PROJECT_SOURCE_DIR}/plugins/sqlx")
+target_include_directories(sqlx_headers INTERFACE "${PROJECT_SOURCE_DIR}/plugins/sqlx" "${PROJECT_SOURCE_DIR}/sdk/lib")
 mqb_add_fuzz(pgoutput SOURCES pgoutput.cpp ../../plugins/sqlx/capture/pgoutput.cpp ../../plugins/sqlx/value.cpp LIBS mqb::sdk sqlx_headers)
 mqb_add_fuzz(snapshot_progress LIBS mqb::sdk sqlx_headers
     SOURCES snapshot_progress.cpp ../../plugins/sqlx/snapshot/progress.cpp ../../plugins/sqlx/value.cpp)
@@ -90,6 +90,9 @@ mqb_add_fuzz(sql_text LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_
 if(TARGET mqb_changes)
     mqb_add_fuzz(changes RUNS 30000 SOURCES changes.cpp LIBS mqb::changes)
 endif()
+mqb_add_fuzz(sql_types RUNS 30000 LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_types.cpp ../../plugins/sqlx/value.cpp
+    ../../plugins/sqlx/output/json_fields.cpp ../../plugins/sqlx/schema/capacity.cpp ../../plugins/sqlx/schema/literals.cpp
+    ../../plugins/sqlx/schema/source_table.cpp ../../plugins/sqlx/schema/sql_type.cpp)
 if(TARGET copybook_parts)
     mqb_add_fuzz(copybook RUNS 10000 SOURCES copybook.cpp LIBS copybook_parts)
 endif()

@@ -4,6 +4,7 @@
 
 #include <mqb/sdk/broker/values.hpp>
 
+#include <array>
 #include <charconv>
 #include <limits>
 
@@ -150,15 +151,15 @@ bool is_zero_date(std::string_view text) noexcept {
 std::optional<std::string> reordered_date(std::string_view text, std::string_view order) {
     scanner input{text};
     input.skip_spaces();
-    std::string_view parts[3];
+    std::array<std::string_view, 3> parts;
     for (std::size_t i = 0; i < std::size(parts); ++i) {
         if (i > 0 && !input.skip_one_of("./- ")) return {};
         parts[i] = input.digits();
         if (parts[i].empty() || parts[i].size() > (order[i] == 'y' ? 4U : 2U)) return {};
     }
-    const auto number_of = [&](char part) { return broker::number_in<int>(parts[order.find(part)]).value_or(0); };
+    const auto number_of = [&](char part) { return broker::number_in<int>(parts.at(order.find(part))).value_or(0); };
     int year = number_of('y');
-    if (parts[order.find('y')].size() <= 2) year += year < 70 ? 2000 : 1900;  // as both servers do
+    if (parts.at(order.find('y')).size() <= 2) year += year < 70 ? 2000 : 1900;  // as both servers do
     const std::chrono::year_month_day date = std::chrono::year(year) / number_of('m') / number_of('d');
     if (!date.ok()) return {};
     return iso_date(date).append(input.rest);
