@@ -28,7 +28,7 @@ constexpr connect_type connect_types[] = {
     {"double", "double precision"},
     {"float64", "double precision"},
     {"string", "text"},
-    {"bytes", "bytea"},
+    {"bytes", "bytea", encoding::bytes},
     {"array", "jsonb", encoding::array},
     {"map", "jsonb", encoding::map},
     {"struct", "jsonb", encoding::structure},
@@ -57,6 +57,7 @@ constexpr connect_type connect_types[] = {
     {"io.debezium.data.Xml", "xml"},
     {"io.debezium.data.Bits", "bit varying", encoding::bits},
     {"io.debezium.data.geometry.Point", "point", encoding::geometry},
+    {"io.debezium.data.geometry.Circle", "circle", encoding::geometry},
     {"io.debezium.data.geometry.Geometry", "text", encoding::geometry},
     {"io.debezium.data.geometry.Geography", "text", encoding::geometry},
 };
@@ -82,7 +83,8 @@ void apply_parameters(described_field& field, const json_nodes& parameters) {
     if (field.type.kind == encoding::decimal) {
         field.type.scale = number("scale");
         const auto precision = number("connect.decimal.precision");
-        if (precision && field.type.scale) field.sql += sdk::join('(', precision.value(), ',', field.type.scale.value(), ')');
+        if (precision && field.type.scale && field.type.scale < negative_scale_offset / 2)
+            field.sql += sdk::join('(', precision.value(), ',', field.type.scale.value(), ')');
     } else if (field.type.kind == encoding::bits) {
         const int length = number("length").value_or(0);
         field.type.scale = length == INT32_MAX ? 0 : length;  // an unlimited `bit varying`

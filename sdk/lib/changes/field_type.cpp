@@ -28,6 +28,7 @@ field_type assumed_scalar(const sql_type& type, origin source_server, origin tar
     if (name == "interval") return assume(encoding::time, 6);
     if (name == "timestamp" || name == "timestamptz" || name == "datetime") return assume(encoding::timestamp, digits);
     if (name == "json" || name == "jsonb" || name == "hstore") return assume(encoding::json);
+    if (name == "circle") return assume(encoding::geometry);
     if (name == "bit") return assume(encoding::bits, type.is_varying ? 0 : type.precision);
     if (name == "bigint" && type.is_unsigned && source_server == origin::mysql) return assume(encoding::unsigned_long);
     return assume(encoding::plain);

@@ -8,7 +8,21 @@
 
 namespace mqb::changes {
 
-enum class encoding : std::uint8_t { plain, decimal, unsigned_long, date, time, timestamp, json, bits, geometry, array, map, structure };
+enum class encoding : std::uint8_t {
+    plain,
+    bytes,
+    decimal,
+    unsigned_long,
+    date,
+    time,
+    timestamp,
+    json,
+    bits,
+    geometry,
+    array,
+    map,
+    structure
+};
 
 struct field_type {
     std::string name;
@@ -26,6 +40,9 @@ struct sql_type {
     std::optional<int> precision, scale;
     bool is_array = false, is_unsigned = false, is_varying = false;
 };
+
+// Debezium reads the 11 bits of PostgreSQL's scale without their sign, so that -2 becomes 2046.
+inline constexpr int negative_scale_offset = 2048;
 
 // What Debezium's default settings make of a column of this type.
 field_type assumed_type(const sql_type& type, origin source_server, origin target_server);

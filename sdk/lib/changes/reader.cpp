@@ -1,6 +1,7 @@
 #include "reader.hpp"
 
 #include "connect_schema.hpp"
+#include "loose_json.hpp"
 #include "row_decoder.hpp"
 
 #include <mqb/sdk/broker/headers.hpp>
@@ -107,7 +108,7 @@ public:
         else if (format_ == format::debezium)
             decode_event(decoder);
         else
-            take_captured_row();
+            take_captured_row(decoder);
         values_.unchanged = row_.unavailable;
         values_.json_nulls = row_.json_nulls;
         return values_;
@@ -151,7 +152,7 @@ private:
         change_.source = entry("cdc.", "source");
         change_.position = entry("cdc.", "position");
         change_.is_snapshot = !captured("snapshot").empty();
-        change_.is_partition_truncate = !captured("partition").empty();
+        change_.is_partition_truncate = !entry("postgres.", "partition").empty();
         change_.is_old_key_deleted = !captured("old_key_deleted").empty();
         change_.is_key_change_delete = !captured("new_key").empty();
     }
@@ -188,6 +189,12 @@ private:
         change_.action = debezium_operation(code);
         change_.is_snapshot = code == "r";
         read_source();
+        if (change_.server == origin::mongodb && code == "u" && member(event_.fields, "after").is_null()) {
+            warn_once(
+                "after",
+                "is null, so the update is skipped: its document has been deleted, or capture.mode is not change_streams_update_full");
+            change_.action = operation::none;
+        }
         if (event_.schema.is_object() && change_.action != operation::none && change_.server != origin::mongodb) adopt_schema(true);
     }
 
@@ -197,6 +204,10 @@ private:
         change_.server = origin_of(member(source, "connector").text);
         change_.schema = member(source, member(source, "schema").is_string() ? "schema" : "db").string();
         change_.table = member(source, change_.server == origin::mongodb ? "collection" : "table").string();
+        if (const std::string_view root = entry("cdc.", "table"); !root.empty() && root != change_.table) {
+            change_.root_schema = entry("cdc.", "schema");
+            change_.root_table = root;
+        }
     }
 
     const connect_schema& adopt_schema(bool has_envelope) {
@@ -232,8 +243,9 @@ private:
         return captured("key").empty() ? message_key_ : std::string(captured("key"));
     }
 
-    void take_captured_row() {
+    void take_captured_row(row_decoder& decoder) {
         key_ = captured_key();
+        if (key_.starts_with(R"({"schema":{"type":"struct")")) key_ = decode_key(decoder, key_);
         if (key_.starts_with('{') && key_.ends_with('}')) values_.key = key_;
         values_.row = payload_;
         values_.before = captured("old_row");
@@ -273,7 +285,7 @@ private:
         if (key_.empty())
             throw sdk::rejected(
                 "the tombstone identifies no row: its metadata `key` must be a JSON object, or text for a key of one column");
-        new_key_ = decode_key(decoder, entry("__debezium.", "newkey"));
+        new_key_ = decode_key(decoder, json_of_header(entry("__debezium.", "newkey")));
         values_.row = key_;
         values_.key = key_;
         values_.new_key = format_ == format::row ? captured("new_key") : new_key_;
@@ -283,7 +295,10 @@ private:
     decoded_row decode_image(row_decoder& decoder, std::string_view name) {
         const json_node image = member(event_.fields, name);
         if (image.is_null()) return {};
-        if (change_.server == origin::mongodb && json_.parse(image.text).is_object()) return {std::string(image.text), {}, {}};
+        if (change_.server == origin::mongodb) {
+            std::string document = json_of_document(image.text);
+            if (json_.parse(document).is_object()) return {std::move(document), {}, {}};
+        }
         if (!image.is_object()) throw sdk::rejected("`", name, "` of the Debezium event is not an object");
         const std::string_view exact = name == "after" ? entry("cdc.", "exact") : "";
         const json_nodes exact_values = exact.empty() ? json_nodes() : json_.children(json_.parse(exact));
@@ -292,8 +307,8 @@ private:
 
     void decode_event(row_decoder& decoder) {
         key_ = decode_key(decoder, message_key_);
-        old_key_ = decode_key(decoder, entry("__debezium.", "oldkey"));
-        new_key_ = decode_key(decoder, entry("__debezium.", "newkey"));
+        old_key_ = decode_key(decoder, json_of_header(entry("__debezium.", "oldkey")));
+        new_key_ = decode_key(decoder, json_of_header(entry("__debezium.", "newkey")));
         before_ = change_.action == operation::record ? "" : decode_image(decoder, "before").json;
         if (change_.action == operation::record) {
             row_ = decoder.decode_row(event_.fields, row_type_, true);
@@ -305,6 +320,8 @@ private:
         } else {
             row_ = decode_image(decoder, "after");
             if (row_.json.empty()) throw sdk::rejected("the Debezium event has no row in `after`");
+            // Our captures list the unchanged columns, because not every type has a placeholder.
+            if (const std::string_view listed = entry("cdc.", "unchanged"); !listed.empty()) row_.unavailable = names_in(listed);
         }
         if (change_.action == operation::insert && !row_.unavailable.empty() && old_key_.empty())
             throw sdk::rejected("the new row has Debezium's placeholder in \"", excerpt(row_.unavailable.front()),
@@ -314,8 +331,7 @@ private:
 
     void warn_once(std::string_view name, std::string_view assumption) {
         if (!warn_ || !reported_.insert(assumption).second) return;
-        warn_(sdk::join("a Debezium event has no Connect schema: the field \"", excerpt(name), "\" ", assumption,
-                        ". Send the events with schemas to avoid this; further such fields are not reported"));
+        warn_(sdk::join("the field \"", excerpt(name), "\" of a Debezium event ", assumption, "; further such fields are not reported"));
     }
 
     std::function<void(const std::string&)> warn_;

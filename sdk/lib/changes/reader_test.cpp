@@ -60,6 +60,8 @@ TEST_CASE_FIXTURE(change_fixture, "a Connect schema decides how a value is decod
              {"time.Date", "-719163", R"("0001-12-31 BC")"},
              {"time.Date", "2145042905", R"("5874897-12-31")"},
              {"time.Date", "-2147472692", R"("infinity")"},
+             {"time.Date", "2146033979", R"("infinity")"},
+             {"data.geometry.Circle", R"({"center":{"x":1.0,"y":2.0},"radius":3.0})", R"("<(1.0,2.0),3.0>")"},
              {"time.IsoDate", R"("2024-01-02Z")", R"("2024-01-02")"},
              {"time.Time", "86400000", R"("24:00:00")"},
              {"time.MicroTime", "-3020399000010", R"("-838:59:59.00001")"},
@@ -134,6 +136,9 @@ TEST_CASE_FIXTURE(change_fixture, "the metadata of a capture supplies types and 
     CHECK(decoded("numeric(12,4)") == "123.4");
     read(update_of("null"), {{"cdc.exact", R"({"v":"NaN"})"}});
     CHECK(decoded("numeric") == R"("NaN")");
+    read(update_of("null"), {{"cdc.unchanged", R"(["w"])"}});
+    CHECK(events.values().unchanged.size() == 1);
+    CHECK(read(R"({"op":"t","source":{}})", {{"postgres.partition", "true"}}).is_partition_truncate);
     CHECK(warnings.empty());
 }
 
@@ -178,6 +183,12 @@ TEST_CASE_FIXTURE(change_fixture, "the JSON value null differs from NULL") {
     CHECK(events.values().json_nulls.empty());
 }
 
+TEST_CASE_FIXTURE(change_fixture, "a string from MariaDB is JSON if its column is") {
+    read(with_schema(R"("type":"string")", update_of(R"("[1]")", "mariadb")));
+    CHECK(decoded("jsonb") == "[1]");
+    CHECK(decoded("text") == R"("[1]")");
+}
+
 TEST_CASE_FIXTURE(change_fixture, "the parts of a key change name each other, and a delete has no invented values") {
     const std::string_view deletion = R"({"op":"d","before":{"id":1,"version":0},"source":{"connector":"postgresql"}})";
     CHECK(read(deletion, {{"key", R"({"id":1})"}, {"__debezium.newkey", R"({"id":2})"}}).is_key_change_delete);
@@ -185,6 +196,9 @@ TEST_CASE_FIXTURE(change_fixture, "the parts of a key change name each other, an
     CHECK(events.values().new_key == R"({"id":2})");
     CHECK(read(R"({"op":"c","after":{"id":2}})", {{"__debezium.oldkey", R"({"id":1})"}}).is_old_key_deleted);
     CHECK(events.values().old_key == R"({"id":1})");
+    read(R"({"op":"c","after":{"id":2}})", {{"__debezium.oldkey", "{\"a\":\"\t\",\"b\":2024-01-02T03:04:05.120Z}"}});
+    const std::string_view repaired = R"({"a":"\u0009","b":"2024-01-02T03:04:05.120Z"})";
+    CHECK(events.values().old_key == repaired);
 }
 
 TEST_CASE_FIXTURE(change_fixture, "other records are told from changes") {

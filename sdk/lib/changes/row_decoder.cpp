@@ -87,6 +87,13 @@ std::string hstore_string(const json_nodes& pairs) {
     return json_string(text);
 }
 
+std::string point_text(const json_nodes& point) { return sdk::join('(', member(point, "x").text, ',', member(point, "y").text, ')'); }
+
+bool is_hex_in_binary_column(const json_node& value, const sql_type& column_type) noexcept {
+    const bool is_binary = column_type.name == "bytea" || column_type.name.ends_with("blob") || column_type.name.ends_with("binary");
+    return is_binary && !value.string().empty() && value.text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
 std::string mysql_vector(const json_nodes& elements) {
     std::string bytes;
     for (const json_node& element : elements) append_little_endian(bytes, std::bit_cast<std::uint32_t>(number_of<float>(element)));
@@ -149,7 +156,8 @@ std::string row_decoder::decode_field(const json_node& field, const field_type* 
     uses_target_type_ = type == nullptr;
     if (type != nullptr) return decode_value(field, *type);
     if (column_type_.name.empty())
-        on_assumption_(column_name_, "has no known type, so a decimal would stay base64 text, and a date or time a number");
+        on_assumption_(column_name_,
+                       "has no Connect schema and no column, so a decimal would stay base64 text, and a date or time a number");
     return decode_value(field, assumed_type(column_type_, source_, table_.server));
 } catch (const sdk::failure& error) { throw sdk::rejected("the field \"", excerpt(field.name), "\": ", error.what()); }
 
@@ -181,6 +189,10 @@ std::string row_decoder::decode_plain(const json_node& value, const field_type& 
     }
     if (value.kind == sdk::json_kind::boolean && column_type_.name == "bit" && table_.server != origin::mysql)
         return json_string(value.raw == "true" ? "1" : "0");
+    // MariaDB's connector describes JSON as an ordinary string.
+    if (source_ == origin::mysql && column_type_.name.starts_with("json")) return decode_json(value);
+    if (type.kind != encoding::bytes && is_hex_in_binary_column(value, column_type_))
+        on_assumption_(column_name_, "is read as base64 although it looks hexadecimal; binary.handling.mode=hex is not supported");
     if (value.is_object() && type.is_assumed) {
         // These structures identify themselves, because a JSON column arrives as a string.
         const json_nodes members = json_.children(value);
@@ -211,6 +223,8 @@ std::string row_decoder::decode_children(const json_node& value, const field_typ
             json += sdk::join('[', pair[0].raw, ',', decode_value(pair[1], *inner), ']');
         } else if (type.is_assumed && child.is_array()) {
             json += decode_children(child, type, dimension + 1);
+        } else if (type.kind == encoding::array && inner->kind == encoding::json) {
+            json += child.raw;  // as text, so that a JSON array is not taken for a further dimension
         } else {
             json += decode_value(child, *inner);
         }
@@ -238,8 +252,12 @@ std::string row_decoder::decode_decimal(const json_node& value, const field_type
     if (!type.scale)
         throw sdk::rejected(
             "the scale of the decimal is unknown; give its column the source's precision and scale, or send Connect schemas");
-    if (uses_target_type_) on_assumption_(column_name_, "is read as a base64 decimal with its column's scale, which must be the source's");
-    return decimal_text(bytes_in(value), type.scale.value());
+    if (uses_target_type_)
+        on_assumption_(column_name_, "has no Connect schema, and is read as a decimal with its column's scale, which must be the source's");
+    constexpr std::size_t bytes_of_1000_digits = 416;
+    const std::string unscaled = bytes_in(value);
+    const bool has_lost_sign = type.is_assumed && type.scale < 0 && unscaled.size() > bytes_of_1000_digits;
+    return decimal_text(unscaled, type.scale.value() + (has_lost_sign ? negative_scale_offset : 0));
 }
 
 std::string row_decoder::decode_temporal(const json_node& value, const field_type& type) {
@@ -261,7 +279,8 @@ std::string row_decoder::decode_temporal(const json_node& value, const field_typ
 void row_decoder::check_assumed_unit(std::int64_t ticks, const field_type& type) const {
     constexpr std::int64_t year_2000_ms = 946'684'800'000, year_2100_ms = 4'102'444'800'000, year_10000_ms = 253'402'300'800'000;
     if (uses_target_type_)
-        on_assumption_(column_name_, "is read as milliseconds or microseconds by its column's precision, which must be the source's");
+        on_assumption_(column_name_,
+                       "has no Connect schema, and gets its time unit from its column's precision, which must be the source's");
     if (type.kind != encoding::timestamp) return;
     if (uses_target_type_ && type.scale == 3 && ticks >= year_10000_ms)
         throw sdk::rejected(ticks,
@@ -294,9 +313,11 @@ std::string row_decoder::decode_bits(const json_node& value, const field_type& t
 // PostGIS reads hexadecimal WKB, and MySQL stores the SRID in front of the WKB.
 std::string row_decoder::decode_geometry(const json_node& value) {
     const json_nodes members = json_.children(value);
+    if (const json_nodes center = json_.children(member(members, "center")); !center.empty())
+        return json_string(sdk::join('<', point_text(center), ',', member(members, "radius").text, '>'));
     const json_node x = member(members, "x");
     const bool is_postgres_point = column_type_.name == "point" ? table_.server != origin::mysql : source_ != origin::mysql;
-    if (x.exists() && is_postgres_point) return json_string(sdk::join('(', x.text, ',', member(members, "y").text, ')'));
+    if (x.exists() && is_postgres_point) return json_string(point_text(members));
     const std::string wkb = bytes_in(member(members, "wkb"));
     if (!x.exists() && source_ != origin::mysql) return json_string(hex_text(wkb));
     const json_node srid = member(members, "srid");

@@ -81,9 +81,9 @@ std::string decimal_text(std::string_view unscaled, std::int64_t scale) {
 }
 
 std::string date_text(std::int32_t days) {
-    // Debezium writes the infinities as -5877611-06-21 and the day after it.
-    constexpr std::int32_t infinity = -2'147'472'692;
-    if (days == infinity || days == INT32_MAX) return "infinity";
+    // Debezium writes the infinities as -5877611-06-21 and the day after it, or infinity as a day beyond PostgreSQL's last.
+    constexpr std::int32_t infinity = -2'147'472'692, last_day = 2'145'042'905;
+    if (days == infinity || days > last_day) return "infinity";
     if (days == infinity + 1 || days == INT32_MIN) return "-infinity";
     return calendar_text(days, "");
 }
