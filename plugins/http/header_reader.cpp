@@ -15,6 +15,7 @@ bool can_destroy_data(std::string_view name, std::string_view value) noexcept {
                                                  "nats-ttl",  "nats-rollup", "kv-operation",    "mqb.aggregate.overwrite"};
     if (std::ranges::find(names, name) != std::end(names)) return true;
     if (name == "amqp1.ttl" || name.starts_with("amqp1.annotation.")) return true;
+    if (name.starts_with("mysql.") || name.starts_with("cdc.") || name.starts_with("__debezium.")) return true;
     return name.starts_with("postgres.") || name.starts_with("mongodb.") || name.find(".header.") != std::string_view::npos;
 }
 

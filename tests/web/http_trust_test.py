@@ -112,6 +112,7 @@ class Control(web.Case):
 
     def test_W17_names_that_expire_or_delete_data_get_a_prefix(self):
         names = ("timestamp", "expiry", "amqp.expiration", "mqtt.retain", "kafka.header.postgres.operation")
+        names += ("mysql.operation", "cdc.position", "__debezium.oldkey")
         names += ("amqp1.ttl", "amqp1.annotation.x-opt-delivery-time")
         headers = dict.fromkeys(names, "1") | {"Key": "k", "Connection": "X-Hop", "x-hop": "1"}
         self.listen(envelopes())
