@@ -21,6 +21,15 @@ std::optional<std::int64_t> time_in(value token) {
     return time ? std::optional(static_cast<std::int64_t>(*time)) : std::nullopt;
 }
 
+// Debezium's events keep updateDescription while there is room for it.
+document description_stage(form format) {
+    if (format != form::debezium) return {{"$project", document{{"updateDescription", 0}}}};
+    const parsed_json stage(R"({"$set": {"updateDescription": {"$cond": [
+        {"$gt": [{"$add": [{"$bsonSize": "$fullDocument"}, {"$bsonSize": "$updateDescription"}]}, 16000000]},
+        "$$REMOVE", "$updateDescription"]}}})");
+    return document::copy_of(stage.object());
+}
+
 }  // namespace
 
 document filter_of_changes(value filter) {
@@ -38,7 +47,7 @@ document filter_of_changes(value filter) {
 // Without updateDescription, by which an event would hold its document twice, and might be more than BSON takes (C045).
 capture::stream capture::watch(value token) const {
     const document wanted{{"$or", document::array({filter_of_changes(filter_), document{{"fullDocument", nullptr}}})}};
-    const document pipeline = document::array({document{{"$project", document{{"updateDescription", 0}}}}, document{{"$match", wanted}}});
+    const document pipeline = document::array({description_stage(config_.format), document{{"$match", wanted}}});
     const document options{{"fullDocument", "updateLookup"},
                            {"maxAwaitTimeMS", std::int64_t{await_time.count()}},
                            {"startAfter", token},
@@ -138,6 +147,7 @@ sdk::checkpoint_reports capture::handle_checkpoint(sdk::checkpoint_request reque
 void capture::rewind() noexcept {
     snapshot_.reset();
     changes_.reset();
+    after_tombstone_.clear();
     has_next_ = is_at_end_ = false;
     first_unsettled_ += unsettled_.size();
     unsettled_.clear();
@@ -157,6 +167,11 @@ std::chrono::milliseconds capture::take(sdk::batch& to, std::vector<receipt>& re
 }
 
 bool capture::read_next() try {
+    if (!after_tombstone_.is_empty()) {
+        read_ = std::exchange(after_tombstone_, document());
+        make_tombstone();
+        return true;
+    }
     if (read_["index"].exists()) {
         if (!is_at_end_ && read_document()) return true;
         snapshot_.reset();
@@ -184,6 +199,7 @@ bool capture::read_document() {
     if (!one.exists()) return false;
     reader_.read(one);
     if (!reader_.head.id) reader_.head.id = sdk::id_from_text(sdk::join(config_.name(), reader_.payload));
+    apply_format(one, value());
     describe("insert", one["_id"]);
     if (config_.source_metadata) reader_.head.number("mqb.src.mongodb_snapshot_index", read_["index"].number());
     read_ = document{{"token", read_["token"]}, {"index", read_["index"].number() + 1}, {"after", one["_id"]}};
@@ -195,6 +211,7 @@ bool capture::read_change() {
         if (!changes_) changes_ = watch(read_["token"]);
         const bool has_event = mongoc_change_stream_next(changes_.get(), &raw);
         if (!has_event) require_working(changes_.get());
+        document previous = config_.has_tombstones() ? document::copy_of(read_) : document();
         if (const bson_t* token = mongoc_change_stream_get_resume_token(changes_.get())) read_ = document{{"token", value(token)}};
         if (!has_event) return false;
         has_reported_restore_ = false;
@@ -212,6 +229,7 @@ bool capture::read_change() {
         if (!body.has_members()) continue;
         reader_.read(body);
         if (!reader_.head.id || operation != "insert") reader_.head.id = sdk::id_from_text(event["_id"].bytes());
+        apply_format(body, event);
         describe(operation, event["documentKey._id"]);
         const std::int64_t time = event["clusterTime"].number();
         ordinal_ = std::exchange(last_time_, time) == time ? ordinal_ + 1 : 0;
@@ -221,8 +239,31 @@ bool capture::read_change() {
             reader_.head.number("mqb.src.mongodb_cluster_time", time)
                 .number("mqb.src.mongodb_ordinal", ordinal_)
                 .text("mqb.src.mongodb_resume_token", json_of(event["_id"]));
+        if (operation == "delete" && config_.has_tombstones()) apply_deletes(std::move(previous));
         return true;
     }
+}
+
+void capture::apply_format(value body, value event) try {
+    if (config_.format != form::debezium || !reader_.head.fault().empty()) return;
+    const auto id = reader_.head.id;
+    reader_.head.clear();
+    reader_.head.id = id;
+    reader_.payload = debezium_.write(reader_.head, body, event);
+} catch (const sdk::failure& error) { reader_.head.set_fault(sdk::join("a change of ", config_.name(), ": ", error.what())); }
+
+void capture::apply_deletes(document previous_position) {
+    if (!reader_.head.fault().empty()) return;
+    if (config_.deletes == "tombstone")
+        make_tombstone();
+    else
+        after_tombstone_ = std::exchange(read_, std::move(previous_position));
+}
+
+void capture::make_tombstone() {
+    reader_.head.id = sdk::id_from_text(sdk::join("tombstone ", sdk::view(reader_.head.id.value())));
+    reader_.head.is_tombstone = true;
+    reader_.payload = {};
 }
 
 void capture::describe(std::string_view operation, value id) {
@@ -230,7 +271,9 @@ void capture::describe(std::string_view operation, value id) {
     try {
         text = json_of(id, config_.extended_json);
     } catch (const sdk::failure&) {}  // then the whole record is a broken one
-    if (config_.reading() != mode::snapshot) reader_.head.text("mongodb.operation", operation).text("mongodb.document_id", text);
+    const bool is_row = config_.format != form::debezium;
+    if (is_row && config_.deletes) reader_.head.text(broker::keys::key, sdk::join(R"({"_id":)", text, '}'));
+    if (is_row && config_.reading() != mode::snapshot) reader_.head.text("mongodb.operation", operation).text("mongodb.document_id", text);
     if (config_.source_metadata) reader_.head.text("mqb.src.mongodb_namespace", config_.name()).text("mqb.src.mongodb_document_id", text);
 }
 

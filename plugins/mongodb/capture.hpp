@@ -5,6 +5,7 @@
 #pragma once
 
 #include "checkpoint.hpp"
+#include "debezium_format.hpp"
 #include "source.hpp"
 
 #include <mqb/sdk/broker/source_record.hpp>
@@ -47,6 +48,9 @@ private:
     bool read_next();
     bool read_document();
     bool read_change();
+    void apply_format(value body, value event);
+    void apply_deletes(document previous_position);
+    void make_tombstone();
     void describe(std::string_view operation, value id);
     void lose_history(const server_error& why);
     void settle_gap();
@@ -62,6 +66,9 @@ private:
     std::optional<cursor> snapshot_;
     stream changes_;
     document_reader reader_{host_, config_};
+    debezium_format debezium_{host_, config_};
+    // While the tombstone of a delete is still to be read, this is the position behind both, and read_ is the one before both.
+    document after_tombstone_;
     bool has_next_ = false;  // in reader_, and not given
     bool is_at_end_ = false, is_saved_ = true;
     document read_, settled_;         // positions

@@ -6,6 +6,35 @@
 
 namespace mqb::mongodb {
 
+namespace {
+
+void check_capture_format(const config& settings) {
+    const bool is_debezium = settings.format == form::debezium;
+    if (settings.topic_prefix && !is_debezium) throw sdk::bad_config("topic_prefix: needs format: debezium");
+    if (settings.connect_schema && !is_debezium) throw sdk::bad_config("connect_schema: needs format: debezium");
+    if (settings.reading() == mode::queue && (is_debezium || settings.deletes))
+        throw sdk::bad_config(is_debezium ? "format: debezium" : "deletes:", " needs a capture, not consume: delete");
+}
+
+void check_change_output(const config& settings) {
+    constexpr std::string_view modes = "mirror, on_delete or format: debezium";
+    if (settings.on_truncate && !settings.applies_changes()) throw sdk::bad_config("on_truncate: needs ", modes);
+    if (!settings.applies_changes()) return;
+    const bool wraps = settings.format == form::normal ? !settings.mirror : settings.format == form::json || settings.format == form::text;
+    if (wraps) throw sdk::bad_config(settings.mirror ? "mirror" : "on_delete", ": needs format: raw or format: debezium");
+    const std::pair<std::string_view, bool> conflicts[] = {
+        {"find", config::is_set(settings.find)},
+        {"aggregate_query", config::is_set(settings.aggregate_query)},
+        {"request_reply", settings.request_reply},
+        {"report_outcome", settings.report_outcome},
+        {"on_duplicate", settings.on_duplicate != duplicates::automatic},
+    };
+    for (const auto& [option, is_set] : conflicts)
+        if (is_set) throw sdk::bad_config(option, ": cannot be combined with ", modes);
+}
+
+}  // namespace
+
 bool is_collection_name(std::string_view name) noexcept {
     return !name.empty() && name.size() <= 190 && name.find_first_of("$\0", 0, 2) == name.npos && !name.starts_with("system.") &&
            !name.starts_with('.') && sdk::is_utf8(name);
@@ -25,6 +54,9 @@ void config::check(std::uint32_t side) const {
         if (reading() == mode::capture_new || reading() == mode::capture_all) (void)filter_of_changes(filter);
         if (checkpoint_store && !cursor_id) throw sdk::bad_config("checkpoint_store: needs cursor_id");
         check_checkpoint_store(*this);
+        check_capture_format(*this);
+    } else {
+        check_change_output(*this);
     }
     if (is_set(find) + is_set(aggregate_query) + request_reply + report_outcome > 1)
         throw sdk::bad_config("only one of find, aggregate_query, request_reply and report_outcome can be set");

@@ -12,7 +12,7 @@ namespace mqb::mongodb {
 
 namespace broker = sdk::broker;
 
-enum class form { normal, json, text, raw };
+enum class form { normal, json, text, raw, debezium };
 enum class mode { queue, snapshot, capture_new, capture_all };
 enum class json_style { exact, relaxed, canonical };
 enum class duplicates { automatic, ignore, refuse };
@@ -23,17 +23,56 @@ struct config : broker::settings {
     sdk::name_field collection;
     std::uint32_t max_destinations;
     std::optional<std::string> receive_query, cursor_id, meta_collection, update_batch_field, version_field;
+    std::optional<std::string> topic_prefix, deletes, on_delete, on_truncate;
     support::checkpoint_option checkpoint_store;
     std::optional<mode> consume;
     form format;
     json_style extended_json;
     duplicates on_duplicate;
     lost_history on_history_lost;
-    bool change_stream, change_timestamp, report_outcome, shared, pending_first;
+    bool change_stream, change_timestamp, report_outcome, shared, pending_first, mirror, connect_schema;
     int polling_interval_ms, reply_polling_ms, lease_seconds;
     std::optional<std::int64_t> ttl_seconds, capped_size_bytes;
     sdk::json_value id_field, find, aggregate_query, update;  // the number of a template; id_field may be a text
 
+    static constexpr auto change_options() {
+        using sdk::option;
+        return sdk::options(
+            option("topic_prefix", &config::topic_prefix)
+                .not_empty()
+                .consumer_only()
+                .doc("With `format: debezium`, the first part of the metadata `cdc.topic`. The default is the database's name."),
+            option("connect_schema", &config::connect_schema)
+                .by_default(false)
+                .consumer_only()
+                .doc("Writes Debezium's keys and events with Kafka Connect's `schema`."),
+            option("deletes", &config::deletes)
+                .value("event")
+                .value("tombstone")
+                .value("both")
+                .consumer_only()
+                .doc("Whether a captured delete becomes a message with a payload, a tombstone or both. The default is `event`, or `both` "
+                     "with `format: debezium`."),
+            option("mirror", &config::mirror)
+                .by_default(false)
+                .publisher_only()
+                .doc("Keeps collections equal to their captured source: replaces and deletes documents by key, applies truncates, and "
+                     "stops at a change that is refused."),
+            option("on_delete", &config::on_delete)
+                .value("delete")
+                .value("ignore")
+                .publisher_only()
+                .doc("What the output does with a deletion. If this is set, other messages replace their documents. A tombstone deletes a "
+                     "document only if this is set to `delete`."),
+            option("on_truncate", &config::on_truncate)
+                .value("reject")
+                .value("delete")
+                .value("ignore")
+                .publisher_only()
+                .warns(R"([{"is":"delete","input":"kafka","text":"a truncate is not ordered with the changes in other partitions"}])")
+                .doc("What happens to a captured truncate. `delete` deletes all documents. The default is `reject`, or `delete` with "
+                     "`mirror`."));
+    }
     static constexpr auto options() {
         using sdk::option;
         constexpr std::string_view json_template = R"("type":"string","x-mqb-template":"json")";
@@ -61,7 +100,9 @@ struct config : broker::settings {
                        .value("envelope_json", form::json)
                        .value("envelope_text", form::text)
                        .value("payload", form::raw)
-                       .doc("The form in which a message or a reply is stored."),
+                       .value("debezium", form::debezium)
+                       .doc("The form in which a message or a reply is stored. With `debezium`, a capture delivers Debezium's events, and "
+                            "an output applies them."),
                    option("extended_json", &config::extended_json)
                        .by_default("exact")
                        .value("exact", json_style::exact)
@@ -179,7 +220,7 @@ struct config : broker::settings {
                    option("meta_collection", &config::meta_collection)
                        .without_effect()
                        .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
-               login_options() + connection_options() + source_options() + request_options();
+               change_options() + login_options() + connection_options() + source_options() + request_options();
     }
 
     // Both throw bad_config.
@@ -187,6 +228,8 @@ struct config : broker::settings {
     config in_route(const sdk::context& made) const;
 
     mode reading() const noexcept { return consume.value_or(change_stream ? mode::capture_new : mode::capture_all); }
+    bool applies_changes() const noexcept { return mirror || on_delete || format == form::debezium; }
+    bool has_tombstones() const noexcept { return deletes ? deletes != "event" : format == form::debezium; }
     bool looks_up() const noexcept { return is_set(find) || is_set(aggregate_query); }
     bool ignores_duplicates() const noexcept {
         return on_duplicate == duplicates::automatic ? format != form::raw || is_set(id_field) : on_duplicate == duplicates::ignore;

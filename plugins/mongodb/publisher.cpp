@@ -26,6 +26,7 @@ parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
+    if (with.applies_changes()) return all.idempotent().ordered_retry();
     if (config::is_set(with.id_field) && with.ignores_duplicates() && !with.looks_up()) all.idempotent();
     if (config::is_set(with.find) && !config::is_set(with.update)) all.idempotent();  // a pipeline may write
     if (with.version_field) all.idempotent();
@@ -72,11 +73,13 @@ const std::string& publisher::collection_of(sdk::message_view message) try {
 
 void publisher::try_permissions() {
     if (collections_.is_templated()) return;
+    if (config_.applies_changes()) server().require_actions(config_.collection, {"find", "update", "remove"});
     server().require_actions(config_.collection, {config::is_set(config_.update) ? "update" : config_.looks_up() ? "find" : "insert"});
 }
 
 void publisher::end_turn() noexcept {
     bulks_.clear();
+    changes_.clear();
     bytes_ = 0;
     questions_ = {};
     client_.reset();
@@ -94,6 +97,14 @@ void publisher::warn_of_wrapping(sdk::message_view message) {
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (keeps_order_) require_no_gap();
+    if (config_.applies_changes()) {
+        if (bytes_ >= bulk_bytes || turn_.is_due(tick)) {
+            hurry();
+            return false;
+        }
+        add_change(number, message);
+        return true;
+    }
     if (config_.looks_up() ? turn_.is_due(tick) || questions_.is_full() : bytes_ >= bulk_bytes || bulks_.size() >= max_bulks)
         return hurry(), false;
     if (config_.looks_up()) return look_up(number, message), true;
@@ -124,7 +135,50 @@ void publisher::add_to(bulk& documents, const std::string& collection, broker::t
     documents.tickets.push_back(number);
 }
 
+void publisher::add_change(broker::ticket number, sdk::message_view message) try {
+    if (!mapper_.read(message)) return confirmed(number, MQB_FILTERED);
+    const std::string& collection = collection_of(message);
+    if (collection != changed_collection_) write_changes();
+    changed_collection_ = collection;
+    const auto find = [&](const document& filter) {
+        write_changes();
+        return document::copy_of(server().find(collection, filter, {{"limit", 1}}).next());
+    };
+    for (change_write& write : mapper_.writes(message, find)) {
+        write.ticket = number;
+        bytes_ += write.replacement ? write.replacement->get()->len : write.filter.get()->len;
+        changes_.push_back(std::move(write));
+    }
+} catch (const sdk::failure& error) {
+    if (error.answer != sdk::status::rejected) throw;
+    write_changes();
+    refuse_change(number, error.what());
+}
+
+// The writes of a message are adjacent. It is confirmed with the last of them, and the rest is skipped if one is refused.
+void publisher::write_changes() {
+    const std::vector<change_write> writes = std::exchange(changes_, {});
+    for (std::span<const change_write> rest = writes; !rest.empty();) {
+        require_no_gap();
+        const write_outcome outcome = write_in_order(server(), changed_collection_, rest);
+        for (std::size_t i = 0; i < outcome.applied; ++i)
+            if (i + 1 == rest.size() || rest[i + 1].ticket != rest[i].ticket) confirmed(rest[i].ticket);
+        if (!outcome.error) return;
+        if (outcome.error->answer != sdk::status::rejected) throw *outcome.error;
+        rest = rest.subspan(outcome.applied);
+        const broker::ticket number = rest.front().ticket;
+        refuse_change(number, outcome.error->what());
+        while (!rest.empty() && rest.front().ticket == number) rest = rest.subspan(1);
+    }
+}
+
+void publisher::refuse_change(broker::ticket number, std::string_view reason) {
+    if (config_.mirror) throw sdk::bad_config("the mirror stops at a change that cannot be applied, and keeps its position: ", reason);
+    refused(number, reason);
+}
+
 void publisher::flush() {
+    write_changes();
     for (const auto& [collection, documents] : bulks_) {
         if (documents.tickets.empty()) continue;
         const std::size_t decided = write_bulk(collection, documents);
@@ -203,12 +257,13 @@ void publisher::report_unapplied_change(sdk::message_view duplicate) {
     if (config_.format != form::raw && !config::is_set(config_.id_field)) return;
     auto operation = duplicate.metadata().get("mongodb.operation");
     if (!operation) operation = duplicate.metadata().get("postgres.operation");
+    if (!operation) operation = duplicate.metadata().get("mysql.operation");
     if (!operation || operation->value() == "insert") return;
     host().count("changes_not_applied", 1);
     if (!std::exchange(has_warned_of_changes_, true))
         host().warn(
-            "a captured update or delete was discarded as a duplicate, because this output only inserts; set `find` and `update` to apply "
-            "updates. Further ones are counted as changes_not_applied");
+            "a captured update or delete was discarded as a duplicate, because this output only inserts; set mirror: true to apply "
+            "changes. Further ones are counted as changes_not_applied");
 }
 
 void publisher::written(broker::ticket number, bool is_new) {

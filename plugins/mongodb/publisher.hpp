@@ -1,6 +1,8 @@
-// publisher: inserts what its sends have as one bulk per collection, with an outcome for each document; or answers each message by a query.
+// publisher: inserts what its sends have as one bulk per collection, with an outcome for each document; or answers each message by a query;
+// or applies changes in order.
 #pragma once
 
+#include "change_mapper.hpp"
 #include "joint_query.hpp"
 #include "stored_form.hpp"
 #include "support/ordered_publisher.hpp"
@@ -11,7 +13,8 @@ namespace mqb::mongodb {
 class publisher final : public support::ordered_publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : ordered_publisher(made, with), config_(with.in_route(made)), keeps_order_(made.requires_ordered_retry()) {}
+        : ordered_publisher(made, with), config_(with.in_route(made)),
+          keeps_order_(made.requires_ordered_retry() || with.applies_changes()) {}
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -39,6 +42,9 @@ private:
     std::size_t write_bulk(const std::string& collection, const bulk& documents);
     void take_error(const std::string& collection, broker::ticket number, value said);
     bool exists(const std::string& collection, broker::ticket number, value error);
+    void add_change(broker::ticket number, sdk::message_view message);
+    void write_changes();
+    void refuse_change(broker::ticket number, std::string_view reason);
     void report_unapplied_change(sdk::message_view duplicate);
     void warn_of_wrapping(sdk::message_view message);
     void written(broker::ticket number, bool is_new);
@@ -58,6 +64,9 @@ private:
     std::optional<client> client_;       // for one turn
     std::map<std::string, bulk> bulks_;  // by collection
     std::size_t bytes_ = 0;
+    change_mapper mapper_{host(), config_};
+    std::string changed_collection_;
+    std::vector<change_write> changes_;  // not yet written, and all for that collection
     joint_query questions_;
     document_writer writer_{host(), config_};
     document_reader reader_{host(), config_};

@@ -29,6 +29,8 @@ value document_writer::of(sdk::message_view message, const broker::addressing* a
     const bool is_bare =
         config_.format == form::raw && !address && !message.metadata().get(keys::correlation_id) && !message.metadata().get(keys::reply_to);
     const bool needs_json = is_bare || config_.id_field.is(sdk::json_kind::text);
+    if (needs_json && broker::is_tombstone(message))
+        throw sdk::rejected("the message is a tombstone; with format: raw, set on_delete to delete or ignore");
     require_size(message.payload().size(), 8 * largest_document);  // JSON may be that much longer
     std::optional<parsed_json> parsed;
     try {

@@ -7,3 +7,6 @@ mqb_add_python_test(e2e.mongodb_store stateful/mongodb_store_test.py PLUGINS mon
 mqb_add_python_test(e2e.old_data_mongodb old-data/old_data_test.py MongoDb PLUGINS mongodb)
 mqb_add_python_test(e2e.mongodb_faults brokers/mongodb_faults_test.py PLUGINS mongodb)
 mqb_add_python_test(e2e.checkpoint_mongodb brokers/checkpoint_test.py MongoDb PLUGINS mongodb)
+mqb_add_python_test(e2e.mongodb_changes brokers/mongodb_changes_test.py PLUGINS mongodb)
+mqb_add_python_test(e2e.mongodb_debezium brokers/mongodb_debezium_test.py PLUGINS mongodb kafka CONFIGURATIONS long)
+mqb_add_python_test(e2e.deletions brokers/deletions_test.py PLUGINS mongodb sqlx kafka mqtt cache redis_streams SHARED kafka)

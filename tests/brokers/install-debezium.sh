@@ -28,4 +28,5 @@ fetch logging org.slf4j slf4j-simple 1.7.36
 fetch plugins/postgres io.debezium debezium-connector-postgres 3.7.1.Final
 fetch plugins/mariadb io.debezium debezium-connector-mariadb 3.7.1.Final
 fetch plugins/mysql io.debezium debezium-connector-mysql 3.7.1.Final
+fetch plugins/mongodb io.debezium debezium-connector-mongodb 3.4.0.Final
 fetch plugins/jdbc io.debezium debezium-connector-jdbc 3.4.0.Final

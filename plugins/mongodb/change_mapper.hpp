@@ -1,0 +1,54 @@
+// Turns a captured change, a Debezium event or a tombstone into writes by `_id`.
+#pragma once
+
+#include "change_write.hpp"
+#include "changes/json_nodes.hpp"
+#include "changes/reader.hpp"
+#include "config.hpp"
+
+#include <set>
+
+namespace mqb::mongodb {
+
+// Each write replaces or deletes whole documents, so a replay in order ends in the same state. An id is a document {_id: VALUE}.
+// Errors: rejected. Threads: one.
+class change_mapper {
+public:
+    // Returns the matching document after all earlier writes, or an empty one.
+    using finder = std::function<document(const document& filter)>;
+
+    change_mapper(sdk::host_ref host, const config& settings);
+
+    // False if the message needs no write.
+    bool read(sdk::message_view message);
+    // At least one write for the message that was read last.
+    std::vector<change_write> writes(sdk::message_view message, const finder& find);
+
+private:
+    bool admits_tombstone();
+    bool admits_truncate() const;
+    void check_source(sdk::message_view message);
+    document parse(std::string_view json);
+    document id_of_key(const document& key) const;
+    document id_of(sdk::message_view message, const document& row, std::string_view key);
+    document old_id_of(std::string_view old_key);
+    document deletion_filter(sdk::message_view message, const changes::row_values& values);
+    std::vector<change_write> replacement_writes(sdk::message_view message, const changes::row_values& values, const finder& find);
+    document previous_version(const document& id, const document& old_id, const finder& find) const;
+    void warn_once(const std::string& text);
+    std::string source_table() const;
+
+    const sdk::host_ref host_;
+    const config& config_;
+    changes::reader reader_;
+    changes::json_parser json_;
+    changes::change change_;
+    // What the delete of the last key change removed, for the values that the new row may lack.
+    document moved_;
+    std::string moved_table_;
+    std::string first_table_;
+    std::set<std::string> warnings_;
+    bool has_seen_delete_ = false;
+};
+
+}  // namespace mqb::mongodb

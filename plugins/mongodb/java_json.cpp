@@ -1,0 +1,136 @@
+#include "java_json.hpp"
+
+#include "extended_json.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+#include <cmath>
+
+namespace mqb::mongodb {
+
+namespace {
+
+std::string padded_hex(unsigned number, int width, std::string_view digits = "0123456789abcdef") {
+    std::string text;
+    for (int shift = 4 * (width - 1); shift >= 0; shift -= 4) text += digits[number >> shift & 15];
+    return text;
+}
+
+// The driver escapes by Unicode category. These are the controls, and the common marks and format characters.
+bool is_escaped_by_java(unsigned code) noexcept {
+    constexpr std::pair<unsigned, unsigned> ranges[] = {{0, 0x1f},        {0x7f, 0x9f},     {0xad, 0xad},     {0x300, 0x36f},
+                                                        {0x200b, 0x200f}, {0x2028, 0x202e}, {0x3005, 0x3005}, {0x30fc, 0x30fe},
+                                                        {0xe000, 0xf8ff}, {0xfe00, 0xfe0f}, {0xfeff, 0xfeff}};
+    return std::ranges::any_of(ranges, [code](const auto& range) { return code >= range.first && code <= range.second; });
+}
+
+std::string java_string(std::string_view text) {
+    constexpr std::string_view special = "\"\\\b\f\n\r\t", escapes = "\"\\bfnrt";
+    if (!sdk::is_utf8(text)) throw sdk::rejected("it contains a string that is not valid UTF-8");
+    std::string json = "\"";
+    while (!text.empty()) {
+        unsigned code = static_cast<unsigned char>(text.front());
+        const std::string_view character = text.substr(0, code < 0x80 ? 1 : static_cast<std::size_t>(sdk::utf8_character(text)));
+        text.remove_prefix(character.size());
+        code &= 0xffU >> character.size();
+        for (const std::uint8_t byte : sdk::bytes_of(character.substr(1))) code = code << 6 | (byte & 63U);
+        if (const std::size_t index = special.find(character); index != std::string_view::npos)
+            json += sdk::join('\\', escapes[index]);
+        else if (code > 0xffff)
+            json += sdk::join("\\u", padded_hex(0xd7c0 + (code >> 10), 4), "\\u", padded_hex(0xdc00 + (code & 0x3ff), 4));
+        else if (is_escaped_by_java(code))
+            json += sdk::join("\\u", padded_hex(code, 4));
+        else
+            json += character;
+    }
+    return json + '"';
+}
+
+// As Double.toString.
+std::string java_double(double number) {
+    if (std::isnan(number)) return "NaN";
+    if (std::isinf(number)) return number < 0 ? "-Infinity" : "Infinity";
+    const bool is_fixed = number == 0 || (std::abs(number) >= 1e-3 && std::abs(number) < 1e7);
+    const auto notation = is_fixed ? std::chars_format::fixed : std::chars_format::scientific;
+    char buffer[40];
+    const std::string text(buffer, std::to_chars(buffer, std::end(buffer), number, notation).ptr);
+    const std::size_t exponent = text.find('e');
+    std::string mantissa = text.substr(0, exponent);
+    if (mantissa.find('.') == std::string::npos) mantissa += ".0";
+    return is_fixed ? mantissa : sdk::join(mantissa, 'E', std::stoi(text.substr(exponent + 1)));
+}
+
+document java_date(std::int64_t ms) {
+    constexpr std::int64_t year_10000_ms = 253'402'300'800'000;
+    if (ms < 0 || ms >= year_10000_ms) return {{"$date", document{{"$numberLong", std::to_string(ms)}}}};
+    std::string text;
+    sdk::append_rfc3339(text, sdk::time_point::from_ms(ms));
+    while (ms % 1000 != 0 && text.ends_with("0Z")) text.erase(text.size() - 2, 1);
+    return {{"$date", text}};
+}
+
+document java_binary(value content, bool is_legacy) {
+    std::string base64;
+    sdk::append_base64(base64, content.bytes());
+    const std::string subtype = padded_hex(content.raw().value.v_binary.subtype, 2, "0123456789ABCDEF");
+    if (is_legacy) return {{"$binary", base64}, {"$type", subtype}};
+    return {{"$binary", document{{"base64", base64}, {"subType", subtype}}}};
+}
+
+// The object that stands for a type that JSON lacks; empty for the others.
+document java_wrapper(value content, bool is_legacy) {
+    const auto& raw = content.raw().value;
+    char text[BSON_DECIMAL128_STRING] = {};
+    switch (content.raw().value_type) {
+        case BSON_TYPE_INT64: return is_legacy ? document{{"$numberLong", std::to_string(raw.v_int64)}} : document();
+        case BSON_TYPE_DOUBLE:
+            return is_legacy || std::isfinite(raw.v_double) ? document() : document{{"$numberDouble", java_double(raw.v_double)}};
+        case BSON_TYPE_DATE_TIME: return is_legacy ? document() : java_date(raw.v_datetime);
+        case BSON_TYPE_BINARY: return java_binary(content, is_legacy);
+        case BSON_TYPE_OID: bson_oid_to_string(&raw.v_oid, text); return {{"$oid", std::string_view(text)}};
+        case BSON_TYPE_DECIMAL128: bson_decimal128_to_string(&raw.v_decimal128, text); return {{"$numberDecimal", std::string_view(text)}};
+        case BSON_TYPE_REGEX:
+            if (is_legacy) return {{"$regex", raw.v_regex.regex}, {"$options", raw.v_regex.options}};
+            return {{"$regularExpression", document{{"pattern", raw.v_regex.regex}, {"options", raw.v_regex.options}}}};
+        case BSON_TYPE_CODE: return {{"$code", raw.v_code.code}};
+        case BSON_TYPE_CODEWSCOPE: {
+            const bson_value_t scope{BSON_TYPE_DOCUMENT, 0, {.v_doc = {raw.v_codewscope.scope_data, raw.v_codewscope.scope_len}}};
+            return {{"$code", raw.v_codewscope.code}, {"$scope", scope}};
+        }
+        case BSON_TYPE_MINKEY: return {{"$minKey", 1}};
+        case BSON_TYPE_MAXKEY: return {{"$maxKey", 1}};
+        default: return {};
+    }
+}
+
+std::string java_value(value content, java_style style, int depth) {
+    constexpr int max_depth = 256;
+    if (depth > max_depth) throw sdk::rejected("it is nested more than ", max_depth, " levels deep");
+    const std::string_view comma = style == java_style::updated_fields ? ", " : ",";
+    if (content.is(BSON_TYPE_UTF8)) return java_string(content.bytes());
+    if (content.has_members()) {
+        const bool is_array = content.is(BSON_TYPE_ARRAY);
+        std::string json = is_array ? "[" : "{";
+        content.each([&](std::string_view name, value member) {
+            if (json.size() > 1) json += comma;
+            if (!is_array) json.append(java_string(name)).append(": ");
+            json += java_value(member, style, depth + 1);
+        });
+        json += is_array ? ']' : '}';
+        return json;
+    }
+    const document wrapper = java_wrapper(content, style == java_style::whole_document);
+    if (!wrapper.is_empty()) return java_value(wrapper, style, depth + 1);
+    const auto& raw = content.raw().value;
+    if (content.is(BSON_TYPE_DOUBLE)) return java_double(raw.v_double);
+    if (content.is(BSON_TYPE_DATE_TIME)) return sdk::join(R"({"$date": )", raw.v_datetime, '}');
+    if (content.is(BSON_TYPE_TIMESTAMP))
+        return sdk::join(R"({"$timestamp": {"t": )", raw.v_timestamp.timestamp, comma, R"("i": )", raw.v_timestamp.increment, "}}");
+    return json_of(content, json_style::relaxed);
+}
+
+}  // namespace
+
+std::string java_json(value content, java_style style) { return java_value(content, style, 0); }
+
+}  // namespace mqb::mongodb

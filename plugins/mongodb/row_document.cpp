@@ -1,0 +1,89 @@
+#include "row_document.hpp"
+
+#include "extended_json.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+namespace mqb::mongodb {
+
+namespace {
+
+std::string significant_digits(std::string_view number) {
+    std::string digits(number.substr(0, number.find_first_of("eE")));
+    std::erase(digits, '.');
+    digits.erase(0, digits.find_first_not_of("-0"));
+    digits.erase(digits.find_last_not_of('0') + 1);
+    return digits;
+}
+
+value exact_number(std::string_view text) {
+    constexpr std::size_t decimal_digits = 34, max_decimal_text = 100;
+    if (const auto small = broker::number_in<std::int32_t>(text)) return small.value();
+    if (const auto large = broker::number_in<std::int64_t>(text)) return large.value();
+    const std::string digits = significant_digits(text);
+    double number = 0;
+    const bool is_in_range = std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
+    if (is_in_range && significant_digits(sdk::join(number)) == digits) return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v_double = number}};
+    bson_value_t result{BSON_TYPE_DECIMAL128, 0, {}};
+    const bool may_fit = is_in_range && digits.size() <= decimal_digits && text.size() <= max_decimal_text;
+    if (may_fit && bson_decimal128_from_string(std::string(text).c_str(), &result.value.v_decimal128)) return result;
+    return text;
+}
+
+value scalar_of_node(const changes::json_node& node) {
+    if (node.is_null()) return nullptr;
+    if (node.is_string()) return node.text;
+    return node.is_number() ? exact_number(node.raw) : value(node.raw == "true");
+}
+
+document document_of_node(changes::json_parser& json, const changes::json_node& parent, int depth) {
+    constexpr int max_depth = 180;
+    if (depth > max_depth) throw sdk::rejected("the row is nested more than ", max_depth, " levels deep");
+    document result = parent.is_array() ? document::array() : document();
+    std::size_t index = 0;
+    for (const changes::json_node& child : json.children(parent)) {
+        const std::string name = parent.is_array() ? std::to_string(index++) : std::string(child.name);
+        if (name.find('\0') != std::string::npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
+        if (child.is_object() || child.is_array())
+            result.add(name, document_of_node(json, child, depth + 1));
+        else
+            result.add(name, scalar_of_node(child));
+    }
+    return result;
+}
+
+bool is_pair_of_strings(value object, const char* first, const char* second) {
+    if (!object[first].is(BSON_TYPE_UTF8) || !object[second].is(BSON_TYPE_UTF8)) return false;
+    return bson_count_keys(document::copy_of(object).get()) == 2;
+}
+
+document without_legacy_forms(value parent) {
+    document result = parent.is(BSON_TYPE_ARRAY) ? document::array() : document();
+    parent.each([&](std::string_view name, value child) {
+        const auto add_as = [&](std::string_view form, const document& content) {
+            result.add(name, parsed_json(json_of(document{{form, content}})).get());
+        };
+        if (is_pair_of_strings(child, "$binary", "$type"))
+            add_as("$binary", {{"base64", child["$binary"]}, {"subType", child["$type"]}});
+        else if (is_pair_of_strings(child, "$regex", "$options"))
+            add_as("$regularExpression", {{"pattern", child["$regex"]}, {"options", child["$options"]}});
+        else if (child.has_members())
+            result.add(name, without_legacy_forms(child));
+        else
+            result.add(name, child);
+    });
+    return result;
+}
+
+}  // namespace
+
+document document_of_row(changes::json_parser& json, std::string_view row) {
+    json.clear();
+    const changes::json_node root = json.parse(row);
+    if (!root.is_object()) throw sdk::rejected("the row or its key is not a JSON object");
+    return document_of_node(json, root, 0);
+}
+
+document document_of_legacy_json(std::string_view text) { return without_legacy_forms(parsed_json(text).object()); }
+
+}  // namespace mqb::mongodb

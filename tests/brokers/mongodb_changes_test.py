@@ -1,0 +1,173 @@
+"""A mongodb output applies changes, and a capture writes Debezium's events."""
+
+import json
+import uuid
+
+import bridge
+import bson
+import mongodb_workload as workload
+import pymongo
+import servers
+from routes import Case, file, route
+
+UNAVAILABLE = "__debezium_unavailable_value"
+
+
+def message(payload, **metadata):
+    """A line of an envelope file. None is a tombstone."""
+
+    def text(value):
+        return value if isinstance(value, str) else json.dumps(value)
+
+    if payload is None:
+        payload, metadata = "", metadata | {"mqb.kafka.tombstone": "true"}
+    return json.dumps({"message_id": uuid.uuid4().hex, "payload": text(payload), "metadata": {k: text(v) for k, v in metadata.items()}})
+
+
+def change(operation, key, row=None, **more):
+    entries = {"operation": operation, "table": "t", "key": {"id": key}} | more
+    return message({"id": key} | (row or {}), **{f"postgres.{name}": value for name, value in entries.items()})
+
+
+def event(code, key, row=None, **headers):
+    payload = {"op": code, "after": row and {"id": key} | row, "source": {"connector": "postgresql", "table": "t"}}
+    return message(payload, key={"id": key}, **{f"__debezium.{name}": value for name, value in headers.items()})
+
+
+class Changes(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.MongoDbChanges())
+        cls.database = cls.enterClassContext(pymongo.MongoClient(cls.server.url(), w="majority")).d
+
+    def setUp(self):
+        super().setUp()
+        self.collection = self.database[self.name]
+
+    def apply(self, lines, code=0, **options):
+        self.write("in", "\n".join(lines) + "\n")
+        return self.drain(file("in", format="text"), self.server.output(self.name, **options), code)
+
+    def documents(self):
+        return list(self.collection.find({}, {"id": 0}).sort("_id"))
+
+    def test_G04_a_tombstone_deletes_only_with_on_delete(self):
+        self.collection.insert_many({"_id": key} for key in (1, 2, "3", "a", {"a": 1, "b": 2}, "kept"))
+        tombstones = [message(None, key=key) for key in ({"id": 1}, "2", "3", "a", {"b": 2, "a": 1}, {"id": {"$ne": 0}})]
+        self.assertIn("set on_delete", json.dumps(self.dead_letters(self.apply(tombstones, format="raw"))))
+        self.assertIn("set on_delete", self.apply(tombstones, code=1, mirror=True).text)
+        self.assertIn("set on_delete", self.apply(tombstones, format="debezium").text)
+        self.apply([*tombstones, change("delete", 1)], format="raw", on_delete="ignore")
+        self.assertEqual(len(self.documents()), 6)
+        running = self.apply([*tombstones, message(None), message(None, key={})], format="raw", on_delete="delete")
+        self.assertEqual((self.documents(), running.ledgers()["r"]["dead_lettered"]), ([{"_id": "kept"}], 3))
+        for reason in ("$ne", "identifies no row", "has no key"):
+            self.assertIn(reason, " ".join(letter["error"] for letter in self.dead_letters(running)))
+
+    def test_a_collection_follows_a_compacted_topic(self):
+        lines = [message(value and {"id": key, "v": value}, key=key) for key, value in (("a", 1), ("b", 1), ("a", 2), ("b", None))]
+        for id_field in ("id", "${metadata:key}"):
+            self.collection.drop()
+            self.apply(lines, format="raw", on_delete="delete", id_field=id_field)
+            self.assertEqual(self.documents(), [{"_id": "a", "v": 2}])
+
+    def test_an_unchanged_value_survives_updates_key_changes_and_replays(self):
+        rows = [
+            change("insert", 1, {"large": "x", "v": 1}),
+            change("update", 1, {"v": 2}, unchanged=["large"]),
+            change("update", 2, {"v": 2}, unchanged=["large"], old_key={"id": 1}),
+            change("insert", 1, {"large": "y"}),
+        ]
+        events = [
+            event("r", 1, {"large": "x", "v": 1}),
+            event("u", 1, {"large": UNAVAILABLE, "v": 2}),
+            event("d", 1, newkey={"id": 2}),
+            message(None, key={"id": 1}),
+            message({"ts_ms": 1}),
+            event("c", 2, {"large": UNAVAILABLE, "v": 2}, oldkey={"id": 1}),
+            event("c", 1, {"large": "y"}),
+        ]
+        for form, lines in (("raw", rows), ("debezium", events)):
+            self.collection.drop()
+            for first in (0, 1):
+                self.apply(lines[first:], format=form, mirror=True)
+                self.assertEqual(self.documents(), [{"_id": 1, "large": "y"}, {"_id": 2, "large": "x", "v": 2}])
+        self.collection.drop()
+        self.assertEqual(self.counts(self.apply(rows[1:2], mirror=True))["rows_with_lost_cells"], 1)
+
+    def test_a_refused_change_stops_a_mirror_and_otherwise_fails_alone(self):
+        self.database.create_collection(self.name, validator={"v": {"$ne": 0}})
+        for refused in (event("c", 2, {"v": 0}), event("x", 2), event("c", 2, {"$v": 1})):
+            self.collection.delete_many({})
+            lines = [event("c", 1, {"v": 1}), refused, event("c", 3, {"v": 1})]
+            self.assertEqual(self.apply(lines, code=1, format="debezium", mirror=True).ledgers()["r"]["dead_lettered"], 0)
+            self.assertEqual(self.collection.distinct("_id"), [1])
+            self.assertEqual(self.apply(lines, format="debezium").ledgers()["r"]["dead_lettered"], 1)
+            self.assertEqual(self.collection.distinct("_id"), [1, 3])
+
+    def test_a_truncate_is_applied_only_on_request(self):
+        for options, left, failed in (({}, 1, 1), ({"on_truncate": "ignore"}, 1, 0), ({"mirror": True}, 0, 0)):
+            running = self.apply([event("c", 1, {"v": 1}), event("t", None)], format="debezium", **options)
+            self.assertEqual((len(self.documents()), running.ledgers()["r"]["dead_lettered"]), (left, failed))
+
+    def test_changes_keep_their_order_through_a_failure(self):
+        failure = {"failCommands": ["delete"], "appName": "mqbridge", "errorCode": 16500}
+        self.database.client.admin.command("configureFailPoint", "failCommand", mode={"times": 1}, data=failure)
+        lines = [change("insert", 1), change("insert", 2), change("delete", 1), change("delete", 2), change("insert", 1, {"v": 2})]
+        self.assertIn("16500", self.apply(lines, mirror=True).text)
+        self.assertEqual(self.documents(), [{"_id": 1, "v": 2}])
+
+    def test_the_values_of_a_row_keep_their_digits(self):
+        row = '{"v":[1.50,9007199254740993,18446744073709551615,0.12345678901234567890,1e999,' + "1" * 35 + '],"j":{"$date":1}}'
+        self.apply([message(row, **{"mysql.operation": "insert", "mysql.key": {"id": 1}})], mirror=True)
+        decimals = map(bson.Decimal128, ("18446744073709551615", "0.12345678901234567890"))
+        self.assertEqual(self.documents(), [{"_id": 1, "v": [1.5, 9007199254740993, *decimals, "1e999", "1" * 35], "j": {"$date": 1}}])
+
+    def test_G04_a_collection_is_mirrored_in_each_format(self):
+        variants = [({}, {}), ({"deletes": "tombstone"}, {"on_delete": "delete"})]
+        variants += [({"format": "debezium", "connect_schema": schema}, {"format": "debezium"}) for schema in (False, True)]
+        for step in (workload.fill, workload.change):
+            step(self.collection)
+            for number, (reading, writing) in enumerate(variants):
+                name = f"{self.name}_{number}"
+                source = self.server.input(self.name, consume="capture_all", cursor_id=name, **reading)
+                self.drain(source, self.server.output(name, mirror=True, **writing), require=["effectively_once", "ordered"])
+                self.assertEqual(workload.contents(self.database[name]), workload.contents(self.collection), reading)
+
+    def test_a_tombstone_is_redelivered_if_only_its_delete_was_settled(self):
+        source = self.server.input(self.name, format="debezium")
+        self.collection.insert_one({"_id": "a"})
+        self.received(source)
+        self.collection.delete_one({})
+        refusing = self.server.output("refusing", mirror=True)
+        target = {"switch": {"when": [{"if": "$tombstone", "to": refusing}], "default": file("out")}}
+        self.assertEqual(self.host("--drain", r=route(source, target, batch_size=1, send_window=1)).end(), 1)
+        self.assertEqual([json.loads(line)["op"] for line in self.lines()], ["d"])
+        deletion, tombstone = self.received(source, "text")
+        self.assertNotEqual(deletion["message_id"], tombstone["message_id"])
+        wanted = {"key": r'{"id":"\"a\""}', "cdc.topic": f"d.d.{self.name}", "mqb.kafka.tombstone": "true"}
+        self.assertLessEqual(wanted.items(), tombstone["metadata"].items())
+        self.assertEqual(self.received(source), [])
+
+    def test_an_update_that_is_too_large_for_its_description_is_delivered(self):
+        source = self.server.input(self.name, format="debezium")
+        self.collection.insert_one({"_id": 1})
+        self.received(source)
+        self.collection.update_one({}, {"$set": {"v": b"x" * 8_500_000}})
+        steps = {"middlewares": [{"transform": "[op, updateDescription]"}]}
+        self.assertEqual(self.received(source | steps), ['["u",null]'])
+
+    def test_options_without_an_effect_are_refused(self):
+        self.assert_refused(
+            [
+                ("input", {"format": "debezium", "consume": "delete"}, "needs a capture"),
+                ("input", {"connect_schema": True}, "needs format: debezium"),
+                ("output", {"on_delete": "delete"}, "needs format: raw"),
+                ("output", {"on_truncate": "delete"}, "needs mirror"),
+                ("output", {"mirror": True, "find": "{}"}, "cannot be combined"),
+            ]
+        )
+
+
+if __name__ == "__main__":
+    bridge.main()
