@@ -75,16 +75,22 @@ struct set_config : write_config {
     std::optional<std::string> field;
     std::optional<sdk::name_field> value;
     std::optional<sdk::name_field> ttl;
+    std::optional<std::string> on_delete;
 
     static constexpr auto options() {
         using sdk::option;
-        return sdk::options(option("field", &set_config::field)
-                                .doc("The payload field to store as JSON, as a dotted path. Without `field` and `value`, the whole payload "
-                                     "is stored."),
-                            option("value", &set_config::value).doc("A template for the text to store."),
-                            option("ttl", &set_config::ttl)
-                                .doc("The time until the key expires, such as `500ms`, `90s`, `5m`, `1h` or `7d`. It may be a template. By "
-                                     "default the key does not expire.")) +
+        return sdk::options(
+                   option("field", &set_config::field)
+                       .doc("The payload field to store as JSON, as a dotted path. Without `field` and `value`, the whole payload "
+                            "is stored."),
+                   option("value", &set_config::value).doc("A template for the text to store."),
+                   option("ttl", &set_config::ttl)
+                       .doc("The time until the key expires, such as `500ms`, `90s`, `5m`, `1h` or `7d`. It may be a template. By "
+                            "default the key does not expire."),
+                   option("on_delete", &set_config::on_delete)
+                       .value("delete")
+                       .value("store")
+                       .doc("What a delete from a database capture does. By default it is stored like any message, with a warning.")) +
                write_config::options();
     }
 };

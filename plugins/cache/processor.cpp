@@ -2,6 +2,8 @@
 
 #include "stateful/duration.hpp"
 
+#include <mqb/sdk/broker/headers.hpp>
+
 #include <algorithm>
 #include <cctype>
 #include <utility>
@@ -60,6 +62,16 @@ bool is_content_type_key(std::string_view key) {
     return std::ranges::equal(key, std::string_view{"content-type"}, {}, fold);
 }
 
+bool is_tombstone(const mqb_message& message) { return sdk::broker::is_tombstone(sdk::message_view(&message)); }
+
+bool is_captured_delete(const mqb_message& message) {
+    for (const sdk::metadata_entry entry : sdk::metadata_view(message.metadata)) {
+        if (entry.value() != "delete") continue;
+        if (entry.key() == "postgres.operation" || entry.key() == "mysql.operation" || entry.key() == "mongodb.operation") return true;
+    }
+    return false;
+}
+
 void mark_failed(item& current, std::string_view error) {
     current.result = verdict::fail;
     current.error = sdk::join("cache: ", error);
@@ -109,6 +121,12 @@ bool processor::applies(const operation_config& operation, const mqb_message& me
     throw sdk::rejected("when: ", reason);
 }
 
+// A captured delete has only the fields of its key, so `when` sees it as a tombstone.
+bool processor::applies_set(mqb_message message) {
+    if (config_.set->on_delete == "delete" && is_captured_delete(message)) message.payload = {};
+    return applies(*config_.set, message);
+}
+
 std::string processor::key_of(const operation_config& operation, const mqb_message& message) {
     std::string key = render("key", operation.key ? *operation.key : *config_.key, message);
     if (key.empty() || key.size() > max_key_bytes)
@@ -122,7 +140,12 @@ void processor::read_payload(const mqb_message& message) {
 
 store_request processor::set_request(const mqb_message& message) {
     const set_config& set = *config_.set;
-    if (message.payload.data == nullptr) return {MQB_DELETE, key_of(set, message)};
+    if (is_tombstone(message)) return {MQB_DELETE, key_of(set, message)};
+    if (is_captured_delete(message)) {
+        if (set.on_delete == "delete") return {MQB_DELETE, key_of(set, message)};
+        if (!set.on_delete && !std::exchange(has_warned_of_deletes_, true))
+            host_.warn("cache: a captured delete is stored as a value, so its key stays; set set.on_delete to delete or store");
+    }
     store_request request{MQB_PUT, key_of(set, message)};
     if (set.field) {
         read_payload(message);
@@ -142,11 +165,12 @@ store_request processor::set_request(const mqb_message& message) {
 }
 
 void processor::plan(item& current) {
-    const mqb_message& message = current.original;
+    mqb_message message = current.original;
+    if (is_tombstone(message)) message.payload = {};  // it may have been empty with a marker
     if (config_.remove && applies(*config_.remove, message)) {
         current.write = store_request{MQB_DELETE, key_of(*config_.remove, message)};
         if (!config_.remove->forward) current.result = verdict::filter;
-    } else if (config_.set && applies(*config_.set, message)) {
+    } else if (config_.set && applies_set(message)) {
         current.write = set_request(message);
         if (!config_.set->forward) current.result = verdict::filter;
     }

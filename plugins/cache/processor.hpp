@@ -56,6 +56,7 @@ private:
     // These throw sdk::failure for a message that cannot be processed.
     std::string render(std::string_view option, const sdk::name_field& field, const mqb_message& message);
     bool applies(const operation_config& operation, const mqb_message& message);
+    bool applies_set(mqb_message message);
     std::string key_of(const operation_config& operation, const mqb_message& message);
     void read_payload(const mqb_message& message);
     stateful::store_request set_request(const mqb_message& message);
@@ -75,6 +76,7 @@ private:
     std::string rendered_;
 
     phase phase_ = phase::idle;
+    bool has_warned_of_deletes_ = false;
     std::vector<item> items_;
     std::unordered_map<std::string, std::size_t> reads_;  // from a key to its request
 

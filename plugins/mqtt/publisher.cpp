@@ -41,6 +41,9 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
         topics_.reject("is not a valid topic: it has a wildcard, a control character or too many levels");
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {reply_topic_, correlation_of(number)};
+    const bool wraps_deletion = !config_.is_v5() && config_.envelope && broker::is_tombstone(message) && retains(message);
+    if (wraps_deletion && !std::exchange(has_warned_of_tombstones_, true))
+        host().warn("a tombstone is retained as an envelope; to clear the retained message instead, set envelope: false or protocol: v5");
     const int packet = session_->publish(topic, config_.qos, retains(message), message, address ? &*address : nullptr);
     if (!unconfirmed_.emplace(packet, number).second)
         throw sdk::disconnected("the broker has not confirmed a message after 65535 later ones");

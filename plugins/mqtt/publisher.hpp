@@ -40,7 +40,7 @@ private:
     std::map<int, broker::ticket> unconfirmed_;  // by packet
     std::size_t to_send_alone_ = 0;              // messages, after a protocol error that one of them may have caused
     bool is_alone_ = false;
-    bool has_told_of_nobody_ = false;
+    bool has_told_of_nobody_ = false, has_warned_of_tombstones_ = false;
 };
 
 }  // namespace mqb::mqtt
