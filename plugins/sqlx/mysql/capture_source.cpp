@@ -150,7 +150,7 @@ private:
     std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override {
         std::optional<catalog_table> current = session_->tables.inspect(database, {table.schema, table.name});
         if (!current || !current->can_be_captured()) return {};
-        return snapshots::table_query{.definition = current->definition, .adjust = real_number_printer(current->definition)};
+        return snapshots::table_query{.definition = current->definition, .adjust = snapshot_numbers(current->definition)};
     }
 
     std::string load_progress() override { return saved_progress_.load(); }

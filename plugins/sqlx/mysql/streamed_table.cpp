@@ -13,6 +13,19 @@ using binlog::logged_column;
 
 std::string_view type_stem(std::string_view declared) { return declared.substr(0, declared.find_first_of("( ")); }
 
+bool is_boolean_type(std::string_view declared) { return declared == "tinyint(1)" || declared == "tinyint(1) unsigned"; }
+
+// A query rounds a DOUBLE(M,D), which the server may have stored as 1.1179999999999999 for 1.118.
+std::string rounded_text(std::string_view text, int decimals) {
+    double number = 0;
+    char digits[400];
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    std::from_chars(digits, std::to_chars(digits, std::end(digits), number, std::chars_format::fixed, decimals).ptr, number);
+    std::string rounded;
+    binlog::append_real(rounded, number);
+    return rounded;
+}
+
 std::string logged_type_name(const logged_column& logged, std::size_t character_size) {
     using enum column_type;
     const bool is_binary = logged.collation == binlog::binary_collation;
@@ -106,9 +119,11 @@ streamed_table::conversion streamed_table::conversion_for(const logged_column& l
                                                           character_set& characters) {
     if (logged.collation != binlog::binary_collation && logged.labels.empty())
         return {.characters = &characters, .target = declared_type == "json" ? form::json : form::text};
-    if (declared_type.starts_with("tinyint(1)")) return {.target = form::boolean};
+    if (is_boolean_type(declared_type)) return {.target = form::boolean};
     if (declared_type == "uuid") return {.target = form::uuid};
     if (declared_type.starts_with("inet")) return {.target = form::address};
+    if (declared_type.starts_with("double("))
+        return {.decimals = std::stoi(declared_type.substr(declared_type.find(',') + 1)), .target = form::rounded};
     return {};
 }
 
@@ -118,6 +133,7 @@ value streamed_table::convert_cell(value cell, const conversion& rule, std::stri
         case form::json: return {type::json, rule.characters->to_utf8(cell.data, buffer)};
         case form::uuid: buffer = binlog::uuid_text(cell.data); return {type::text, buffer};
         case form::address: buffer = address_text(cell.data); return {type::text, buffer};
+        case form::rounded: buffer = rounded_text(cell.data, rule.decimals); return {type::number, buffer};
         case form::boolean:
             if (cell.data != "0" && cell.data != "1") return cell;
             return {type::boolean, cell.data == "1" ? "true" : "false"};
@@ -133,16 +149,18 @@ values streamed_table::convert(binlog::row_image& row) const {
     return row.cells;
 }
 
-real_number_printer::real_number_printer(const events::table_definition& table) {
+snapshot_numbers::snapshot_numbers(const events::table_definition& table) {
     for (std::size_t i = 0; i < table.columns.size(); ++i) {
-        if (type_stem(table.columns[i].declared_type) == "float") floats_.push_back(i);
-        if (type_stem(table.columns[i].declared_type) == "double") doubles_.push_back(i);
+        const std::string& declared = table.columns[i].declared_type;
+        if (type_stem(declared) == "tinyint" && !is_boolean_type(declared)) tiny_integers_.push_back(i);
+        if (type_stem(declared) == "float") floats_.push_back(i);
+        if (type_stem(declared) == "double") doubles_.push_back(i);
     }
     row_.buffers.resize(table.columns.size());
 }
 
 template <class Real>
-void real_number_printer::reprint(std::size_t index) {
+void snapshot_numbers::reprint(std::size_t index) {
     value& cell = row_.cells[index];
     Real number = 0;
     if (cell.is_null() || std::from_chars(cell.data.data(), cell.data.data() + cell.data.size(), number).ec != std::errc()) return;
@@ -151,10 +169,12 @@ void real_number_printer::reprint(std::size_t index) {
     cell.data = row_.buffers[index];
 }
 
-values real_number_printer::operator()(values row) {
+values snapshot_numbers::operator()(values row) {
     row_.cells.assign(row.begin(), row.end());
     for (const std::size_t index : floats_) reprint<float>(index);
     for (const std::size_t index : doubles_) reprint<double>(index);
+    for (const std::size_t index : tiny_integers_)
+        if (row[index].kind == type::boolean) row_.cells[index] = {type::integer, row[index].data == "true" ? "1" : "0"};
     return row_.cells;
 }
 

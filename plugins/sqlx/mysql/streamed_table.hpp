@@ -20,9 +20,10 @@ public:
     values convert(binlog::row_image& row) const;
 
 private:
-    enum class form : std::uint8_t { plain, text, json, boolean, uuid, address };
+    enum class form : std::uint8_t { plain, text, json, boolean, uuid, address, rounded };
     struct conversion {
         character_set* characters = nullptr;
+        int decimals = 0;
         form target = form::plain;
     };
 
@@ -35,10 +36,10 @@ private:
     std::vector<conversion> conversions_;  // for each column of the definition
 };
 
-// Reprints the FLOAT and DOUBLE cells of a snapshot row, which depend on display attributes, as the stream has them.
-class real_number_printer {
+// Reprints the numbers of a snapshot row, which depend on display attributes, as the stream has them.
+class snapshot_numbers {
 public:
-    explicit real_number_printer(const events::table_definition& table);
+    explicit snapshot_numbers(const events::table_definition& table);
     // The result is valid until the next call.
     values operator()(values row);
 
@@ -46,7 +47,7 @@ private:
     template <class Real>
     void reprint(std::size_t index);
 
-    std::vector<std::size_t> floats_, doubles_;
+    std::vector<std::size_t> floats_, doubles_, tiny_integers_;
     binlog::row_image row_;
 };
 
