@@ -6,6 +6,8 @@ mqb_add_python_test(e2e.sqlx_snapshots brokers/snapshot_test.py PLUGINS sqlx COS
 mqb_add_python_test(e2e.sqlx_faults brokers/sqlx_faults_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.postgres_cdc_faults brokers/postgres_cdc_faults_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(conformance.sqlx brokers/database_kit_test.py -k sqlx -k postgres_cdc PLUGINS sqlx COST 40)
+mqb_add_python_test(conformance.mysql_cdc guarantees/mysql_cdc_kit_test.py PLUGINS sqlx)
+mqb_add_python_test(e2e.mysql_cdc brokers/mysql_cdc_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(chaos.sqlx chaos/databases_test.py Sqlx PLUGINS sqlx CONFIGURATIONS long)
 mqb_add_python_test(chaos.postgres_cdc chaos/databases_test.py Capture PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.checkpoint_sqlx brokers/checkpoint_test.py Sqlx PLUGINS sqlx)
