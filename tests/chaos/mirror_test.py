@@ -87,9 +87,11 @@ class Mirror(routes.Case):
             mirror_workload.create_related_tables(session.cursor())
         self.workload = source_type.workload(self.source, self.random, ROWS)
         self.workload.populate()
+        self.initial_snapshot = self.random.choice(["before_changes", "beside_changes"])
 
     def start_bridge(self, *options, middlewares=()):
-        source = self.source.capture(consume="capture_all", column_types=True) | {"middlewares": middlewares}
+        source = self.source.capture(consume="capture_all", initial_snapshot=self.initial_snapshot, column_types=True)
+        source["middlewares"] = middlewares
         target = self.target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True)
         route = routes.route(source, target, require=["effectively_once", "ordered"], batch_size=50, reconnect_interval_ms=200)
         self.running = self.start("run", self.write("mirror.json", json.dumps({"r": route})), *options)
