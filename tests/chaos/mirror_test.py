@@ -4,7 +4,9 @@ import contextlib
 import json
 import os
 import random
+import re
 import subprocess
+from unittest import mock
 
 import bridge
 import databases
@@ -173,6 +175,27 @@ class Mirror(routes.Case):
 
     def test_mysql_to_postgres(self):
         self.mirror(MySql, Postgres, rows_from_mysql)
+
+
+class Guide(routes.Case):
+    def follow(self, source_type, route_file):
+        source = self.enterContext(source_type())
+        target = self.enterContext(databases.Sqlite())
+        self.enterContext(mock.patch.dict(os.environ, SOURCE_URL=source.url(), TARGET_URL=target.url()))
+        self.write("mirror.yaml", route_file)
+        source.sql("CREATE TABLE orders (id INT PRIMARY KEY, total INT)")
+        for statement in ("INSERT INTO orders VALUES (1, 10), (2, 20)", "UPDATE orders SET id = 3 WHERE id = 2"):
+            source.sql(statement)
+            for command, option in (("check", "--connect"), ("run", "--drain")):
+                result = self.bridge(command, "mirror.yaml", option)
+                self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertEqual(target.sql("SELECT * FROM orders ORDER BY id"), [(1, 10), (3, 20)])
+
+    def test_both_route_files_mirror_a_table(self):
+        page = (servers.HERE / "../../docs/mirror-a-database.md").read_text()
+        route_file, mysql_input = re.findall(r"```yaml\n(.*?)```", page, re.S)
+        self.follow(Postgres, route_file)
+        self.follow(MySql, re.sub(r"  input:.*(?=  output:)", mysql_input, route_file, flags=re.S))
 
 
 if __name__ == "__main__":
