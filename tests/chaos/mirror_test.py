@@ -188,7 +188,7 @@ class Guide(routes.Case):
             source.sql(statement)
             for command, option in (("check", "--connect"), ("run", "--drain")):
                 result = self.bridge(command, "mirror.yaml", option)
-                self.assertEqual(result.returncode, 0, result.stderr)
+                self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         self.assertEqual(target.sql("SELECT * FROM orders ORDER BY id"), [(1, 10), (3, 20)])
 
     def test_both_route_files_mirror_a_table(self):
