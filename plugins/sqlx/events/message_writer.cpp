@@ -42,6 +42,17 @@ void message_writer::identify_snapshot_row(const table_definition& table, const 
     identity_ += row;
 }
 
+void message_writer::add_column_names(std::string_view name, const table_definition& table, std::span<const std::size_t> indexes) {
+    if (indexes.empty()) return;
+    column_names_ = '[';
+    for (const std::size_t index : indexes) {
+        separate(column_names_);
+        append_json_string(column_names_, table.columns[index].name);
+    }
+    column_names_ += ']';
+    metadata_.text(name, column_names_);
+}
+
 void message_writer::push(const change& event, message_part part, std::string_view payload) {
     if (event.what == operation::read)
         metadata_.text(keys::snapshot, "true");

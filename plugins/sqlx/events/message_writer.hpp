@@ -36,6 +36,8 @@ public:
     sdk::metadata_block& begin_log_message(const log_position& position);
     // A snapshot row has no position of its own, so its content is a part of its id.
     void identify_snapshot_row(const table_definition& table, const change& event, std::string_view row);
+    // Adds metadata with a JSON array, unless it would be empty.
+    void add_column_names(std::string_view name, const table_definition& table, std::span<const std::size_t> indexes);
     // A tombstone has no payload.
     void push(const change& event, message_part part, std::string_view payload = {});
 
@@ -53,7 +55,7 @@ private:
     backlog& backlog_;
     sdk::metadata_block metadata_;
     row_encoder row_{settings_.timestamps == "rfc3339"};
-    std::string run_id_, identity_, order_, payload_;
+    std::string run_id_, identity_, order_, payload_, column_names_;
     std::optional<std::string> last_position_;
     std::int64_t ordinal_ = 0;  // among the messages with the same position
     std::set<std::string> warnings_;

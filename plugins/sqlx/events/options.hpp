@@ -1,6 +1,8 @@
 // The options that decide which messages a capture delivers for a change.
 #pragma once
 
+#include "filter_warning.hpp"
+
 #include <mqb/sdk/option.hpp>
 
 namespace mqb::sqlx::events {
@@ -25,6 +27,7 @@ struct format_settings {
                 .by_default("row")
                 .value("row")
                 .value("debezium")
+                .warns(capture_filter_warning)
                 .doc("The payload: the row as a JSON object, or Debezium's change event."),
             option("topic_prefix", &self::topic_prefix)
                 .not_empty()

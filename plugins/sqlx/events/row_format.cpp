@@ -1,6 +1,5 @@
 #include "row_format.hpp"
 
-#include "json_text.hpp"
 #include "table_metadata.hpp"
 
 namespace mqb::sqlx::events {
@@ -44,9 +43,9 @@ void row_format::add_truncate(const change& event) {
 // Without a key, only the payload can say which row was deleted.
 void row_format::add_removal(const change& event) {
     if (settings_.has_delete_events() || key_.empty()) {
-        sdk::metadata_block& metadata = begin_message(event, operation::remove, event.before);
+        begin_message(event, operation::remove, event.before);
         const bool has_whole_row = event.what == operation::remove && table().has_full_old_rows;
-        if (has_whole_row) add_json_nulls(metadata, event.before);
+        if (has_whole_row) add_json_nulls(event.before);
         writer_->push(event, message_part::removal, has_whole_row ? encode_row(event.before) : encode_key(event.before));
     }
     if (settings_.has_tombstones() && !key_.empty()) {
@@ -62,8 +61,8 @@ void row_format::add_new_row(const change& event) {
     sdk::metadata_block& metadata = begin_message(event, event.what, event.after);
     if (has_new_key) metadata.text(names_.old_key, encode_key(event.before));
     if (deletes_old_key) metadata.text(names_.old_key_deleted, "true");
-    add_column_names(metadata, names_.unchanged, event.unchanged);
-    add_json_nulls(metadata, event.after);
+    writer_->add_column_names(names_.unchanged, table(), event.unchanged);
+    add_json_nulls(event.after);
     const std::string_view payload = encode_row(event.after, event.unchanged);
     if (event.what == operation::read) {
         metadata.text(names_.snapshot, "true");
@@ -103,25 +102,14 @@ void row_format::add_old_row(sdk::metadata_block& metadata, values row) {
     metadata.text(names_.old_row, json);
 }
 
-void row_format::add_json_nulls(sdk::metadata_block& metadata, values row) {
+void row_format::add_json_nulls(values row) {
     json_nulls_.clear();
     for (std::size_t i = 0; i < row.size(); ++i) {
         if (row[i].kind != type::json) continue;
         const std::size_t start = row[i].data.find_first_not_of(" \t\r\n");
         if (start != std::string_view::npos && row[i].data[start] == 'n') json_nulls_.push_back(i);
     }
-    add_column_names(metadata, keys::json_nulls, json_nulls_);
-}
-
-void row_format::add_column_names(sdk::metadata_block& metadata, std::string_view name, std::span<const std::size_t> indexes) {
-    if (indexes.empty()) return;
-    column_names_ = '[';
-    for (const std::size_t index : indexes) {
-        separate(column_names_);
-        append_json_string(column_names_, table().columns[index].name);
-    }
-    column_names_ += ']';
-    metadata.text(name, column_names_);
+    writer_->add_column_names(keys::json_nulls, table(), json_nulls_);
 }
 
 std::string_view row_format::encode_key(values row) {

@@ -25,8 +25,7 @@ private:
     void add_new_row(const change& event);
     sdk::metadata_block& begin_message(const change& event, operation what, values row);
     void add_old_row(sdk::metadata_block& metadata, values row);
-    void add_json_nulls(sdk::metadata_block& metadata, values row);
-    void add_column_names(sdk::metadata_block& metadata, std::string_view name, std::span<const std::size_t> indexes);
+    void add_json_nulls(values row);
     // Both are valid until the next call of either.
     std::string_view encode_key(values row);
     std::string_view encode_row(values row, std::span<const std::size_t> omitted = {});
@@ -37,7 +36,6 @@ private:
     sdk::metadata_block table_metadata_;
     std::vector<std::size_t> key_;  // in the order of the columns
     std::vector<std::size_t> json_nulls_;
-    std::string column_names_;
 };
 
 }  // namespace mqb::sqlx::events

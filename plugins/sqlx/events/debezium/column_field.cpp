@@ -55,6 +55,8 @@ std::string default_of(const field_type& field, const column_definition& column,
     const bool is_composite = field.is_array || field.connect_type == "struct" || field.connect_type == "array";
     if (is_binary || is_composite || column.is_generated) return {};
     if (column.default_value) return encoded_constant(field, column.default_value.value());
+    if (field.kind == encoding::boolean && column.default_expression.starts_with("b'"))
+        return sdk::join(column.default_expression == "b'1'");
     if (column.default_expression.empty() || column.default_expression.starts_with("NULL")) return {};
     return computed_default(field, column, server);
 }

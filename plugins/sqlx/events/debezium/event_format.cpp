@@ -186,6 +186,7 @@ void event_format::append_after(std::string& to, const change& event, sdk::metad
     to += '}';
     if (event.what == operation::read) writer_->identify_snapshot_row(table(), event, std::string_view(to).substr(start));
 
+    writer_->add_column_names(keys::unchanged, table(), event.unchanged);
     const std::string_view exact_values = exact.finish();
     if (exact_values.size() > max_row_in_metadata)
         throw sdk::bad_config("a row of ", table().schema, '.', table().name,
