@@ -1,6 +1,7 @@
 // config: what a route file may say about a kafka endpoint.
 #pragma once
 
+#include "capture_warnings.hpp"
 #include "login/settings.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
@@ -80,12 +81,7 @@ struct config : broker::settings {
                        .doc("With `exactly_once`: the time after which an unfinished transaction is aborted. The default is 30000."),
                    option("partition_key", &config::partition_key)
                        .publisher_only()
-                       .warns(R"([{"unset":true,"warn":true,"sides":["publisher"],"without":["partition"],"input":"postgres_cdc",)"
-                              R"("input_without":["split_key_change"],"text":"an update of a primary key can overtake earlier changes )"
-                              R"(of the old key in another partition; set split_key_change: true on the input"},)"
-                              R"({"unset":true,"warn":true,"sides":["publisher"],"without":["partition"],"input":"pgcdc",)"
-                              R"("input_without":["split_key_change"],"text":"an update of a primary key can overtake earlier changes )"
-                              R"(of the old key in another partition; set split_key_change: true on the input"}])")
+                       .warns(partition_key_warnings)
                        .doc("The record key: a template, or the name of a metadata entry. The default is the metadata `key`, or "
                             "else the message id."),
                    option("partition", &config::partition)
@@ -99,7 +95,7 @@ struct config : broker::settings {
                        .value("fnv1a")
                        .suggested("murmur2")
                        .publisher_only()
-                       .warns(R"([{"with":{"partition":"*"},"text":"has no effect, because partition is set"}])")
+                       .warns(partitioner_warnings)
                        .doc("The hash that maps a key to a partition. Java producers use `murmur2`."),
                    option("create_topic", &config::create_topic)
                        .by_default(true)
