@@ -1,6 +1,8 @@
 // The options of the sqlx endpoint.
 #pragma once
 
+#include "filter_warning.hpp"
+
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/pending_first.hpp>
 #include <mqb/sdk/broker/settings.hpp>
@@ -158,6 +160,7 @@ struct config : server_settings {
                 .by_default("row")
                 .value("row")
                 .value("debezium")
+                .warns(publication_filter_warning)
                 .publisher_only()
                 .doc("What a payload is: a row, or a change event of Debezium. Requires `columns: auto`."),
             option("version_column", &config::version_column)

@@ -14,6 +14,7 @@ mqb_add_python_test(chaos.postgres_cdc chaos/databases_test.py Capture PLUGINS s
 mqb_add_python_test(e2e.checkpoint_sqlx brokers/checkpoint_test.py Sqlx PLUGINS sqlx)
 mqb_add_python_test(e2e.sqlx_through_kafka brokers/sqlx_faults_test.py ThroughKafka PLUGINS sqlx kafka)
 mqb_add_python_test(e2e.sqlx_expressions end-to-end/sql_expressions_test.py PLUGINS sqlx)
-mqb_add_python_test(e2e.sqlx_changes brokers/sqlx_changes_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_schema brokers/sqlx_schema_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 20)
 mqb_add_python_test(chaos.mirror_values chaos/mirror_values_test.py PLUGINS sqlx COST 20)
+mqb_add_python_test(e2e.sqlx_changes brokers/sqlx_changes_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 40)
+mqb_add_python_test(e2e.sqlx_changes_from_kafka brokers/sqlx_changes_test.py FromKafka PLUGINS sqlx kafka CONFIGURATIONS long)

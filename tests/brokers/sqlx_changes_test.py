@@ -2,10 +2,13 @@
 
 import contextlib
 import json
+import time
 
 import bridge
+import confluent_kafka
 import databases
 import durable
+import servers
 from routes import Case, route
 
 CASCADE = "ON UPDATE CASCADE ON DELETE CASCADE"
@@ -136,33 +139,14 @@ class Changes:
         self.assertEqual(self.rows(), [(1, 2)])
         self.assertEqual(self.counts(running)["foreign_key_checks_skipped"], 1)
 
-    def mirror_partitions(self, *records, year=2026, code=0):
-        """Each record is a partition, an offset, an operation, an id and a unique value."""
-        lines = []
-        for partition, offset, operation, key, unique in records:
-            metadata = {"mqb.src.kafka_partition": str(partition), "mqb.src.kafka_offset": str(offset)}
-            envelope = change(operation, "t", {"id": key, "e": unique})
-            envelope["metadata"] |= metadata | {"timestamp": f"{year}-01-01T00:00:00Z"}
-            lines.append(json.dumps(envelope | {"message_id": offset + 1}))
-        source = self.append(lines)
-        source["file"]["format"] = "text"
-        return self.drain(source, self.table(mirror=True), code, require=["ordered"])
-
-    def test_D17_a_mirror_skips_only_what_it_has_applied(self):
-        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, e VARCHAR(9) UNIQUE)")
-        records = [(0, 8, "insert", 1, "a"), (0, 9, "delete", 1, "a"), (0, 10, "insert", 2, "a")]
-        self.mirror_partitions(*records, *records)
-        self.mirror_partitions(*records, (1, 1, "insert", 3, "other"))
-        self.mirror_partitions((0, 1, "insert", 4, "reset"), (0, 2, "insert", 5, "next"), year=2027)
-        self.assertEqual(self.rows(), [(2, "a"), (3, "other"), (4, "reset"), (5, "next")])
-
     def test_D17_a_mirror_stops_at_a_refused_change(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, e VARCHAR(9) UNIQUE)", "INSERT INTO {t} VALUES (9, 'b')")
-        running = self.mirror_partitions(*((0, key, "insert", key, unique) for key, unique in enumerate("abc")), code=1)
+        rows = [json.dumps({"id": key, "e": unique}) for key, unique in enumerate("abc")]
+        running = self.send(rows, self.table(mirror=True), code=1)
         self.assertIn("the mirror stops", running.text)
         self.assertEqual((self.rows(), self.errors(running)), ([(0, "a"), (9, "b")], []))
         self.sql("DELETE FROM {t} WHERE id = 9")
-        self.mirror_partitions()
+        self.send([], self.table(mirror=True))
         self.assertEqual(self.rows(), list(enumerate("abc")))
 
 
@@ -197,7 +181,8 @@ class PostgreSql(ServerChanges, Case):
 
     def test_a_mirror_names_the_privilege_for_a_row_ahead_of_its_parent(self):
         self.sql("CREATE USER {t}", "CREATE SCHEMA AUTHORIZATION {t} CREATE TABLE {t} (id INT PRIMARY KEY, boss INT REFERENCES {t})")
-        target = self.table(mirror=True, url=self.server.url(user=self.name))
+        self.sql("DROP TABLE IF EXISTS mqb_mirror_positions")
+        target = self.table(mirror=True, url=f"{self.server.url()}?options=-crole%3D{self.name}")
         self.assertIn("GRANT SET ON PARAMETER", self.send(['{"id":1,"boss":2}'], target, code=1).text)
         self.sql("GRANT SET ON PARAMETER session_replication_role TO {t}")
         self.send([], target)
@@ -239,6 +224,21 @@ class PostgreSql(ServerChanges, Case):
             with contextlib.closing(running):
                 self.assertTrue(running.wait_for("both captures and writes"))
 
+    def test_D17_a_mirror_skips_redelivered_changes(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, e TEXT UNIQUE)", "CREATE TABLE m{t} (LIKE {t} INCLUDING ALL)")
+        self.sql("CREATE TABLE {t}k (n INT)", "ALTER TABLE {t}k REPLICA IDENTITY FULL", "CREATE PUBLICATION {t} FOR TABLE {t}, {t}k")
+        self.drain(self.capture(), None)
+        self.sql("SELECT pg_copy_logical_replication_slot('{t}', '{t}old')")
+        self.sql("INSERT INTO {t} VALUES (1, 'a')", "DELETE FROM {t}", "INSERT INTO {t} VALUES (2, 'a')")
+        self.sql("INSERT INTO {t}k VALUES (1), (1)", "UPDATE {t}k SET n = 2")
+        target = self.table("m" + ANY_TABLE, mirror=True, auto_create_table=True)
+        self.drain(self.capture(), target, require=["ordered"])
+        self.until(lambda: self.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = '{t}' AND NOT active"))
+        self.sql("SELECT pg_drop_replication_slot('{t}')", "SELECT pg_copy_logical_replication_slot('{t}old', '{t}')")
+        running = self.drain(self.capture(), target, require=["ordered"])
+        self.assertEqual((self.sql("TABLE m{t}"), self.sql("TABLE m{t}k")), ([(2, "a")], [(2,), (2,)]))
+        self.assertEqual(self.counts(running)["changes_already_applied"], 7)
+
     def test_D17_a_replay_does_not_undo_later_changes(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "CREATE TABLE m{t} (id INT PRIMARY KEY)", "CREATE PUBLICATION {t} FOR TABLE {t}")
         self.drain(self.capture(), None)
@@ -274,6 +274,35 @@ class MySql(MariaDb):
 
 class Sqlite(Changes, Case):
     kind = databases.Sqlite
+
+
+class FromKafka(Case):
+    def test_D17_a_mirror_skips_only_what_it_has_applied(self):
+        kafka, database = self.enterContext(servers.Kafka()), self.enterContext(databases.Sqlite())
+        database.sql("CREATE TABLE t (id INT PRIMARY KEY, e TEXT UNIQUE)")
+        self.assertEqual(self.check({"static": "x"}, kafka.output(self.name), "--connect").returncode, 0)
+        producer = confluent_kafka.Producer({"bootstrap.servers": kafka.url()})
+        start = int(time.time() * 1000)
+
+        def produce(partition, operation, key, unique, position=None, delay=0):
+            row = {"id": key, "e": unique}
+            payload = event(operation, key, **{"before" if operation == "d" else "after": row})["payload"]
+            headers = {"cdc.source": "s", "cdc.position": position} if position else {}
+            producer.produce(self.name, payload, partition=partition, headers=headers, timestamp=start + delay)
+
+        def mirror(group):
+            self.assertEqual(producer.flush(bridge.PATIENCE), 0)
+            source = kafka.input(self.name, group_id=self.name + group, source_metadata=True)
+            return self.drain(source, database.table("t", columns="auto", format="debezium", mirror=True), require=["ordered"])
+
+        for operation, key in (("c", 1), ("d", 1), ("c", 2)):
+            produce(0, operation, key, "a")
+        produce(1, "c", 3, "b", "8")
+        mirror("first")
+        produce(2, "c", 4, "late partition", "5")
+        produce(1, "c", 5, "reset source", "1", delay=1)
+        self.assertEqual(self.counts(mirror("again"))["changes_already_applied"], 4)
+        self.assertEqual(database.sql("SELECT id FROM t ORDER BY 1"), [(2,), (3,), (4,), (5,)])
 
 
 if __name__ == "__main__":

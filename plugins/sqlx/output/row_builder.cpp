@@ -20,10 +20,17 @@ std::optional<std::size_t> row_builder::column_for(field_span fields, std::size_
     return static_cast<std::size_t>(found - table_->columns.data());
 }
 
-bool row_builder::has_unknown(field_span fields) const {
-    for (std::size_t position = 0; position < fields.size(); ++position)
-        if (!column_for(fields, position)) return true;
-    return false;
+bool row_builder::suggests_new_column(field_span fields) {
+    constexpr std::size_t max_remembered = 256, max_name_size = 64;
+    const std::size_t remembered = unknown_names_.size();
+    bool has_unknown = false;
+    for (std::size_t position = 0; position < fields.size(); ++position) {
+        const std::string_view name = fields[position].name;
+        if (column_for(fields, position) || name.size() > max_name_size) continue;
+        has_unknown = true;
+        if (unknown_names_.size() < max_remembered && !unknown_names_.contains(name)) unknown_names_.emplace(name);
+    }
+    return unknown_names_.size() > remembered || (has_unknown && suggested_.is_due(std::chrono::seconds(1)));
 }
 
 void row_builder::assign_row(field_span fields, std::span<const std::string> json_nulls, table_row& row) {

@@ -18,7 +18,8 @@ public:
     void adopt(const target_table& table);
     void set_source(changes::origin server) { converter_.set_source(server); }
 
-    bool has_unknown(field_span fields) const;
+    // Whether a field has no column, and either its name is new or a second has passed.
+    bool suggests_new_column(field_span fields);
     void assign_row(field_span fields, std::span<const std::string> json_nulls, table_row& row);
     // Assigns only what finds a row: the key and the version, or all columns of a table without a key.
     void assign_identity(field_span fields, table_row& row);
@@ -32,6 +33,8 @@ private:
     sdk::host_ref host_;
     schema::field_converter converter_;
     const target_table* table_ = nullptr;
+    std::set<std::string, std::less<>> unknown_names_;
+    broker::pace suggested_;
     bool rejects_unknown_, adds_columns_, has_warned_ = false;
 };
 

@@ -82,12 +82,10 @@ const changes::row_values& table_mapper::assign_row(const outgoing& item) {
     if (config_.auto_create_table && builder().extend(*table_, {item.message, item.change, fields, decoded->key})) {
         adopt(output_.writer.drain().require_table(name_));
         has_changed = true;
-    } else if (rows_.has_unknown(fields)) {
-        const bool is_first = !std::exchange(has_met_unknown_field_, true);
-        if (is_first || described_.is_due(std::chrono::seconds(1))) has_changed = refresh(item);
+    } else if (rows_.suggests_new_column(fields)) {
+        has_changed = refresh(item);
     }
     if (has_changed) {
-        has_met_unknown_field_ = false;
         decoded = &decode(item);
         fields = fields_.read_object(decoded->row);
     }

@@ -70,7 +70,6 @@ private:
     truncate_guard truncates_;
     std::uint64_t described_turn_ = 0, children_turn_ = 0;
     std::set<std::string, std::less<>> warnings_;
-    broker::pace described_;
 
     // Of the current message.
     std::vector<row_action> actions_;
@@ -80,7 +79,7 @@ private:
 
     std::optional<bool> has_cascading_key_;  // read when it is needed
     bool prefers_own_key_ = config_.mirror || config_.format == "debezium";
-    bool has_children_ = false, has_several_sources_ = false, has_met_unknown_field_ = false;
+    bool has_children_ = false, has_several_sources_ = false;
 };
 
 }  // namespace mqb::sqlx

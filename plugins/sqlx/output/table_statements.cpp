@@ -12,6 +12,11 @@ std::size_t named_column(const table_description& table, std::string_view name, 
     return static_cast<std::size_t>(found - table.columns.data());
 }
 
+// MySQL gives an omitted ENUM its first label.
+bool needs_value(const column& target) {
+    return !target.is_nullable && !target.has_default && !target.is_generated && !target.declared_type.starts_with("enum(");
+}
+
 // The primary key, or else a unique index that admits no NULL.
 std::vector<std::string> own_key_of(const table_description& table) {
     if (!table.primary_key.empty()) return table.primary_key;
@@ -144,6 +149,7 @@ private:
     // MariaDB refuses a statement that omits a required column even if it selects no row.
     void insert_missing() {
         std::vector<std::size_t> indexes = written_columns();
+        const std::string upsert = upsert_clause(indexes);  // another writer may insert the key meanwhile
         for (const std::size_t index : table_.required)
             if (language_ == dialect::mariadb && !row_.has(index)) indexes.push_back(index);
         text_ << insert_into(language_, table_, indexes);
@@ -156,7 +162,7 @@ private:
         }
         text_ << (language_ == dialect::mariadb ? " FROM DUAL" : "") << " WHERE NOT EXISTS (SELECT 1 FROM " << table_.sql_name;
         where_key(row_age::current);
-        text_ << ")";
+        text_ << ")" << upsert;
     }
 
     // With nothing to assign, there is no statement.
@@ -253,7 +259,7 @@ target_table::target_table(table_description description, const config& options,
         for (const std::string& name : options.key ? configured_key_of(*this, options) : own_key_of(*this))
             key.push_back(named_column(*this, name, ""));
     for (std::size_t index = 0; index < columns.size(); ++index)
-        if (!columns[index].is_nullable && !columns[index].has_default && !columns[index].is_generated) required.push_back(index);
+        if (needs_value(columns[index])) required.push_back(index);
     if (!options.version_column) return;
     const std::size_t index = named_column(*this, options.version_column.value(), ", which version_column names");
     if (is_key(index) || index == extra || columns[index].is_generated)
