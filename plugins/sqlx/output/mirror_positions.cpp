@@ -6,6 +6,9 @@ namespace mqb::sqlx {
 
 namespace {
 
+// The host puts it before the path of an output that replays dead letters.
+constexpr std::string_view replay_path_prefix = "replay.";
+
 std::optional<std::int64_t> metadata_number(const outgoing& item, std::string_view key) {
     const auto entry = item.message.metadata().get(key);
     return entry ? broker::number_of(entry.value()) : std::nullopt;
@@ -41,7 +44,9 @@ void refuse_own_change(const outgoing& item, const table_id& table, connection& 
 mirror_positions::mirror_positions(const sdk::context& context)
     : host_(context.host()), route_(context.route()), path_(context.path()),
       is_ordered_(context.requires_order() && context.concurrency() <= 1),
-      input_keeps_position_(context.input_promises(MQB_KEEPS_POSITION)) {}
+      input_keeps_position_(context.input_promises(MQB_KEEPS_POSITION)), is_replay_(path_.starts_with(replay_path_prefix)) {
+    if (is_replay_) path_.erase(0, replay_path_prefix.size());
+}
 
 void mirror_positions::open(connection& database) {
     const std::string_view text = database.language == dialect::mariadb ? "TEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "TEXT";
@@ -109,8 +114,7 @@ bool mirror_positions::admit(const outgoing& item, const table_id& table, batch_
     message_id_ = broker::hex_of(item.message.id().data());
     time_ = change_time_ms(item);
     if (!is_applied(*stream_)) return true;
-    if (!input_keeps_position_)
-        throw sdk::rejected("the table has later changes, which this one could undo; take its snapshot again instead");
+    if (is_replay_) throw sdk::rejected("the table has later changes, which this one could undo; take its snapshot again instead");
     if (!is_ordered_) return true;
     host_.count("changes_already_applied", 1);
     if (!std::exchange(has_reported_skip_, true))
@@ -118,7 +122,7 @@ bool mirror_positions::admit(const outgoing& item, const table_id& table, batch_
     return false;
 }
 
-// Without order, the stored position stays as it is.
+// Without order, and in a replay, the stored position stays as it is.
 void mirror_positions::record(const outgoing& item, bulk& batch) {
     if (stream_ == nullptr) return;
     if (excludes_repeats()) {

@@ -23,7 +23,7 @@ public:
     // False: the table has this change already. Throws rejected for an outdated replay, or for a change that the route itself caused.
     bool admit(const outgoing& item, const table_id& table, batch_writer& writer);
     // Whether the change that was admitted last would have been recognized as a repeat.
-    bool excludes_repeats() const noexcept { return stream_ != nullptr && is_ordered_ && input_keeps_position_; }
+    bool excludes_repeats() const noexcept { return stream_ != nullptr && is_ordered_ && !is_replay_; }
     // Adds the position of the change that was admitted last.
     void record(const outgoing& item, bulk& batch);
     // For a table that was just created.
@@ -49,7 +49,7 @@ private:
     stream* stream_ = nullptr;
     std::string name_, position_, message_id_;
     std::optional<std::int64_t> time_;
-    bool is_ordered_, input_keeps_position_;
+    bool is_ordered_, input_keeps_position_, is_replay_;
     bool has_warned_ = false, has_reported_skip_ = false;
 };
 
