@@ -9,11 +9,14 @@ import random
 import re
 import shutil
 import threading
+import unittest
 
 import bridge
 import databases
 import routes
 import servers
+
+only_long = unittest.skipUnless(routes.LONG, "runs in ./dev ci long")
 
 
 class Snapshots:
@@ -79,6 +82,14 @@ class Snapshots:
             if metadata["operation"] != "delete":
                 rows[row["id"]] = row["v"]
         self.assertEqual(set(rows.items()), set(self.sql("SELECT id, v FROM {t}")))
+
+    def assert_replays_without_a_key(self):
+        copies = collections.Counter()
+        for row, metadata in self.messages():
+            if "cdc.snapshot_restart" in metadata:
+                copies.clear()
+            copies[row["id"]] += -1 if metadata["operation"] == "delete" else 1
+        self.assertEqual(copies, dict(self.sql("SELECT id, count(*) FROM {t} GROUP BY id")))
 
     @contextlib.contextmanager
     def writers(self, statements):
@@ -154,6 +165,7 @@ class Snapshots:
         for number, (declared, values) in enumerate(self.keys.items()):
             self.assertEqual(self.ids(str(number)), list(range(100)) * len(values), declared)
 
+    @only_long
     def test_a_table_starts_again_if_its_key_has_changed(self):
         self.create("", 5000, row="({0}, -{0})")
         self.interrupt(self.source(""), 200)
@@ -225,26 +237,41 @@ class Postgres(Snapshots, routes.Case):
     @routes.only_current
     def test_D22_a_transaction_timeout_does_not_end_a_snapshot(self):
         self.create("", 5000, "id INT, v INT")
-        self.sql("CREATE USER {t} SUPERUSER", "ALTER USER {t} SET transaction_timeout = '2s'")
-        self.finish(self.source("", url=self.server.url(user=self.name)), rate=700)
+        self.sql("ALTER DATABASE postgres SET transaction_timeout = '2s'")
+        self.addCleanup(self.sql, "SET transaction_timeout = 0", "ALTER DATABASE postgres RESET transaction_timeout")
+        self.finish(self.source(""), rate=700)
         self.assertEqual(self.ids(), list(range(5000)))
 
-    def test_a_commit_that_is_streamed_before_it_is_visible_is_not_overwritten(self):
-        self.create("", 4000)
-        source = self.source("", initial_snapshot="beside_changes")
+    def commit_invisibly_during_the_snapshot(self, source, change):
+        """The commit is streamed while it waits for a standby. `change` ends with a delete."""
         running = self.run_route(source, rate=1000)
         self.until_delivered(running, 1)
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            change = "UPDATE {t} SET v = 1 WHERE id % 50 = 0; DELETE FROM {t} WHERE id % 50 = 1"
             pool.submit(self.sql, "SET synchronous_commit = on", change)
             try:
                 self.until(lambda: any(metadata["operation"] == "delete" for _, metadata in self.messages()))
             finally:
                 self.until(lambda: self.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
-        running.wait_for("the snapshot has read")
+        running.wait_for(f'the snapshot has read .*{self.name}"')
         self.stop(running)
         self.finish(source)
+
+    def test_a_commit_that_is_streamed_before_it_is_visible_is_not_overwritten(self):
+        self.create("", 3000, "id INT PRIMARY KEY, v INT, large TEXT", "({0}, 0, '')")
+        self.sql("ALTER TABLE {t} ALTER large SET STORAGE EXTERNAL", "UPDATE {t} SET large = repeat('x', 3000) WHERE id % 100 = 0")
+        source = self.source("", initial_snapshot="beside_changes", unchanged_values="omit")
+        self.commit_invisibly_during_the_snapshot(source, "UPDATE {t} SET v = 1 WHERE id % 50 = 0; DELETE FROM {t} WHERE id % 50 = 1")
         self.assert_replays_to_the_source()
+        self.assertEqual({row["id"] for row, _ in self.messages() if row.get("large")}, set(range(0, 3000, 100)))
+
+    @only_long
+    def test_a_table_without_a_key_includes_a_commit_that_is_not_visible_yet(self):
+        self.create("a", 3000, "id INT, v INT")
+        self.create("", 2, "id INT, v INT", "({0}, 0), ({0}, 0)")
+        self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL")
+        source = self.source("a", "", initial_snapshot="beside_changes")
+        self.commit_invisibly_during_the_snapshot(source, "INSERT INTO {t} VALUES (1, 0), (2, 0); DELETE FROM {t} WHERE ctid = '(0,1)'")
+        self.assert_replays_without_a_key()
 
     def test_an_added_table_waits_for_a_transaction_that_wrote_before_it_was_published(self):
         self.create("a", 1)
@@ -305,8 +332,7 @@ class MySql(Snapshots, routes.Case):
         with self.writers(lambda _: ["INSERT INTO {t} VALUES (1, 0)"]):
             self.finish(self.source(""))
         self.finish(self.source(""))
-        start = ["cdc.snapshot_restart" in metadata for _, metadata in self.messages()].index(True)
-        self.assertEqual(collections.Counter(self.ids()[start:]), dict(self.sql("SELECT id, count(*) FROM {t} GROUP BY id")))
+        self.assert_replays_without_a_key()
 
 
 if __name__ == "__main__":

@@ -100,7 +100,15 @@ private:
         return mariadb_error(mysql_stmt_errno(scan_.get()), mysql_stmt_sqlstate(scan_.get()), mysql_stmt_error(scan_.get()), false);
     }
 
+    // The server passes these values through variables that another session's SHOW STATUS can overwrite, so two readings must agree.
     binlog_place place_of_view() const {
+        constexpr int max_attempts = 10;
+        for (int attempt = 0; attempt < max_attempts; ++attempt)
+            if (const binlog_place place = reported_place(); place == reported_place()) return place;
+        throw sdk::disconnected("the server reports no stable Binlog_snapshot_position");
+    }
+
+    binlog_place reported_place() const {
         const text_rows status = rows("SHOW SESSION STATUS WHERE Variable_name IN ('Binlog_snapshot_file', 'Binlog_snapshot_position')");
         return place_in_binlog(status.at(0).at(1), broker::number_in<std::uint64_t>(status.at(1).at(1)).value());
     }
