@@ -6,6 +6,8 @@ mqb_add_python_test(e2e.postgres_cdc brokers/postgres_cdc_test.py PLUGINS sqlx C
 mqb_add_python_test(e2e.sqlx_snapshots brokers/snapshot_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_faults brokers/sqlx_faults_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.postgres_cdc_faults brokers/postgres_cdc_faults_test.py PLUGINS sqlx COST 40)
+mqb_add_python_test(e2e.postgres_cdc_schema brokers/postgres_cdc_schema_test.py PLUGINS sqlx COST 20)
+mqb_add_python_test(e2e.debezium_takeover brokers/debezium_takeover_test.py PLUGINS sqlx kafka CONFIGURATIONS long)
 mqb_add_python_test(conformance.sqlx brokers/database_kit_test.py -k sqlx -k postgres_cdc PLUGINS sqlx COST 40)
 mqb_add_python_test(conformance.mysql_cdc guarantees/mysql_cdc_kit_test.py PLUGINS sqlx)
 mqb_add_python_test(e2e.mysql_cdc brokers/mysql_cdc_test.py PLUGINS sqlx COST 40)

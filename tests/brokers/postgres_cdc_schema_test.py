@@ -1,7 +1,10 @@
 """Change capture from PostgreSQL: table definitions and their changes, server settings, and what a publication leaves out."""
 
+import datetime
+import hashlib
 import json
 import re
+import struct
 
 import bridge
 import databases
@@ -63,6 +66,17 @@ class Capture(Capturing, Case):
         ]
         self.assertEqual(copied["columns"][1:], wanted)
         self.assert_increasing(messages)
+
+    def test_message_ids_are_those_that_deduplication_stores_hold(self):
+        self.sql("ALTER TABLE {t} DROP CONSTRAINT {t}_pkey, ADD PRIMARY KEY (v, id); INSERT INTO {t} VALUES (1, 'a')")
+        [copied] = self.read(consume="capture_all", id_hash="sha256")
+        self.sql("DELETE FROM {t}")
+        [deleted] = self.read(consume="capture_all", id_hash="sha256")
+        row = b'{"id":1,"v":"a"}'
+        commit_us = round(datetime.datetime.fromisoformat(deleted["metadata"]["timestamp"]).timestamp() * 1e6)
+        for message, ending in ((copied, row), (deleted, struct.pack("<qq", 0, commit_us))):
+            start = f"public.{self.name} {message['metadata']['postgres.operation']}{message['metadata']['postgres.lsn']}"
+            self.assertEqual(message["message_id"].replace("-", ""), hashlib.sha256(start.encode() + row + ending).hexdigest()[:32])
 
     def test_D07_a_truncate_names_children_before_their_parents(self):
         self.sql("CREATE TABLE {t}_b (id INT PRIMARY KEY REFERENCES {t}); CREATE TABLE {t}_c (id INT PRIMARY KEY REFERENCES {t}_b)")
@@ -179,6 +193,17 @@ class Capture(Capturing, Case):
         self.assertIn("out of date", self.log)
         self.assertEqual(self.read(on_schema_change="fail"), [])
 
+    def test_a_replaced_table_is_reported(self):
+        create = "CREATE TABLE {t}.a (id INT PRIMARY KEY)"
+        self.sql("CREATE SCHEMA {t}; ALTER PUBLICATION {t} SET TABLES IN SCHEMA {t}")
+        self.read()
+        self.sql(create, "INSERT INTO {t}.a VALUES (1)", "DROP TABLE {t}.a", create)
+        self.assertEqual(self.payloads(column_types=True), [{"id": 1}])
+        self.assertIn("was dropped or renamed", self.log)
+        self.sql("DROP TABLE {t}.a", create)
+        self.read(code=1, on_schema_change="snapshot")
+        self.assertIn("replaced by another table", self.log)
+
     def test_a_locked_table_does_not_hold_back_the_others(self):
         self.sql("CREATE TABLE {t}_b (id INT PRIMARY KEY); ALTER PUBLICATION {t} ADD TABLE {t}_b")
         self.read(consume="capture_all")
@@ -239,7 +264,7 @@ class Standby18(Capturing, Case):
         messages = self.read(**options)
         self.assertEqual(self.sql("SELECT failover FROM pg_replication_slots WHERE slot_name = '{t}'"), [(True,)])
 
-        running = self.host(r=route(self.source(status_interval_ms=100), None))
+        running = self.until_state(self.host(r=route(self.source(status_interval_ms=100), None)))
         synchronized = f"SELECT 1 FROM pg_replication_slots WHERE slot_name = '{self.name}' AND synced AND NOT temporary"
         self.until(lambda: self.sql("SELECT pg_log_standby_snapshot()") and standby.sql(synchronized))
         self.stop(running)

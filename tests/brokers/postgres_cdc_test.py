@@ -87,6 +87,8 @@ class Capture(Case):
         self.until(lambda: "bytes" in (self.status(running)["lag"] or {}))
         running.close()
         first, second = (self.received(self.source(slot_name=self.name + suffix), "json") for suffix in ("", "_again"))
+        for message in second:
+            message["metadata"]["cdc.source"] = message["metadata"]["cdc.source"].removesuffix("_again")
         self.assertEqual((len({one["message_id"] for one in first}), first), (2, second))
 
     def test_a_clean_stop_inside_a_transaction_repeats_nothing(self):

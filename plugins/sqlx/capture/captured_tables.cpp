@@ -6,7 +6,7 @@ namespace mqb::sqlx {
 
 captured_tables::captured_tables(sdk::host_ref host, const capture_config& settings, std::string url, connection& database,
                                  table_selection& selection, capture_records& records)
-    : settings_(settings), url_(std::move(url)), database_(database), selection_(selection), progress_(records.snapshot),
+    : host_(host), settings_(settings), url_(std::move(url)), database_(database), selection_(selection), progress_(records.snapshot),
       publication_(host, settings, database, selection, records.tables), schema_(host, settings, database, records.schema) {}
 
 std::unique_ptr<connection> captured_tables::connect_for_snapshot(support::interrupter& cancellation) {
@@ -52,8 +52,10 @@ void captured_tables::check(const relation& table, snapshots::engine& engine) {
     const published_table described{{table.schema, table.name}, table.oid};
     const std::string oid = std::to_string(table.oid);
     statement query = database_.sql("SELECT nspname, relname FROM pg_class c JOIN pg_namespace s ON s.oid = relnamespace WHERE c.oid = ");
-    for (const auto& row : database_.rows(query << value{type::integer, oid}))
-        if (table_id{row[0], row[1]} == described.id) schema_.check({&described, 1}, engine);
+    const bool has_same_name = database_.rows(query << value{type::integer, oid}) == text_rows{std::vector{table.schema, table.name}};
+    if (has_same_name) return schema_.check({&described, 1}, engine);
+    host_.warning("the table ", described.id.text(),
+                  " was dropped or renamed after the changes that are read now; a copy of it keeps their rows");
 }
 
 }  // namespace mqb::sqlx

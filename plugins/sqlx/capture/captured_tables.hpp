@@ -26,6 +26,7 @@ public:
     void check(const relation& table, snapshots::engine& engine);
 
 private:
+    sdk::host_ref host_;
     const capture_config& settings_;
     const std::string url_;
     connection& database_;
