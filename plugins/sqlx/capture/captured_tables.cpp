@@ -25,6 +25,14 @@ std::vector<snapshots::listed_table> captured_tables::list_tables() {
     return listed;
 }
 
+bool captured_tables::shows_listed_tables(connection& database) {
+    const auto is_same = [](const published_table& earlier, const published_table& present) {
+        return earlier.oid == present.oid && earlier.id == present.id && earlier.membership == present.membership;
+    };
+    return std::ranges::equal(published_tables(database, settings_.publication), published_tables(database_, settings_.publication),
+                              is_same);
+}
+
 std::optional<snapshots::table_query> captured_tables::describe_table(connection& database, const table_id& table) {
     return published_query(database, table, settings_);
 }

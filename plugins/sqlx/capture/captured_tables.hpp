@@ -16,6 +16,7 @@ public:
 
     std::unique_ptr<connection> connect_for_snapshot(support::interrupter& cancellation) override;
     std::vector<snapshots::listed_table> list_tables() override;
+    bool shows_listed_tables(connection& database) override;
     std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override;
     std::string load_progress() override;
     void save_progress(const std::string& text) override { progress_.save(text); }
