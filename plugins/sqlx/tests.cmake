@@ -20,3 +20,4 @@ mqb_add_python_test(e2e.sqlx_schema brokers/sqlx_schema_test.py PostgreSql Maria
 mqb_add_python_test(chaos.mirror_values chaos/mirror_values_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.sqlx_changes brokers/sqlx_changes_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_changes_from_kafka brokers/sqlx_changes_test.py FromKafka PLUGINS sqlx kafka CONFIGURATIONS long)
+mqb_add_python_test(e2e.sqlx_drivers brokers/sqlx_drivers_test.py PLUGINS sqlx COST 40)

@@ -7,6 +7,7 @@
 
 #include <errmsg.h>
 #include <mysql.h>
+#include <mysqld_error.h>
 #include <unordered_map>
 
 namespace mqb::sqlx {
@@ -103,7 +104,9 @@ public:
                                text(with.password ? with.password : server.password), server.path.c_str(), server.port, text(server.socket),
                                0) == nullptr) {
             const sql_error error = last_error();
-            const std::string reason = sdk::join(server.address(), ": ", error.what());
+            std::string reason = sdk::join(server.address(), ": ", error.what());
+            if (mysql_errno(raw()) == ER_ACCESS_DENIED_ERROR && server.ssl_mode == "disabled" && !with.tls.is_on())
+                reason += "; if the server requires TLS, set ssl-mode=required in the URL";
             if (mysql_errno(raw()) != CR_SSL_CONNECTION_ERROR) throw sql_error(error.answer, reason);
             if (reason.find("does not support") != std::string::npos)
                 throw sdk::bad_config(server.address(), " does not support TLS: ", error.what());
@@ -190,10 +193,16 @@ private:
     }
 
     // A server can ignore the character set of the handshake, and its defaults can limit or refuse ordinary statements.
+    // It also sorts by only the first 1,024 bytes of a key.
     void configure_session() {
-        execute(
-            "SET time_zone = '+00:00', autocommit = 1, completion_type = 0, sql_safe_updates = 0, sql_auto_is_null = 0, "
-            "sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1");
+        execute("SET time_zone = '+00:00', autocommit = 1");
+        try {
+            execute(
+                "SET completion_type = 0, sql_safe_updates = 0, sql_auto_is_null = 0, sql_select_limit = 18446744073709551615, "
+                "sql_big_selects = 1, sql_quote_show_create = 1, max_sort_length = CAST(GREATEST(@@max_sort_length, 4096) AS UNSIGNED)");
+        } catch (const sql_error&) {
+            // Another server with this protocol may lack these settings. The next statement reports a lost connection.
+        }
         execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
         const text_rows state =
             rows(sql("SELECT @@sql_mode, CONCAT_WS(' ', @@character_set_client, @@character_set_connection, @@character_set_results)"));

@@ -209,6 +209,7 @@ sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const
                                : is_bad_value                   ? sdk::status::rejected
                                                                 : class_of_sqlstate(code, message);
     std::string text = sdk::join(message, " (SQLSTATE ", code, ')');
+    if (code == "42P05" || code == "26000") text += "; if a pooler shares the session, switch it to session mode";
     std::size_t parameter = 0;
     locate_bad_value(field(PG_DIAG_CONTEXT), text, parameter);
     sql_error error(answer, sdk::join(text, detail.empty() ? "" : ": ", detail), code == "23505");
