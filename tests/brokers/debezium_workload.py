@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+MARIADB_OPTIONS = "--log-bin=HOME/data/bin --binlog-format=ROW --binlog-row-metadata=FULL --server-id=1"
 LARGE = "(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 70) n)"
 
 

@@ -89,6 +89,9 @@ mqb_add_fuzz(binlog SOURCES binlog.cpp ${binlog_sources} LIBS mqb::sdk sqlx_head
 mqb_add_fuzz(pgoutput SOURCES pgoutput.cpp ../../plugins/sqlx/capture/pgoutput.cpp ../../plugins/sqlx/value.cpp LIBS mqb::sdk sqlx_headers)
 mqb_add_fuzz(snapshot_progress LIBS mqb::sdk sqlx_headers
     SOURCES snapshot_progress.cpp ../../plugins/sqlx/snapshot/progress.cpp ../../plugins/sqlx/value.cpp)
+mqb_add_fuzz(debezium_values RUNS 30000 LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES debezium_values.cpp ../../plugins/sqlx/value.cpp
+    ../../plugins/sqlx/events/debezium/geometry.cpp ../../plugins/sqlx/events/debezium/numeric.cpp
+    ../../plugins/sqlx/events/debezium/temporal.cpp ../../plugins/sqlx/events/debezium/value_writer.cpp)
 mqb_add_fuzz(sql_text LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_text.cpp ../../plugins/sqlx/output/json_fields.cpp
     ../../plugins/sqlx/output/query_template.cpp ../../plugins/sqlx/value.cpp)
 if(TARGET mqb_changes)

@@ -1,0 +1,122 @@
+"""The formats of captured changes. Debezium's records come from a recording, which debezium_peer_test.py makes."""
+
+import collections
+import json
+
+import bridge
+import databases
+import debezium_comparison
+import debezium_workload
+import servers
+from routes import Case, file
+
+
+def is_tombstone(message):
+    return "mqb.kafka.tombstone" in message["metadata"]
+
+
+class RecordedDebezium(debezium_comparison.Comparison):
+    def compare(self, server):
+        """Returns the streamed rows of the table `odd` with their exact values, by variant, and the host's log."""
+        self.use(self.enterContext(server))
+        for statements in self.workload:
+            server.sql(*statements)
+            running = self.drain_captures(lambda prefix: file(prefix, format="json"))
+        ours, odd = collections.defaultdict(list), collections.defaultdict(list)
+        for message in map(json.loads, self.lines(*self.variants)):
+            headers = message["metadata"]
+            value = None if is_tombstone(message) else json.dumps(message["payload"])
+            ours[headers["cdc.topic"]].append({"key": headers["key"] or None, "value": value, "headers": headers})
+            if headers.get("cdc.table") == "odd" and "cdc.snapshot" not in headers:
+                event = message["payload"].get("payload", message["payload"])
+                odd[event["source"]["name"]].append((event["after"], json.loads(headers.get("cdc.exact", "{}"))))
+        self.assert_same_records(ours, self.recorded(), has_same_log=False)
+        if self.is_postgres:
+            self.assertEqual(ours["plain.public.large"][1]["headers"]["cdc.unchanged"], '["t","b","l"]')
+        self.assertIn(f"a truncate of {self.schema}.pairs was skipped", running.text)
+        return odd, running.text
+
+    def test_TP3_events_from_postgres_equal_those_of_debezium(self):
+        odd, log = self.compare(databases.Postgres())
+        row, exact = odd["plain"][0]
+        wanted = [11, None, "DA==", [[1, 2], [3, 4]], 2146033979, "-0043-03-15T00:00:00.000000Z", -63517824000000000]
+        self.assertEqual(list(row.values()), [*wanted, "<(1,2),3>", "AQ==", ["AP8="], [3600000000]])
+        self.assertEqual(exact, {"c0": "NaN", "c3": "infinity", "c7": "001"})
+        self.assertEqual(odd["plain"][1][1], {"c0": "Infinity", "c1": "NaN", "c2": "[0:1]={1,2}", "c5": "294276-12-31 00:00:00"})
+        self.assertEqual([values["c2"] for values in odd["schemas"][0]], [None, "{{1,2},{3,4}}"])
+        self.assertIn('cannot hold a value of the column "c0" of public.odd, so the event has null', log)
+
+    def test_TP3_events_from_mariadb_equal_those_of_debezium(self):
+        odd, log = self.compare(databases.MariaDb(debezium_workload.MARIADB_OPTIONS))
+        row, exact = odd["plain"][0]
+        self.assertEqual(list(row.values()), [11, 2**64 - 1, None, None, None, "a,b", '{"a": [1, 2.50]}'])
+        self.assertEqual(exact, {"c1": "0000-00-00", "c2": "0000-00-00 00:00:00", "c3": "0000-00-00 00:00:00"})
+        self.assertEqual(odd["plain"][2][0]["c1"], -719162)
+        self.assertIn('cannot hold a value of the column "c1" of mqb.odd', log)
+
+
+class Options(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(databases.Postgres())
+
+    def setUp(self):
+        super().setUp()
+        self.sql("CREATE TABLE {t} (id int PRIMARY KEY, n numeric(5,2))", "INSERT INTO {t} VALUES (1, 1.5)")
+        self.sql("CREATE PUBLICATION {t} FOR TABLE {t}", "SELECT pg_create_logical_replication_slot('{t}', 'pgoutput')")
+
+    def sql(self, *statements):
+        return self.server.sql(*(statement.replace("{t}", self.name) for statement in statements))
+
+    def source(self, **options):
+        return {"postgres_cdc": {"url": self.server.url(), "publication": self.name, "slot_name": self.name} | options}
+
+    def test_D21_a_change_has_its_old_row_and_its_transaction(self):
+        [(transaction,)] = self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL", "UPDATE {t} SET n = 2 RETURNING xmin::text")
+        [update] = self.received(self.source(old_row=True, transaction_id=True), "json")
+        self.assertEqual(update["payload"], {"id": 1, "n": 2})
+        self.assertEqual(update["metadata"]["postgres.old_row"], '{"id":1,"n":1.50}')
+        self.assertEqual(update["metadata"]["postgres.transaction"], transaction)
+
+    def test_D21_an_old_row_that_the_server_does_not_log_is_reported(self):
+        self.sql("UPDATE {t} SET n = 2")
+        self.assertIn("set REPLICA IDENTITY FULL", self.drain(self.source(old_row=True), file("out")).text)
+
+    def test_G04_a_deleted_key_and_a_replaced_key_become_tombstones(self):
+        self.sql("UPDATE {t} SET id = 2", "DELETE FROM {t}")
+        messages = self.received(self.source(deletes="tombstone"), "json")
+        found = [(message["metadata"]["key"], is_tombstone(message)) for message in messages]
+        self.assertEqual(found, [('{"id":1}', True), ('{"id":2}', False), ('{"id":2}', True)])
+
+    def test_each_message_of_a_change_has_its_own_id_and_position(self):
+        self.sql("UPDATE {t} SET id = 2", "DELETE FROM {t}")
+        messages = self.received(self.source(deletes="both"), "json")
+        self.assertEqual(list(map(is_tombstone, messages)), [False, True, False, False, True])
+        positions = [message["metadata"]["cdc.position"] for message in messages]
+        self.assertEqual(positions, sorted(set(positions)))
+        self.assertEqual(len({message["message_id"] for message in messages}), 5)
+
+    def test_an_option_of_the_other_format_is_reported(self):
+        self.assertIn("no effect without format: debezium", self.check(self.source(connect_schema=True), None).stderr)
+        self.assertIn("no effect with format: debezium", self.check(self.source(format="debezium", old_row=True), None).stderr)
+
+
+class KafkaWarnings(Case):
+    def warnings(self, kind, options, **output):
+        address = f"127.0.0.1:{servers.free_port()}"
+        source = {"url": f"mysql://{address}/d"} if kind == "mysql_cdc" else {"url": f"postgres://{address}/d", "publication": "p"}
+        done = self.check({kind: source | options}, {"kafka": {"url": address, "topic": "t"} | output})
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return [word for word in ("murmur2", "split_key_change") if word in done.stderr]
+
+    def test_check_names_the_setting_that_keeps_a_key_in_its_partition(self):
+        for kind in ("postgres_cdc", "mysql_cdc"):
+            self.assertEqual(self.warnings(kind, {"format": "debezium"}), ["murmur2"])
+            self.assertEqual(self.warnings(kind, {"format": "debezium"}, partitioner="murmur2"), [])
+            self.assertEqual(self.warnings(kind, {"deletes": "tombstone"}), [])
+            for options in ({}, {"format": "row"}):
+                self.assertEqual(self.warnings(kind, options), ["split_key_change"])
+
+
+if __name__ == "__main__":
+    bridge.main()
