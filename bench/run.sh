@@ -33,4 +33,5 @@ python3 bench/ordered/bench.py build/bench/bin/mqbridge
 python3 bench/http/bench.py build/bench/bin/mqbridge # MQB_BENCH_PEERS: a directory with mq-bridge-app and bento
 python3 bench/transforms/bench.py build/bench/bin/mqbridge
 python3 bench/databases/bench.py build/bench/bin/mqbridge
+/usr/bin/python3 bench/debezium/bench.py build/bench/bin/mqbridge
 python3 bench/associations/bench.py build/bench/bin/mqbridge
