@@ -59,7 +59,7 @@ class Benchmark:
         self.postgres = stack.enter_context(databases.Postgres("max_wal_size = 20GB\ncheckpoint_timeout = 1h\nautovacuum = off"))
         self.kafka = stack.enter_context(servers.Kafka())
         self.connect = stack.enter_context(debezium.Connect(self.kafka))
-        client = {"bootstrap.servers": self.kafka.url()}
+        client = {"bootstrap.servers": self.kafka.url(), "log_level": 2}
         self.admin = admin.AdminClient(client)
         self.consumer = confluent_kafka.Consumer(client | {"group.id": "unused", "enable.auto.commit": False, "fetch.wait.max.ms": 10})
         stack.callback(self.consumer.close)
