@@ -324,6 +324,17 @@ class MySql(Snapshots, routes.Case):
         self.finish(self.source("a", "b", "c"))
         self.assertEqual(set(self.ids("c")), {-2, *range(4999)})
 
+    def test_a_cascade_within_a_table_waits_for_its_snapshot_or_is_reported(self):
+        self.create("", 3000, f"id INT PRIMARY KEY, v INT, FOREIGN KEY (v) REFERENCES {self.name} (id) ON DELETE CASCADE")
+        self.interrupt(self.source(""), 100)
+        self.sql("DELETE FROM {t} WHERE id = 2999")
+        delivered = len(self.lines())
+        running = self.run_route(self.source(""), rate=1200)
+        running.wait_for("a mirror may keep outdated rows")
+        self.until_delivered(running, delivered + 2)
+        self.sql("DELETE FROM {t} WHERE id = 2998")
+        self.until(lambda: self.ids()[-2:] == [2998, 2998])
+
     @routes.only_current
     def test_a_table_without_a_key_is_exact_while_a_commit_is_always_under_way(self):
         self.create("", 100, "id INT, v INT")

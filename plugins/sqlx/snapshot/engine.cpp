@@ -17,7 +17,7 @@ constexpr std::size_t max_page_bytes = 4 << 20;
 // The snapshot and the stream take turns:
 //   closed:      the stream runs. A view opens between two transactions.
 //   catching_up: the stream runs until it has passed all that the view shows. Changes that the view does not show go to the overlay.
-//   reading:     the stream waits while rows are pushed, for one turn or until a table without a key ends.
+//   reading:     the stream waits while rows are pushed, for one turn or to the end of a table without a key or with cyclic cascades.
 //
 // Invariants:
 // 1. A view shows every change that was passed on before it opened. With the overlay, a pushed row is therefore exactly the row at
@@ -44,6 +44,7 @@ public:
         if (is_read()) return {};
         const std::string name = table_id{table.schema, table.name}.text();
         const bool cascades = note_moved_rows(name, table, change);
+        if (cascades) warn_of_cascade_in_cycle(name);
         if (!view().sees(change.position) && phase_ != phase::closed) note_unseen(name, table, change, cascades);
         const table_progress* const state = schedule_.find(name);
         return state != nullptr && state->is_pending ? pending_.view() : sdk::metadata_view{};
@@ -183,6 +184,19 @@ private:
         return !effects.empty() || change.what == events::operation::remove;
     }
 
+    // In a cycle, a copy can have a row without its parent, and then cannot repeat a cascade from that parent.
+    void warn_of_cascade_in_cycle(const std::string& changed) {
+        const std::string& current = schedule_.queue().front();
+        if (warned_cycle_ == current) return;
+        const std::set<std::string> ancestors = references_.ancestors(current);
+        if (!ancestors.contains(current) || !ancestors.contains(changed)) return;
+        if (ancestors.size() == 1 && schedule_.current().is_pending) return;
+        warned_cycle_ = current;
+        host_.warning("a row of ", changed, " was deleted or got a new key during the snapshot of ", current,
+                      ", whose foreign keys form a cycle; if they cascade, a mirror may keep outdated rows. To repair it, empty its copies "
+                      "of these tables and run `mqbridge snapshot`");
+    }
+
     // MySQL cannot tell whether the view shows such a change after all, which matters if rows have no key.
     void note_unseen(const std::string& name, const events::table_definition& table, const events::change& change, bool cascades) {
         shows_all_changes_ = false;
@@ -251,7 +265,7 @@ private:
     }
 
     void end_long_turn() {
-        const bool can_resume = !reader_ || reader_->has_key();
+        const bool can_resume = !cascades_in_cycle_ && (!reader_ || reader_->has_key());
         if (phase_ == phase::reading && can_resume && !holds_stream_ && broker::clock::now() >= turn_end_) close_view();
     }
 
@@ -288,6 +302,7 @@ private:
         schedule_.use_key(reader.key_names(), reader.key_types());
         const bool is_resumed = schedule_.current().is_partly_read();
         if (std::exchange(announced_, name) != name) host_.info(is_resumed ? "resuming" : "starting", " the snapshot of ", name);
+        cascades_in_cycle_ = !is_postgres() && !table->definition.foreign_keys.empty() && references_.ancestors(name).contains(name);
         table_encoder_ = encoder_.prepare(std::move(table->definition));
         adjust_ = std::move(table->adjust);
         table_rows_ = is_resumed ? 1 : 0;
@@ -381,13 +396,14 @@ private:
     std::shared_ptr<events::table_encoder> table_encoder_;
     std::function<values(values)> adjust_;
 
-    std::string order_, announced_, obstacle_, lock_failure_;
+    std::string order_, announced_, obstacle_, lock_failure_, warned_cycle_;
     broker::clock::time_point next_attempt_, turn_end_;
     broker::pace listed_, stalled_;
     std::uint64_t settled_end_, table_rows_ = 0;
     unsigned conflicts_ = 0;
     phase phase_ = phase::closed;
     bool is_first_row_, holds_stream_, shows_all_changes_ = true;
+    bool cascades_in_cycle_ = false;  // the table that is being read
 };
 
 }  // namespace

@@ -107,7 +107,7 @@ void schedule::skip(const std::string& table) {
 void schedule::plan(const references& keys) {
     for (const std::string& table : std::exchange(undelivered_, {})) {
         const bool lacks_parents = std::ranges::any_of(keys.ancestors(table), [&](const std::string& parent) {
-            return parent != table && find(parent) != nullptr && !journal_.settled().at(parent).unread.empty();
+            return find(parent) != nullptr && !journal_.settled().at(parent).unread.empty();
         });
         journal_.amend(table, [&](table_progress& state) { state.is_pending = lacks_parents; });
     }
