@@ -201,6 +201,15 @@ class SchemaRegistry(routes.Case):
         self.assertEqual({one[:5] for one in ours}, {framed(schema_id, b"")})
         self.assertEqual([fastavro.schemaless_reader(io.BytesIO(one[5:]), ORDER) for one in ours], orders)
 
+    def test_G04_values_are_encoded_and_a_tombstone_passes_with_its_key(self):
+        schema_id, value = self.server.register(self.name + "-value", SIMPLE), {"n": 1, "text": "a"}
+        step = {"transform": {"tombstone": "deleted == true", "metadata": {"key": "n"}}}
+        target = file("encoded", format="normal") | self.middleware(topic=self.name)
+        self.send([json.dumps(value), '{"n":1,"deleted":true}'], target, steps=[step])
+        self.assertEqual(self.encoded(), [framed(schema_id, avro(SIMPLE, value)), b""])
+        metadata = json.loads(self.lines("encoded")[1])["metadata"]
+        self.assertEqual((metadata["key"], metadata["mqb.kafka.tombstone"]), ("1", "true"))
+
     def test_avro_defaults_references_and_errors(self):
         self.server.register(self.name + "-address", ADDRESS)
         schema = record(
