@@ -151,7 +151,8 @@ std::vector<change_write> change_mapper::replacement_writes(sdk::message_view me
                                                             const finder& find) {
     const document row = parse(values.row);
     const document id = id_of(message, row, values.key);
-    const document old_id = old_id_of(values.old_key);
+    const bool has_old_field = config_.id_field.is(sdk::json_kind::text) && !values.before.empty();
+    const document old_id = old_id_of(has_old_field ? values.before : values.old_key);
     document replacement = document::copy_of(id);
     value(row).each([&](std::string_view name, value field) {
         if (name != "_id") replacement.add(name, field);

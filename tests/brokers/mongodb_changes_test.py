@@ -71,6 +71,11 @@ class Changes(Case):
             self.apply(lines, format="raw", on_delete="delete", id_field=id_field)
             self.assertEqual(self.documents(), [{"_id": "a", "v": 2}])
 
+    def test_a_change_of_the_id_field_moves_the_document(self):
+        lines = [change("insert", 1, {"sku": "a"}), change("update", 1, {"sku": "b"}, old_row={"id": 1, "sku": "a"})]
+        self.apply(lines, mirror=True, id_field="sku")
+        self.assertEqual(self.documents(), [{"_id": "b", "sku": "b"}])
+
     def test_an_unchanged_value_survives_updates_key_changes_and_replays(self):
         rows = [
             change("insert", 1, {"large": "x", "v": 1}),
