@@ -118,7 +118,7 @@ class Benchmark:
         target = {"url": self.kafka.url(), "topic": "${metadata:cdc.topic}", "partitioner": "murmur2"}
         route = {
             "require": ["at_least_once", "ordered"],
-            "send_window": 32,  # the default for a templated topic, 128, takes over 100 MiB while the broker lags
+            "send_window": 16,  # the default for a templated topic, 128, takes over 100 MiB while the broker lags
             "input": {"postgres_cdc": source | {"format": "debezium"}},
             "output": {"kafka": target},
         }
