@@ -139,7 +139,8 @@ class Capture(Case):
         return done.stdout
 
     def connect_check(self, **options):
-        done = self.check(self.source(**options), None, "--connect")
+        routes = {"r": route(self.source(**options), None, require=["at_least_once"])}
+        done = self.bridge("check", self.write("check.json", json.dumps(routes)), "--connect")
         return done.returncode != 0, done.stdout + done.stderr
 
     def assert_stops(self, cause, reason):

@@ -81,7 +81,7 @@ public:
     milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override {
         if (must_rewind_) reopen();
         if (!loss_.empty()) accept_loss();
-        if (!std::exchange(is_receiving_, true)) save_position();
+        if (!is_receiving_) begin_receiving();
         const milliseconds pause = backlog_.size() == 0 ? fill(call) : milliseconds{};
         backlog_.move_to(to, receipts, call);
         return pause;
@@ -157,6 +157,14 @@ private:
 
     void save_progress(const std::string& text) override { saved_progress_.save(text); }
 
+    // `check --connect` has no state directory, so its absence counts only now.
+    void begin_receiving() {
+        if (!is_finite() && !saved_position_.checkpoint())
+            guarantee_.weakened("the position is not saved; set checkpoint_store or a state directory");
+        is_receiving_ = true;
+        save_position();
+    }
+
     void reopen() {
         close();
         open();
@@ -188,7 +196,6 @@ private:
 
     void load_position() {
         session_->origin.warn_of_unsafe_log(host_);
-        if (!saved_position_.checkpoint()) guarantee_.weakened("the position is not saved; set checkpoint_store or a state directory");
         const std::string saved = saved_position_.load();
         has_created_position_ = saved.empty();
         is_fresh_ = saved.empty();
