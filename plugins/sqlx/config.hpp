@@ -187,7 +187,7 @@ struct config : server_settings {
                 .value("reject")
                 .publisher_only()
                 .doc("What happens to a number or time with more digits than its column keeps. The default is `warn`, or `reject` with "
-                     "`mirror`."),
+                     "`mirror` or `auto_create_table` and for integer columns."),
             option("on_invalid_value", &config::on_invalid_value)
                 .by_default("reject")
                 .value("reject")
