@@ -28,7 +28,7 @@ mqb_add_plugin(sqlx LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::l
     output/table_names.cpp output/table_statements.cpp
     output/bulk.cpp output/json_fields.cpp output/publisher.cpp output/query_template.cpp output/table_mapper.cpp
     schema/capacity.cpp schema/cascades.cpp schema/field_converter.cpp schema/literals.cpp schema/source_table.cpp schema/sql_type.cpp
-    schema/table_builder.cpp schema/table_editor.cpp schema/type_mapping.cpp)
+    schema/postgres_text.cpp schema/table_builder.cpp schema/table_editor.cpp schema/type_mapping.cpp)
 target_include_directories(plugin_sqlx PRIVATE .)
 
 # mysql_cdc

@@ -1,4 +1,5 @@
 mqb_add_python_test(chaos.mirror chaos/mirror_test.py PLUGINS sqlx COST 40)
+mqb_add_python_test(chaos.mirror_cascades chaos/mirror_cascades_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.postgres brokers/sqlx_test.py PostgreSql PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.mariadb brokers/sqlx_test.py MariaDb PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_sqlite brokers/sqlx_test.py Sqlite PLUGINS sqlx COST 40)

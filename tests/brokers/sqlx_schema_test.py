@@ -176,6 +176,10 @@ class Servers(Tables):
         self.assert_rejected(running, "null", "needs a number")
         self.assertEqual(self.rows(), [(1, Decimal("0.1")), (2, 7)])
 
+    def test_a_missing_schema_is_created(self):
+        self.assert_rejected(self.apply([change({"id": 1}, {"id": "integer"})], ".t"))
+        self.assertEqual(self.rows(suffix=".t"), [(1,)])
+
     def test_labels_and_bits_of_mysql_are_extended(self):
         old = change({"id": 1, "e": "it's", "b": "BQ=="}, {"id": "int", "e": "enum('it''s')", "b": "bit(3)"}, "mysql")
         new = change({"id": 2, "e": "a\\", "b": "A/8="}, {"id": "int", "e": r"enum('a\\')", "b": "bit(10)"}, "mysql")
@@ -199,6 +203,30 @@ class PostgreSql(Servers, Case):
         self.assert_rejected(self.write_rows(rows), '"born".*zero date.*on_invalid_value', '"t".*NUL')
         self.assertEqual(self.counts(self.write_rows(rows, on_invalid_value="replace")), {"replaced_values": 2})
         self.assertEqual(self.rows(), [(1, None, None), (2, None, "a\ufffdb")])
+
+    def test_rounding_in_money_intervals_arrays_and_ranges_is_reported(self):
+        cases = [
+            ("money", "-$1,234.560", 1.234),
+            ("money[]", '{"$1,234.56"}', ["$1.005"]),
+            ("interval", "1 year 2 mons -3 days +04:05:06.000007", "00:00:00.0000001"),
+            ("interval", "1.5 years 0.1 days", "1.01 years"),
+            ("interval(0)", "P1MT0.5M", "1500 ms"),
+            ("interval day to second(2)", "1 02:03:04.56", "PT0.125S"),
+            ("interval hour to minute", "1.5 hours", "01:02:03"),
+            ("interval day", "2 weeks", "48 hours"),
+            ("interval year", "24 months", "1-2"),
+            ("numeric(4,1)[]", "[0:1]={1.50,NULL}", '{{1},{"1.25"}}'),
+            ("real[]", "{0.1,NaN}", "{16777217}"),
+            ("varchar(2)[]", '{ab , "a,"}', '{"ab "}'),
+            ("timestamp[]", '{"2026-01-02 03:04:05Z"}', '{"2026-01-02 03:04:05+02"}'),
+            ("daterange", "[2026-01-02,infinity)", "[2026-01-02 03:04,)"),
+            ("tstzmultirange", "{[2026-01-02 03:04+02,)}", "{[2026-01-02 03:04:05.1234567,)}"),
+            ("daterange[]", "{empty}", r'{"[\"2026-01-02 03:04\",)"}'),
+        ]
+        self.create(", ".join(f"c{number} {case[0]}" for number, case in enumerate(cases)))
+        exact, rounded = ([{f"c{number}": case[index]} for number, case in enumerate(cases)] for index in (1, 2))
+        self.assert_rejected(self.write_rows(exact, on_rounding="reject"))
+        self.assertEqual(self.counts(self.write_rows(rounded)), {"rounded_values": len(cases)})
 
     def test_fields_that_differ_in_case_get_their_own_columns(self):
         self.write_rows([{"a": 1}, {"A": 3, "a": 2}], auto_create_table=True)
@@ -232,6 +260,13 @@ class MariaDb(Servers, Case):
         self.apply([change({"id": 1, "at": "0000-00-00 00:00:00", "f": 3.4028235e38}, types, "mysql")], mirror=True)
         self.assertEqual(self.rows("at, f > 3.4e38"), [("0000-00-00 00:00:00", 1)])
 
+    def test_numbers_and_dates_that_only_postgres_has_are_rejected_or_replaced(self):
+        self.create("f DOUBLE, n DECIMAL(5,2), born DATE, at DATETIME")
+        rows = [{"f": "-Infinity"}, {"n": "NaN"}, {"born": "infinity"}, {"born": "0044-03-15 BC"}, {"at": "12000-01-02 00:00:00"}]
+        self.assert_rejected(self.write_rows(rows), *[f'"{name}".*cannot store.*on_invalid_value' for [name] in rows])
+        self.assertEqual(self.counts(self.write_rows(rows, on_invalid_value="replace")), {"replaced_values": 5})
+        self.assertEqual(self.rows(), [(None,) * 4] * 5)
+
     def test_a_key_that_ignores_case_gives_a_warning(self):
         self.create("id VARCHAR(9) COLLATE utf8mb4_general_ci PRIMARY KEY")
         self.assertIn("ignores case", self.apply([change({"id": "a"}, {"id": "text"})]).text)
@@ -248,6 +283,20 @@ class MySql(MariaDb):
 
 class Sqlite(Tables, Case):
     kind = databases.Sqlite
+
+    def test_text_for_a_former_integer_column_is_not_changed(self):
+        values = [(1, "integer"), ("007", "text"), ("1.10", "text"), ("8", "text"), ("x", "text"), ("", "text")]
+        running = self.apply([change({"id": key, "v": v}, {"id": "integer", "v": declared}) for key, (v, declared) in enumerate(values)])
+        self.assert_rejected(running, '"007" as a number', '"1.10" as a number')
+        self.assertEqual(self.texts("v"), ["1", "8", "x", ""])
+
+    def test_changes_by_affinity_are_counted(self):
+        self.create("n NUMERIC, s STRING, born DATE, doc JSON")
+        rows = [{"n": "1.50", "s": "7", "doc": "007"}, {"n": "007"}, {"s": "1e5"}, {"born": "2026.10"}, {"doc": 10**30 + 1}]
+        self.assertEqual(self.counts(self.write_rows(rows)), {"rounded_values": 4})
+
+    def test_a_schema_is_refused(self):
+        self.assertIn("SQLite has no schemas", self.apply([change({"id": 1}, {"id": "integer"})], ".t", code=1).text)
 
     def test_a_number_beyond_a_double_is_rejected(self):
         self.assert_rejected(self.write_rows([{"n": 1}, {"n": 10**30 + 1}], auto_create_table=True), '"n".*would round')

@@ -99,7 +99,7 @@ if(TARGET mqb_changes)
 endif()
 mqb_add_fuzz(sql_types RUNS 30000 LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES sql_types.cpp ../../plugins/sqlx/value.cpp
     ../../plugins/sqlx/output/json_fields.cpp ../../plugins/sqlx/schema/capacity.cpp ../../plugins/sqlx/schema/literals.cpp
-    ../../plugins/sqlx/schema/source_table.cpp ../../plugins/sqlx/schema/sql_type.cpp)
+    ../../plugins/sqlx/schema/postgres_text.cpp ../../plugins/sqlx/schema/source_table.cpp ../../plugins/sqlx/schema/sql_type.cpp)
 if(TARGET copybook_parts)
     mqb_add_fuzz(copybook RUNS 10000 SOURCES copybook.cpp LIBS copybook_parts)
 endif()

@@ -1,6 +1,7 @@
 // Reads any bytes as a table's definition, and as three lines with two column types and a value.
 #include "plugins/sqlx/schema/capacity.hpp"
 #include "plugins/sqlx/schema/literals.hpp"
+#include "plugins/sqlx/schema/postgres_text.hpp"
 #include "plugins/sqlx/schema/source_table.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
@@ -15,6 +16,7 @@ using namespace mqb::sqlx::schema;
 void try_types(dialect language, const std::vector<std::string>& lines) {
     const auto current = parse_type(language, lines[0]);
     const auto wanted = parse_type(language, lines[1]);
+    if (current) postgres_rounds_elements(*current, lines[2]);
     if (!current || current->group == family::other) return;
     if (parse_type(language, current->sql()) != current) std::abort();
     holds(*current, {type::text, lines[2]});

@@ -138,6 +138,10 @@ bool holds(const sql_type& column_type, value given) {
     }
 }
 
+bool cuts_spaces(const sql_type& column_type, std::string_view text) {
+    return text.ends_with(' ') && column_type.name == "varchar" && text_length(text) > column_type.size;
+}
+
 std::optional<sql_type> widened(const sql_type& current, const sql_type& wanted) {
     if (current.language == dialect::sqlite || current.is_array != wanted.is_array) return {};
     sql_type result = common_type(current, wanted);

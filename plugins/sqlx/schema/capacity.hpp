@@ -11,6 +11,8 @@ fit fit_of_number(const sql_type& column_type, std::string_view text);
 fit fit_of_time(const sql_type& column_type, std::string_view text);
 // Whether the column stores a JSON value unchanged. True where only the server can tell.
 bool holds(const sql_type& column_type, value given);
+// Both servers cut off the excess spaces of a VARCHAR without an error.
+bool cuts_spaces(const sql_type& column_type, std::string_view text);
 
 // A type for the values of both. Nothing: `current` is one, or there is none.
 std::optional<sql_type> widened(const sql_type& current, const sql_type& wanted);

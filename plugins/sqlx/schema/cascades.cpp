@@ -59,56 +59,70 @@ std::vector<foreign_key> cascades::wanted_by(const table_id& child) const {
         // The source reads its keys from the catalog, which can be ahead of the log.
         if (!std::ranges::all_of(reference.columns, [&](const std::string& name) { return source.find(name) != nullptr; })) continue;
         reference.parent = parent_in_target(child, reference.parent);
-        wanted.push_back(std::move(reference));
+        const auto is_repeated = [&](const foreign_key& earlier) { return link_same_columns(earlier, reference); };
+        if (std::ranges::none_of(wanted, is_repeated)) wanted.push_back(std::move(reference));
     }
     return wanted;
 }
 
-// A parent that has had no row yet starts with only the referenced columns.
+// A parent that has had no row yet starts with only the referenced columns. They need not be its primary key, but SQLite cannot
+// add one later.
 void cascades::prepare_parent(const foreign_key& reference) const {
     table_editor editor(host, database);
     std::vector<std::string> key = reference.parent_columns;
-    const std::optional<table_description> parent = database.describe(reference.parent.text());
+    std::optional<table_description> parent = database.describe(reference.parent.text());
     if (!parent) {
         std::vector<new_column> definitions;
         definitions.reserve(key.size());
         for (std::size_t i = 0; i < key.size(); ++i)
             definitions.push_back({key[i], indexable_type(resolved_type(database, source.columns.at(reference.columns[i])), key.size())});
-        editor.create(reference.parent.text(), definitions, key);
-        return;
+        parent =
+            editor.create(reference.parent.text(), definitions, database.language == dialect::sqlite ? key : std::vector<std::string>{});
     }
-    if (!respell_columns(key, *parent))
-        throw sdk::rejected("the table ", parent->sql_name, " needs the columns ", broker::quoted(joined(key)),
+    if (!respell_columns(key, parent.value()))
+        throw sdk::rejected("the table ", parent.value().sql_name, " needs the columns ", broker::quoted(joined(key)),
                             " for a cascading foreign key");
-    if (std::ranges::none_of(parent->unique_keys, [&](const auto& unique) { return std::ranges::is_permutation(unique, key); }))
-        editor.add_unique_key(*parent, key);
+    editor.index_referenced_columns(parent.value(), key);
 }
 
-bool cascades::add_missing(const table_description& child) const {
-    std::vector<foreign_key> unmatched = database.foreign_keys(child);
-    bool has_added = false;
-    for (foreign_key& reference : wanted_by(child.location)) {
-        prepare_parent(reference);
-        const auto is_link = [&](const foreign_key& existing) { return link_same_columns(existing, reference); };
-        if (const auto found = std::ranges::find_if(unmatched, is_link); found != unmatched.end()) {
-            if (!have_same_actions(*found, reference))
-                throw sdk::rejected("the foreign key ", broker::quoted(found->name), " of ", child.sql_name, " must have ON UPDATE ",
-                                    reference.on_update, " ON DELETE ", reference.on_delete,
-                                    ", because the source does not log these actions");
-            unmatched.erase(found);
-            continue;
-        }
-        if (!respell_columns(reference.columns, child))
+// Returns whether it dropped a key that differs from the source. A streamed row can declare the keys of a later time, so the drop waits
+// for the message of the ALTER TABLE. Debezium's format has no such message.
+bool cascades::retire(const table_description& child, const foreign_key& existing, bool has_other_actions) const {
+    if (is_own_foreign_key(existing) && settings.format != "debezium") {
+        if (change.action != changes::operation::none && !change.is_snapshot) return false;
+        table_editor(host, database).drop_foreign_key(child, existing);
+        return true;
+    }
+    const std::string title = sdk::join("the foreign key ", broker::quoted(existing.name), " of ", child.sql_name);
+    if (has_other_actions)
+        throw sdk::rejected(title,
+                            " must have the ON UPDATE and ON DELETE actions of the source, which does not log them; replace or drop it");
+    if (!is_passive_action(existing.on_update) || !is_passive_action(existing.on_delete))
+        host.warn(title + " has actions that the source lacks, so it can change or delete rows that the source keeps; drop it");
+    return false;
+}
+
+bool cascades::follow(const table_description& child) const {
+    std::vector<foreign_key> missing = wanted_by(child.location);
+    if (database.language == dialect::sqlite)  // its tables are created with their keys, before their parents
+        for (const foreign_key& reference : missing) prepare_parent(reference);
+    for (const foreign_key& existing : database.foreign_keys(child)) {
+        const auto found = std::ranges::find_if(missing, [&](const foreign_key& wanted) { return link_same_columns(existing, wanted); });
+        if (found == missing.end())
+            retire(child, existing, false);
+        else if (have_same_actions(*found, existing) || !retire(child, existing, true))
+            missing.erase(found);
+    }
+    for (foreign_key& reference : missing) {
+        if (!respell_columns(reference.columns, child)) {
+            if (change.action == changes::operation::none) continue;  // a new column gets its key with its first row
             throw sdk::rejected("the message needs the fields ", broker::quoted(joined(reference.columns)), " for a cascading foreign key");
+        }
+        prepare_parent(reference);
         respell_columns(reference.parent_columns, database.require_table(reference.parent.text()));
         table_editor(host, database).add_foreign_key(child, reference);
-        has_added = true;
     }
-    for (const foreign_key& extra : unmatched)
-        if (!is_passive_action(extra.on_update) || !is_passive_action(extra.on_delete))
-            host.warn(sdk::join("the foreign key ", broker::quoted(extra.name), " of ", child.sql_name,
-                                " has actions that the source lacks, so it can change or delete rows that the source keeps; drop it"));
-    return has_added;
+    return !missing.empty();
 }
 
 }  // namespace mqb::sqlx::schema

@@ -16,11 +16,12 @@ struct cascades {
 
     // The source's keys with the target's names for their parents.
     std::vector<foreign_key> wanted_by(const table_id& child) const;
-    // Returns whether it added any.
-    bool add_missing(const table_description& child) const;
+    // Adds the missing keys, and drops those of its own that the source no longer has. Returns whether it added any.
+    bool follow(const table_description& child) const;
 
 private:
     table_id parent_in_target(const table_id& child, const table_id& source_parent) const;
+    bool retire(const table_description& child, const foreign_key& existing, bool has_other_actions) const;
     void prepare_parent(const foreign_key& reference) const;
 };
 

@@ -2,6 +2,7 @@
 
 #include "capacity.hpp"
 #include "literals.hpp"
+#include "postgres_text.hpp"
 #include "scanner.hpp"
 
 #include <bit>
@@ -18,11 +19,34 @@ bool lacks_empty_value(const sql_type& declared, type kind) {
            declared.name == "daterange" || declared.name == "datemultirange";
 }
 
+std::string unsigned_word(std::string_view text) { return lower_case(text.substr(std::min(text.find_first_not_of(" +-"), text.size()))); }
+
+bool is_nonfinite_text(std::string_view text) {
+    const std::string word = unsigned_word(text);
+    return word == "nan" || word == "inf" || word == "infinity";
+}
+
 // NaN, Infinity, 0x1F and 1_000, which the server checks.
 bool may_be_postgres_number(std::string_view text) {
-    const std::string word = lower_case(text.substr(std::min(text.find_first_not_of(" +-"), text.size())));
+    const std::string word = unsigned_word(text);
     return word.starts_with("nan") || word.starts_with("inf") || word.starts_with("0x") || word.starts_with("0o") ||
            word.starts_with("0b") || word.find('_') != std::string::npos;
+}
+
+bool is_beyond_mysql_dates(std::string_view text) {
+    scanner input{text};
+    const std::size_t year_digits = input.digits().size();
+    return text.ends_with("infinity") || text.ends_with(" BC") || (year_digits > 4 && year_digits < 8 && input.skip("-"));
+}
+
+bool has_any_part(std::string_view name, std::initializer_list<std::string_view> parts) {
+    return std::ranges::any_of(parts, [&](std::string_view part) { return name.find(part) != std::string_view::npos; });
+}
+
+bool is_numeric_in_sqlite(const column& described) {
+    const std::string name = lower_case(described.declared_type);
+    if (name.empty() || name == "any") return false;
+    return has_any_part(name, {"int"}) || !has_any_part(name, {"char", "clob", "text", "blob"});
 }
 
 bool has_letters(std::string_view text) {
@@ -81,7 +105,8 @@ void field_converter::adopt(const table_description& table) {
             caseless_key_ = targets_.size();
         std::string title =
             sdk::join("the column ", broker::quoted(described.name), " (", described.declared_type, ") of ", table.sql_name);
-        targets_.push_back({std::move(title), type_of_column(language_, described), described.kind});
+        targets_.push_back({std::move(title), type_of_column(language_, described), described.kind,
+                            language_ == dialect::sqlite && is_numeric_in_sqlite(described)});
     }
 }
 
@@ -99,9 +124,16 @@ value field_converter::convert(const json_field& field, std::size_t column_index
     const value given = field.parsed;
     if (given.is_null() && (to.kind != type::json || std::ranges::count(json_nulls, field.name) == 0)) return given;
     if (to.kind == type::json) return to_json(field.raw, to);
+    if (to.has_numeric_affinity && given.kind == type::text) {
+        if (given.data.empty() && is_source_text(to)) return given;
+        check_affinity(given.data, to);
+    }
     if (given.data.empty() && lacks_empty_value(to.declared, to.kind)) return {};
     if (to.kind != type::array) return to_scalar(given, to, scratch);
-    if (!field.raw.starts_with('[')) return to_text(given, to, scratch);
+    if (!field.raw.starts_with('[')) {
+        if (postgres_rounds_elements(to.declared, given.data)) report_rounding(given.data, to);
+        return to_text(given, to, scratch);
+    }
     scratch.clear();
     append_array(scratch, field.raw, to, 0);
     return {type::text, scratch};
@@ -120,6 +152,8 @@ value field_converter::to_scalar(value given, const target& to, std::string& scr
         default: break;
     }
     if (to.kind == type::binary) return to_binary(given, to, scratch);
+    if (language_ == dialect::postgres ? postgres_rounds_value(to.declared, given.data) : cuts_spaces(to.declared, given.data))
+        report_rounding(given.data, to);
     return to.kind == type::text || to.kind == type::array ? to_text(given, to, scratch) : given;
 }
 
@@ -139,7 +173,9 @@ value field_converter::to_number(value given, const target& to, std::string& scr
     if (outcome == fit::too_large) throw sdk::rejected("the value ", broker::quoted(given.data), " is out of range for ", to.title);
     if (outcome == fit::malformed) {
         if (language_ == dialect::sqlite || (language_ == dialect::postgres && may_be_postgres_number(given.data))) return given;
-        throw sdk::rejected(to.title, " needs a number, not ", broker::quoted(given.data));
+        if (!is_nonfinite_text(given.data)) throw sdk::rejected(to.title, " needs a number, not ", broker::quoted(given.data));
+        report_invalid("NaN or an infinite number", "NULL", to);
+        return {};
     }
     if (outcome == fit::rounded) {
         report_rounding(given.data, to);
@@ -175,6 +211,10 @@ value field_converter::to_time(value given, const target& to, std::string& scrat
     if (language_ == dialect::sqlite) return {type::text, text};
     if (language_ == dialect::postgres && is_zero_date(text)) {
         report_invalid("a zero date", "NULL", to);
+        return {};
+    }
+    if (language_ == dialect::mariadb && is_beyond_mysql_dates(text)) {
+        report_invalid("a date that is infinite, BC or after 9999", "NULL", to);
         return {};
     }
     if (fit_of_time(to.declared, text) == fit::rounded) report_rounding(text, to);
@@ -226,8 +266,6 @@ value field_converter::to_binary(value given, const target& to, std::string& scr
 }
 
 value field_converter::to_text(value given, const target& to, std::string& scratch) {
-    // Both servers cut off excess spaces without an error.
-    if (given.data.ends_with(' ') && to.declared.name == "varchar" && !holds(to.declared, given)) report_rounding(given.data, to);
     if (language_ != dialect::postgres || given.data.find('\0') == std::string_view::npos) return {type::text, given.data};
     report_invalid("a NUL character", "U+FFFD", to);
     scratch.clear();
@@ -239,6 +277,7 @@ value field_converter::to_text(value given, const target& to, std::string& scrat
 value field_converter::to_json(std::string_view json, const target& to) {
     if (language_ == dialect::mariadb && to.declared.name == "json")
         if (const auto number = overlong_json_number(json)) report_rounding(*number, to);
+    if (to.has_numeric_affinity && fit_of_number(to.declared, json) == fit::rounded) report_rounding(json, to);
     return {type::json, json};
 }
 
@@ -258,10 +297,36 @@ void field_converter::append_array(std::string& literal, std::string_view json, 
     literal += '}';
 }
 
+// Whether a string for this column was text in its source. A CSV cell or a decimal of Debezium can stand for a number.
+bool field_converter::is_source_text(const target& to) const {
+    const bool is_from_sql = source_ == changes::origin::postgres || source_ == changes::origin::mysql;
+    return is_from_sql && (config_.format != "debezium" || to.kind == type::integer);
+}
+
+// SQLite converts text that looks like a number, even in a column that is declared as STRING or UUID.
+void field_converter::check_affinity(std::string_view text, const target& to) {
+    if (!decimal_number::parse(text)) return;
+    const auto integer = broker::number_in<std::int64_t>(text);
+    if (integer && std::to_string(integer.value()) == text && to.declared.group != family::real) return;
+    const bool is_for_numbers = to.declared.group == family::real || has_any_part(to.declared.name, {"int", "num", "dec"});
+    if (is_for_numbers && is_json_number(text) && !is_source_text(to)) return;
+    if (rejects_rounding(to))
+        throw sdk::rejected(to.title, " would store the text ", broker::quoted(text),
+                            " as a number; declare it as TEXT, or set on_rounding: warn");
+    host_.count("rounded_values", 1);
+    warn_once(
+        to, "stores text as a number with another spelling; further ones are only counted. Declare it as TEXT, or set on_rounding: reject");
+}
+
+bool field_converter::rejects_rounding(const target& to) const {
+    if (config_.on_rounding) return config_.on_rounding == "reject";
+    return to.declared.group == family::integer || config_.mirror || config_.auto_create_table;
+}
+
 void field_converter::report_rounding(std::string_view text, const target& to) {
     const bool is_integer = to.declared.group == family::integer;
     if (is_integer && language_ == dialect::postgres) throw sdk::rejected(to.title, " needs an integer, not ", broker::quoted(text));
-    if (config_.on_rounding ? config_.on_rounding == "reject" : is_integer || config_.mirror || config_.auto_create_table)
+    if (rejects_rounding(to))
         throw sdk::rejected(to.title, " would round ", broker::quoted(text), "; widen the column, or set on_rounding: warn");
     host_.count("rounded_values", 1);
     warn_once(to, "rounds a value; further ones are only counted. Widen the column, or set on_rounding: reject");

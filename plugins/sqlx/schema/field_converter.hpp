@@ -30,6 +30,7 @@ private:
         std::string title;  // for messages
         sql_type declared;
         type kind;
+        bool has_numeric_affinity;  // on SQLite
     };
 
     value to_scalar(value given, const target& to, std::string& scratch);
@@ -43,6 +44,9 @@ private:
     std::string_view with_iso_date(std::string_view text, const target& to, std::string& scratch);
     void append_array(std::string& literal, std::string_view json, const target& to, std::size_t depth);
 
+    bool is_source_text(const target& to) const;
+    void check_affinity(std::string_view text, const target& to);
+    bool rejects_rounding(const target& to) const;
     void report_rounding(std::string_view text, const target& to);
     void report_invalid(std::string_view what, std::string_view replacement, const target& to);
     void warn_once(const target& to, std::string_view problem);

@@ -223,7 +223,10 @@ std::optional<sql_type> parse_type(dialect language, std::string_view text) {
             result.name += result.name.empty() ? word : ' ' + word;
         }
     }
-    if (result.name.starts_with("interval ")) result.name = "interval";
+    if (result.name.starts_with("interval ")) {
+        result.last_interval_field = result.name.substr(result.name.rfind(' ') + 1);
+        result.name = "interval";
+    }
     classify_type(result);
     if (result.name.empty() || (!result.labels.empty() && result.group != family::choice)) return {};
     return result;

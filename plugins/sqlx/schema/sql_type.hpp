@@ -17,6 +17,7 @@ struct sql_type {
     std::vector<std::int64_t> modifiers = {};
     std::vector<std::string> labels = {};
     std::string collation = {};
+    std::string last_interval_field = {};  // `minute` in INTERVAL DAY TO MINUTE
     // The bits of an integer or a floating-point number, the digits of a decimal, or the length of a string.
     std::int64_t size = unlimited;
     std::int64_t scale = unlimited;  // digits after the point, also of seconds

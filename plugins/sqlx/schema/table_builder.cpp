@@ -61,10 +61,31 @@ table_description table_builder::create(const sample& row) {
 
 bool table_builder::extend(const table_description& table, const sample& row) {
     read_declarations(row);
-    if (plan_for(table, row.fields).is_empty()) return add_cascades(table, row);
+    const bool needs_key = awaits_primary_key(table, row);
+    if (!needs_key && plan_for(table, row.fields).is_empty()) return add_cascades(table, row);
     drain_();
-    add_cascades(alter(row), row);
+    table_description altered = alter(row);
+    if (needs_key) {
+        editor_.add_primary_key(altered, choose_key(row));
+        altered = database_.require_table(name_);
+    }
+    add_cascades(altered, row);
     return true;
+}
+
+void table_builder::follow_foreign_keys(const table_description& table, const sample& notice) {
+    read_declarations(notice);
+    are_cascades_checked_ = definition_.empty();
+    add_cascades(table, notice);
+    are_cascades_checked_ = definition_.empty();  // the next row may add a column of a key
+}
+
+// Such a table was created for the foreign key of another.
+bool table_builder::awaits_primary_key(const table_description& table, const sample& row) {
+    if (!table.primary_key.empty() || source_.key.empty() || !config_.mirror || has_explicit_key(config_)) return false;
+    if (row.change.server != changes::origin::mysql || database_.language == dialect::sqlite) return false;
+    drain_();
+    return database_.rows(database_.sql("SELECT 1 FROM ") << table.sql_name << " LIMIT 1").empty();
 }
 
 void table_builder::read_declarations(const sample& row) {
@@ -199,7 +220,7 @@ new_column table_builder::define_column(const json_field& field, std::span<const
 
 void table_builder::apply(const table_description& table, const plan& steps, const sample& row) {
     for (const json_field* field : steps.additions) {
-        editor_.add_column(table, define_column(*field, {}, row));
+        editor_.add_column(table, define_column(*field, source_.key, row));
         if (const source_column* const source = source_.find(field->name); source != nullptr && source->has_default)
             host_.warn(sdk::join("the new column ", broker::quoted(field->name), " of ", table.sql_name,
                                  " has a default in the source, but is NULL in the existing rows; take a new snapshot to fill it"));
@@ -230,7 +251,7 @@ bool table_builder::add_cascades(const table_description& table, const sample& r
     bool has_added = false;
     if (config_.mirror) {
         drain_();
-        has_added = cascades{host_, config_, database_, source_, row.change}.add_missing(table);
+        has_added = cascades{host_, config_, database_, source_, row.change}.follow(table);
     } else if (!source_.foreign_keys.empty()) {
         host_.warn(sdk::join("the source does not log the changes that cascade to ", table.sql_name,
                              "; set mirror: true to give the table the same foreign keys"));

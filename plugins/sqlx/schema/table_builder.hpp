@@ -27,6 +27,8 @@ public:
     table_description create(const sample& row);
     // True: `table` is outdated. It uses the connection only if the message differs from the table or declares other types than the last.
     bool extend(const table_description& table, const sample& row);
+    // For the message of an ALTER TABLE, which has no fields.
+    void follow_foreign_keys(const table_description& table, const sample& notice);
 
 private:
     struct column_state {
@@ -51,6 +53,7 @@ private:
     new_column define_column(const json_field& field, std::span<const std::string> key, const sample& row);
     void apply(const table_description& table, const plan& steps, const sample& row);
     table_description alter(const sample& row);
+    bool awaits_primary_key(const table_description& table, const sample& row);
     bool add_cascades(const table_description& table, const sample& row);
 
     sdk::host_ref host_;

@@ -5,6 +5,14 @@
 
 namespace mqb::sqlx::schema {
 
+namespace {
+
+constexpr std::string_view own_key_prefix = "mqb_";
+
+}  // namespace
+
+bool is_own_foreign_key(const foreign_key& reference) { return reference.name.starts_with(own_key_prefix); }
+
 std::string_view name_problem(dialect language, std::string_view name) {
     if (name.empty()) return "is empty";
     if (std::ranges::any_of(name, [](char c) { return static_cast<unsigned char>(c) < ' '; })) return "has a control character";
@@ -28,13 +36,34 @@ table_description table_editor::create(const std::string& name, std::span<const 
     if (!key.empty()) parts.push_back("PRIMARY KEY " + name_list(key));
     for (const foreign_key& reference : references) parts.push_back(foreign_key_sql(reference));
     const bool is_folded = database_.language == dialect::postgres && !name.starts_with('"');
+    const std::string stored_name = is_folded ? lower_case(name) : name;
+    create_schema(table_id::parse(stored_name).schema);
     try {
-        run(sdk::join("CREATE TABLE ", quote_table(database_.language, is_folded ? lower_case(name) : name), " (", joined(parts), ')',
+        run(sdk::join("CREATE TABLE ", quote_table(database_.language, stored_name), " (", joined(parts), ')',
                       database_.language == dialect::mariadb ? " ENGINE = InnoDB" : ""));
     } catch (const sdk::failure& failed) {
         if (failed.answer == sdk::status::disconnected || !database_.describe(name)) throw;
     }
     return database_.require_table(name);
+}
+
+// IF NOT EXISTS would need the privilege even for a schema that exists.
+void table_editor::create_schema(const std::string& name) {
+    if (name.empty()) return;
+    if (database_.language == dialect::sqlite) {
+        if (lower_case(name) == "main") return;
+        throw sdk::bad_config("table: SQLite has no schemas; replace the dot after ", broker::quoted(name), " with an underscore");
+    }
+    statement search =
+        database_.sql(database_.language == dialect::postgres ? "SELECT 1 FROM pg_namespace WHERE nspname = "
+                                                              : "SELECT 1 FROM information_schema.schemata WHERE schema_name = ");
+    search << value{type::text, name};
+    if (!database_.rows(search).empty()) return;
+    try {
+        run("CREATE SCHEMA " + quote(database_.language, name));
+    } catch (const sdk::failure& failed) {
+        if (failed.answer == sdk::status::disconnected || database_.rows(search).empty()) throw;
+    }
 }
 
 void table_editor::add_column(const table_description& table, const new_column& added) {
@@ -44,6 +73,7 @@ void table_editor::add_column(const table_description& table, const new_column& 
 void table_editor::widen_column(const table_description& table, const column& current, const sql_type& wider, dialect source) {
     const std::string name = quote(database_.language, current.name);
     if (database_.language == dialect::mariadb) {
+        require_no_foreign_key(table, current, wider);
         const sql_type collated = current.collation.empty() ? with_exact_collation(database_, wider) : wider;
         run(sdk::join("ALTER TABLE ", table.sql_name, " MODIFY ", name, ' ', collated.sql(), mysql_column_attributes(table, current)));
         return;
@@ -59,8 +89,32 @@ void table_editor::widen_column(const table_description& table, const column& cu
     run(ddl);
 }
 
-void table_editor::add_unique_key(const table_description& table, std::span<const std::string> names) {
-    if (database_.language != dialect::sqlite) return run(sdk::join("ALTER TABLE ", table.sql_name, " ADD UNIQUE ", name_list(names)));
+// MySQL cannot alter both ends of a key at once, and a crash after dropping the key would lose it.
+void table_editor::require_no_foreign_key(const table_description& table, const column& current, const sql_type& wider) {
+    statement search = database_.sql("SELECT constraint_name, table_name FROM information_schema.key_column_usage WHERE (");
+    search << value{type::text, table.location.schema} << ", " << value{type::text, table.location.name} << ", "
+           << value{type::text, current.name}
+           << ") IN ((table_schema, table_name, column_name), (referenced_table_schema, referenced_table_name, referenced_column_name)) "
+              "AND referenced_table_name IS NOT NULL";
+    const text_rows keys = database_.rows(search);
+    if (keys.empty()) return;
+    throw sdk::rejected("the column ", broker::quoted(current.name), " of ", table.sql_name, " must become ", wider.sql(),
+                        ", but the foreign key ", quote(dialect::mariadb, keys[0][0]), " of ", quote(dialect::mariadb, keys[0][1]),
+                        " uses it; drop that key, widen the columns at both ends, and add it again");
+}
+
+void table_editor::add_primary_key(const table_description& table, std::span<const std::string> names) {
+    run_unchecked(sdk::join("ALTER TABLE ", table.sql_name, " ADD PRIMARY KEY ", name_list(names)));
+}
+
+// A MySQL source can have duplicates in these columns. With a unique index, MySQL's upsert would merge those rows.
+void table_editor::index_referenced_columns(const table_description& table, std::span<const std::string> names) {
+    if (std::ranges::any_of(table.unique_keys, [&](const auto& unique) { return std::ranges::equal(unique, names); })) return;
+    if (database_.language == dialect::postgres) return run(sdk::join("ALTER TABLE ", table.sql_name, " ADD UNIQUE ", name_list(names)));
+    if (database_.language == dialect::mariadb) {
+        database_.execute("/*!80400 SET restrict_fk_on_non_standard_key = OFF */");
+        return run(sdk::join("ALTER TABLE ", table.sql_name, " ADD INDEX ", name_list(names)));
+    }
     const std::string index = quote(dialect::sqlite, sdk::join(table.location.name, '_', joined(names, "_"), "_key"));
     run(sdk::join("CREATE UNIQUE INDEX ", index, " ON ", table.sql_name, ' ', name_list(names)));
 }
@@ -68,11 +122,19 @@ void table_editor::add_unique_key(const table_description& table, std::span<cons
 void table_editor::add_foreign_key(const table_description& table, const foreign_key& reference) {
     if (database_.language == dialect::sqlite)
         throw sdk::rejected("SQLite cannot add a foreign key; create the table ", table.sql_name, " with ", foreign_key_sql(reference));
-    run(sdk::join("ALTER TABLE ", table.sql_name, " ADD ", foreign_key_sql(reference)));
+    const bool is_postgres = database_.language == dialect::postgres;
+    const std::string clause = foreign_key_sql(reference);
+    const std::string name = sdk::join(own_key_prefix, broker::hex_of(sdk::id_from_text(table.sql_name + clause).data()));
+    run_unchecked(sdk::join("ALTER TABLE ", table.sql_name, " ADD CONSTRAINT ", name, ' ', clause, is_postgres ? " NOT VALID" : ""));
     // Each cascade would scan the table.
     const bool is_indexed = !table.primary_key.empty() && table.primary_key.front() == reference.columns.front();
-    if (database_.language == dialect::postgres && !is_indexed)
-        run(sdk::join("CREATE INDEX ON ", table.sql_name, ' ', name_list(reference.columns)));
+    if (is_postgres && !is_indexed)
+        run(sdk::join("CREATE INDEX IF NOT EXISTS ", name, " ON ", table.sql_name, ' ', name_list(reference.columns)));
+}
+
+void table_editor::drop_foreign_key(const table_description& table, const foreign_key& reference) {
+    const std::string_view kind = database_.language == dialect::postgres ? "CONSTRAINT " : "FOREIGN KEY ";
+    run(sdk::join("ALTER TABLE ", table.sql_name, " DROP ", kind, quote(database_.language, reference.name)));
 }
 
 std::string table_editor::name_list(std::span<const std::string> names) const {
@@ -111,6 +173,20 @@ std::string table_editor::mysql_column_attributes(const table_description& table
     return attributes;
 }
 
+// Without MySQL's foreign_key_checks.
+void table_editor::run_unchecked(const std::string& ddl) {
+    if (database_.language != dialect::mariadb) return run(ddl);
+    const std::string restoration = "SET foreign_key_checks = @mqb_checks";
+    database_.execute("SET @mqb_checks = @@foreign_key_checks, foreign_key_checks = 0");
+    try {
+        run(ddl);
+    } catch (const sdk::failure& failed) {
+        if (failed.answer != sdk::status::disconnected) database_.execute(restoration);
+        throw;
+    }
+    database_.execute(restoration);
+}
+
 void table_editor::run(const std::string& ddl) {
     try {
         if (database_.language == dialect::mariadb) {
@@ -125,7 +201,7 @@ void table_editor::run(const std::string& ddl) {
         const std::string_view reason = failed.what();
         const auto mentions = [&](std::string_view text) { return reason.find(text) != std::string_view::npos; };
         const bool concerns_route = mentions("SQLSTATE 42501") || mentions("SQLSTATE 3F000") || mentions("command denied") ||
-                                    mentions("Unknown database") || mentions("readonly database");
+                                    mentions("Access denied") || mentions("Unknown database") || mentions("readonly database");
         throw sdk::failure(concerns_route ? failed.answer : sdk::status::rejected, sdk::join("auto_create_table: ", reason, ", in: ", ddl));
     }
     host_.info("auto_create_table: ", ddl);

@@ -15,6 +15,8 @@ struct new_column {
 std::string_view name_problem(dialect language, std::string_view name);
 // Throws rejected.
 void check_table_id(dialect language, const table_id& table);
+// Whether table_editor::add_foreign_key created it.
+bool is_own_foreign_key(const foreign_key& reference);
 
 // Threads: that of its connection, which must be idle. Errors: bad_config for a missing privilege, rejected for another refusal.
 class table_editor {
@@ -27,14 +29,21 @@ public:
     void add_column(const table_description& table, const new_column& added);
     // `source` is the dialect that the column's values come from.
     void widen_column(const table_description& table, const column& current, const sql_type& wider, dialect source);
-    void add_unique_key(const table_description& table, std::span<const std::string> names);
+    void add_primary_key(const table_description& table, std::span<const std::string> names);
+    // Adds the index that a foreign key needs in its parent, unless a unique key serves.
+    void index_referenced_columns(const table_description& table, std::span<const std::string> names);
+    // It does not check the existing rows, which can be older than the source's key.
     void add_foreign_key(const table_description& table, const foreign_key& reference);
+    void drop_foreign_key(const table_description& table, const foreign_key& reference);
 
 private:
     std::string name_list(std::span<const std::string> names) const;
     std::string column_sql(const new_column& added);
     std::string foreign_key_sql(const foreign_key& reference) const;
     std::string mysql_column_attributes(const table_description& table, const column& current);
+    void create_schema(const std::string& name);
+    void require_no_foreign_key(const table_description& table, const column& current, const sql_type& wider);
+    void run_unchecked(const std::string& ddl);
     void run(const std::string& ddl);
 
     sdk::host_ref host_;

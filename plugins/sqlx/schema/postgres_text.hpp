@@ -1,0 +1,13 @@
+// Finds the digits that PostgreSQL drops from money, intervals, and arrays or ranges in their text form.
+#pragma once
+
+#include "sql_type.hpp"
+
+namespace mqb::sqlx::schema {
+
+// For one value, or one element if the type is an array. The server reports malformed text.
+bool postgres_rounds_value(const sql_type& column_type, std::string_view text);
+// For the literal of an array, range or multirange with such elements.
+bool postgres_rounds_elements(const sql_type& element_type, std::string_view literal);
+
+}  // namespace mqb::sqlx::schema
