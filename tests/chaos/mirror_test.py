@@ -6,6 +6,7 @@ import os
 import random
 import re
 import subprocess
+import unittest
 from unittest import mock
 
 import bridge
@@ -34,7 +35,8 @@ class Postgres(databases.Postgres18 if servers.CURRENT else databases.Postgres):
         return {"postgres_cdc": {"url": self.url(), "slot_name": "mirror", "publication": "mirror", "create_publication": True} | options}
 
     def client(self, query):
-        settings = "SET timezone = UTC; SET extra_float_digits = 3; SET intervalstyle = postgres"
+        settings = "SET timezone = UTC; SET extra_float_digits = 3; SET intervalstyle = postgres; SET datestyle = ISO"
+        settings += "; SET bytea_output = hex"
         return ["psql", "-Xq", self.url(), "-c", settings, "-c", f"COPY ({query}) TO STDOUT"]
 
 
@@ -69,6 +71,32 @@ def rows_from_postgres(server, table, columns):
 
 def rows_from_mysql(server, table, columns):
     forms = [mirror_columns.MYSQL.get(declared, [mirror_columns.TEXT])[0] for declared in columns.values()]
+    return comparable_rows(server, table, columns, forms)
+
+
+def form_on_mysql(declared):
+    """For a type of PostgreSQL. The values that MySQL lacks are expected as NULL."""
+    if declared == "date" or declared.startswith("timestamp"):
+        return mirror_columns.INSTANT._replace(
+            postgres="CASE WHEN {0} BETWEEN '0001-01-01' AND '9999-12-31' THEN to_char({0}, 'YYYYMMDDHH24MISSUS') END"
+        )
+    forms = {
+        ("real",): mirror_columns.FLOAT._replace(postgres="nullif({}, 'Infinity')::float8 + 0"),
+        ("double precision",): mirror_columns.DOUBLE._replace(postgres="nullif({}, 'NaN')"),
+        ("boolean", "bit(1)", "bit(10)"): mirror_columns.BIT,
+        ("bytea", "picture"): mirror_columns.BYTES,
+        ("json", "jsonb"): mirror_columns.JSON,
+        ("time",): mirror_columns.DURATION,
+    }
+    printed = "CASE WHEN {0}::text IS NOT NULL THEN encode(convert_to(concat({0}), 'UTF8'), 'hex') END"
+    return next((form for types, form in forms.items() if declared in types), mirror_columns.TEXT._replace(postgres=printed))
+
+
+def rows_for_mysql(server, table, columns):
+    return comparable_rows(server, table, columns, list(map(form_on_mysql, columns.values())))
+
+
+def comparable_rows(server, table, columns, forms):
     expressions = [getattr(form, server.dialect).format(f'"{column}"') for column, form in zip(columns, forms, strict=True)]
     return {
         tuple(None if text in ("NULL", r"\N") else form.parse(text) for form, text in zip(forms, row, strict=True))
@@ -77,16 +105,18 @@ def rows_from_mysql(server, table, columns):
 
 
 class Mirror(routes.Case):
-    def prepare_servers(self, source_type, target_type):
+    def prepare_servers(self, source_type, target_type, is_empty):
         self.random = random.Random(SEED)
         print(f"MQB_SEED={SEED}", flush=True)
         self.source = self.enterContext(source_type())
         self.target = self.enterContext(target_type())
         if source_type is Postgres:
             self.source.sql(*mirror_columns.POSTGRES_TYPES)
+        if source_type is target_type is Postgres:
             self.target.sql(*mirror_columns.POSTGRES_TYPES)
-        with contextlib.closing(self.target.session()) as session:
-            mirror_workload.create_related_tables(session.cursor())
+        if not is_empty:
+            with contextlib.closing(self.target.session()) as session:
+                mirror_workload.create_related_tables(session.cursor())
         self.workload = source_type.workload(self.source, self.random, ROWS)
         self.workload.populate()
         self.initial_snapshot = self.random.choice(["before_changes", "beside_changes"])
@@ -94,7 +124,7 @@ class Mirror(routes.Case):
     def start_bridge(self, *options, middlewares=()):
         source = self.source.capture(consume="capture_all", initial_snapshot=self.initial_snapshot, column_types=True)
         source["middlewares"] = middlewares
-        target = self.target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True)
+        target = self.target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True, **self.output_options)
         route = routes.route(source, target, require=["effectively_once", "ordered"], batch_size=50, reconnect_interval_ms=200)
         self.running = self.start("run", self.write("mirror.json", json.dumps({"r": route})), *options)
 
@@ -158,8 +188,9 @@ class Mirror(routes.Case):
                 self.fail(f"{table}, key {missing[0][0]}: {[cell for cell in cells if cell[1] != cell[2]]!s:.2000}")
             self.assertFalse(missing[:3] or extra[:3], f"{table}: {len(missing)} missing, {len(extra)} extra")
 
-    def mirror(self, source_type, target_type, read_rows):
-        self.prepare_servers(source_type, target_type)
+    def mirror(self, source_type, target_type, read_rows, is_empty=False, **output_options):
+        self.output_options = output_options
+        self.prepare_servers(source_type, target_type, is_empty)
         self.kill_during_the_snapshot()
         self.interrupt_the_stream()
         self.start_bridge("--drain")
@@ -175,6 +206,17 @@ class Mirror(routes.Case):
 
     def test_mysql_to_postgres(self):
         self.mirror(MySql, Postgres, rows_from_mysql)
+
+    @unittest.skipUnless(LONG, "runs with MQB_LONG=1")
+    def test_mysql_to_empty_mysql(self):
+        self.mirror(MySql, MySql, rows_from_mysql, is_empty=True)
+
+    @unittest.skipUnless(LONG, "runs with MQB_LONG=1")
+    def test_mysql_to_empty_postgres(self):
+        self.mirror(MySql, Postgres, rows_from_mysql, is_empty=True)
+
+    def test_postgres_to_empty_mysql(self):
+        self.mirror(Postgres, MySql, rows_for_mysql, is_empty=True, on_invalid_value="replace")
 
 
 class Guide(routes.Case):
