@@ -193,7 +193,8 @@ struct config : server_settings {
                 .value("reject")
                 .value("replace")
                 .publisher_only()
-                .doc("What happens to a zero date or a NUL character, which PostgreSQL cannot store. `replace` writes NULL and U+FFFD."),
+                .doc("What happens to a zero date or a NUL character on PostgreSQL, and to NaN, infinity or a date outside the years "
+                     "0 to 9999 on MySQL. `replace` writes NULL, or U+FFFD for the character."),
             option("date_order", &config::date_order)
                 .value("dmy")
                 .value("mdy")

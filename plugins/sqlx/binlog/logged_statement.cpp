@@ -106,11 +106,13 @@ private:
         const table_name table = read_table();
         if (tokens_.accept({"WAIT"})) tokens_.take();
         tokens_.accept({"NOWAIT"});
+        const bool changes_constraints = sql_tokens(tokens_).skip_past({"FOREIGN", "REFERENCES", "CONSTRAINT"});
         do {
             strongest = std::max(strongest, read_alteration());
             while (!at_clause_end()) tokens_.take();
         } while (tokens_.accept({","}));
         add(table, strongest);
+        if (changes_constraints) add(table, effect::constraints_changed);
         return statement_kind::definition;
     }
 

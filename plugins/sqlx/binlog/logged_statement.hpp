@@ -32,7 +32,8 @@ enum class effect : std::uint8_t {
     created_if_missing,
     moved_in,  // an existing table got this name
     dropped,   // or renamed
-    written
+    written,
+    constraints_changed  // in addition to another effect
 };
 
 struct table_effect {

@@ -65,8 +65,8 @@ struct table_definition {
     bool operator==(const table_definition&) const = default;
 };
 
-// `read` is a row of a snapshot.
-enum class operation : std::uint8_t { read, insert, update, remove, truncate };
+// `read` is a row of a snapshot. `alter` only carries the definition of a table, and only the row format has it.
+enum class operation : std::uint8_t { read, insert, update, remove, truncate, alter };
 
 // The place of a row in its snapshot. If several apply, the last of this list counts.
 enum class snapshot_place : std::uint8_t { inside, first_in_table, first, last_in_table, last };

@@ -10,7 +10,7 @@
 namespace mqb::sqlx::events {
 
 std::string_view operation_name(operation what) noexcept {
-    constexpr std::string_view names[] = {"insert", "insert", "update", "delete", "truncate"};
+    constexpr std::string_view names[] = {"insert", "insert", "update", "delete", "truncate", "alter"};
     return names[static_cast<std::size_t>(what)];
 }
 

@@ -25,6 +25,10 @@ row_format::row_format(std::shared_ptr<message_writer> writer, table_definition 
 }
 
 void row_format::add(const change& event) {
+    if (event.what == operation::alter) {
+        begin_message(event, event.what, {});
+        return writer_->push(event, message_part::row, "{}");
+    }
     if (event.what == operation::truncate)
         add_truncate(event);
     else if (event.what == operation::remove)

@@ -84,6 +84,7 @@ void change_stream::follow_definitions(const binlog::transaction& current) {
         const table_name name = session_.tables.folded(change.name);
         tables_.erase(name);
         if (change.what == binlog::effect::truncated) encode_truncate(name);
+        if (change.what == binlog::effect::constraints_changed && schema_changes_.announces_keys()) encode_foreign_keys(name);
         if (change.what == binlog::effect::altered) session_.tables.inspect(*session_.database, name);  // it may have a new cascade
         schema_changes_.follow({name, change.what}, *context);
     }
@@ -144,6 +145,15 @@ void change_stream::encode_truncate(const table_name& name) {
     encode(*table, {events::operation::truncate});
 }
 
+// A mirror needs a new cascade before the next change of the parent, even if no row of this table follows.
+void change_stream::encode_foreign_keys(const table_name& name) {
+    const std::optional<catalog_table> current = session_.tables.inspect(*session_.database, name);
+    if (!current || !current->can_be_captured()) return;
+    ignores_foreign_keys_ = false;
+    encode(*encoder_.prepare(current->definition), {events::operation::alter});
+    schema_changes_.follow_foreign_keys(current->definition);
+}
+
 void change_stream::encode(events::table_encoder& table, events::change change) {
     order_.clear();
     binlog::append_integer(order_, reached_.transactions + 1, transaction_digits);
@@ -151,7 +161,7 @@ void change_stream::encode(events::table_encoder& table, events::change change) 
     binlog::append_integer(order_, changes_++, change_digits);
     change.position = origin_;
     change.position.order = order_;
-    change.metadata = snapshot_.observe(table.table(), change);
+    if (change.what != events::operation::alter) change.metadata = snapshot_.observe(table.table(), change);
     if (ignores_foreign_keys_) {
         metadata_.clear();
         metadata_.text("mysql.foreign_key_checks", "false").append(change.metadata);

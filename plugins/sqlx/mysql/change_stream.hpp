@@ -44,6 +44,7 @@ private:
     void begin_rows(const binlog::event& source);
     void encode_row();
     void encode_truncate(const table_name& name);
+    void encode_foreign_keys(const table_name& name);
     void encode(events::table_encoder& table, events::change change);
     void stop_at(const binlog::unreadable& error);
 

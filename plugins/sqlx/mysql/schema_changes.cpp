@@ -27,6 +27,11 @@ void schema_changes::follow(const binlog::table_effect& change, stream_context& 
     }
 }
 
+// The keys come from the catalog, which can be ahead of the log, so a mirror may have cascaded before the source had the key.
+void schema_changes::follow_foreign_keys(const events::table_definition& table) const {
+    if (policy_ == "snapshot" && !table.foreign_keys.empty()) snapshot_.read_again({table.schema, table.name});
+}
+
 void schema_changes::follow_new_table(const binlog::table_effect& change, stream_context& context) const {
     const table_id table{change.name.database, change.name.table};
     const std::size_t predecessors = std::erase(context.dropped, change.name.text()) + std::erase(context.dropped, table.schema + '.');

@@ -11,10 +11,13 @@ class schema_changes {
 public:
     schema_changes(sdk::host_ref host, const capture_settings& settings, snapshots::engine& snapshot)
         : host_(host), snapshot_(snapshot), policy_(settings.schema_change_policy()),
-          copies_all_(settings.consume == capture_mode::capture_all) {}
+          copies_all_(settings.consume == capture_mode::capture_all), announces_keys_(settings.column_types && !settings.is_debezium()) {}
 
     // Throws binlog::unreadable if the route must stop.
     void follow(const binlog::table_effect& change, stream_context& context) const;
+    // Whether changed foreign keys get a message.
+    bool announces_keys() const noexcept { return announces_keys_; }
+    void follow_foreign_keys(const events::table_definition& table) const;
 
 private:
     void follow_new_table(const binlog::table_effect& change, stream_context& context) const;
@@ -24,7 +27,7 @@ private:
     sdk::host_ref host_;
     snapshots::engine& snapshot_;
     std::string policy_;
-    bool copies_all_;
+    bool copies_all_, announces_keys_;
 };
 
 }  // namespace mqb::sqlx::mysql

@@ -27,6 +27,8 @@ void table_mapper::plan(const outgoing& item) {
     }
     notice_source_table(item);
     if (action == operation::remove && config_.on_delete == "ignore") return;
+    // A table that was created as the parent of a foreign key gets its primary key with its first change.
+    if (table_->key.empty() && config_.auto_create_table && !decode(item).key.empty()) assign_row(item);
     if (table_->key.empty()) return plan_without_key(item);
     if (action != operation::remove) return plan_new_row(item);
     const bool asks_for_deletes = config_.on_delete || config_.mirror || config_.format == "debezium";

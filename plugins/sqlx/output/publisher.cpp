@@ -92,7 +92,9 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
 bool publisher::map(broker::ticket number, sdk::message_view message) {
     static constexpr changes::change plain_record;
     const changes::change& change = config_.columns ? reader_.read(message) : plain_record;
-    if (change.action == changes::operation::none || (config_.mirror && change.table.starts_with("mqb_"))) return false;
+    const bool follows_keys =
+        config_.mirror && config_.auto_create_table && config_.format != "debezium" && change.server == changes::origin::mysql;
+    if ((change.action == changes::operation::none && !follows_keys) || (config_.mirror && change.table.starts_with("mqb_"))) return false;
     // Such a tombstone follows a delete event, and may lack what the template of `table` needs.
     if (change.action == changes::operation::tombstone && config_.format == "debezium" && config_.on_delete != "delete") return false;
     const outgoing item{number, turns_, message, change, reader_};

@@ -114,6 +114,11 @@ bool table_mapper::has_cascading_key() {
 
 bool table_mapper::map(const outgoing& item) {
     if (!table_ && !create_table(item)) return false;
+    if (item.change.action == changes::operation::none) {
+        builder().follow_foreign_keys(*table_, {item.message, item.change, {}, {}});
+        has_cascading_key_.reset();
+        return false;
+    }
     const bool has_source_key = config_.auto_create_table && item.change.action != changes::operation::record;
     if (has_source_key && !std::exchange(prefers_own_key_, true)) adopt(static_cast<const table_description&>(*table_));
     mirror_positions* const positions = output_.positions;

@@ -95,6 +95,8 @@ std::optional<std::string_view> overlong_json_number(std::string_view json) {
 void prepare_session(connection& database, const config& settings) {
     if (!settings.mirror || database.language != dialect::mariadb) return;
     database.execute("SET sql_mode = REPLACE(REPLACE(@@sql_mode, 'NO_ZERO_DATE', ''), 'NO_ZERO_IN_DATE', '')");
+    // MySQL 8.4 otherwise refuses to refer to a parent by an index that is not unique, and to alter such a parent.
+    if (settings.auto_create_table) database.execute("/*!80400 SET restrict_fk_on_non_standard_key = OFF */");
 }
 
 void field_converter::adopt(const table_description& table) {

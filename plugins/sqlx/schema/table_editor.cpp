@@ -111,10 +111,7 @@ void table_editor::add_primary_key(const table_description& table, std::span<con
 void table_editor::index_referenced_columns(const table_description& table, std::span<const std::string> names) {
     if (std::ranges::any_of(table.unique_keys, [&](const auto& unique) { return std::ranges::equal(unique, names); })) return;
     if (database_.language == dialect::postgres) return run(sdk::join("ALTER TABLE ", table.sql_name, " ADD UNIQUE ", name_list(names)));
-    if (database_.language == dialect::mariadb) {
-        database_.execute("/*!80400 SET restrict_fk_on_non_standard_key = OFF */");
-        return run(sdk::join("ALTER TABLE ", table.sql_name, " ADD INDEX ", name_list(names)));
-    }
+    if (database_.language == dialect::mariadb) return run(sdk::join("ALTER TABLE ", table.sql_name, " ADD INDEX ", name_list(names)));
     const std::string index = quote(dialect::sqlite, sdk::join(table.location.name, '_', joined(names, "_"), "_key"));
     run(sdk::join("CREATE UNIQUE INDEX ", index, " ON ", table.sql_name, ' ', name_list(names)));
 }

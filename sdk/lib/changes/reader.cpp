@@ -23,6 +23,7 @@ origin origin_of(std::string_view connector) noexcept {
 operation captured_operation(std::string_view name) noexcept {
     if (name == "insert") return operation::insert;
     if (name == "delete") return operation::remove;
+    if (name == "alter") return operation::none;
     return name == "truncate" ? operation::truncate : operation::update;
 }
 
