@@ -96,6 +96,24 @@ class Options(Case):
         self.assertEqual(positions, sorted(set(positions)))
         self.assertEqual(len({message["message_id"] for message in messages}), 5)
 
+    def mirror_events(self, code=0, **options):
+        """Applies the new events to {t}_copy, and returns the log."""
+        target = self.server.table(self.name + "_copy", columns="auto", format="debezium", mirror=True)
+        return self.drain(self.source(format="debezium", column_types=True, **options), target, code).text
+
+    def test_a_key_that_debeziums_format_cannot_hold_stops_the_route_at_its_position(self):
+        self.sql("ALTER TABLE {t} DROP id, ADD PRIMARY KEY (n)", "CREATE TABLE {t}_copy (LIKE {t} INCLUDING ALL)")
+        self.sql("INSERT INTO {t} VALUES (0), ('NaN')", "DELETE FROM {t} WHERE n = 'NaN'")
+        self.assertRegex(self.mirror_events(code=1), "cannot hold the key .NaN.*set decimal_handling: string")
+        self.mirror_events(decimal_handling="string")
+        self.assertEqual(self.sql("SELECT n::text FROM {t}_copy"), [("0.00",)])
+
+    def test_a_delete_without_a_key_finds_its_row_by_the_exact_values(self):
+        self.sql("ALTER TABLE {t} DROP id, REPLICA IDENTITY FULL", "CREATE TABLE {t}_copy (LIKE {t})")
+        self.sql("INSERT INTO {t} VALUES (NULL), ('NaN')", "DELETE FROM {t} WHERE n = 'NaN'")
+        self.mirror_events()
+        self.assertEqual(self.sql("SELECT n::text FROM {t}_copy"), [(None,)])
+
     def test_an_option_of_the_other_format_is_reported(self):
         self.assertIn("no effect without format: debezium", self.check(self.source(connect_schema=True), None).stderr)
         self.assertIn("no effect with format: debezium", self.check(self.source(format="debezium", old_row=True), None).stderr)

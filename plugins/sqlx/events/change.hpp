@@ -23,6 +23,7 @@ inline constexpr std::string_view columns = "cdc.columns";
 inline constexpr std::string_view json_nulls = "cdc.json_nulls";
 // Debezium format: a JSON object with the text of each value of `after` that its encoding cannot hold.
 inline constexpr std::string_view exact = "cdc.exact";
+inline constexpr std::string_view exact_before = "cdc.exact_before";  // likewise for `before`
 // Debezium format: a JSON array of the columns whose value the server did not send.
 inline constexpr std::string_view unchanged = "cdc.unchanged";
 // "true" beside `cdc.position` until the message passes a broker, which may reorder it.

@@ -301,7 +301,7 @@ private:
             if (json_.parse(document).is_object()) return {std::move(document), {}, {}};
         }
         if (!image.is_object()) throw sdk::rejected("`", name, "` of the Debezium event is not an object");
-        const std::string_view exact = name == "after" ? entry("cdc.", "exact") : "";
+        const std::string_view exact = entry("cdc.", name == "after" ? "exact" : "exact_before");
         const json_nodes exact_values = exact.empty() ? json_nodes() : json_.children(json_.parse(exact));
         return decoder.decode_row(json_.children(image), row_type_, !change_.is_snapshot, exact_values);
     }

@@ -109,7 +109,7 @@ void event_format::add_event(const change& event, operation what) {
     payload += "{\"before\":";
     const bool has_before = what == operation::remove || (what == operation::update && table().has_full_old_rows);
     if (has_before && !event.before.empty())
-        append_before(payload, event.before);
+        append_before(payload, event.before, metadata);
     else
         payload += "null";
 
@@ -153,23 +153,44 @@ void event_format::append_key(std::string& to, values row, bool is_header) {
             begin_field(to, field);
             to += row[index].data;
         } else {
-            append_field(to, field, row[index]);
+            append_key_field(to, field, row[index]);
         }
     }
     to += '}';
 }
 
-void event_format::append_before(std::string& to, values row) {
+// A substitute can be the key of another row, which a consumer or a compacted topic would then overwrite or delete.
+// PostgreSQL treats the same time of day with two offsets as two keys.
+void event_format::append_key_field(std::string& to, const column_field& field, value cell) {
+    if (cell.is_null()) {
+        append_field(to, field, cell);
+        return;
+    }
+    begin_field(to, field);
+    const encoding kind = field.type.kind;
+    const fidelity required = kind == encoding::zoned_time ? fidelity::exact : fidelity::equivalent;
+    if (values_.append_value(to, field.type, cell) <= required) return;
+    std::string_view remedy = "format: row";
+    if (kind == encoding::decimal || kind == encoding::variable_decimal) remedy = "decimal_handling: string";
+    if (kind == encoding::duration) remedy = "interval_handling: string";
+    throw sdk::bad_config("Debezium's format cannot hold the key ", broker::quoted(cell.data), " in ", column_name(field),
+                          ", so its event could replace another row. The position is kept: set ", remedy, ", or leave the table out");
+}
+
+void event_format::append_before(std::string& to, values row, sdk::metadata_block& metadata) {
+    row_encoder& exact = writer_->row_buffer();
+    exact.clear();
     to += '{';
     for (std::size_t i = 0; i < row.size(); ++i) {
         if (table().has_full_old_rows || fields_[i].is_key) {
-            append_field(to, fields_[i], row[i]);
+            if (append_field(to, fields_[i], row[i]) != fidelity::exact) exact.add(table().columns[i].name, row[i]);
         } else {
             begin_field(to, fields_[i]);
             to += fields_[i].filler;
         }
     }
     to += '}';
+    add_exact_values(metadata, keys::exact_before, exact.finish());
 }
 
 void event_format::append_after(std::string& to, const change& event, sdk::metadata_block& metadata) {
@@ -187,11 +208,14 @@ void event_format::append_after(std::string& to, const change& event, sdk::metad
     if (event.what == operation::read) writer_->identify_snapshot_row(table(), event, std::string_view(to).substr(start));
 
     writer_->add_column_names(keys::unchanged, table(), event.unchanged);
-    const std::string_view exact_values = exact.finish();
-    if (exact_values.size() > max_row_in_metadata)
+    add_exact_values(metadata, keys::exact, exact.finish());
+}
+
+void event_format::add_exact_values(sdk::metadata_block& metadata, std::string_view name, std::string_view json) const {
+    if (json.size() > max_row_in_metadata)
         throw sdk::bad_config("a row of ", table().schema, '.', table().name,
                               " has more than 15 MiB of values that Debezium's format cannot hold; set format: row");
-    if (exact_values != "{}") metadata.text(keys::exact, exact_values);
+    if (json != "{}") metadata.text(name, json);
 }
 
 void event_format::append_unchanged(std::string& to, const column_field& field) {

@@ -21,8 +21,10 @@ private:
     void add_event(const change& event, operation what);
     sdk::metadata_block& begin_message(const change& event, operation what);
     void append_key(std::string& to, values row, bool is_header);
-    void append_before(std::string& to, values row);
+    void append_key_field(std::string& to, const column_field& field, value cell);
+    void append_before(std::string& to, values row, sdk::metadata_block& metadata);
     void append_after(std::string& to, const change& event, sdk::metadata_block& metadata);
+    void add_exact_values(sdk::metadata_block& metadata, std::string_view name, std::string_view json) const;
     void append_unchanged(std::string& to, const column_field& field);
     fidelity append_field(std::string& to, const column_field& field, value cell);
     std::string column_name(const column_field& field) const;
