@@ -118,6 +118,19 @@ class Capture(Capturing, Case):
         self.sql("CREATE TABLE {t}.new (id INT PRIMARY KEY)", "INSERT INTO {t}.new VALUES (2)", "ALTER TABLE {t} SET SCHEMA {t}")
         self.assertCountEqual([row["id"] for row in self.payloads(consume="capture_all")], [1, 2])
 
+    def test_an_existing_slot_needs_no_snapshot_and_a_later_table_waits_for_its_privilege(self):
+        options = {"url": self.create_user("REPLICATION"), "consume": "capture_all"}
+        self.sql("INSERT INTO {t} VALUES (1); CREATE TABLE {t}_b (id INT PRIMARY KEY); INSERT INTO {t}_b VALUES (3)")
+        self.sql("SELECT pg_create_logical_replication_slot('{t}', 'pgoutput')")
+        for statement, ids in (
+            ("INSERT INTO {t} VALUES (2)", [2]),
+            ("ALTER TABLE {t} ADD w INT DEFAULT 1; ALTER PUBLICATION {t} ADD TABLE {t}_b; INSERT INTO {t}_b VALUES (4)", [4]),
+            ("GRANT SELECT ON {t}, {t}_b TO bob", [3, 4]),
+        ):
+            self.sql(statement)
+            self.assertEqual([row["id"] for row in self.payloads(**options)], ids)
+            self.assertEqual("_b; grant SELECT" in self.log, ids == [4], self.log)
+
     def test_G02_check_connect_names_what_is_left_out(self):
         self.assertNotIn("warning", self.findings(create_publication=True, publication_tables=[self.name]))
         self.sql(

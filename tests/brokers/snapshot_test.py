@@ -273,6 +273,26 @@ class Postgres(Snapshots, routes.Case):
         self.commit_invisibly_during_the_snapshot(source, "INSERT INTO {t} VALUES (1, 0), (2, 0); DELETE FROM {t} WHERE ctid = '(0,1)'")
         self.assert_replays_without_a_key()
 
+    def mirror_a_key_that_moves_twice(self, payload_format):
+        self.create("", 3000, "id INT PRIMARY KEY, large TEXT NOT NULL", "({0}, '')")
+        self.sql("ALTER TABLE {t} ALTER large SET STORAGE EXTERNAL", "UPDATE {t} SET large = repeat(id::text, 800) WHERE id > 2990")
+        self.sql("CREATE TABLE {t}_copy (LIKE {t} INCLUDING ALL)")
+        source = self.source("", column_types=True, format=payload_format)
+        target = self.server.table(self.name + "_copy", columns="auto", mirror=True, format=payload_format)
+        running = self.run_route(source, rate=300, target=target)
+        self.until(lambda: self.sql("SELECT 1 FROM {t}_copy WHERE id = 200"))
+        self.stop(running)
+        moves = [(2999, -1), (-1, -2), (2998, -3), (-3, 4000), (2997, -4), (-4, -5), (2996, -4), (2995, -6)]
+        self.sql(*(f"UPDATE {{t}} SET id = {new} WHERE id = {old}" for old, new in moves), "DELETE FROM {t} WHERE id = -6")
+        self.assertIn("resuming the snapshot", self.finish(source, target=target))
+        self.assertEqual(set(self.sql("SELECT id, md5(large) FROM {t}_copy")), set(self.sql("SELECT id, md5(large) FROM {t}")))
+
+    def test_a_large_value_follows_its_key_through_a_finished_range(self):
+        self.mirror_a_key_that_moves_twice("row")
+
+    def test_a_large_value_follows_its_key_through_a_finished_range_in_debeziums_format(self):
+        self.mirror_a_key_that_moves_twice("debezium")
+
     def test_an_added_table_waits_for_a_transaction_that_wrote_before_it_was_published(self):
         self.create("a", 1)
         self.create("b", 1)

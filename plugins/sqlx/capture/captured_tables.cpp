@@ -20,8 +20,10 @@ std::vector<snapshots::listed_table> captured_tables::list_tables() {
     std::vector<snapshots::listed_table> listed;
     listed.reserve(tables.size());
     for (const published_table& table : tables)
-        listed.push_back(
-            {table.id, sdk::join(table.oid, '/', table.membership), table.is_pristine && schema_.is_newer_than_selection(table)});
+        listed.push_back({.id = table.id,
+                          .identity = sdk::join(table.oid, '/', table.membership),
+                          .is_streamed_since_creation = table.is_pristine && schema_.is_newer_than_selection(table),
+                          .awaits_privilege = !table.is_readable && !settings_.column_types});
     return listed;
 }
 

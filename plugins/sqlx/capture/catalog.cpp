@@ -132,14 +132,16 @@ std::vector<published_table> published_tables(connection& database, const std::s
     query << "UNION SELECT inhrelid, cause, cause_age FROM family JOIN pg_inherits ON inhparent = member "
              "JOIN pg_class c ON c.oid = inhrelid WHERE relispartition) "
              "SELECT nspname, relname, c.oid, cause, cause < c.oid AND cause_age > age(c.xmin) AND relfilenode = c.oid AND NOT EXISTS "
-             "(SELECT FROM pg_attribute a WHERE attrelid = c.oid AND (atthasmissing OR NOT a.xmin = c.xmin)) "
+             "(SELECT FROM pg_attribute a WHERE attrelid = c.oid AND (atthasmissing OR NOT a.xmin = c.xmin)), "
+             "has_schema_privilege(s.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid) "
              "FROM p, (SELECT member, min(cause) AS cause, max(cause_age) AS cause_age FROM family GROUP BY 1) f "
              "JOIN pg_class c ON c.oid = member JOIN pg_namespace s ON s.oid = relnamespace "
              "WHERE relkind IN ('r', 'p') AND relpersistence = 'p' AND CASE WHEN pubviaroot THEN NOT relispartition "
              "OR c.oid NOT IN (SELECT inhrelid FROM pg_inherits JOIN family ON inhparent = member) ELSE relkind = 'r' END AND c.oid >= "
           << std::to_string(first_user_oid) << " ORDER BY c.oid";
     std::vector<published_table> tables;
-    for (const auto& row : database.rows(query)) tables.push_back({{row[0], row[1]}, parse_oid(row[2]), row[3], row[4] == "true"});
+    for (const auto& row : database.rows(query))
+        tables.push_back({{row[0], row[1]}, parse_oid(row[2]), row[3], row[4] == "true", row[5] == "true"});
     return tables;
 }
 

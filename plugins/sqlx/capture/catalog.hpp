@@ -19,6 +19,7 @@ struct published_table {
     std::uint32_t oid = 0;
     std::string membership = {};  // changes when the table joins the publication again, or gets another column list or row filter
     bool is_pristine = false;     // it was published from its creation, and has not been altered since
+    bool is_readable = true;
 };
 
 // Takes no table lock, unlike the view pg_publication_tables, so it does not wait for a migration.

@@ -10,6 +10,7 @@ struct listed_table {
     table_id id;                // as the stream's table definitions name it
     std::string identity = {};  // the table is read again when this changes
     bool is_streamed_since_creation = false;
+    bool awaits_privilege = false;  // if it joins later, its snapshot waits instead of failing; the capture warns of it
 };
 
 struct table_query {

@@ -69,9 +69,13 @@ bool schedule::list_tables() {
     for (const auto& [name, state] : journal_.pushed()) gone.insert(name);
     listed_.clear();
     for (const listed_table& table : tables) {
-        const std::string& name = listed_.emplace_back(table.id.text());
+        const std::string name = table.id.text();
+        const table_progress* const known = find(name);
+        const bool is_complete = known == nullptr && table.is_streamed_since_creation;
+        const bool is_deferred = table.awaits_privilege && has_record_ && options_.copies_all && !is_complete;
         gone.erase(name);
-        if (const table_progress* const known = find(name); known != nullptr && known->identity == table.identity) continue;
+        if (known != nullptr || !is_deferred) listed_.push_back(name);
+        if (is_deferred || (known != nullptr && known->identity == table.identity)) continue;
         adopt(table);
         needs_plan = true;
     }
