@@ -5,7 +5,7 @@ import json
 
 import pymongo
 import servers
-from endpoint import FIRST_PASSWORD, NO_HISTORY, NO_POSITION, NO_RETENTION, Endpoint
+from endpoint import FIRST_PASSWORD, NO_HISTORY, NO_POSITION, NO_RETENTION, Endpoint, NotApplicable
 
 HISTORY_LOST = 286
 OUT_OF_DISK_SPACE = 14031
@@ -59,7 +59,7 @@ class Collection(Endpoint):
 
     @contextlib.contextmanager
     def full(self):
-        self.fail_commands(["insert"], OUT_OF_DISK_SPACE)
+        self.fail_commands(["insert", "update"], OUT_OF_DISK_SPACE)
         yield
         self.stop_failing()
 
@@ -96,3 +96,11 @@ class CaptureNew(Collection):
     is_durable = False
     expire = recreate = restore = NO_HISTORY
     options = {"consume": "capture_new"}
+
+
+class Mirror(Collection):
+    output_row = 'mongodb: {url: "mongodb://m", database: d, mirror: true}'
+    oversize = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
+
+    def output(self):
+        return self.server.output(self.name, mirror=True, id_field="n", **self.login())
