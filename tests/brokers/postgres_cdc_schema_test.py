@@ -217,6 +217,31 @@ class Capture(Capturing, Case):
         self.read(code=1, on_schema_change="snapshot")
         self.assertIn("replaced by another table", self.log)
 
+    def test_a_table_that_returns_to_its_name_stops_the_route(self):
+        self.read()
+        self.sql("ALTER TABLE {t} RENAME TO {t}_b")
+        self.read(on_schema_change="snapshot")
+        self.sql("ALTER TABLE {t}_b RENAME TO {t}")
+        self.read(code=1, on_schema_change="snapshot")
+        self.assertIn("had another name", self.log)
+
+    def test_a_table_that_may_have_been_unlogged_is_reported(self):
+        self.sql("CREATE SCHEMA {t}; ALTER PUBLICATION {t} ADD TABLES IN SCHEMA {t}; CREATE TABLE {t}.a (id INT PRIMARY KEY)")
+        self.read()
+        self.sql("ALTER TABLE {t}.a SET UNLOGGED; INSERT INTO {t}.a VALUES (1); ALTER TABLE {t}.a SET LOGGED; TRUNCATE {t}")
+        self.read(on_schema_change="snapshot")
+        self.assertEqual(re.findall(r"(\w+) has changed.*SET UNLOGGED", self.log), ["a"])
+
+    def test_check_connect_names_a_table_with_keys_only_on_partitions(self):
+        self.sql(
+            "CREATE TABLE {t}_p (LIKE {t}) PARTITION BY LIST (id); ALTER TABLE {t}_p ATTACH PARTITION {t} DEFAULT",
+            "CREATE TABLE {t}_keyless PARTITION OF {t}_p FOR VALUES IN (1)",
+            "ALTER PUBLICATION {t} SET TABLE {t}_p; ALTER PUBLICATION {t} SET (publish_via_partition_root)",
+        )
+        findings = self.findings()
+        self.assertRegex(findings, "identify no row.* for t_p;")
+        self.assertIn("replica identity: t_keyless;", findings)
+
     def test_a_locked_table_does_not_hold_back_the_others(self):
         self.sql("CREATE TABLE {t}_b (id INT PRIMARY KEY); ALTER PUBLICATION {t} ADD TABLE {t}_b")
         self.read(consume="capture_all")

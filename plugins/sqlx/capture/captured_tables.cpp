@@ -65,7 +65,8 @@ void captured_tables::check(const relation& table, snapshots::engine& engine) {
     const bool has_same_name = database_.rows(query << value{type::integer, oid}) == text_rows{std::vector{table.schema, table.name}};
     if (has_same_name) return schema_.check({&described, 1}, engine);
     host_.warning("the table ", described.id.text(),
-                  " was dropped or renamed after the changes that are read now; a copy of it keeps their rows");
+                  " was dropped or renamed after the changes that are read now; a copy of it keeps their rows, and an older copy under its "
+                  "present name lacks them");
 }
 
 }  // namespace mqb::sqlx

@@ -51,7 +51,12 @@ constexpr omission known_omissions[] = {
      "the publication leaves out the truncate, drop or detachment of a single partition of "},
     {"SELECT name FROM tables WHERE NOT has_key", "messages have no key, and an interrupted snapshot starts again, for ",
      "; add a primary key"},
-    {"SELECT name FROM p, tables t WHERE (pubupdate OR pubdelete) AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE "
+    {"SELECT name FROM p, tables WHERE (pubupdate OR pubdelete) AND relkind = 'p' AND relreplident <> 'f' AND NOT has_key",
+     "updates and deletes identify no row, even if the partitions have keys, for ",
+     "; give the partitioned table a primary key, or use a publication without publish_via_partition_root"},
+    {"SELECT t.oid::regclass::text FROM p, pg_class t WHERE (pubupdate OR pubdelete) AND relkind = 'r' AND relpersistence = 'p' "
+     "AND (t.oid IN (TABLE captured) OR relispartition AND pg_partition_root(t.oid) IN (TABLE captured)) "
+     "AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE "
      "indrelid = t.oid AND indimmediate AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END)",
      "the server refuses UPDATE and DELETE on a published table without a replica identity: ",
      "; give it a primary key or REPLICA IDENTITY FULL"},

@@ -4,6 +4,19 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+// The server refuses SET UNLOGGED for a table that a publication names, but not for its partitions.
+bool can_become_unlogged(connection& database, const table_id& table) {
+    statement query = database.sql(
+        "SELECT 1 FROM pg_publication_rel JOIN pg_class c ON c.oid = prrelid JOIN pg_namespace s ON s.oid = relnamespace "
+        "WHERE relkind = 'r' AND nspname = ");
+    query << value{type::text, table.schema} << " AND relname = " << value{type::text, table.name};
+    return database.rows(query).empty();
+}
+
+}  // namespace
+
 // The record is a JSON object with a member for each table, and one that maps the selection to `last_older_oid_`.
 schema_watch::schema_watch(sdk::host_ref host, const capture_config& settings, connection& database, capture_record& record)
     : host_(host), settings_(settings), database_(database), record_(record),
@@ -49,6 +62,13 @@ void schema_watch::respond(const table_id& table, const schema_change& change, s
     const std::string event = sdk::join("the table ", table.schema, '.', table.name, " has changed: ", change.description);
     if (change.result == effect::leftover) return host_.warning(event, "; a copy of the table keeps its data");
     const std::string_view policy = settings_.schema_change_policy();
+    if (change.result == effect::unknown) {
+        if (policy != "warn" && can_become_unlogged(database_, table))
+            host_.warning(event,
+                          ". This is harmless after TRUNCATE, VACUUM FULL or CLUSTER. After SET UNLOGGED, changes are missing: "
+                          "empty the table's copy and run `mqbridge snapshot`");
+        return;
+    }
     if (policy == "snapshot" && change.result == effect::stale_values) {
         host_.info(event, "; its rows are read again");
         return engine.read_again(table);

@@ -26,6 +26,7 @@ public:
 
     std::vector<schema_change> run() {
         if (has_changed("table")) return {{effect::stale_keys, "it was replaced by another table of the same name"}};
+        if (before_.size() == 1) return {{effect::stale_keys, "it had another name or was not captured for a while"}};
         if (has_changed("label ")) changes_.push_back({effect::stale_values, "a value of an enum was renamed"});
         for (const auto& [key, text] : before_) {
             if (key.starts_with("dropped ")) after_.emplace(key, text);
@@ -37,6 +38,7 @@ public:
             if (key.starts_with("column ")) check_added(column_shape(text));
             if (key.starts_with("attached ")) changes_.push_back({effect::stale_values, "a partition was attached"});
         }
+        if (is_rewritten_ && changes_.empty()) changes_.push_back({effect::unknown, "its file was replaced"});
         return changes_;
     }
 

@@ -21,6 +21,7 @@ std::map<std::uint32_t, table_shape> read_shapes(connection& database, std::span
 
 struct schema_change {
     enum class effect {
+        unknown,       // the table has a new file, which is harmless unless it was unlogged for a while
         leftover,      // a copy keeps something that the source has removed
         stale_values,  // a snapshot corrects the copy
         stale_keys,    // the copy has rows that a snapshot would not replace
