@@ -109,8 +109,8 @@ class Options(Case):
         self.assertEqual(self.sql("SELECT n::text FROM {t}_copy"), [("0.00",)])
 
     def test_a_delete_without_a_key_finds_its_row_by_the_exact_values(self):
-        self.sql("ALTER TABLE {t} DROP id, REPLICA IDENTITY FULL", "CREATE TABLE {t}_copy (LIKE {t})")
-        self.sql("INSERT INTO {t} VALUES (NULL), ('NaN')", "DELETE FROM {t} WHERE n = 'NaN'")
+        self.sql("ALTER TABLE {t} DROP id, ALTER n TYPE numeric, REPLICA IDENTITY FULL", "CREATE TABLE {t}_copy (LIKE {t})")
+        self.sql("INSERT INTO {t} VALUES (NULL), ('NaN'), (1.0)", "DELETE FROM {t} WHERE n IN ('NaN', 1)")
         self.mirror_events()
         self.assertEqual(self.sql("SELECT n::text FROM {t}_copy"), [(None,)])
 

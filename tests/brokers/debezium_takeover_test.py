@@ -1,4 +1,4 @@
-"""A route takes over the slot and the topic of a running Debezium connector."""
+"""A route takes over the position and the topic of a Debezium connector."""
 
 import collections
 import json
@@ -6,6 +6,7 @@ import json
 import bridge
 import databases
 import debezium
+import debezium_workload
 import servers
 from routes import Case, route
 
@@ -53,6 +54,23 @@ class Takeover(Case):
         connect = self.enterContext(debezium.Connect(kafka))
         self.take_over(kafka, connect, self.name + "a", lambda: connect.remove(self.name + "a"))
         self.take_over(kafka, connect, self.name + "b", lambda: connect.stop("kill"))
+
+    def test_an_offset_inside_a_mysql_transaction_repeats_that_transaction(self):
+        server = self.enterContext(databases.MariaDb(debezium_workload.MARIADB_OPTIONS))
+        server.sql("CREATE TABLE orders (id INT PRIMARY KEY)", "INSERT INTO orders VALUES (1)")
+        connect = self.enterContext(debezium.Connect(self.enterContext(servers.Kafka.shared()), "offset.flush.interval.ms=500"))
+        connect.capture(self.name, server, settings={"skipped.operations": "u"})
+        # The connector skips the update, so its offset stays before the end of the transaction.
+        server.sql("BEGIN", "INSERT INTO orders VALUES (2), (3)", "UPDATE orders SET id = 4 WHERE id = 1", "COMMIT")
+
+        def inner_offsets():
+            entries = connect.request("GET", f"/connectors/{self.name}/offsets")["offsets"]
+            return [entry["offset"] for entry in entries if "row" in entry["offset"]]
+
+        [offset] = connect.until(inner_offsets)
+        connect.stop("kill")
+        source = {"mysql_cdc": {"url": server.url(), "start_gtids": offset["gtids"]}}
+        self.assertEqual([json.loads(row)["id"] for row in self.received(source)], [2, 3, 4], offset)
 
 
 if __name__ == "__main__":

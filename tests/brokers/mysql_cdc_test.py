@@ -427,6 +427,14 @@ class Capture(Case):
         self.insert(2)
         self.assertEqual((self.ids(**takeover), self.ids(**takeover)), ([2], []))
 
+    def test_a_zero_date_in_a_debezium_key_stops_the_route_at_its_position(self):
+        self.sql("CREATE TABLE days (id DATE PRIMARY KEY)")
+        self.messages(format="debezium")
+        self.sql("SET sql_mode = ''", "INSERT INTO days VALUES ('1970-01-01'), ('0000-00-00')")
+        self.messages(code=1, format="debezium")
+        self.assertRegex(self.log, "cannot hold the key .0000-00-00.*set format: row")
+        self.assertEqual(self.ids(), ["1970-01-01", "0000-00-00"])
+
     def test_the_checkpoint_can_be_shown_set_and_reset(self):
         self.insert(1)
         self.messages(consume="capture_all")
