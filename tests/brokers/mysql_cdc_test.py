@@ -404,6 +404,19 @@ class Capture(Case):
         self.sql("RENAME TABLE t TO u")
         self.assertEqual({message["metadata"]["cdc.table"] for message in self.messages(**mirror)}, {"u"})
 
+    def test_a_column_with_the_name_of_a_former_one_repeats_the_snapshot(self):
+        self.insert(1)
+        self.messages()
+        for alteration, ids in (
+            ("DROP COLUMN v, ADD a INT", []),
+            ("ADD (b DECIMAL(5,2), `V` INT)", [1]),
+            ("DROP a, ADD a INT", [1]),
+            ("CHANGE b c INT", [1]),
+            ("ADD COLUMN b INT", [1]),
+        ):
+            self.sql("ALTER TABLE t " + alteration)
+            self.assertEqual(self.ids(on_schema_change="snapshot"), ids, alteration)
+
     def test_a_change_that_a_snapshot_cannot_repair_stops_a_mirror(self):
         self.sql("ALTER TABLE t PARTITION BY HASH (id) PARTITIONS 2", "CREATE TABLE gone (id INT)")
         self.messages()

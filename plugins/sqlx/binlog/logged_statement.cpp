@@ -111,7 +111,7 @@ private:
             strongest = std::max(strongest, read_alteration());
             while (!at_clause_end()) tokens_.take();
         } while (tokens_.accept({","}));
-        add(table, strongest);
+        result_.effects.push_back({table, strongest, former_columns_, added_columns_});
         if (changes_constraints) add(table, effect::constraints_changed);
         return statement_kind::definition;
     }
@@ -121,11 +121,11 @@ private:
         if (tokens_.accept({"DROP"})) {
             if (tokens_.is({"PARTITION"})) return effect::rows_removed;
             if (tokens_.is({"PRIMARY"})) return effect::key_changed;
-            return is_at_constraint() ? effect::altered : effect::column_dropped;
+            return is_at_constraint() ? effect::altered : read_former_column(effect::column_dropped);
         }
         if (tokens_.accept({"RENAME"})) {
             if (is_at_constraint()) return effect::altered;
-            if (tokens_.is({"COLUMN"})) return effect::rewritten;
+            if (tokens_.is({"COLUMN"})) return read_former_column(effect::rewritten);
             tokens_.accept({"TO", "AS", "="});
             add(read_table(), effect::moved_in);
             return effect::dropped;
@@ -136,7 +136,15 @@ private:
             return effect::rows_removed;
         }
         if (tokens_.is({"TRUNCATE", "DISCARD", "IMPORT"})) return effect::rows_removed;
-        return tokens_.is({"MODIFY", "CHANGE"}) ? effect::rewritten : effect::altered;
+        if (tokens_.accept({"CHANGE"})) return read_former_column(effect::rewritten);
+        return tokens_.is({"MODIFY"}) ? effect::rewritten : effect::altered;
+    }
+
+    effect read_former_column(effect result) {
+        tokens_.accept({"COLUMN"});
+        skip_condition();
+        former_columns_.push_back(tokens_.take());
+        return result;
     }
 
     effect read_addition() {
@@ -144,8 +152,12 @@ private:
         skip_condition();
         const bool is_column = !is_at_constraint() && !tokens_.is({"PARTITION"});
         bool has_value = false;
+        const bool is_list = tokens_.accept({"("});
+        bool is_at_name = is_column;
         while (!at_clause_end()) {
             if (tokens_.is({"PRIMARY"})) return effect::key_changed;
+            if (is_at_name) added_columns_.push_back(sql_tokens(tokens_).take());
+            is_at_name = is_list && tokens_.depth() == 1 && tokens_.is({","});
             if (tokens_.accept({"DEFAULT", "TIMESTAMP"})) {  // a TIMESTAMP can have an implicit default
                 has_value |= !tokens_.is({"NULL"});
                 continue;
@@ -170,6 +182,7 @@ private:
     sql_tokens tokens_;
     const std::string& database_;
     logged_statement result_;
+    std::vector<std::string> former_columns_, added_columns_;
 };
 
 }  // namespace

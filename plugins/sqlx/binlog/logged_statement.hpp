@@ -39,6 +39,8 @@ enum class effect : std::uint8_t {
 struct table_effect {
     table_name name;  // no table: the whole database
     effect what;
+    std::vector<std::string> former_columns = {};  // dropped or renamed
+    std::vector<std::string> added_columns = {};
 };
 
 // A statement that is not recognised counts as `data`. If a `data` statement has no effects, it may have written to any table.

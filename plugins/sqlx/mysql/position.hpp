@@ -19,7 +19,7 @@ struct log_mark {
 struct stream_context {
     std::string id;                    // `cdc.source`; renewed whenever transactions or their messages may be numbered differently
     std::string server, options;       // what that numbering depends on
-    std::vector<std::string> dropped;  // DATABASE.TABLE or DATABASE. of the latest tables whose rows a copy still has
+    std::vector<std::string> dropped;  // the latest DATABASE., DATABASE.TABLE or DATABASE.TABLE.COLUMN that a copy still has
 };
 
 struct position {

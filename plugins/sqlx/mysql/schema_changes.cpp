@@ -4,11 +4,31 @@
 
 namespace mqb::sqlx::mysql {
 
+namespace {
+
+void remember_dropped(stream_context& context, const std::string& name) {
+    constexpr std::size_t max_remembered = 1000;
+    std::erase(context.dropped, name);
+    if (context.dropped.size() >= max_remembered) context.dropped.erase(context.dropped.begin());
+    context.dropped.push_back(name);
+}
+
+// Returns whether a new column has the name of a former one, whose values a copy still has.
+bool track_column_names(const binlog::table_effect& change, stream_context& context) {
+    const std::string prefix = change.name.text() + '.';
+    for (const std::string& name : change.former_columns) remember_dropped(context, prefix + lower_case(name));
+    std::size_t reused = 0;
+    for (const std::string& name : change.added_columns) reused += std::erase(context.dropped, prefix + lower_case(name));
+    return reused > 0;
+}
+
+}  // namespace
+
 void schema_changes::follow(const binlog::table_effect& change, stream_context& context) const {
     using enum binlog::effect;
-    constexpr std::size_t max_remembered_tables = 1000;
     const std::string name = change.name.table.empty() ? "the database " + change.name.database : change.name.text();
-    switch (change.what) {
+    const bool has_stale_column = track_column_names(change, context);
+    switch (has_stale_column ? std::max(change.what, rewritten) : change.what) {
         case column_dropped: return warn_unless_failing("a column of " + name + " was dropped; a copy keeps its values");
         case key_changed: return stop_unless_warning("the primary key of " + name + " was changed");
         case rows_removed: return stop_unless_warning("ALTER TABLE has removed or exchanged rows of " + name + " without logging them");
@@ -17,8 +37,7 @@ void schema_changes::follow(const binlog::table_effect& change, stream_context& 
             return warn_unless_failing("ALTER TABLE may have changed rows of " + name +
                                        " without logging them; `mqbridge snapshot` reads them");
         case dropped:
-            if (context.dropped.size() >= max_remembered_tables) context.dropped.erase(context.dropped.begin());
-            context.dropped.push_back(change.name.text());
+            remember_dropped(context, change.name.text());
             return warn_unless_failing(name + " was dropped or renamed; a copy keeps its rows");
         case created:
         case created_if_missing:
