@@ -217,6 +217,18 @@ class Capture(Capturing, Case):
         self.read(code=1, on_schema_change="snapshot")
         self.assertIn("replaced by another table", self.log)
 
+    def test_a_migration_that_is_undone_and_repeated_between_two_runs_is_noticed(self):
+        self.sql("CREATE SCHEMA {t}; ALTER PUBLICATION {t} ADD TABLES IN SCHEMA {t}")
+        self.read()
+        self.sql("ALTER TABLE {t} ADD y INT", "INSERT INTO {t} VALUES (1, 'a', 1)", "ALTER TABLE {t} DROP y, ADD y INT")
+        self.assertEqual([row["y"] for row in self.payloads(on_schema_change="snapshot")], [1, None])
+        create = "CREATE TABLE {t}.a (id INT PRIMARY KEY)"
+        self.sql(create, "INSERT INTO {t}.a VALUES (1)", "DROP TABLE {t}.a", create)
+        self.assertEqual(self.read(code=1, on_schema_change="snapshot"), [])
+        self.assertIn("replaced by another table", self.log)
+        self.assertEqual(self.payloads(on_schema_change="warn"), [{"id": 1}])
+        self.assertEqual(self.read(on_schema_change="snapshot"), [])
+
     def test_a_table_that_returns_to_its_name_stops_the_route(self):
         self.read()
         self.sql("ALTER TABLE {t} RENAME TO {t}_b")

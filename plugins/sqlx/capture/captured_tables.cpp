@@ -64,6 +64,8 @@ void captured_tables::check(const relation& table, snapshots::engine& engine) {
     statement query = database_.sql("SELECT nspname, relname FROM pg_class c JOIN pg_namespace s ON s.oid = relnamespace WHERE c.oid = ");
     const bool has_same_name = database_.rows(query << value{type::integer, oid}) == text_rows{std::vector{table.schema, table.name}};
     if (has_same_name) return schema_.check({&described, 1}, engine);
+    schema_.add_new(selection_.tables());
+    schema_.check_successor(described, engine);
     host_.warning("the table ", described.id.text(),
                   " was dropped or renamed after the changes that are read now; a copy of it keeps their rows, and an older copy under its "
                   "present name lacks them");

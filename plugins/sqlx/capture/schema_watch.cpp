@@ -57,6 +57,14 @@ void schema_watch::check(std::span<const published_table> tables, snapshots::eng
     if (must_save) save();
 }
 
+void schema_watch::check_successor(const published_table& former, snapshots::engine& engine) const {
+    const auto known = shapes_.find(former.id.text());
+    if (known == shapes_.end()) return;
+    const auto oid = known->second.find("table");
+    if (oid == known->second.end() || oid->second == std::to_string(former.oid)) return;
+    respond(former.id, {schema_change::effect::stale_keys, "it was replaced by another table of the same name"}, engine);
+}
+
 void schema_watch::respond(const table_id& table, const schema_change& change, snapshots::engine& engine) const {
     using effect = schema_change::effect;
     const std::string event = sdk::join("the table ", table.schema, '.', table.name, " has changed: ", change.description);

@@ -18,6 +18,8 @@ public:
     // Records the tables that are new, and returns whether there were any. Nothing is saved before the first check.
     bool add_new(std::span<const published_table> tables);
     void check(std::span<const published_table> tables, snapshots::engine& engine);
+    // For a table that has lost the name under which the stream describes it.
+    void check_successor(const published_table& former, snapshots::engine& engine) const;
     // Reports the known tables that are not among these.
     void check_removed(std::span<const published_table> captured);
     // Whether the table was created after the route began to capture its present selection.

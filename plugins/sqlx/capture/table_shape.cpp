@@ -33,6 +33,7 @@ public:
             if (key.starts_with("column ")) compare_column(key, column_shape(text));
             if (key.starts_with("file ") && !after_.contains(key)) changes_.push_back({effect::leftover, "a partition was removed"});
         }
+        if (has_missed_column()) after_.emplace("dropped ", "");
         for (const auto& [key, text] : after_) {
             if (before_.contains(key)) continue;
             if (key.starts_with("column ")) check_added(column_shape(text));
@@ -49,6 +50,13 @@ private:
         return std::ranges::any_of(before_, [&](const auto& entry) {
             const auto found = after_.find(entry.first);
             return entry.first.starts_with(prefix) && found != after_.end() && found->second != entry.second;
+        });
+    }
+
+    bool has_missed_column() const {
+        return std::ranges::any_of(after_, [&](const auto& entry) {
+            const std::string& key = entry.first;
+            return key.starts_with("unused ") && !before_.contains(key) && !before_.contains("column" + key.substr(key.find(' ')));
         });
     }
 
@@ -79,6 +87,8 @@ private:
             add(effect::stale_values, column, "added with a default");
         else if (after_.contains("dropped " + column.name))
             add(effect::stale_values, column, "added again");
+        else if (after_.contains("dropped "))
+            add(effect::stale_values, column, "added, perhaps under the name of a dropped one");
     }
 
     const table_shape& before_;
@@ -105,6 +115,7 @@ std::map<std::uint32_t, table_shape> read_shapes(connection& database, std::span
              "(EXISTS (SELECT FROM pg_index WHERE indrelid = root AND indisprimary AND attnum = ANY (indkey[0:indnkeyatts - 1])))::int, "
              "((root, attname) IN (SELECT root, attname FROM parts JOIN pg_attribute ON attrelid = part WHERE atthasmissing))::int, "
              "attname) FROM columns "
+             "UNION ALL SELECT root, 'unused ' || attnum, '' FROM roots JOIN pg_attribute ON attrelid = root WHERE attisdropped "
              "UNION ALL SELECT root, 'file ' || part, relfilenode::text FROM parts JOIN pg_class ON oid = part "
              "UNION ALL SELECT root, 'attached ' || part, '' FROM parts JOIN pg_inherits i ON inhrelid = part "
              "JOIN pg_attribute a ON attrelid = part AND attnum = -1 WHERE part <> root AND NOT a.xmin = i.xmin "

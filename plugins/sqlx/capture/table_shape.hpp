@@ -10,7 +10,8 @@ namespace mqb::sqlx {
 // Checkpoints store these entries:
 //   table            the OID
 //   column NUMBER    the xmin of its catalog row, its type's OID, whether it is in the key, whether old rows have its default, its name
-//   dropped NAME     a former column
+//   dropped NAME     a former column; without a name, one that came and went between two checks
+//   unused NUMBER    the number of a former column
 //   file OID         the file of the table or a partition, which a rewrite replaces
 //   attached OID     a partition that has been a table of its own
 //   label OID        the text of an enum value
