@@ -236,7 +236,8 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
         promise_of_leaf(*factory, e, publisher_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(publisher_side));
     if (!promised) co_return at(e.path, promised.error());
     instance_context context = context_for(parts, e.path, e.type, e.nested);
-    context.requires_ordered_retry = promised->has(promises::order_granted);
+    const bool keeps_lanes = parts.definition.keep_order && promised->has(promises::ordered_retry);
+    context.requires_ordered_retry = keeps_lanes || promised->has(promises::order_granted);
     auto making = factory->make_publisher(std::move(context), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());

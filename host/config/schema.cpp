@@ -166,6 +166,10 @@ schema read(const json::value& from) {
     read_properties(object, to);
     read_extensions(object, to);
     if (const json::value* value = object.if_contains("default")) to.standard = json_text_of(*value);
+    if (const json::value* value = object.if_contains("x-mqb-implied-default")) {
+        to.standard = json_text_of(*value);
+        to.is_default_implied = true;
+    }
     if (to.is_size && object.contains("default") && object.at("default").is_string()) {
         const auto bytes = read_size(text_of(object.at("default")));
         if (!bytes) throw std::runtime_error("a default is not a size");

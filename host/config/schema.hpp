@@ -61,6 +61,7 @@ struct schema {
     std::shared_ptr<const schema> items;
     bool takes_others = false;             // keys that are no property
     std::shared_ptr<const schema> others;  // what their values have to be; null: anything
+    bool is_default_implied = false;       // `standard` is only shown, so that the plugin can tell whether the option is set
     bool is_deprecated = false;
     bool is_secret = false;
     bool is_size = false;

@@ -233,7 +233,7 @@ std::string validation::object(const node& value, const schema& against, const p
             append(out, member(p.name, check(*given->value, p.what, inside(where, against, *given, p.name))));
         } else if (p.is_required) {
             to_.error(where.at, joined(where.path, p.name), "missing");
-        } else if (p.what.standard && (p.what.sides & where.side) != 0 && !p.what.is_endpoint) {
+        } else if (p.what.standard && !p.what.is_default_implied && (p.what.sides & where.side) != 0 && !p.what.is_endpoint) {
             append(out, member(p.name, *p.what.standard));
         }
     }

@@ -48,10 +48,12 @@ struct config : server_settings {
     sdk::json_value insert_query, lookup_query;
     std::optional<std::string> select_query, cursor_column, cursor_id, columns, extra_column, publication;
     std::optional<sdk::json_value> checkpoint_store, key;
-    std::optional<std::string> version_column, date_order, on_rounding, on_unknown_field, on_delete, on_truncate;
+    std::optional<std::string> version_column, date_order, on_rounding;
+    sdk::json_value on_unknown_field, on_delete, on_truncate;  // the text is empty unless the route sets the option
     std::optional<std::vector<std::string>> schemas;
     std::string slot_name, timestamps, format, on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
+    bool trust_topic_order;
     int polling_interval_ms, lease_seconds;
     std::optional<int> max_polling_interval_ms, cursor_delay_ms;
     std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
@@ -156,6 +158,12 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("Keeps tables equal to their captured source: uses their primary keys, applies truncates, skips redelivered changes, "
                      "and stops at a change that is refused. Requires `columns: auto`."),
+            option("trust_topic_order", &config::trust_topic_order)
+                .by_default(false)
+                .publisher_only()
+                .warns(R"([{"without":["mirror"],"text":"has no effect without mirror"}])")
+                .doc("Lets a mirror also skip the changes that a capture has written to Kafka twice. A change that enters its partition "
+                     "behind a later one is then lost."),
             option("format", &config::format)
                 .by_default("row")
                 .value("row")
@@ -177,6 +185,7 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("A column that receives the fields without a column of their own, as a JSON object. Requires `columns: auto`."),
             option("on_unknown_field", &config::on_unknown_field)
+                .schema(R"("type":"string","x-mqb-implied-default":"warn")")
                 .value("warn")
                 .value("reject")
                 .publisher_only()
@@ -202,12 +211,14 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("The order of day, month and year in dates that are not ISO 8601, such as 03.04.2026."),
             option("on_delete", &config::on_delete)
+                .schema(R"("type":"string","x-mqb-implied-default":"delete")")
                 .value("delete")
                 .value("ignore")
                 .publisher_only()
                 .doc("What an output with `key` or `mirror` does with a deletion. By default, it applies the deletes of an SQL capture. A "
                      "tombstone deletes a row only if this is set to `delete`."),
             option("on_truncate", &config::on_truncate)
+                .schema(R"("type":"string","x-mqb-implied-default":"reject")")
                 .value("reject")
                 .value("delete")
                 .value("ignore")

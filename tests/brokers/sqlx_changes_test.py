@@ -193,6 +193,78 @@ class PostgreSql(ServerChanges, Case):
             "postgres_cdc": {"url": self.server.url(), "slot_name": self.name, "publication": self.name, "column_types": True} | options
         }
 
+    def rewind_slot(self):
+        self.until(lambda: self.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = '{t}' AND NOT active"))
+        self.sql("SELECT pg_drop_replication_slot('{t}')", "SELECT pg_copy_logical_replication_slot('{t}old', '{t}')")
+
+    def publish_table(self, columns="id INT PRIMARY KEY"):
+        self.sql(f"CREATE TABLE {{t}} ({columns})", "CREATE PUBLICATION {t} FOR TABLE {t}")
+        self.drain(self.capture(), None)
+        self.sql("SELECT pg_copy_logical_replication_slot('{t}', '{t}old')")
+        self.addCleanup(self.sql, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active")
+
+    def test_a_mirror_with_only_order_by_skips_nothing(self):
+        """The filter stands for a send that a later one has overtaken before a crash."""
+        self.publish_table()
+        self.sql("INSERT INTO {t} VALUES (1), (2)")
+        target = self.table("m" + self.name, mirror=True, auto_create_table=True)
+        self.drain(self.capture() | {"middlewares": [{"filter": "id == 2"}]}, target, order_by="${metadata:key}")
+        self.rewind_slot()
+        running = self.drain(self.capture(), target, order_by="${metadata:key}")
+        self.assertCountEqual(self.sql("TABLE m{t}"), [(1,), (2,)])
+        self.assertIn("cannot recognize redelivered changes", running.text)
+
+    def test_two_mirrors_get_each_element_of_a_split_change_once(self):
+        self.publish_table("items JSON")
+        self.sql("CREATE TABLE a{t} (n INT)", "CREATE TABLE b{t} (n INT)", """INSERT INTO {t} VALUES ('[{"n":1},{"n":1},{"n":2}]')""")
+        source = self.capture() | {"middlewares": [{"split": {"path": "items"}}]}
+        targets = {"fanout": [self.table(prefix + self.name, mirror=True) for prefix in "ab"]}
+        for _ in range(2):
+            self.drain(source, targets, require=["ordered"], batch_size=2)
+            self.assertEqual([self.sql(f"TABLE {prefix}{{t}}") for prefix in "ab"], [[(1,), (1,), (2,)]] * 2)
+            self.rewind_slot()
+
+    def test_a_mirror_reports_a_dropped_table_and_fills_a_new_one(self):
+        self.publish_table()
+        self.sql("INSERT INTO {t} VALUES (1), (2)")
+        for prefix, was_dropped in (("a", False), ("a", True), ("b", False)):
+            running = self.drain(self.capture(), self.table(prefix + self.name, mirror=True, auto_create_table=True), require=["ordered"])
+            self.assertEqual((self.sql(f"TABLE {prefix}{{t}}"), "was dropped" in running.text), ([(1,), (2,)], was_dropped))
+            self.sql(f"DROP TABLE {prefix}{{t}}")
+            self.rewind_slot()
+
+    def test_a_snapshot_behind_the_stored_position_survives_a_lost_connection(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)", "CREATE PUBLICATION {t} FOR TABLE {t}")
+        source, target = self.capture(consume="capture_all"), self.table("m" + self.name, mirror=True, auto_create_table=True)
+        self.drain(source, target, require=["ordered"])
+        self.until(lambda: self.sql("SELECT pg_drop_replication_slot('{t}') FROM pg_replication_slots WHERE slot_name = '{t}' AND NOT active"))
+        self.sql(
+            "UPDATE mqb_mirror_positions SET last_position = 'f' WHERE strpos(target, '{t}') > 0",  # as after a restore of the source
+            "TRUNCATE m{t}",
+            "CREATE SEQUENCE {t}n",
+            "ALTER TABLE m{t} ADD CHECK (nextval('{t}n') > 1 OR pg_terminate_backend(pg_backend_pid()))",
+        )
+        self.drain(source, target, require=["ordered"], reconnect_interval_ms=50)
+        self.assertEqual(self.sql("TABLE m{t}"), [(1,), (2,)])
+
+    def test_a_mirror_resumes_between_the_halves_of_a_key_change(self):
+        self.publish_table("id INT PRIMARY KEY, v INT")
+        self.sql("CREATE TABLE m{t} (id INT PRIMARY KEY, v INT CONSTRAINT low CHECK (v < 2), own SERIAL)")
+        self.sql("INSERT INTO {t} VALUES (1, 1)", "UPDATE {t} SET id = 2, v = 2")
+        source, target = self.capture(split_key_change=True), self.table("m" + self.name, mirror=True)
+        self.drain(source, target, code=1, require=["ordered"])
+        [(own,)] = self.sql("SELECT own FROM m{t}")
+        self.sql("ALTER TABLE m{t} DROP CONSTRAINT low")
+        self.rewind_slot()
+        self.drain(source, target, require=["ordered"])
+        self.assertEqual(self.sql("TABLE m{t}"), [(2, 2, own)])
+
+    def test_a_row_whose_new_key_is_filtered_out_is_deleted(self):
+        self.publish_table()
+        self.sql("CREATE TABLE m{t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)", "UPDATE {t} SET id = 9 WHERE id = 2")
+        self.drain(self.capture(split_key_change=True) | {"middlewares": [{"filter": "id < 5"}]}, self.table("m" + self.name, key="id"))
+        self.assertEqual(self.sql("TABLE m{t}"), [(1,)])
+
     def test_D07_changes_that_the_cascade_of_the_mirror_has_applied(self):
         for prefix in ("{t}", "m{t}"):
             self.sql(
@@ -233,8 +305,7 @@ class PostgreSql(ServerChanges, Case):
         self.sql("INSERT INTO {t}k VALUES (1), (1)", "UPDATE {t}k SET n = 2")
         target = self.table("m" + ANY_TABLE, mirror=True, auto_create_table=True)
         self.drain(self.capture(), target, require=["ordered"])
-        self.until(lambda: self.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = '{t}' AND NOT active"))
-        self.sql("SELECT pg_drop_replication_slot('{t}')", "SELECT pg_copy_logical_replication_slot('{t}old', '{t}')")
+        self.rewind_slot()
         running = self.drain(self.capture(), target, require=["ordered"])
         self.assertEqual((self.sql("TABLE m{t}"), self.sql("TABLE m{t}k")), ([(2, "a")], [(2,), (2,)]))
         self.assertEqual(self.counts(running)["changes_already_applied"], 7)
@@ -277,32 +348,71 @@ class Sqlite(Changes, Case):
 
 
 class FromKafka(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.kafka = cls.enterClassContext(servers.Kafka())
+
+    def setUp(self):
+        super().setUp()
+        self.database = self.enterContext(databases.Sqlite())
+        self.database.sql("CREATE TABLE t (id INT PRIMARY KEY, e TEXT UNIQUE)")
+        self.assertEqual(self.check({"static": "x"}, self.kafka.output(self.name), "--connect").returncode, 0)
+        self.producer = confluent_kafka.Producer({"bootstrap.servers": self.kafka.url()})
+        self.start_ms = int(time.time() * 1000)
+
+    def produce(self, partition, operation, key, unique=None, position=None, delay=0):
+        row = {"id": key, "e": unique}
+        payload = event(operation, key, **{"before" if operation == "d" else "after": row})["payload"]
+        headers = {"cdc.source": "s", "cdc.position": position} if position else {}
+        self.producer.produce(self.name, payload, partition=partition, headers=headers, timestamp=self.start_ms + delay)
+
+    def topic(self, group):
+        self.assertEqual(self.producer.flush(bridge.PATIENCE), 0)
+        return self.kafka.input(self.name, group_id=self.name + group, source_metadata=True)
+
+    def mirror(self, group, **options):
+        target = self.database.table("t", columns="auto", format="debezium", mirror=True, **options)
+        return self.counts(self.drain(self.topic(group), target, require=["ordered"]))
+
+    def keys(self):
+        return [key for (key,) in self.database.sql("SELECT id FROM t ORDER BY 1")]
+
     def test_D17_a_mirror_skips_only_what_it_has_applied(self):
-        kafka, database = self.enterContext(servers.Kafka()), self.enterContext(databases.Sqlite())
-        database.sql("CREATE TABLE t (id INT PRIMARY KEY, e TEXT UNIQUE)")
-        self.assertEqual(self.check({"static": "x"}, kafka.output(self.name), "--connect").returncode, 0)
-        producer = confluent_kafka.Producer({"bootstrap.servers": kafka.url()})
-        start = int(time.time() * 1000)
-
-        def produce(partition, operation, key, unique, position=None, delay=0):
-            row = {"id": key, "e": unique}
-            payload = event(operation, key, **{"before" if operation == "d" else "after": row})["payload"]
-            headers = {"cdc.source": "s", "cdc.position": position} if position else {}
-            producer.produce(self.name, payload, partition=partition, headers=headers, timestamp=start + delay)
-
-        def mirror(group):
-            self.assertEqual(producer.flush(bridge.PATIENCE), 0)
-            source = kafka.input(self.name, group_id=self.name + group, source_metadata=True)
-            return self.drain(source, database.table("t", columns="auto", format="debezium", mirror=True), require=["ordered"])
-
         for operation, key in (("c", 1), ("d", 1), ("c", 2)):
-            produce(0, operation, key, "a")
-        produce(1, "c", 3, "b", "8")
-        mirror("first")
-        produce(2, "c", 4, "late partition", "5")
-        produce(1, "c", 5, "reset source", "1", delay=1)
-        self.assertEqual(self.counts(mirror("again"))["changes_already_applied"], 4)
-        self.assertEqual(database.sql("SELECT id FROM t ORDER BY 1"), [(2,), (3,), (4,), (5,)])
+            self.produce(0, operation, key, "a")
+        self.produce(1, "c", 3, "b", "8")
+        self.mirror("first")
+        self.produce(2, "c", 4, "late partition", "5")
+        self.produce(1, "c", 5, "overtaken", "7")
+        self.produce(1, "c", 6, "reset source", "1", delay=1)
+        counts = self.mirror("again")
+        self.assertEqual(self.keys(), [2, 3, 4, 5, 6])
+        self.assertEqual((counts["changes_already_applied"], counts["changes_out_of_order"]), (4, 1))
+
+    def test_a_mirror_that_trusts_the_topic_skips_what_the_capture_repeats(self):
+        for operation, key, position in (("c", 1, "1"), ("d", 1, "2"), ("c", 2, "3")) * 2:
+            self.produce(0, operation, key, "a", position)
+        self.mirror("first", trust_topic_order=True)
+        self.assertEqual(self.keys(), [2])
+
+    def test_a_rewound_topic_fills_a_mirror_that_started_late_or_was_emptied(self):
+        self.produce(0, "c", 1)
+        self.drain(self.topic("late"), None)
+        self.produce(0, "c", 2)
+        self.mirror("late")
+        self.assertEqual(self.keys(), [2])
+        self.mirror("rewound")
+        self.assertEqual(self.keys(), [1, 2])
+        self.database.sql("DELETE FROM t")
+        self.mirror("emptied")
+        self.assertEqual(self.keys(), [1, 2])
+
+
+class Description(Case):
+    def test_options_that_depend_on_mirror_show_their_usual_defaults(self):
+        options = json.loads(self.bridge("describe", "sqlx", "--json").stdout)["schema"]["properties"]
+        defaults = {"on_delete": "delete", "on_truncate": "reject", "on_unknown_field": "warn"}
+        self.assertEqual({name: options[name].get("default") for name in defaults}, defaults)
 
 
 if __name__ == "__main__":

@@ -110,6 +110,13 @@ void print(const std::string& name, const subject& of, const config::schema& sch
     print_fields(schema, "");
 }
 
+std::string with_implied_defaults(std::string schema) {
+    constexpr std::string_view keyword = R"("x-mqb-implied-default")";
+    for (std::size_t at = schema.find(keyword); at != std::string::npos; at = schema.find(keyword, at))
+        schema.replace(at, keyword.size(), R"("default")");
+    return schema;
+}
+
 std::string as_json(const std::string& name, const subject& of, const config::schema& schema) {
     using config::json_string;
     std::string sides, promised;
@@ -123,7 +130,7 @@ std::string as_json(const std::string& name, const subject& of, const config::sc
     }
     return "{\"name\":" + json_string(name) + ",\"kind\":" + json_string(of.kind) +
            ",\"file\":" + (of.file.empty() ? "null" : json_string(of.file)) + ",\"sides\":[" + sides + "],\"promises\":{" + promised +
-           "},\"schema\":" + (of.schema.empty() ? "{}" : of.schema) + "}\n";
+           "},\"schema\":" + (of.schema.empty() ? "{}" : with_implied_defaults(of.schema)) + "}\n";
 }
 
 std::optional<std::string> service_schema(const std::string& name, loading::plugin_catalogue& catalogue) {

@@ -26,12 +26,12 @@ void table_mapper::plan(const outgoing& item) {
         return plan_record(item);
     }
     notice_source_table(item);
-    if (action == operation::remove && config_.on_delete == "ignore") return;
+    if (action == operation::remove && config_.on_delete.text == "ignore") return;
     // A table that was created as the parent of a foreign key gets its primary key with its first change.
     if (table_->key.empty() && config_.auto_create_table && !decode(item).key.empty()) assign_row(item);
     if (table_->key.empty()) return plan_without_key(item);
     if (action != operation::remove) return plan_new_row(item);
-    const bool asks_for_deletes = config_.on_delete || config_.mirror || config_.format == "debezium";
+    const bool asks_for_deletes = config_.on_delete.text == "delete" || config_.mirror || config_.format == "debezium";
     if (item.change.server != changes::origin::mongodb || asks_for_deletes) return plan_removal(item);
     warn_once("a delete from a MongoDB capture is written as an upsert, so its row stays; to apply deletes, set on_delete: delete");
     plan_record(item);
@@ -61,12 +61,13 @@ void table_mapper::plan_upsert() {
 void table_mapper::plan_new_row(const outgoing& item) {
     if (!item.metadata("cdc.snapshot_pending").empty()) return;  // the snapshot delivers the row after its parents
     const changes::row_values& decoded = assign_row(item);
-    if (config_.on_truncate == "delete" || config_.mirror) {
+    if (config_.on_truncate.text == "delete" || config_.mirror) {
         if (!has_several_sources_ && !item.change.is_snapshot) truncates_.note_change(item.metadata("postgres.lsn"));
     }
     // After a separate delete, which may travel in another partition, the old key can already belong to a new row.
     const bool may_move = item.change.action == changes::operation::update && !item.change.is_old_key_deleted;
-    if (may_move && config_.on_delete != "ignore") plan_move(item, decoded.old_key.empty() ? old_row_of(item, decoded) : decoded.old_key);
+    if (may_move && config_.on_delete.text != "ignore")
+        plan_move(item, decoded.old_key.empty() ? old_row_of(item, decoded) : decoded.old_key);
     if (decoded.unchanged.empty()) return plan_upsert();
 
     // Our own capture omits such a value only if a later change removes or replaces the row.
@@ -104,16 +105,17 @@ void table_mapper::plan_move(const outgoing& item, std::string_view old_key) {
 }
 
 void table_mapper::plan_tombstone(const outgoing& item) {
-    if (config_.on_delete == "delete" && !table_->key.empty()) return plan_removal(item);
-    if (config_.on_delete == "ignore" || config_.format == "debezium") return;
+    if (config_.on_delete.text == "delete" && !table_->key.empty()) return plan_removal(item);
+    if (config_.on_delete.text == "ignore" || config_.format == "debezium") return;
     throw sdk::rejected("the message is a tombstone; to delete its row, set `key` and on_delete: delete, or else on_delete: ignore");
 }
 
-// The delete of a key change becomes an update, unless later changes of the new key can overtake it. Tables with foreign keys need
-// their changes in order anyway.
+// The delete of a key change becomes an update, unless later changes of the new key can overtake it, or the route may send the other
+// half elsewhere. Tables with foreign keys need all their changes in order anyway.
 void table_mapper::plan_removal(const outgoing& item) {
     const changes::row_values& decoded = decode(item);
-    if (!decoded.new_key.empty() && (item.is_direct() || has_children(item))) {
+    const bool expects_other_half = item.is_direct() && prefers_own_key_;
+    if (!decoded.new_key.empty() && (expects_other_half || has_children(item))) {
         rows_.assign_identity(fields_.read_object(decoded.new_key), row_);
         if (std::ranges::all_of(table_->key, [&](std::size_t index) { return row_.has_value(index); })) return plan_move(item, decoded.row);
     }
@@ -151,7 +153,8 @@ bool table_mapper::has_stored_row(row_action search) {
 }
 
 void table_mapper::plan_truncate(const outgoing& item) {
-    const std::string policy = config_.on_truncate.value_or(config_.mirror ? "delete" : "reject");
+    std::string_view policy = config_.on_truncate.text;
+    if (policy.empty()) policy = config_.mirror ? "delete" : "reject";
     if (policy == "reject") throw sdk::rejected("the source table was truncated; set on_truncate to delete or ignore");
     if (policy == "ignore") return;
     if (item.change.is_partition_truncate) {

@@ -21,10 +21,27 @@ std::optional<std::int64_t> change_time_ms(const outgoing& item) {
     return time->seconds * 1000 + time->nanoseconds / 1'000'000;
 }
 
-// For Debezium's own events, which have no `cdc.position`.
-std::string offset_as_position(const outgoing& item) {
-    const std::string digits = std::to_string(metadata_number(item, "mqb.src.kafka_offset").value_or(0));
-    return std::string(20 - digits.size(), '0') + digits;
+void append_sortable_decimal(std::string& text, std::int64_t number) {
+    const std::string digits = std::to_string(number);
+    text.append(20 - digits.size(), '0').append(digits);
+}
+
+std::string position_in_stream(const outgoing& item) {
+    std::string position;
+    if (const auto offset = metadata_number(item, "mqb.src.kafka_offset"))
+        append_sortable_decimal(position, offset.value());
+    else
+        position = item.change.position;
+    for (const sdk::metadata_entry entry : item.message.metadata())
+        if (entry.key() == "mqb.src.split_index") append_sortable_decimal(position, broker::number_of(entry).value_or(0));
+    return position;
+}
+
+// A cascade that has emptied a table would not run again.
+bool can_be_reloaded(const table_description& table, connection& database) {
+    statement any_row = database.sql("SELECT 1 FROM ");
+    any_row << table.sql_name << " LIMIT 1";
+    return database.rows(any_row).empty() && database.foreign_keys(table).empty();
 }
 
 void refuse_own_change(const outgoing& item, const table_id& table, connection& database) {
@@ -41,17 +58,19 @@ void refuse_own_change(const outgoing& item, const table_id& table, connection& 
 
 }  // namespace
 
-mirror_positions::mirror_positions(const sdk::context& context)
+mirror_positions::mirror_positions(const sdk::context& context, bool trusts_topic_order)
     : host_(context.host()), route_(context.route()), path_(context.path()),
-      is_ordered_(context.requires_order() && context.concurrency() <= 1),
-      input_keeps_position_(context.input_promises(MQB_KEEPS_POSITION)), is_replay_(path_.starts_with(replay_path_prefix)) {
+      is_ordered_(context.requires_ordered_retry() && context.concurrency() <= 1),
+      input_keeps_position_(context.input_promises(MQB_KEEPS_POSITION)), is_replay_(path_.starts_with(replay_path_prefix)),
+      trusts_topic_order_(trusts_topic_order) {
     if (is_replay_) path_.erase(0, replay_path_prefix.size());
 }
 
 void mirror_positions::open(connection& database) {
     const std::string_view text = database.language == dialect::mariadb ? "TEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "TEXT";
     database.create_table(table_name, sdk::join("id VARCHAR(32) PRIMARY KEY, route ", text, ", target ", text, ", source ", text,
-                                                ", last_position TEXT, message_id VARCHAR(32), newest_time_ms BIGINT"));
+                                                ", first_position TEXT, last_position TEXT, capture_position TEXT, "
+                                                "message_id VARCHAR(32), newest_time_ms BIGINT"));
     for (auto& [name, state] : streams_) state.upsert.reset();
 }
 
@@ -70,80 +89,137 @@ mirror_positions::stream* mirror_positions::stream_of(const outgoing& item, cons
     state.id = broker::hex_of(sdk::id_from_text(name_).data());
     state.table = table.text();
     state.source = item.change.source;
+    state.is_partition = partition.has_value();
     return &state;
 }
 
 // The lock waits for a commit that an earlier connection has left in progress.
-void mirror_positions::load(stream& state, connection& database) const {
-    statement query = database.sql("SELECT last_position, message_id, newest_time_ms FROM ");
-    query << table_name << " WHERE id = " << value{type::text, state.id} << (database.language == dialect::sqlite ? "" : " FOR UPDATE");
-    text_rows rows = database.rows(query);
-    if (rows.empty()) rows.emplace_back(3);
-    state.position = rows[0][0];
-    state.message_id = rows[0][1];
-    state.newest_time = broker::number_in<std::int64_t>(rows[0][2]).value_or(0);
+void mirror_positions::load(stream& state, connection& database) {
+    const std::string names[] = {"id",         "route",         "target", "source", "first_position", "last_position", "capture_position",
+                                 "message_id", "newest_time_ms"};
+    const auto progress_names = std::span(names).last(5);
+    statement query = database.sql("SELECT ");
+    query << joined(progress_names) << " FROM " << table_name << " WHERE id = " << value{type::text, state.id}
+          << (database.language == dialect::sqlite ? "" : " FOR UPDATE");
+    state.applied = {};
+    for (const auto& row : database.rows(query))
+        state.applied = {row[0], row[1], row[2], row[3], broker::number_in<std::int64_t>(row[4]).value_or(0)};
 
-    const std::string names[] = {"id", "route", "target", "source", "last_position", "message_id", "newest_time_ms"};
     statement upsert = database.sql("INSERT INTO ");
     upsert << table_name << " (" << joined(names) << ") VALUES (" << value{};
     for (std::size_t i = 1; i < std::size(names); ++i) upsert << ", " << value{};
-    upsert << ")" << database.upsert_clause(std::span(names).first(1), std::span(names).last(3));
+    upsert << ")" << database.upsert_clause(std::span(names).first(1), progress_names);
     state.upsert = std::make_shared<const row_shape>(row_shape{row_shape::form::single, upsert.sql});
 }
 
-// A snapshot row has no time. Only a retry within this process repeats its position.
-bool mirror_positions::is_applied(const stream& state) const {
-    const bool is_behind = position_ < state.position || (position_ == state.position && message_id_ == state.message_id);
-    return is_behind && (time_ ? time_.value() <= state.newest_time : state.has_advanced);
+void mirror_positions::reset(stream& state, connection& database) {
+    statement removal = database.sql("DELETE FROM ");
+    removal << table_name << " WHERE id = " << value{type::text, state.id};
+    database.query(removal);
+    state.applied = {};
 }
 
-bool mirror_positions::admit(const outgoing& item, const table_id& table, batch_writer& writer) {
-    stream_ = stream_of(item, table);
+// Whether the current change, which is at `position`, seems to be no later than the one at `last`.
+bool mirror_positions::is_covered(std::string_view position, std::string_view last) const {
+    const bool is_behind = position < last || (position == last && message_id_ == stream_->applied.message_id);
+    return is_behind && time_.value_or(0) <= stream_->applied.newest_time;
+}
+
+std::size_t mirror_positions::fingerprint() const { return std::hash<std::string>{}(stream_->id + position_ + message_id_); }
+
+// A snapshot row has no time. Only a retry within this process repeats it.
+bool mirror_positions::is_applied(const stream& state) const {
+    if (!is_ordered_ || !is_covered(position_, state.applied.last_position)) return false;
+    if (state.is_partition && position_ < state.applied.first_position) return false;
+    return time_ || recent_rows_.contains(fingerprint()) || earlier_rows_.contains(fingerprint());
+}
+
+bool mirror_positions::admit(const outgoing& item, const table_description& table, batch_writer& writer) {
+    stream_ = stream_of(item, table.location);
     const bool may_repeat = input_keeps_position_ && (stream_ == nullptr || !is_ordered_);
     if (may_repeat && !std::exchange(has_warned_, true))
         host_.warn(
             "the mirror cannot recognize redelivered changes, so it applies them again; it needs `require: [ordered]`, a concurrency "
             "of 1, and as input a capture, or Kafka with source_metadata");
     if (stream_ == nullptr) return true;
-    if (!stream_->upsert) {
-        refuse_own_change(item, table, writer.drain());
-        load(*stream_, writer.drain());
-    }
-    position_ = item.change.position;
-    if (position_.empty()) position_ = offset_as_position(item);
+    position_ = position_in_stream(item);
     message_id_ = broker::hex_of(item.message.id().data());
     time_ = change_time_ms(item);
-    if (!is_applied(*stream_)) return true;
-    if (is_replay_) throw sdk::rejected("the table has later changes, which this one could undo; take its snapshot again instead");
-    if (!is_ordered_) return true;
-    host_.count("changes_already_applied", 1);
-    if (!std::exchange(has_reported_skip_, true))
-        host_.info("skipping redelivered changes that the table ", table_name, " records as applied");
-    return false;
+    const bool is_first = !stream_->upsert;
+    if (is_first) {
+        refuse_own_change(item, table.location, writer.drain());
+        load(*stream_, writer.drain());
+    }
+    const progress& applied = stream_->applied;
+    if (is_replay_) {
+        if (!is_covered(position_, applied.last_position)) return true;
+        throw sdk::rejected("the table has later changes, which this one could undo; take its snapshot again instead");
+    }
+    const bool was_applied = is_applied(*stream_);
+    if (was_applied && !(is_first && stream_->is_partition && can_be_reloaded(table, writer.drain()))) {
+        report_skip();
+        return false;
+    }
+    if (was_applied || position_ < applied.last_position) reset(*stream_, writer.drain());
+    is_late_ = stream_->is_partition && !item.change.position.empty() && is_covered(item.change.position, applied.capture_position);
+    return !is_late_ || admit_late_record();
 }
 
-// Without order, and in a replay, the stored position stays as it is.
-void mirror_positions::record(const outgoing& item, bulk& batch) {
-    if (stream_ == nullptr) return;
-    if (excludes_repeats()) {
-        stream_->position = position_;
-        stream_->message_id = message_id_;
-        stream_->newest_time = std::max(stream_->newest_time, time_.value_or(0));
-        stream_->has_advanced = true;
+// The capture has repeated the change, or a later change has overtaken it on the way to Kafka.
+bool mirror_positions::admit_late_record() {
+    if (trusts_topic_order_ && is_ordered_) {
+        report_skip();
+        return false;
     }
-    const std::string time = std::to_string(stream_->newest_time);
+    host_.count("changes_out_of_order", 1);
+    if (!std::exchange(has_reported_late_, true))
+        host_.warning("a change of ", stream_->table,
+                      " is behind later ones in its partition, and is applied. If its capture has repeated it, it can violate a unique key "
+                      "or duplicate a row without a key; set trust_topic_order to skip such changes");
+    return true;
+}
+
+void mirror_positions::report_skip() {
+    host_.count("changes_already_applied", 1);
+    if (std::exchange(has_reported_skip_, true)) return;
+    host_.info("skipping redelivered changes that the table ", table_name,
+               " records as applied; to apply them, delete this route's rows there");
+}
+
+// Without order, and in a replay, the stored position does not advance.
+void mirror_positions::record(const outgoing& item, bulk& batch) {
+    constexpr std::size_t max_recent_rows = 65'536;
+    if (stream_ == nullptr) return;
+    progress& applied = stream_->applied;
+    if (is_ordered_ && !is_replay_) {
+        if (applied.first_position.empty()) applied.first_position = position_;
+        if (stream_->is_partition && !is_late_) applied.capture_position = item.change.position;
+        applied.last_position = position_;
+        applied.message_id = message_id_;
+        applied.newest_time = std::max(applied.newest_time, time_.value_or(0));
+        if (recent_rows_.size() == max_recent_rows) earlier_rows_ = std::exchange(recent_rows_, {});
+        if (!time_) recent_rows_.insert(fingerprint());
+    }
+    const std::string time = std::to_string(applied.newest_time);
     const value cells[] = {{type::text, stream_->id},
                            {type::text, route_},
                            {type::text, stream_->table},
                            {type::text, stream_->source},
-                           {type::text, stream_->position},
-                           {type::text, stream_->message_id},
+                           {type::text, applied.first_position},
+                           {type::text, applied.last_position},
+                           {type::text, applied.capture_position},
+                           {type::text, applied.message_id},
                            {type::integer, time}};
     batch.add_mark(item.ticket, stream_->upsert, cells);
 }
 
 void mirror_positions::forget(const table_id& table, connection& database) {
     const std::string name = table.text();
+    statement known = database.sql("SELECT 1 FROM ");
+    known << table_name << " WHERE target = " << value{type::text, name};
+    if (!database.rows(known).empty())
+        host_.warning("the table ", name,
+                      " was dropped and has been created again; it lacks its earlier rows until its snapshot is repeated");
     statement removal = database.sql("DELETE FROM ");
     removal << table_name << " WHERE target = " << value{type::text, name};
     database.query(removal);

@@ -7,7 +7,7 @@ namespace mqb::sqlx {
 publisher::publisher(const sdk::context& made, const config& with)
     : ordered_publisher(made, with), config_(with), reader_(with.format == "debezium" ? changes::format::debezium : changes::format::row,
                                                             [this](const std::string& text) { host().warn(text); }) {
-    if (config_.mirror) positions_ = std::make_unique<mirror_positions>(made);
+    if (config_.mirror) positions_ = std::make_unique<mirror_positions>(made, config_.trust_topic_order);
     config_.warn_of_server_risks(host());
     if (config_.insert_query.text.empty() && config_.lookup_query.text.empty()) return;
     query_shape_ = std::make_shared<const row_shape>(row_shape{row_shape::form::single, query_.emplace(config_.query()).sql()});
@@ -96,7 +96,7 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
         config_.mirror && config_.auto_create_table && config_.format != "debezium" && change.server == changes::origin::mysql;
     if ((change.action == changes::operation::none && !follows_keys) || (config_.mirror && change.table.starts_with("mqb_"))) return false;
     // Such a tombstone follows a delete event, and may lack what the template of `table` needs.
-    if (change.action == changes::operation::tombstone && config_.format == "debezium" && config_.on_delete != "delete") return false;
+    if (change.action == changes::operation::tombstone && config_.format == "debezium" && config_.on_delete.text != "delete") return false;
     const outgoing item{number, turns_, message, change, reader_};
     return mapper_for(item).map(item);
 }

@@ -123,7 +123,7 @@ bool table_mapper::map(const outgoing& item) {
     if (has_source_key && !std::exchange(prefers_own_key_, true)) adopt(static_cast<const table_description&>(*table_));
     mirror_positions* const positions = output_.positions;
     actions_.clear();
-    const bool is_new = positions == nullptr || positions->admit(item, table_->location, output_.writer);
+    const bool is_new = positions == nullptr || positions->admit(item, *table_, output_.writer);
     if (is_new) plan_for_current_table(item);
     if (actions_.empty() && positions == nullptr) return false;
     add_planned_rows(item.ticket);
