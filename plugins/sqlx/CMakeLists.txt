@@ -14,7 +14,7 @@ mqb_add_plugin(sqlx LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::l
     capture/change_encoder.cpp capture/change_source.cpp capture/pgoutput.cpp capture/replication_stream.cpp capture/slot.cpp
     capture/records.cpp capture/publication_watch.cpp capture/table_selection.cpp capture/catalog.cpp capture/captured_tables.cpp
     capture/omissions.cpp capture/schema_watch.cpp capture/session.cpp capture/stream_order.cpp capture/table_shape.cpp
-    drivers/catalog.cpp drivers/mariadb_rows.cpp
+    drivers/catalog.cpp drivers/mariadb_rows.cpp drivers/server_formats.cpp
     drivers/connection.cpp drivers/mariadb.cpp drivers/mariadb_errors.cpp drivers/postgres.cpp drivers/sqlite.cpp
     events/debezium/column_field.cpp events/debezium/connect_schema.cpp events/debezium/event_format.cpp
     events/debezium/field_type.cpp events/debezium/geometry.cpp events/debezium/numeric.cpp

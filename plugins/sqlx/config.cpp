@@ -97,7 +97,13 @@ void server_settings::check_server() const {
     }
 }
 
-void server_settings::warn_of_server_risks(sdk::host_ref host) const { warn_of_risks(host, "the database", false); }
+void server_settings::warn_of_server_risks(sdk::host_ref host) const {
+    warn_of_risks(host, "the database", false);
+    if (dialect_of(url) != dialect::mariadb || tls.is_on()) return;
+    const auto has = [text = lower_case(url)](std::string_view part) { return text.find(part) != std::string::npos; };
+    if ((has("ssl-ca=") || has("sslca=")) && !has("mode=verify_"))
+        host.warn("url: ssl-ca has no effect, so the server is not verified; add ssl-mode=verify_ca or ssl-mode=verify_identity");
+}
 
 void capture_config::check(std::uint32_t /*side*/) const {
     require(dialect_of(url) == dialect::postgres, "url: change capture requires PostgreSQL");

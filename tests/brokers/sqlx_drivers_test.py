@@ -91,7 +91,16 @@ class PostgresTables(Tables):
         row = {"id": 1, "i": "-1 days -02:00:00", "x": "text", "a": "{NULL}", "f": 0.1 + 0.2, "at": "2026-03-04 01:00:00+00", "b": "AP8="}
         self.send([json.dumps(row)], self.table(columns="auto"))
         self.assertEqual(self.sql("SELECT a[1], extract(epoch FROM i) FROM {t}"), [(None, -26 * 3600)])
-        self.assertEqual(self.read(self.cursor()), [row])
+        self.assertEqual(self.read(self.cursor()), [row | {"i": "-1 2:00:00"}])
+        self.sql("CREATE TABLE {t}c (LIKE {t})")
+        self.assertIn("sql_standard", self.drain(self.cursor(), self.server.table(self.name + "c", columns="auto")).text)
+        self.assertEqual(self.sql("SELECT extract(epoch FROM i) FROM {t}c"), [(-26 * 3600,)])
+
+    def test_an_input_warns_of_a_json_null(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, j JSONB)")
+        for row, warns in (("1, NULL", False), ("2, 'null'", True)):
+            self.insert([row])
+            self.assertEqual("JSON null" in self.drain(self.cursor(), None).text, warns)
 
     def test_D13_domains_are_written_as_their_base_type(self):
         self.sql("CREATE DOMAIN {t}_1 AS bytea", "CREATE DOMAIN {t}_2 AS {t}_1", "CREATE TABLE {t} (a {t}_1, b {t}_2)")
@@ -224,7 +233,8 @@ class MariaDb(Tables, Case):
         rows = [{"id": 0, "v": "unknown"}, {"id": 1, "v": ""}]
         with self.server_defaults(sql_select_limit=1, sql_safe_updates=1, completion_type=2):
             self.send(map(json.dumps, rows), self.table(columns="auto", key="id"))
-            self.assertEqual(self.read(self.cursor()), rows)
+            self.assertEqual(self.read(self.cursor()), [row | {"v": row["v"].ljust(9)} for row in rows])
+        self.assertIn("trailing spaces", self.drain(self.cursor(), None).text)
         self.assertEqual(self.sql("SELECT id, length(rtrim(v)) FROM {t} WHERE v IS NOT NULL")[0], (0, 7))
 
     def test_a_query_of_the_route_keeps_the_modes_of_the_server(self):
@@ -295,13 +305,23 @@ class MariaDb(Tables, Case):
             "?charset=utf8mb4&ssl-mode=required": "^connected",
             "?ssl-mode=VERIFY_CA&ssl-ca=DIR/stranger.pem": "error 2026",
             "?ssl-mode=VERIFY_CA": "error 2026",
-            "?ssl-ca=DIR/stranger.pem": "error 2026",
             "?ssl-mode=VERIFY_IDENTITY&ssl-ca=DIR/ca.pem": "error 2026",
             "?ssl-mode=disabled": "set ssl-mode=required",
         }
         with self.server_defaults(require_secure_transport=1):
             for parameters, outcome in outcomes.items():
                 self.assertRegex(self.connect(parameters), outcome, parameters)
+
+    def test_a_ca_file_without_a_mode_connects_with_a_warning(self):
+        self.sql("CREATE TABLE {t} (id INT)")
+        target = self.table(url=f"{self.server.url()}?ssl-ca={self.server.folder}/stranger.pem", columns="auto")
+        self.assertIn("ssl-ca has no effect", self.send(['{"id":1}'], target).text)
+
+    def test_D12_an_insert_query_warns_of_a_zero_that_may_be_renumbered(self):
+        self.sql("CREATE TABLE {t} (id INT AUTO_INCREMENT PRIMARY KEY, paid INT)")
+        for column in ("id", "paid"):
+            running = self.send(['{"n":0}'], self.table(insert_query=f"INSERT INTO {{table}} ({column}) VALUES (${{payload:n}})"))
+            self.assertEqual("AUTO_INCREMENT" in running.text, column == "id")
 
     def test_D23_required_tls_sends_no_login_to_a_server_without_it(self):
         with databases.MariaDb("--skip-ssl --general-log --log-output=TABLE") as plain:

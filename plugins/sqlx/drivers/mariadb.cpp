@@ -30,7 +30,6 @@ struct mariadb_address : broker::url {
             else if (!lower_case(setting).starts_with("utf8"))
                 throw sdk::bad_config("url: charset must be utf8mb4; the server converts the columns that have another one");
         }
-        if (ssl_mode.empty() && ssl_ca) ssl_mode = "verify_ca";
         if (!ssl_mode.empty() && !requires_tls() && ssl_mode != "disabled" && ssl_mode != "preferred")
             throw sdk::bad_config("url: ssl-mode must be disabled, preferred, required, verify_ca or verify_identity");
         if (path.empty()) throw sdk::bad_config("url: the database is missing; use mysql://HOST/DATABASE");
@@ -308,7 +307,7 @@ private:
     void configure_tls(const broker::tls_settings& tls, const mariadb_address& server) const {
         const std::optional<std::string>& ca = tls.ca_file ? tls.ca_file : server.ssl_ca;
         const bool verifies = (tls.is_on() || server.verifies()) && !tls.accept_invalid_certs;
-        const bool ignores_name = server.ssl_mode == "verify_ca" && ca && can_verify_chain_alone();
+        const bool ignores_name = server.ssl_mode == "verify_ca" && !tls.is_on() && ca && can_verify_chain_alone();
         const my_bool is_on = tls.is_on() || server.tries_tls() ? 1 : 0;
         const my_bool verifies_name = verifies && !ignores_name ? 1 : 0;
         set(MYSQL_OPT_SSL_ENFORCE, &is_on);

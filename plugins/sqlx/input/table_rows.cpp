@@ -1,5 +1,7 @@
 #include "table_rows.hpp"
 
+#include "drivers/server_formats.hpp"
+
 #include <charconv>
 
 namespace mqb::sqlx {
@@ -11,6 +13,32 @@ void table_rows::open(connection& database, table_description table, std::string
     database_ = &database;
     omitted_ = omitted;
     adopt(std::move(table));
+    use_server_formats();
+}
+
+void table_rows::use_server_formats() {
+    const bool has_ambiguous_intervals = use_server_interval_style(*database_);
+    const bool pads_chars = use_server_char_padding(*database_);
+    for (const column& source : table_.columns) {
+        std::string_view problem;
+        if (has_ambiguous_intervals && source.base_type.starts_with("interval"))
+            problem = "in the style sql_standard, whose negative values other servers misread; set IntervalStyle to postgres for this user";
+        else if (pads_chars && source.base_type.starts_with("char("))
+            problem = "with trailing spaces, because the server's sql_mode has PAD_CHAR_TO_FULL_LENGTH";
+        if (!problem.empty() && !std::exchange(has_warned_of_format_, true))
+            host_.warning("the column ", broker::quoted(source.name), " is read ", problem);
+    }
+}
+
+void table_rows::warn_of_json_null(columns names, values row) {
+    for (std::size_t i = 0; i < row.size() && !has_warned_of_json_null_; ++i) {
+        if (row[i].kind != type::json) continue;
+        const std::size_t start = row[i].data.find_first_not_of(" \t\r\n");
+        if (start == std::string_view::npos || !row[i].data.substr(start).starts_with("null")) continue;
+        has_warned_of_json_null_ = true;
+        host_.warning("the column ", broker::quoted(names[i].name),
+                      " holds a JSON null, which an SQL output stores as NULL; a capture with `consume: snapshot` keeps the two apart");
+    }
 }
 
 void table_rows::adopt(table_description table) {
@@ -105,6 +133,7 @@ std::string_view table_rows::encode_with(row_encoder& encoder, columns names, va
 }
 
 std::string_view table_rows::encode(columns names, values row) {
+    warn_of_json_null(names, row);
     const std::string_view payload = encode_with(payload_encoder_, names, row);
     const values printed = database_->library_row();
     identity_ = payload;

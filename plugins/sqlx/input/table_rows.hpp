@@ -34,6 +34,8 @@ public:
     std::string_view identity() const noexcept { return identity_; }
 
 private:
+    void use_server_formats();
+    void warn_of_json_null(columns names, values row);
     void adopt(table_description table);
     std::string number_of_labels(const column& source, const owned_value& cell) const;
     std::string_view encode_with(row_encoder& encoder, columns names, values row) const;
@@ -47,7 +49,7 @@ private:
     std::string_view omitted_, identity_;
     row_encoder payload_encoder_, identity_encoder_;
     broker::pace described_;
-    bool has_warned_of_bits_ = false;
+    bool has_warned_of_bits_ = false, has_warned_of_format_ = false, has_warned_of_json_null_ = false;
 };
 
 }  // namespace mqb::sqlx

@@ -33,4 +33,20 @@ bool is_captured_by(connection& database, std::string_view source) {
     }
 }
 
+std::string column_that_replaces_zero(connection& database, const table_id& table, std::string_view insert) {
+    if (database.language != dialect::mariadb) return {};
+    statement query = database.sql("SELECT column_name, @@sql_mode FROM information_schema.columns WHERE extra LIKE '%auto_increment%'");
+    query << " AND table_name = " << value{type::text, table.name} << " AND table_schema = ";
+    if (table.schema.empty())
+        query << "DATABASE()";
+    else
+        query << value{type::text, table.schema};
+    const text_rows found = database.rows(query);
+    if (found.empty() || found[0][1].find("NO_AUTO_VALUE_ON_ZERO") != std::string::npos) return {};
+    std::string words = lower_case(insert);
+    const auto is_separator = [](char c) { return std::string_view("(),=`\"\t\r\n").find(c) != std::string_view::npos; };
+    std::ranges::replace_if(words, is_separator, ' ');
+    return words.find(sdk::join(' ', lower_case(found[0][0]), ' ')) == std::string::npos ? "" : found[0][0];
+}
+
 }  // namespace mqb::sqlx

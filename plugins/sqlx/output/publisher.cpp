@@ -1,5 +1,8 @@
 #include "publisher.hpp"
 
+#include "catalog_queries.hpp"
+#include "drivers/server_formats.hpp"
+
 #include <mqb/sdk/broker/secrets.hpp>
 
 namespace mqb::sqlx {
@@ -32,9 +35,12 @@ void publisher::open() {
     };
     report.refused = [this](broker::ticket number, const std::string& reason) { refuse(number, reason); };
     writer_ = std::make_unique<batch_writer>(host(), config_, *database_, limit_, std::move(report));
+    if (!config_.mirror) use_server_interval_style(*database_);
     if (query_) {
         if (config_.auto_create_table) database_->create_queue_table(config_.table);
-        return database_->use_server_sql_mode();
+        database_->use_server_sql_mode();
+        if (!looks_up) numbered_column_ = column_that_replaces_zero(*database_, table_id::parse(config_.table), query_->sql());
+        return;
     }
     schema::prepare_session(*database_, config_);
     if (config_.mirror) database_->set_parameter("lc_monetary", "C");  // as a capture with column_types prints money
@@ -68,12 +74,20 @@ void publisher::try_permissions() {
     }
 }
 
+void publisher::warn_of_zero(values bound) {
+    if (numbered_column_.empty() || std::ranges::none_of(bound, [](value cell) { return cell.data == "0"; })) return;
+    host().warning("insert_query: a message has the value 0, which the AUTO_INCREMENT column ", broker::quoted(numbered_column_),
+                   " would replace with a new number; to store 0 there, use columns: auto or the sql_mode NO_AUTO_VALUE_ON_ZERO");
+    numbered_column_.clear();
+}
+
 values publisher::bind(sdk::message_view message) {
     const values bound = query_.value().bind(host(), message);
     std::size_t bytes = 0;
     for (const value one : bound) bytes += one.data.size();
     if (bytes > database_->max_statement_bytes())
         throw sdk::rejected("the values have ", bytes, " bytes, and the server accepts ", database_->max_statement_bytes());
+    warn_of_zero(bound);
     return bound;
 }
 

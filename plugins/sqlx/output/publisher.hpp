@@ -29,6 +29,7 @@ private:
     bool map(broker::ticket number, sdk::message_view message);
     void write(broker::ticket number, sdk::message_view message);
     void refuse(broker::ticket number, const std::string& reason);
+    void warn_of_zero(values bound);
     values bind(sdk::message_view message);
     void look_up(broker::ticket number, sdk::message_view message);
 
@@ -47,6 +48,7 @@ private:
     std::uint64_t turns_ = 1;
     row_encoder encoder_{config_.timestamps == "rfc3339"};
     broker::pace turn_;
+    std::string numbered_column_;  // in which insert_query would replace a 0; empty after the warning
 };
 
 }  // namespace mqb::sqlx
