@@ -69,12 +69,20 @@ void change_mapper::check_source(sdk::message_view message) {
     const auto definition = change_.server == changes::origin::mysql ? message.metadata().get("cdc.columns") : std::nullopt;
     if (definition && definition.value().value().find("\"foreign_keys\":") != std::string_view::npos)
         warn_once("a source table has a cascading foreign key; MySQL does not log its changes, so they do not reach the collection");
-    if (change_.table.empty() || config_.collection.has_tokens()) return;
-    if (first_table_.empty()) first_table_ = source_table();
-    if (first_table_ != source_table())
-        warn_once(
-            "changes of several tables are applied to one collection, where they can overwrite or delete each other's documents; "
-            "use a template in `collection`");
+}
+
+void change_mapper::check_collection(const std::string& collection) {
+    constexpr std::size_t max_remembered = 10'000;
+    if (change_.table.empty()) return;
+    if (source_tables_.size() == max_remembered) source_tables_.clear();
+    const std::string table = source_table();
+    const std::string& first = source_tables_.try_emplace(collection, table).first->second;
+    if (first == table) return;
+    const std::string problem =
+        "changes of several tables are applied to one collection, where they can overwrite or delete each other's documents; "
+        "use a template in `collection`";
+    if (config_.mirror) throw sdk::rejected(problem, " that tells ", first, " from ", table);
+    warn_once(problem);
 }
 
 // The rows of SQL tables are plain JSON, in which {"$date": …} is data.

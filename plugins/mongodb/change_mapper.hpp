@@ -6,6 +6,7 @@
 #include "changes/reader.hpp"
 #include "config.hpp"
 
+#include <map>
 #include <set>
 
 namespace mqb::mongodb {
@@ -21,6 +22,8 @@ public:
 
     // False if the message needs no write.
     bool read(sdk::message_view message);
+    // Notices a second source table for the collection of the message that was read last.
+    void check_collection(const std::string& collection);
     // At least one write for the message that was read last.
     std::vector<change_write> writes(sdk::message_view message, const finder& find);
 
@@ -46,7 +49,7 @@ private:
     // What the delete of the last key change removed, for the values that the new row may lack.
     document moved_;
     std::string moved_table_;
-    std::string first_table_;
+    std::map<std::string, std::string> source_tables_;  // by collection
     std::set<std::string> warnings_;
     bool has_seen_delete_ = false;
 };

@@ -138,6 +138,7 @@ void publisher::add_to(bulk& documents, const std::string& collection, broker::t
 void publisher::add_change(broker::ticket number, sdk::message_view message) try {
     if (!mapper_.read(message)) return confirmed(number, MQB_FILTERED);
     const std::string& collection = collection_of(message);
+    mapper_.check_collection(collection);
     if (collection != changed_collection_) write_changes();
     changed_collection_ = collection;
     const auto find = [&](const document& filter) {

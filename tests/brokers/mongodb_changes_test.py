@@ -51,6 +51,11 @@ class Changes(Case):
     def documents(self):
         return list(self.collection.find({}, {"id": 0}).sort("_id"))
 
+    def test_a_mirror_stops_at_a_second_table_for_one_collection(self):
+        lines = [change("insert", 1, {"v": schema}, schema=schema, table=self.name) for schema in "ab"]
+        self.assertIn("several tables", self.apply(lines, code=1, mirror=True, collection="${metadata:postgres.table}").text)
+        self.assertEqual(self.documents(), [{"_id": 1, "v": "a"}])
+
     def test_G04_a_tombstone_deletes_only_with_on_delete(self):
         self.collection.insert_many({"_id": key} for key in (1, 2, "3", "a", {"a": 1, "b": 2}, "kept"))
         tombstones = [message(None, key=key) for key in ({"id": 1}, "2", "3", "a", {"b": 2, "a": 1}, {"id": {"$ne": 0}})]

@@ -34,7 +34,7 @@ class Changes:
     """In SQL text, {t} is the table of the test."""
 
     errors, send_envelopes = durable.Queue.errors, durable.Queue.send_envelopes
-    quote = '"'
+    quote, trigger_body = '"', "BEGIN DELETE FROM {t}c; END"
 
     @classmethod
     def setUpClass(cls):
@@ -79,6 +79,12 @@ class Changes:
         self.apply([change("update", "t", {"id": "A"}, old_key={"id": "a"})], self.table(key="id"))
         self.assertEqual(self.rows(), [("A", "own")])
 
+    def test_a_mirror_warns_of_the_triggers_and_cascades_of_its_target(self):
+        self.create_family()
+        self.sql("CREATE TRIGGER {t}audit BEFORE UPDATE ON {t} FOR EACH ROW " + self.trigger_body)
+        self.assertIn(self.name + "audit", self.check({"static": "x"}, self.table(ANY_TABLE, mirror=True), "--connect").stderr)
+        self.assertRegex(self.apply([change("delete", "t", {"id": 1})], self.table(mirror=True)).text, "(?s)triggers.*cascade a delete")
+
     def test_a_truncate_from_mysql_does_not_cascade(self):
         self.create_family()
         self.apply([change("truncate", "t", {}, "mysql"), change("insert", "t", {"id": 1}, "mysql")], self.table(mirror=True))
@@ -100,7 +106,7 @@ class Changes:
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)")
         self.apply([tombstone(1)], self.table(key="id", on_delete="delete"))
         self.assertIn("on_delete: delete", self.errors(self.send_envelopes([tombstone(2)], self.table(key="id")))[0])
-        self.apply([tombstone(2)], self.table(mirror=True, format="debezium"))
+        self.assertIn("set on_delete", self.apply([tombstone(2)], self.table(mirror=True, format="debezium")).text)
         self.apply([tombstone(2)], self.table(key="id", on_delete="ignore"))
         self.assertEqual(self.rows(), [(2,)])
 
@@ -165,6 +171,7 @@ class ServerChanges(Changes):
 
 class PostgreSql(ServerChanges, Case):
     kind, serial = databases.Postgres, "INT GENERATED ALWAYS AS IDENTITY"
+    trigger_body = "EXECUTE FUNCTION suppress_redundant_updates_trigger()"
 
     def watch_inserts(self):
         return lambda: self.sql("SELECT count(DISTINCT (xmin::text, cmin::text)) FROM {t}")[0][0]
@@ -183,10 +190,47 @@ class PostgreSql(ServerChanges, Case):
         self.sql("CREATE USER {t}", "CREATE SCHEMA AUTHORIZATION {t} CREATE TABLE {t} (id INT PRIMARY KEY, boss INT REFERENCES {t})")
         self.sql("DROP TABLE IF EXISTS mqb_mirror_positions")
         target = self.table(mirror=True, url=f"{self.server.url()}?options=-crole%3D{self.name}")
+        self.assertIn("GRANT SET ON PARAMETER", self.check({"static": "x"}, target, "--connect").stderr)
         self.assertIn("GRANT SET ON PARAMETER", self.send(['{"id":1,"boss":2}'], target, code=1).text)
         self.sql("GRANT SET ON PARAMETER session_replication_role TO {t}")
         self.send([], target)
         self.assertEqual(self.sql("SELECT * FROM {t}.{t}"), [(1, 2)])
+
+    def test_a_mirror_stops_at_row_level_security(self):
+        self.sql("CREATE USER {t}", "CREATE SCHEMA AUTHORIZATION {t} CREATE TABLE {t} (id INT PRIMARY KEY)")
+        self.sql("ALTER TABLE {t}.{t} ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY", "DROP TABLE IF EXISTS mqb_mirror_positions")
+        target = self.table(mirror=True, format="debezium", url=f"{self.server.url()}?options=-crole%3D{self.name}")
+        self.assertIn("row-level security", self.send([event("d", 1, before={"id": 1})["payload"]], target, code=1).text)
+
+    def test_a_mirror_in_the_replica_role_runs_no_cascade(self):
+        self.create_family()
+        target = self.table(mirror=True, url=self.server.url() + "?options=-csession_replication_role%3Dreplica")
+        self.assertNotIn("cascade a delete", self.apply([change("delete", "t", {"id": 1})], target).text)
+        self.assertEqual((self.rows(), self.rows("c")), ([], [(7, 1)]))
+
+    def test_a_mirror_leaves_inheriting_tables_alone(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "CREATE TABLE {t}c () INHERITS ({t})")
+        self.sql("INSERT INTO {t} VALUES (1), (2)", "INSERT INTO {t}c VALUES (1)")
+        self.apply([change("delete", "t", {"id": 1}), change("truncate", "t", {})], self.table(mirror=True))
+        self.assertEqual((self.sql("TABLE ONLY {t}"), self.rows("c")), ([], [(1,)]))
+
+    def test_a_mirror_finds_rows_by_the_replica_identity(self):
+        self.publish_table("id INT PRIMARY KEY, v TEXT NOT NULL UNIQUE")
+        self.sql("ALTER TABLE {t} REPLICA IDENTITY USING INDEX {t}_v_key", "CREATE TABLE m{t} (LIKE {t} INCLUDING ALL)")
+        self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "DELETE FROM {t} WHERE id = 2", "UPDATE {t} SET id = 5", "UPDATE {t} SET v = 'x'")
+        self.drain(self.capture(), self.table("m" + self.name, mirror=True), require=["ordered"])
+        self.assertEqual(self.sql("TABLE m{t}"), [(5, "x")])
+
+    def test_a_mirror_remembers_the_source_of_a_table(self):
+        self.publish_table()
+        self.sql("INSERT INTO {t} VALUES (1)")
+        target = self.table("m" + ANY_TABLE, mirror=True, auto_create_table=True)
+        self.drain(self.capture(), target, require=["ordered"])
+        self.assertIn("another server, slot", self.drain(self.capture(slot_name=self.name + "old"), target, require=["ordered"]).text)
+        self.sql("CREATE SCHEMA {t} CREATE TABLE {t} (id INT PRIMARY KEY)", "ALTER PUBLICATION {t} ADD TABLE {t}.{t}")
+        self.sql("INSERT INTO {t}.{t} VALUES (2)")
+        self.assertIn("tells them apart", self.drain(self.capture(), target, code=1, require=["ordered"]).text)
+        self.assertEqual(self.sql("TABLE m{t}"), [(1,)])
 
     def capture(self, **options):
         return {

@@ -33,6 +33,12 @@ bool is_captured_by(connection& database, std::string_view source) {
     }
 }
 
+bool can_have_heirs(connection& database, const table_description& table) {
+    if (database.language != dialect::postgres) return false;
+    statement query = database.sql("SELECT 1 FROM pg_class WHERE relkind = 'r' AND oid = to_regclass(");
+    return !database.rows(query << value{type::text, table.sql_name} << ")").empty();
+}
+
 std::string column_that_replaces_zero(connection& database, const table_id& table, std::string_view insert) {
     if (database.language != dialect::mariadb) return {};
     statement query = database.sql("SELECT column_name, @@sql_mode FROM information_schema.columns WHERE extra LIKE '%auto_increment%'");

@@ -68,9 +68,10 @@ mirror_positions::mirror_positions(const sdk::context& context, bool trusts_topi
 
 void mirror_positions::open(connection& database) {
     const std::string_view text = database.language == dialect::mariadb ? "TEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "TEXT";
-    database.create_table(table_name, sdk::join("id VARCHAR(32) PRIMARY KEY, route ", text, ", target ", text, ", source ", text,
-                                                ", first_position TEXT, last_position TEXT, capture_position TEXT, "
-                                                "message_id VARCHAR(32), newest_time_ms BIGINT"));
+    database.create_table(
+        table_name, sdk::join("id VARCHAR(32) PRIMARY KEY, route ", text, ", target ", text, ", source ", text, ", source_table ", text,
+                              ", first_position TEXT, last_position TEXT, capture_position TEXT, "
+                              "message_id VARCHAR(32), newest_time_ms BIGINT"));
     for (auto& [name, state] : streams_) state.upsert.reset();
 }
 
@@ -89,14 +90,35 @@ mirror_positions::stream* mirror_positions::stream_of(const outgoing& item, cons
     state.id = broker::hex_of(sdk::id_from_text(name_).data());
     state.table = table.text();
     state.source = item.change.source;
+    if (!item.source_table().empty()) state.source_table = sdk::join(item.source_schema(), '.', item.source_table());
     state.is_partition = partition.has_value();
     return &state;
 }
 
+void mirror_positions::compare_sources(const stream& state, connection& database) const {
+    statement query = database.sql("SELECT DISTINCT source, source_table FROM ");
+    query << table_name << " WHERE route = " << value{type::text, route_} << " AND target = " << value{type::text, state.table};
+    const text_rows earlier = database.rows(query);
+    bool is_known_source = earlier.empty();
+    for (const auto& row : earlier) {
+        if (row[0] != state.source) continue;
+        is_known_source = true;
+        if (row[1].empty() || state.source_table.empty() || row[1] == state.source_table) continue;
+        throw sdk::rejected("the table ", state.table, " mirrors ", row[1], ", whose rows the changes of ", state.source_table,
+                            " would overwrite; use a template in `table` that tells them apart, or after a rename delete its rows in ",
+                            table_name);
+    }
+    if (!is_known_source)
+        host_.warning("the table ", state.table,
+                      " was filled by a capture with another server, slot, checkpoint or options; if the position "
+                      "was lost, rows that were deleted meanwhile remain until you empty the table and repeat its snapshot");
+}
+
 // The lock waits for a commit that an earlier connection has left in progress.
 void mirror_positions::load(stream& state, connection& database) {
-    const std::string names[] = {"id",         "route",         "target", "source", "first_position", "last_position", "capture_position",
-                                 "message_id", "newest_time_ms"};
+    const std::string names[] = {"id",           "route",          "target",        "source",
+                                 "source_table", "first_position", "last_position", "capture_position",
+                                 "message_id",   "newest_time_ms"};
     const auto progress_names = std::span(names).last(5);
     statement query = database.sql("SELECT ");
     query << joined(progress_names) << " FROM " << table_name << " WHERE id = " << value{type::text, state.id}
@@ -148,6 +170,7 @@ bool mirror_positions::admit(const outgoing& item, const table_description& tabl
     const bool is_first = !stream_->upsert;
     if (is_first) {
         refuse_own_change(item, table.location, writer.drain());
+        compare_sources(*stream_, writer.drain());
         load(*stream_, writer.drain());
     }
     const progress& applied = stream_->applied;
@@ -201,15 +224,11 @@ void mirror_positions::record(const outgoing& item, bulk& batch) {
         if (!time_) recent_rows_.insert(fingerprint());
     }
     const std::string time = std::to_string(applied.newest_time);
-    const value cells[] = {{type::text, stream_->id},
-                           {type::text, route_},
-                           {type::text, stream_->table},
-                           {type::text, stream_->source},
-                           {type::text, applied.first_position},
-                           {type::text, applied.last_position},
-                           {type::text, applied.capture_position},
-                           {type::text, applied.message_id},
-                           {type::integer, time}};
+    const value cells[] = {{type::text, stream_->id},           {type::text, route_},
+                           {type::text, stream_->table},        {type::text, stream_->source},
+                           {type::text, stream_->source_table}, {type::text, applied.first_position},
+                           {type::text, applied.last_position}, {type::text, applied.capture_position},
+                           {type::text, applied.message_id},    {type::integer, time}};
     batch.add_mark(item.ticket, stream_->upsert, cells);
 }
 

@@ -41,13 +41,14 @@ private:
         std::int64_t newest_time = 0;
     };
     struct stream {
-        std::string id, table, source;
+        std::string id, table, source, source_table;
         progress applied;
         std::shared_ptr<const row_shape> upsert;  // null until `applied` is read
         bool is_partition = false;
     };
 
     stream* stream_of(const outgoing& item, const table_id& table);
+    void compare_sources(const stream& state, connection& database) const;
     static void load(stream& state, connection& database);
     static void reset(stream& state, connection& database);
     bool is_covered(std::string_view position, std::string_view last) const;

@@ -2,6 +2,7 @@
 
 #include "catalog_queries.hpp"
 #include "drivers/server_formats.hpp"
+#include "target_rules.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 
@@ -43,7 +44,8 @@ void publisher::open() {
         return;
     }
     schema::prepare_session(*database_, config_);
-    if (config_.mirror) database_->set_parameter("lc_monetary", "C");  // as a capture with column_types prints money
+    if (config_.mirror) database_->set_parameter("lc_monetary", "C");     // as a capture with column_types prints money
+    if (config_.mirror) database_->set_parameter("row_security", "off");  // a policy then causes an error instead of hiding rows
     if (positions_) positions_->open(*database_);
     if (!config_.table.has_tokens()) fixed_mapper_ = make_mapper(config_.table);
 }
@@ -71,6 +73,9 @@ void publisher::try_permissions() {
         database_->check_statement(query_->sql());
     } else if (fixed_mapper_) {
         fixed_mapper_->try_permissions();
+    } else if (config_.mirror) {
+        warn_of_triggers(host(), *database_, {});
+        warn_of_missing_privileges(host(), *database_, {});
     }
 }
 
@@ -109,8 +114,13 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
     const bool follows_keys =
         config_.mirror && config_.auto_create_table && config_.format != "debezium" && change.server == changes::origin::mysql;
     if ((change.action == changes::operation::none && !follows_keys) || (config_.mirror && change.table.starts_with("mqb_"))) return false;
+    if (change.action == changes::operation::remove) expects_tombstones_ = true;
     // Such a tombstone follows a delete event, and may lack what the template of `table` needs.
-    if (change.action == changes::operation::tombstone && config_.format == "debezium" && config_.on_delete.text != "delete") return false;
+    if (change.action == changes::operation::tombstone && config_.format == "debezium" && config_.on_delete.text != "delete") {
+        if (config_.on_delete.text.empty() && !std::exchange(expects_tombstones_, true))
+            host().warn("a tombstone without a delete event was skipped; set on_delete: delete to delete its row");
+        return false;
+    }
     const outgoing item{number, turns_, message, change, reader_};
     return mapper_for(item).map(item);
 }

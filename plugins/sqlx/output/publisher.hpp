@@ -48,7 +48,8 @@ private:
     std::uint64_t turns_ = 1;
     row_encoder encoder_{config_.timestamps == "rfc3339"};
     broker::pace turn_;
-    std::string numbered_column_;  // in which insert_query would replace a 0; empty after the warning
+    std::string numbered_column_;      // in which insert_query would replace a 0; empty after the warning
+    bool expects_tombstones_ = false;  // after a delete event or a warning
 };
 
 }  // namespace mqb::sqlx

@@ -1,6 +1,7 @@
 #include "table_mapper.hpp"
 
 #include "catalog_queries.hpp"
+#include "target_rules.hpp"
 
 namespace mqb::sqlx {
 
@@ -17,17 +18,34 @@ table_mapper::table_mapper(const output_context& output, std::string name)
 }
 
 void table_mapper::try_permissions() {
-    if (statements_) output_.writer.drain().execute(statements_->permission_probe());
+    if (!statements_) return;
+    output_.writer.drain().execute(statements_->permission_probe());
+    if (config_.mirror) warn_of_missing_privileges(output_.host, output_.database, table_->location);
 }
 
 void table_mapper::adopt(table_description description) {
     if (config_.table.has_tokens() && description.location.schema == "pg_catalog")
         throw sdk::rejected("table: ", broker::quoted(name_), " is in a system schema");
-    table_ = std::make_shared<const target_table>(std::move(description), config_, prefers_own_key_);
+    target_table table(std::move(description), config_, prefers_own_key_);
+    if (config_.mirror && !table_) warn_of_triggers(output_.host, output_.writer.drain(), table.location);
+    table.excludes_heirs = config_.mirror && can_have_heirs(output_.writer.drain(), table);
+    table.prefer_key(identity_);
+    table_ = std::make_shared<const target_table>(std::move(table));
     statements_.emplace(table_, output_.database.language, config_.bulk_copy && !config_.mirror);
     rows_.adopt(*table_);
     row_.clear(table_->columns.size());
     has_cascading_key_.reset();
+}
+
+// With REPLICA IDENTITY USING INDEX, a change lacks the old primary key.
+void table_mapper::adopt_replica_identity(const outgoing& item) {
+    if (!config_.mirror || config_.key || has_checked_identity_ || item.change.server != changes::origin::postgres) return;
+    if (table_->unique_keys.size() < 2 || item.change.is_snapshot) return;
+    const std::string_view key = decode(item).key;
+    if (key.empty()) return;
+    for (const json_field& field : fields_.read_object(key)) identity_.emplace_back(field.name);
+    has_checked_identity_ = true;
+    adopt(static_cast<const table_description&>(*table_));
 }
 
 // Returns whether the table has changed.
@@ -133,6 +151,10 @@ bool table_mapper::map(const outgoing& item) {
 
 // A message is not rejected on the grounds of an outdated description.
 void table_mapper::plan_for_current_table(const outgoing& item) {
+    adopt_replica_identity(item);
+    const bool is_logged_delete = item.change.server == changes::origin::postgres && item.change.action == changes::operation::remove;
+    if (config_.mirror && is_logged_delete && !std::exchange(has_checked_cascades_, true))
+        warn_of_delete_cascades(output_.host, output_.writer.drain(), table_->location);
     try {
         plan(item);
     } catch (const sdk::failure& failure) {

@@ -32,6 +32,7 @@ public:
 
 private:
     void adopt(table_description description);
+    void adopt_replica_identity(const outgoing& item);
     bool refresh(const outgoing& item);
     bool create_table(const outgoing& item);
     schema::table_builder& builder();
@@ -66,7 +67,8 @@ private:
     std::optional<table_statements> statements_;
     std::optional<schema::table_builder> builder_;
     row_builder rows_;
-    table_id source_;  // of the first captured change
+    table_id source_;                    // of the first captured change
+    std::vector<std::string> identity_;  // the unique key by which the source identifies rows, if known
     truncate_guard truncates_;
     std::uint64_t described_turn_ = 0, children_turn_ = 0;
     std::set<std::string, std::less<>> warnings_;
@@ -80,6 +82,7 @@ private:
     std::optional<bool> has_cascading_key_;  // read when it is needed
     bool prefers_own_key_ = config_.mirror || config_.format == "debezium";
     bool has_children_ = false, has_several_sources_ = false;
+    bool has_checked_identity_ = false, has_checked_cascades_ = false;
 };
 
 }  // namespace mqb::sqlx

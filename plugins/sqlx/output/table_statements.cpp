@@ -62,22 +62,22 @@ public:
                 break;
             case row_action::move: move(); break;
             case row_action::remove_old:
-                text_ << "DELETE FROM " << table_.sql_name;
+                text_ << "DELETE FROM " << own_rows();
                 where_key(row_age::old);
                 and_not_key(row_age::current);
                 break;
             case row_action::remove:
-                text_ << "DELETE FROM " << table_.sql_name;
+                text_ << "DELETE FROM " << own_rows();
                 where_key(row_age::current);
                 and_not_newer();
                 break;
-            case row_action::remove_all: text_ << "DELETE FROM " << table_.sql_name; break;
+            case row_action::remove_all: text_ << "DELETE FROM " << own_rows(); break;
             case row_action::find:
-                text_ << "SELECT 1 FROM " << table_.sql_name;
+                text_ << "SELECT 1 FROM " << own_rows();
                 where_key(row_age::current);
                 break;
             case row_action::find_equal:
-                text_ << "SELECT 1 FROM " << table_.sql_name;
+                text_ << "SELECT 1 FROM " << own_rows();
                 where_one_equal();
                 break;
             case row_action::update_equal:
@@ -85,7 +85,7 @@ public:
                 where_one_equal();
                 break;
             case row_action::remove_equal:
-                text_ << "DELETE FROM " << table_.sql_name;
+                text_ << "DELETE FROM " << own_rows();
                 where_one_equal();
                 break;
         }
@@ -94,6 +94,7 @@ public:
     }
 
 private:
+    std::string own_rows() const { return (table_.excludes_heirs ? "ONLY " : "") + table_.sql_name; }
     std::string name(std::size_t index) const { return quote(language_, table_.columns[index].name); }
 
     void bind(std::size_t index, row_age age) {
@@ -160,14 +161,14 @@ private:
             else
                 text_ << "NULL";
         }
-        text_ << (language_ == dialect::mariadb ? " FROM DUAL" : "") << " WHERE NOT EXISTS (SELECT 1 FROM " << table_.sql_name;
+        text_ << (language_ == dialect::mariadb ? " FROM DUAL" : "") << " WHERE NOT EXISTS (SELECT 1 FROM " << own_rows();
         where_key(row_age::current);
         text_ << ")" << upsert;
     }
 
     // With nothing to assign, there is no statement.
     void update(bool assigns_key) {
-        text_ << "UPDATE " << table_.sql_name;
+        text_ << "UPDATE " << own_rows();
         for (const std::size_t index : written_columns()) {
             if (table_.columns[index].is_always_identity || (table_.is_key(index) && !assigns_key)) continue;
             text_ << (shape_.parameters.empty() ? " SET " : ", ") << name(index) << " = ";
@@ -181,7 +182,7 @@ private:
         update(true);
         where_key(row_age::old);
         and_not_newer();
-        text_ << " AND 0 = (SELECT n FROM (SELECT COUNT(*) AS n FROM " << table_.sql_name;
+        text_ << " AND 0 = (SELECT n FROM (SELECT COUNT(*) AS n FROM " << own_rows();
         where_key(row_age::current);
         and_not_key(row_age::old);
         text_ << ") taken)";
@@ -229,7 +230,7 @@ private:
     void where_one_equal() {
         const bool has_subquery = language_ != dialect::mariadb;
         const std::string_view address = language_ == dialect::postgres ? "tableoid, ctid" : "_rowid_";
-        if (has_subquery) text_ << " WHERE (" << address << ") = (SELECT " << address << " FROM " << table_.sql_name;
+        if (has_subquery) text_ << " WHERE (" << address << ") = (SELECT " << address << " FROM " << own_rows();
         std::string_view separator = " WHERE ";
         for (std::size_t index = 0; index < table_.columns.size(); ++index) {
             if (!old_row_.has(index)) continue;
@@ -265,6 +266,12 @@ target_table::target_table(table_description description, const config& options,
     if (is_key(index) || index == extra || columns[index].is_generated)
         throw sdk::bad_config("version_column: must not be a column of the key, a generated column or extra_column");
     version = index;
+}
+
+void target_table::prefer_key(const std::vector<std::string>& names) {
+    if (names.empty() || !has_unique_index_on(*this, names)) return;
+    key.clear();
+    for (const std::string& name : names) key.push_back(named_column(*this, name, ""));
 }
 
 void table_row::clear(std::size_t column_count) {

@@ -12,11 +12,14 @@ struct target_table : table_description {
     // Throws bad_config if the table does not suit the options. With `prefers_own_key`, its primary key is the default of `key`.
     target_table(table_description description, const config& options, bool prefers_own_key);
 
+    // Makes these columns the key if they have a unique index.
+    void prefer_key(const std::vector<std::string>& names);
     bool is_key(std::size_t index) const noexcept { return std::ranges::find(key, index) != key.end(); }
 
     std::vector<std::size_t> key;
     std::vector<std::size_t> required;  // NOT NULL without a default
     std::optional<std::size_t> extra, payload, version;
+    bool excludes_heirs = false;  // statements leave the tables that inherit from it alone
 };
 
 // The values that a message has for the columns of a table.
