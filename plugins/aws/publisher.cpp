@@ -83,6 +83,9 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const bool fits =
         last != batches_.rend() && !last->is_closed && last->entries.size() < max_entries && last->bytes + one.bytes <= max_batch_bytes;
     std::pair group(message.lane(), one.group);
+    const bool has_group = config_.message_group_id || message.metadata().get(broker::keys::key);
+    if (is_order_required() && !has_group && !std::exchange(has_warned_of_group_, true))
+        host().warn("messages without a key share one group, so an ordered route sends one per request; set message_group_id");
     batch& to = fits && !last->groups.contains(group) ? *last : batches_.emplace_back(batch{address});
     if (is_order_required()) to.groups.insert(std::move(group));
     to.bytes += one.bytes;

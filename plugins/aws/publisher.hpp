@@ -52,6 +52,7 @@ private:
     std::list<batch> batches_;             // in the order of their messages
     std::optional<sdk::failure> failure_;  // thrown when the running requests have ended, so that their messages are not sent twice
     std::vector<broker::ticket> blamed_;   // for `failure_`, which counts as an attempt of theirs
+    bool has_warned_of_group_ = false;
     broker::omissions left_out_{host()};
 };
 

@@ -102,7 +102,7 @@ void server_settings::warn_of_server_risks(sdk::host_ref host) const {
     if (dialect_of(url) != dialect::mariadb || tls.is_on()) return;
     const auto has = [text = lower_case(url)](std::string_view part) { return text.find(part) != std::string::npos; };
     if ((has("ssl-ca=") || has("sslca=")) && !has("mode=verify_"))
-        host.warn("url: ssl-ca has no effect, so the server is not verified; add ssl-mode=verify_ca or ssl-mode=verify_identity");
+        host.warning("url: ssl-ca has no effect, so the server is not verified; add ssl-mode=verify_ca or ssl-mode=verify_identity");
 }
 
 void capture_config::check(std::uint32_t /*side*/) const {

@@ -118,6 +118,12 @@ class Sqs(ReplacedKeys, Case):
         self.assertEqual(self.send_in_groups(300, 300), list(range(300)))
         self.assertLess(len(self.stub.seen), 45)
 
+    def test_D30_an_ordered_route_warns_of_a_single_group(self):
+        def script(call):
+            call.reply({"Successful": [{"Id": entry["Id"]} for entry in call.arguments["Entries"]]})
+
+        self.assertIn("set message_group_id", self.send(['{"n":1}'], self.endpoint(script, queue="q.fifo"), order_by="${payload:n}").text)
+
     def test_D30_a_failed_entry_is_not_overtaken_in_its_group(self):
         failures = {4: 1, 20: 2, 21: 1, 40: 1000}
 

@@ -217,7 +217,8 @@ class PostgreSql(ServerChanges, Case):
     def test_a_mirror_finds_rows_by_the_replica_identity(self):
         self.publish_table("id INT PRIMARY KEY, v TEXT NOT NULL UNIQUE")
         self.sql("ALTER TABLE {t} REPLICA IDENTITY USING INDEX {t}_v_key", "CREATE TABLE m{t} (LIKE {t} INCLUDING ALL)")
-        self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "DELETE FROM {t} WHERE id = 2", "UPDATE {t} SET id = 5", "UPDATE {t} SET v = 'x'")
+        self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "DELETE FROM {t} WHERE id = 2")
+        self.sql("UPDATE {t} SET id = 5", "UPDATE {t} SET v = 'x'")
         self.drain(self.capture(), self.table("m" + self.name, mirror=True), require=["ordered"])
         self.assertEqual(self.sql("TABLE m{t}"), [(5, "x")])
 
@@ -237,9 +238,13 @@ class PostgreSql(ServerChanges, Case):
             "postgres_cdc": {"url": self.server.url(), "slot_name": self.name, "publication": self.name, "column_types": True} | options
         }
 
-    def rewind_slot(self):
+    def drop_slot(self):
         self.until(lambda: self.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = '{t}' AND NOT active"))
-        self.sql("SELECT pg_drop_replication_slot('{t}')", "SELECT pg_copy_logical_replication_slot('{t}old', '{t}')")
+        self.sql("SELECT pg_drop_replication_slot('{t}')")
+
+    def rewind_slot(self):
+        self.drop_slot()
+        self.sql("SELECT pg_copy_logical_replication_slot('{t}old', '{t}')")
 
     def publish_table(self, columns="id INT PRIMARY KEY"):
         self.sql(f"CREATE TABLE {{t}} ({columns})", "CREATE PUBLICATION {t} FOR TABLE {t}")
@@ -281,7 +286,7 @@ class PostgreSql(ServerChanges, Case):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)", "CREATE PUBLICATION {t} FOR TABLE {t}")
         source, target = self.capture(consume="capture_all"), self.table("m" + self.name, mirror=True, auto_create_table=True)
         self.drain(source, target, require=["ordered"])
-        self.until(lambda: self.sql("SELECT pg_drop_replication_slot('{t}') FROM pg_replication_slots WHERE slot_name = '{t}' AND NOT active"))
+        self.drop_slot()
         self.sql(
             "UPDATE mqb_mirror_positions SET last_position = 'f' WHERE strpos(target, '{t}') > 0",  # as after a restore of the source
             "TRUNCATE m{t}",
