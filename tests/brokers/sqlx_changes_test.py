@@ -222,6 +222,20 @@ class PostgreSql(ServerChanges, Case):
         self.drain(self.capture(), self.table("m" + self.name, mirror=True), require=["ordered"])
         self.assertEqual(self.sql("TABLE m{t}"), [(5, "x")])
 
+    def test_a_mirror_warns_of_a_restored_target(self):
+        self.publish_table()
+        target = self.table("m" + self.name, mirror=True, auto_create_table=True)
+        routes = self.write("r.json", json.dumps({"r": route(self.capture(), target, require=["ordered"])}))
+        steps = [
+            ("INSERT INTO {t} VALUES (1)", False),
+            ("CREATE TABLE {t}backup AS TABLE mqb_mirror_positions; DELETE FROM {t}", False),
+            ("TRUNCATE mqb_mirror_positions; INSERT INTO mqb_mirror_positions TABLE {t}backup", True),
+        ]
+        for step, warns in steps:
+            self.sql(step)
+            done = self.bridge("run", routes, "--drain", "--state-dir", "kept")
+            self.assertEqual((done.returncode, "was restored" in done.stderr), (0, warns), done.stderr)
+
     def test_a_mirror_remembers_the_source_of_a_table(self):
         self.publish_table()
         self.sql("INSERT INTO {t} VALUES (1)")

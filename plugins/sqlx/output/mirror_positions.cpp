@@ -59,7 +59,7 @@ void refuse_own_change(const outgoing& item, const table_id& table, connection& 
 }  // namespace
 
 mirror_positions::mirror_positions(const sdk::context& context, bool trusts_topic_order)
-    : host_(context.host()), route_(context.route()), path_(context.path()),
+    : host_(context.host()), route_(context.route()), path_(context.path()), witness_(context.directory()),
       is_ordered_(context.requires_ordered_retry() && context.concurrency() <= 1),
       input_keeps_position_(context.input_promises(MQB_KEEPS_POSITION)), is_replay_(path_.starts_with(replay_path_prefix)),
       trusts_topic_order_(trusts_topic_order) {
@@ -73,6 +73,12 @@ void mirror_positions::open(connection& database) {
                               ", first_position TEXT, last_position TEXT, capture_position TEXT, "
                               "message_id VARCHAR(32), newest_time_ms BIGINT"));
     for (auto& [name, state] : streams_) state.upsert.reset();
+    statement newest = database.sql("SELECT MAX(newest_time_ms) FROM ");
+    newest << table_name << " WHERE route = " << value{type::text, route_};
+    if (witness_.resume(broker::number_in<std::int64_t>(database.rows(newest).at(0).at(0)).value_or(0)))
+        host_.warning("the table ", table_name,
+                      " lacks changes that this route has committed; if the target was restored or replaced, "
+                      "empty its tables and repeat their snapshots");
 }
 
 mirror_positions::stream* mirror_positions::stream_of(const outgoing& item, const table_id& table) {
@@ -220,6 +226,7 @@ void mirror_positions::record(const outgoing& item, bulk& batch) {
         applied.last_position = position_;
         applied.message_id = message_id_;
         applied.newest_time = std::max(applied.newest_time, time_.value_or(0));
+        witness_.expect(item.ticket, applied.newest_time);
         if (recent_rows_.size() == max_recent_rows) earlier_rows_ = std::exchange(recent_rows_, {});
         if (!time_) recent_rows_.insert(fingerprint());
     }

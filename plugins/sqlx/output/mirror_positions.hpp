@@ -2,6 +2,7 @@
 #pragma once
 
 #include "batch_writer.hpp"
+#include "commit_witness.hpp"
 #include "outgoing.hpp"
 
 #include <unordered_map>
@@ -29,6 +30,8 @@ public:
     bool excludes_repeats() const noexcept { return stream_ != nullptr && is_ordered_ && !is_replay_ && !is_late_; }
     // Adds the position of the change that was admitted last.
     void record(const outgoing& item, bulk& batch);
+    void confirm(std::uint64_t ticket) { witness_.confirm(ticket); }
+    void close() noexcept { witness_.save(); }
     // For a table that was just created.
     void forget(const table_id& table, connection& database);
 
@@ -59,6 +62,7 @@ private:
 
     sdk::host_ref host_;
     std::string route_, path_;
+    commit_witness witness_;
     std::unordered_map<std::string, stream> streams_;
     std::unordered_set<std::size_t> recent_rows_, earlier_rows_;  // fingerprints of the latest changes without a time
     // Of the current change.

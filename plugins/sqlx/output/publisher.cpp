@@ -32,6 +32,7 @@ void publisher::open() {
     database_ = connect_to(config_, looks_up ? access::read : config_.auto_create_table ? access::create : access::write, cancellation_);
     batch_writer::outcomes report;
     report.written = [this](const bulk::row& row) {
+        if (positions_) positions_->confirm(row.ticket);
         confirmed(row.ticket, row.shape->kind == row_shape::form::skip ? MQB_DISCARDED : MQB_DELIVERED);
     };
     report.refused = [this](broker::ticket number, const std::string& reason) { refuse(number, reason); };
@@ -51,6 +52,7 @@ void publisher::open() {
 }
 
 void publisher::close() noexcept {
+    if (positions_) positions_->close();
     fixed_mapper_.reset();
     mappers_.clear();
     writer_.reset();
