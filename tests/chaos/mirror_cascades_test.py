@@ -105,6 +105,34 @@ class Cascades:
         self.assert_mirrored("UPDATE c SET b = 1", drop, add + link("p", SET_NULL), "DELETE FROM p WHERE id = 2")
         self.assert_mirrored("UPDATE c SET b = 2", "DELETE FROM p WHERE id = 3", drop, "DELETE FROM p WHERE id = 4")
 
+    def test_a_key_follows_a_renamed_parent(self):
+        rows = "(1, 1, 0), (2, 2, 0)"
+        self.create("p", rows=rows)
+        self.create("c", link("p"), rows=rows)
+        self.assert_mirrored()
+        self.sql("RENAME TABLE p TO q")
+        self.tables = ["q", "c"]
+        self.assertRegex(self.run_route(), r"a parent of \S+c was renamed")
+        self.assert_mirrored("DELETE FROM q WHERE id = 1")
+
+    def test_a_key_follows_a_renamed_column(self):
+        rows = "(1, 1, 0), (2, 2, 0)"
+        self.create("p", rows=rows)
+        self.create("c", link("p"), rows=rows)
+        self.assert_mirrored()
+        self.sql("ALTER TABLE c RENAME COLUMN a TO parent")
+        self.run_route()
+        self.sql("UPDATE c SET parent = 2", "DELETE FROM p WHERE id = 1")
+        self.run_route()
+        self.assertCountEqual(self.target.sql(f"SELECT id, parent FROM {self.name}.c"), [(1, 2), (2, 2)])
+
+    def test_keys_that_change_twice_give_a_warning(self):
+        self.create("p", rows="(1, 0, 0)")
+        self.create("c", rows="(1, 1, 0)")
+        self.assert_mirrored()
+        self.sql(f"ALTER TABLE c ADD CONSTRAINT k {link('p')}", "DELETE FROM p", "ALTER TABLE c DROP FOREIGN KEY k")
+        self.assertIn("changed twice", self.run_route())
+
     def test_a_key_is_added_after_orphans_are_repaired(self):
         self.create("p", rows="(1, 0, 0), (2, 0, 0)")
         self.create("c", rows="(1, 9, 0), (2, 9, 0)")

@@ -80,14 +80,17 @@ void change_stream::begin_transaction(const binlog::transaction& current) {
 
 void change_stream::follow_definitions(const binlog::transaction& current) {
     auto context = std::make_shared<stream_context>(*reached_.context);
+    std::set<table_name> renamed;
     for (const binlog::table_effect& change : current.effects) {
         const table_name name = session_.tables.folded(change.name);
         tables_.erase(name);
+        if (change.what == binlog::effect::moved_in) renamed.insert(name);
         if (change.what == binlog::effect::truncated) encode_truncate(name);
         if (change.what == binlog::effect::constraints_changed && schema_changes_.announces_keys()) encode_foreign_keys(name);
         if (change.what == binlog::effect::altered) session_.tables.inspect(*session_.database, name);  // it may have a new cascade
         schema_changes_.follow({name, change.what, change.former_columns, change.added_columns}, *context);
     }
+    if (!renamed.empty() && schema_changes_.announces_keys()) follow_renamed_parents(renamed);
     reached_.context = std::move(context);
 }
 
@@ -134,6 +137,7 @@ void change_stream::begin_rows(const binlog::event& source) {
 void change_stream::encode_row() {
     events::change change{.before = table_->layout.convert(before_), .after = table_->layout.convert(after_)};
     if (!change.before.empty()) change.what = change.after.empty() ? events::operation::remove : events::operation::update;
+    if (!change.before.empty()) ++updates_and_deletes_;
     encode(*table_->encoder, change);
     ++origin_.row;
 }
@@ -152,6 +156,33 @@ void change_stream::encode_foreign_keys(const table_name& name) {
     ignores_foreign_keys_ = false;
     encode(*encoder_.prepare(current->definition), {events::operation::alter});
     schema_changes_.follow_foreign_keys(current->definition);
+    report_missed_keys(name);
+}
+
+// The server redirects the keys of their children without a statement.
+void change_stream::follow_renamed_parents(const std::set<table_name>& parents) {
+    const auto is_redirected = [&](const events::cascading_key& key) {
+        return parents.contains(session_.tables.folded({key.schema, key.table}));
+    };
+    for (const table_name& name : session_.tables.list()) {
+        const std::optional<catalog_table> child = session_.tables.inspect(*session_.database, name);
+        if (!child || std::ranges::none_of(child->definition.foreign_keys, is_redirected)) continue;
+        tables_.erase(name);
+        encode_foreign_keys(name);
+        host_.warning("a parent of " + name.text() +
+                      " was renamed; a mirror misses its cascades until it has that table's snapshot, so compare the child's rows");
+    }
+}
+
+// If the catalog had this statement at the previous reading, the keys between the two were never announced.
+void change_stream::report_missed_keys(const table_name& name) {
+    std::erase_if(key_readings_, [&](const auto& entry) { return entry.second.log_end < reader_.place(); });
+    const auto previous = key_readings_.find(name);
+    if (previous != key_readings_.end() && previous->second.updates_and_deletes != updates_and_deletes_)
+        host_.warning("the constraints of " + name.text() +
+                      " changed twice before the capture read the first change, so a mirror may have missed or added cascades; compare the "
+                      "rows of this table and its children");
+    key_readings_[name] = {session_.origin.log_end(), updates_and_deletes_};
 }
 
 void change_stream::encode(events::table_encoder& table, events::change change) {

@@ -35,6 +35,11 @@ private:
         streamed_table layout;
         std::shared_ptr<events::table_encoder> encoder = {};  // null if the table cannot be captured
     };
+    // When a table's foreign keys were last taken from the catalog.
+    struct key_reading {
+        log_coordinates log_end;
+        std::uint64_t updates_and_deletes = 0;
+    };
 
     bool step();
     void begin_transaction(const binlog::transaction& current);
@@ -45,6 +50,8 @@ private:
     void encode_row();
     void encode_truncate(const table_name& name);
     void encode_foreign_keys(const table_name& name);
+    void follow_renamed_parents(const std::set<table_name>& parents);
+    void report_missed_keys(const table_name& name);
     void encode(events::table_encoder& table, events::change change);
     void stop_at(const binlog::unreadable& error);
 
@@ -59,6 +66,8 @@ private:
     position_ledger ledger_;
     std::map<table_name, std::shared_ptr<known_table>> tables_;
     std::optional<obstacle> obstacle_;
+    std::map<table_name, key_reading> key_readings_;
+    std::uint64_t updates_and_deletes_ = 0;
 
     // Of the current transaction:
     std::optional<binlog::transaction> transaction_;
