@@ -176,6 +176,30 @@ class Servers(Tables):
         self.assert_rejected(running, "null", "needs a number")
         self.assertEqual(self.rows(), [(1, Decimal("0.1")), (2, 7)])
 
+    def migrate(self, *steps, dialect="postgres"):
+        """Mirrors a row for each pair of a type and a value."""
+        rows = [change({"id": key, "v": value}, {"id": "int", "v": declared}, dialect) for key, (declared, value) in enumerate(steps)]
+        return self.apply(rows, mirror=True)
+
+    def test_migration_from_char_ends_the_padding(self):
+        self.migrate(("char(5)", "abcde"), ("varchar(5)", "a "), dialect="postgres" if isinstance(self, PostgreSql) else "mysql")
+        self.assertEqual(self.texts("v"), ["abcde", "a "])
+
+    def test_migration_adds_a_primary_key(self):
+        types = {"id": "integer", "v": "integer"}
+        update = change({"id": 1, "v": 2}, types, operation="update")
+        update["metadata"]["postgres.key"] = '{"id":1}'
+        self.apply([change({"id": 1, "v": 1}, types, key=[]), update], mirror=True)
+        self.assertEqual(self.rows(), [(1, 2)])
+
+    def test_an_unsigned_value_widens_the_bigint_of_a_connect_schema(self):
+        schema = {"type": "struct", "fields": [{"field": "id", "type": "int64"}]}
+        self.write_rows([{"schema": schema, "payload": {"id": 2**64 - 1}}], auto_create_table=True, format="debezium")
+        self.assertEqual(self.rows(), [(2**64 - 1,)])
+
+    def test_a_respelled_string_gives_a_warning(self):
+        self.assertIn("to keep the spelling", self.write_rows([{"id": 1}, {"id": "007"}], auto_create_table=True).text)
+
     def test_a_missing_schema_is_created(self):
         self.assert_rejected(self.apply([change({"id": 1}, {"id": "integer"})], ".t"))
         self.assertEqual(self.rows(suffix=".t"), [(1,)])
@@ -190,6 +214,9 @@ class Servers(Tables):
 class PostgreSql(Servers, Case):
     kind = databases.Postgres
     datetime = "TIMESTAMP"
+
+    def test_migration_to_another_kind_of_type_gives_a_warning(self):
+        self.assertIn("is boolean, but integer in the source", self.migrate(("boolean", True), ("integer", 1)).text)
 
     def test_D13_domains_are_read_as_their_base_types(self):
         self.server.sql("CREATE DOMAIN image AS bytea", "CREATE DOMAIN icon AS image", "CREATE DOMAIN timezone_name AS text")
@@ -248,6 +275,32 @@ class PostgreSql(Servers, Case):
 
 class MariaDb(Servers, Case):
     kind = databases.MariaDb
+
+    def test_migration_of_a_collation_keeps_keys_apart(self):
+        keys = {"A": "utf8mb4_general_ci", "a": "utf8mb4_bin"}
+        rows = [change({"id": key}, {"id": {"type": "varchar(5)", "collation": name}}, "mysql") for key, name in keys.items()]
+        self.apply(rows, mirror=True)
+        self.assertEqual(self.rows(), [("A",), ("a",)])
+
+    def test_an_oversized_table_names_the_remedy(self):
+        types = {f"c{number}": "varchar(255)" for number in range(70)}
+        self.assert_rejected(self.apply([change(dict.fromkeys(types, "a"), types)]), "define the table yourself")
+
+    def test_migration_to_utf8mb4_between_runs(self):
+        old, new = ({"type": "text", "collation": name} for name in ("latin1_swedish_ci", "utf8mb4_general_ci"))
+        for key, (declared, value) in enumerate([(old, "ü"), (new, "😀")]):
+            self.apply([change({"id": key, "v": value}, {"id": "int", "v": declared}, "mysql")], mirror=True)
+        self.assertEqual(self.texts("v"), ["ü", "😀"])
+
+    def test_migration_of_labels(self):
+        steps = [("enum('x','y')", "x"), ("enum('X','z','y')", "z"), ("enum('X','z','y')", ""), ("enum('X','z','?')", "😀")]
+        self.migrate(*[({"type": text, "collation": "utf8mb4_general_ci"}, value) for text, value in steps], dialect="mysql")
+        self.assertEqual(self.texts("v"), ["X", "z", "", "😀"])
+
+    def test_migration_of_an_automatic_timestamp(self):
+        self.create("id int PRIMARY KEY, v timestamp DEFAULT now() ON UPDATE now()")
+        self.migrate(("timestamp(3)", "2026-01-02 03:04:05.678"), dialect="mysql")
+        self.assertEqual(self.texts("v"), ["2026-01-02 03:04:05.678000"])
 
     def test_D14_bits_take_booleans_numbers_and_base64(self):
         self.create("id INT, b BIT(1)")

@@ -1,10 +1,12 @@
 #include "capacity.hpp"
 
+#include "drivers/connection.hpp"
 #include "literals.hpp"
 
 #include <mqb/sdk/broker/values.hpp>
 
 #include <bit>
+#include <map>
 #include <set>
 
 namespace mqb::sqlx::schema {
@@ -50,7 +52,16 @@ sql_type common_number(const sql_type& current, const sql_type& wanted) {
     return decimal_type(current.language, std::max(current.whole_digits(), wanted.whole_digits()), std::max(current.scale, wanted.scale));
 }
 
+// A label that only changes case is replaced, because most collations refuse to have both.
 sql_type common_choice(sql_type current, const sql_type& wanted) {
+    const std::set<std::string> kept(wanted.labels.begin(), wanted.labels.end());
+    std::map<std::string, std::string> new_spellings;
+    for (const std::string& label : wanted.labels)
+        if (std::ranges::count(current.labels, label) == 0) new_spellings.emplace(lower_case(label), label);
+    for (std::string& label : current.labels) {
+        if (kept.contains(label)) continue;
+        if (const auto spelling = new_spellings.extract(lower_case(label))) label = spelling.mapped();
+    }
     std::set<std::string> known(current.labels.begin(), current.labels.end());
     for (const std::string& label : wanted.labels)
         if (known.insert(label).second) current.labels.push_back(label);

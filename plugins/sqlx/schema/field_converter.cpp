@@ -49,6 +49,12 @@ bool is_numeric_in_sqlite(const column& described) {
     return has_any_part(name, {"int"}) || !has_any_part(name, {"char", "clob", "text", "blob"});
 }
 
+bool is_respelled(value given, const sql_type& declared) {
+    if (given.kind != type::text) return false;
+    if (declared.group == family::boolean) return !holds(declared, given);
+    return declared.is_number() && !is_json_number(given.data) && decimal_number::parse(given.data).has_value();
+}
+
 bool has_letters(std::string_view text) {
     return std::ranges::any_of(text, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); });
 }
@@ -143,6 +149,9 @@ value field_converter::convert(const json_field& field, std::size_t column_index
 
 value field_converter::to_scalar(value given, const target& to, std::string& scratch) {
     if (given.is_null()) return given;
+    if (config_.auto_create_table && source_ == changes::origin::unknown && language_ != dialect::sqlite &&
+        is_respelled(given, to.declared))
+        warn_once(to, "converts a string such as \"007\" or \"no\" to its own type; to keep the spelling, alter it to text");
     if (to.kind == type::boolean) given = to_boolean(given, to);
     if (to.declared.is_number()) return to_number(given, to, scratch);
     switch (to.declared.group) {

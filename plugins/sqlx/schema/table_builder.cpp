@@ -80,10 +80,12 @@ void table_builder::follow_foreign_keys(const table_description& table, const sa
     are_cascades_checked_ = definition_.empty();  // the next row may add a column of a key
 }
 
-// Such a table was created for the foreign key of another.
+// Such a table was created for the foreign key of another, or before its source had a key.
 bool table_builder::awaits_primary_key(const table_description& table, const sample& row) {
     if (!table.primary_key.empty() || source_.key.empty() || !config_.mirror || has_explicit_key(config_)) return false;
-    if (row.change.server != changes::origin::mysql || database_.language == dialect::sqlite) return false;
+    if (database_.language == dialect::sqlite) return false;
+    if (table.unique_keys.empty()) return true;
+    if (row.change.server != changes::origin::mysql) return false;
     drain_();
     return database_.rows(database_.sql("SELECT 1 FROM ") << table.sql_name << " LIMIT 1").empty();
 }
@@ -136,6 +138,36 @@ void table_builder::check_encoding(const std::string& name, const sql_type& curr
     host_.warn(problem);
 }
 
+// Finds the differences that the server would hide by converting each value.
+void table_builder::compare_kind(const column& target, column_state& state) const {
+    const sql_type& current = state.current;
+    const sql_type& declared = state.source->base;
+    if (current.group == declared.group) {
+        const bool is_variable = declared.name.starts_with("var") || declared.name.ends_with("text") || declared.name.ends_with("blob");
+        state.changes_padding = is_variable && (current.name == "char" || current.name == "binary");
+        if (state.changes_padding && !state.wider) state.wider.emplace(current).name = "var" + current.name;
+        return;
+    }
+    const bool keeps_values = state.wider || current.group == family::text || (current.is_number() && declared.is_number());
+    if (keeps_values || current.language != declared.language) return;
+    host_.warn(sdk::join("the column ", broker::quoted(target.name), " of ", name_, " is ", current.name, ", but ", declared.name,
+                         " in the source, so the server converts its values; alter the column"));
+}
+
+void table_builder::compare_collation(const table_description& table, const column& target, column_state& state) const {
+    const std::string& current = target.collation;
+    const std::string& declared = state.source->collation;
+    if (state.source->base.language != dialect::mariadb || current.empty() || declared.empty() || current == declared) return;
+    if (current == "utf8mb4_0900_bin" || current == "utf8mb4_nopad_bin") return;  // these hold and distinguish all strings
+    const bool is_in_key = std::ranges::any_of(table.unique_keys, [&](const auto& key) { return size_of_key_with(key, target.name) != 0; });
+    const bool merges_case = is_in_key && current.ends_with("_ci") && !declared.ends_with("_ci");
+    const bool lacks_characters = declared.starts_with("utf8mb4") && !current.starts_with("utf8mb4");
+    state.needs_source_collation = config_.mirror && (merges_case || lacks_characters);
+    if (is_in_key && !state.needs_source_collation)
+        host_.warn(sdk::join("the key column ", broker::quoted(target.name), " of ", name_, " has the collation ", current, ", but ",
+                             broker::quoted(declared), " in the source, which can merge rows; alter the column"));
+}
+
 void table_builder::compare_types(const table_description& table) {
     if (compared_version_ == table.version && states_.size() == table.columns.size()) return;
     compared_version_.reset();
@@ -150,6 +182,8 @@ void table_builder::compare_types(const table_description& table) {
         state.source = &source;
         const std::size_t key_size = size_of_key_with(table.primary_key, target->name);
         state.wider = widened(state.current, indexable_type(translated_type(source.base, database_.language), key_size));
+        if (config_.mirror && !definition_.empty() && database_.language != dialect::sqlite) compare_kind(*target, state);
+        compare_collation(table, *target, state);
     }
     compared_version_ = table.version;
 }
@@ -180,12 +214,21 @@ table_builder::plan table_builder::plan_for(const table_description& table, std:
 // Without a declared type, only a number widens a column, and never to text: one bad record must not change what a column means.
 std::optional<sql_type> table_builder::widening_for(const column_state& state, value given) const {
     if (given.is_null()) return {};
-    if (state.source != nullptr) {
-        if (!state.wider) return {};
+    if (state.changes_padding || state.needs_source_collation) return state.wider.value_or(state.current);
+    // MySQL stores an invalid label as the empty string, which a strict session can only write as a label.
+    const bool is_enum = state.source != nullptr && state.source->base.name == "enum" && state.current.name == "enum";
+    if (is_enum && state.current.group == family::choice && given.data.empty() && !holds(state.current, given)) {
+        sql_type extended = state.current;
+        extended.labels.emplace_back();
+        return extended;
+    }
+    if (state.wider) {
         // The double 0.1 seems to fit a float, but would come out as 0.10000000149 once the column is widened.
         const bool is_needed = state.wider->group == family::real || state.current.is_array || !holds(state.current, given);
         return is_needed ? state.wider : std::nullopt;
     }
+    // A Connect schema declares BIGINT UNSIGNED as a signed integer.
+    if (state.source != nullptr && (!definition_.empty() || state.source->base.name != "bigint")) return {};
     if (given.kind != type::number || !state.current.is_exact_number() || holds(state.current, given)) return {};
     std::optional<sql_type> wider = widened(state.current, inferred_type(given, database_.language));
     return wider && wider->is_number() ? wider : std::nullopt;
@@ -228,8 +271,11 @@ void table_builder::apply(const table_description& table, const plan& steps, con
     for (const auto& [index, wider] : steps.widenings) {
         const column& current = table.columns[index];
         const source_column* const source = states_[index].source;
-        editor_.widen_column(table, current, indexable_type(wider, size_of_key_with(table.primary_key, current.name)),
-                             source != nullptr ? source->base.language : database_.language);
+        sql_type wanted = indexable_type(wider, size_of_key_with(table.primary_key, current.name));
+        if (source != nullptr && states_[index].needs_source_collation)
+            wanted.collation = with_exact_collation(database_, resolved_type(database_, *source)).collation;
+        compared_version_.reset();
+        editor_.widen_column(table, current, wanted, source != nullptr ? source->base.language : database_.language);
     }
 }
 

@@ -17,7 +17,8 @@ struct sample {
 };
 
 // The fields of a message decide which columns exist, and its declared types or its values decide their types. A column is widened only
-// for a value that it cannot hold. Each statement is planned from a fresh description, so that a redelivered message repeats none.
+// for a value that it cannot hold, or if a mirror's padding or collation would change rows. Each statement is planned from a fresh
+// description, so that a redelivered message repeats none.
 // Threads: one. Errors: bad_config for a missing privilege, rejected for a message that no table can hold.
 class table_builder {
 public:
@@ -35,6 +36,8 @@ private:
         sql_type current;
         std::optional<sql_type> wider = {};  // if the declared type has values that the column lacks
         const source_column* source = nullptr;
+        bool changes_padding = false;  // it has a fixed length, unlike its source
+        bool needs_source_collation = false;
     };
     struct plan {
         std::vector<const json_field*> additions;
@@ -46,6 +49,8 @@ private:
     std::vector<std::string> choose_key(const sample& row) const;
     void check_key(const table_description& table) const;
     void check_encoding(const std::string& name, const sql_type& current, const sql_type& declared) const;
+    void compare_kind(const column& target, column_state& state) const;
+    void compare_collation(const table_description& table, const column& target, column_state& state) const;
     void compare_types(const table_description& table);
     plan plan_for(const table_description& table, std::span<const json_field> fields);
     std::optional<sql_type> widening_for(const column_state& state, value given) const;

@@ -1,6 +1,7 @@
 #include "table_editor.hpp"
 
 #include "literals.hpp"
+#include "scanner.hpp"
 #include "type_mapping.hpp"
 
 namespace mqb::sqlx::schema {
@@ -8,6 +9,24 @@ namespace mqb::sqlx::schema {
 namespace {
 
 constexpr std::string_view own_key_prefix = "mqb_";
+
+// Removes or rewrites the attributes of a MySQL column that contradict its new type.
+std::string attributes_for_type(std::string_view attributes, const sql_type& wider) {
+    scanner input{attributes};
+    for (const std::string_view clause : {" CHARACTER SET ", " COLLATE "})
+        if (!wider.collation.empty() && input.skip(clause)) input.take(input.rest.find(' '));
+    std::string result;
+    while (wider.group == family::timestamp && !input.rest.empty() && !input.rest.starts_with(" COMMENT ")) {
+        if (input.skip(" CURRENT_TIMESTAMP")) {
+            input.take(input.rest.find(' '));
+            result += sdk::join(" CURRENT_TIMESTAMP(", wider.scale, ')');
+        } else {
+            result += input.take(1);
+        }
+    }
+    result += input.rest;
+    return result;
+}
 
 }  // namespace
 
@@ -75,7 +94,8 @@ void table_editor::widen_column(const table_description& table, const column& cu
     if (database_.language == dialect::mariadb) {
         require_no_foreign_key(table, current, wider);
         const sql_type collated = current.collation.empty() ? with_exact_collation(database_, wider) : wider;
-        run(sdk::join("ALTER TABLE ", table.sql_name, " MODIFY ", name, ' ', collated.sql(), mysql_column_attributes(table, current)));
+        const std::string attributes = attributes_for_type(mysql_column_attributes(table, current), collated);
+        run(sdk::join("ALTER TABLE ", table.sql_name, " MODIFY ", name, ' ', collated.sql(), attributes));
         return;
     }
     std::string ddl = sdk::join("ALTER TABLE ", table.sql_name, " ALTER ", name, " TYPE ", wider.sql());
@@ -199,7 +219,11 @@ void table_editor::run(const std::string& ddl) {
         const auto mentions = [&](std::string_view text) { return reason.find(text) != std::string_view::npos; };
         const bool concerns_route = mentions("SQLSTATE 42501") || mentions("SQLSTATE 3F000") || mentions("command denied") ||
                                     mentions("Access denied") || mentions("Unknown database") || mentions("readonly database");
-        throw sdk::failure(concerns_route ? failed.answer : sdk::status::rejected, sdk::join("auto_create_table: ", reason, ", in: ", ddl));
+        const bool is_oversized = mentions("(error 1118)") || mentions("(error 1071)");
+        const std::string_view advice =
+            is_oversized ? "; define the table yourself, with shorter key columns and TEXT for other strings" : "";
+        throw sdk::failure(concerns_route ? failed.answer : sdk::status::rejected,
+                           sdk::join("auto_create_table: ", reason, advice, ", in: ", ddl));
     }
     host_.info("auto_create_table: ", ddl);
 }

@@ -58,10 +58,10 @@ sql_type type_on_sqlite(const sql_type& source) {
     }
 }
 
-// MySQL lacks MariaDB's UUID, and the catalog cannot show a label with a four-byte character.
+// MySQL lacks MariaDB's UUID, and the catalog shows a four-byte character in a label as a question mark.
 bool is_portable_type(const sql_type& source) {
     const auto has_long_character = [](const std::string& label) {
-        return label.find_first_of("\xf0\xf1\xf2\xf3\xf4") != std::string::npos;
+        return label.find_first_of("?\xf0\xf1\xf2\xf3\xf4") != std::string::npos;
     };
     if (source.group == family::choice) return !source.labels.empty() && std::ranges::none_of(source.labels, has_long_character);
     return source.group != family::other && (source.group != family::uuid || source.language == dialect::postgres);
