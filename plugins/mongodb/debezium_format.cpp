@@ -138,7 +138,7 @@ document debezium_format::source_of(value event, std::int64_t now_ms) const {
 
 std::string_view debezium_format::write(broker::arrival& head, value body, value event) {
     const std::string_view code = operation_code(event["operationType"].bytes());
-    const std::int64_t now_ms = sdk::time_point::from_ns(host_.wall()).ms();
+    const std::int64_t now_ms = sdk::time_point::from_ns(static_cast<std::int64_t>(host_.wall())).ms();
     const document update = update_description(event["updateDescription"]);
     const document envelope{
         {"before", nullptr},

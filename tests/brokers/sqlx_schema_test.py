@@ -286,10 +286,9 @@ class MariaDb(Servers, Case):
         types = {f"c{number}": "varchar(255)" for number in range(70)}
         self.assert_rejected(self.apply([change(dict.fromkeys(types, "a"), types)]), "define the table yourself")
 
-    def test_migration_to_utf8mb4_between_runs(self):
+    def test_migration_to_utf8mb4(self):
         old, new = ({"type": "text", "collation": name} for name in ("latin1_swedish_ci", "utf8mb4_general_ci"))
-        for key, (declared, value) in enumerate([(old, "ü"), (new, "😀")]):
-            self.apply([change({"id": key, "v": value}, {"id": "int", "v": declared}, "mysql")], mirror=True)
+        self.migrate((old, "ü"), (new, "😀"), dialect="mysql")
         self.assertEqual(self.texts("v"), ["ü", "😀"])
 
     def test_migration_of_labels(self):

@@ -133,6 +133,21 @@ class Cascades:
         self.sql(f"ALTER TABLE c ADD CONSTRAINT k {link('p')}", "DELETE FROM p", "ALTER TABLE c DROP FOREIGN KEY k")
         self.assertIn("changed twice", self.run_route())
 
+    def test_keys_that_change_between_connections_give_a_warning(self):
+        self.create("p", rows="(1, 0, 0)")
+        self.create("c", rows="(1, 1, 0)")
+        self.assert_mirrored()
+        self.sql(f"ALTER TABLE c ADD {link('p')}")
+        self.assertIn("changed before the capture connected", self.run_route())
+
+    def test_only_a_renamed_column_gives_a_warning(self):
+        self.create("p", rows="(1, 0, 0)")
+        self.assert_mirrored()
+        self.sql("ALTER TABLE p RENAME COLUMN a TO z", "ALTER TABLE p CHANGE b b BIGINT")
+        log = self.run_route()
+        self.assertRegex(log, "the column a of .* was renamed")
+        self.assertNotIn("the column b of", log)
+
     def test_a_key_is_added_after_orphans_are_repaired(self):
         self.create("p", rows="(1, 0, 0), (2, 0, 0)")
         self.create("c", rows="(1, 9, 0), (2, 9, 0)")

@@ -143,7 +143,9 @@ private:
     effect read_former_column(effect result) {
         tokens_.accept({"COLUMN"});
         skip_condition();
-        former_columns_.push_back(tokens_.take());
+        const std::string name = tokens_.take();
+        const bool keeps_name = !at_clause_end() && sql_tokens(tokens_).take() == name;  // CHANGE a a TYPE
+        if (!keeps_name) former_columns_.push_back(name);
         return result;
     }
 

@@ -215,7 +215,7 @@ private:
         std::vector<std::string> names;
         for (const auto& row : declared) names.push_back(quote(language, row[0]));
         const std::string probe = sdk::join("SELECT ", joined(names), " FROM ", table, " LIMIT 0");
-        prepared_.erase(probe);
+        prepared_.clear();  // MySQL keeps the character sets that a statement's parameters had before an ALTER TABLE
         std::vector<column> described = result_columns(prepare(probe));
         for (std::size_t i = 0; i < described.size(); ++i) {
             const std::vector<std::string>& row = declared.at(i);

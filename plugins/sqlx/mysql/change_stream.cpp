@@ -175,6 +175,7 @@ void change_stream::follow_renamed_parents(const std::set<table_name>& parents) 
 }
 
 // If the catalog had this statement at the previous reading, the keys between the two were never announced.
+// The readings of an earlier connection are unknown.
 void change_stream::report_missed_keys(const table_name& name) {
     std::erase_if(key_readings_, [&](const auto& entry) { return entry.second.log_end < reader_.place(); });
     const auto previous = key_readings_.find(name);
@@ -182,6 +183,11 @@ void change_stream::report_missed_keys(const table_name& name) {
         host_.warning("the constraints of " + name.text() +
                       " changed twice before the capture read the first change, so a mirror may have missed or added cascades; compare the "
                       "rows of this table and its children");
+    const bool precedes_connection = !(end_at_connection_ < reader_.place());
+    if (previous == key_readings_.end() && precedes_connection)
+        host_.warning("the constraints of " + name.text() +
+                      " changed before the capture connected; if they had also changed shortly before that, a mirror may have missed or "
+                      "added cascades");
     key_readings_[name] = {session_.origin.log_end(), updates_and_deletes_};
 }
 

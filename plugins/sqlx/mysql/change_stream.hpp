@@ -68,6 +68,7 @@ private:
     std::optional<obstacle> obstacle_;
     std::map<table_name, key_reading> key_readings_;
     std::uint64_t updates_and_deletes_ = 0;
+    const log_coordinates end_at_connection_ = session_.origin.log_end();
 
     // Of the current transaction:
     std::optional<binlog::transaction> transaction_;

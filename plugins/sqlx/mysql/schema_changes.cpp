@@ -22,6 +22,12 @@ bool track_column_names(const binlog::table_effect& change, stream_context& cont
     return reused > 0;
 }
 
+void report_former_columns(const binlog::table_effect& change, const sdk::host_ref& host) {
+    for (const std::string& name : change.former_columns)
+        host.warning("the column " + name + " of " + change.name.text() +
+                     " was renamed or dropped; a copy keeps it, with its values and foreign keys");
+}
+
 }  // namespace
 
 void schema_changes::follow(const binlog::table_effect& change, stream_context& context) const {
@@ -33,6 +39,7 @@ void schema_changes::follow(const binlog::table_effect& change, stream_context& 
         case key_changed: return stop_unless_warning("the primary key of " + name + " was changed");
         case rows_removed: return stop_unless_warning("ALTER TABLE has removed or exchanged rows of " + name + " without logging them");
         case rewritten:
+            report_former_columns(change, host_);
             if (policy_ == "snapshot") return snapshot_.read_again({change.name.database, change.name.table});
             return warn_unless_failing("ALTER TABLE may have changed rows of " + name +
                                        " without logging them; `mqbridge snapshot` reads them");
