@@ -372,6 +372,7 @@ class PostgreSql(ServerChanges, Case):
         running = self.drain(self.capture(), target, require=["ordered"])
         self.assertEqual((self.sql("TABLE m{t}"), self.sql("TABLE m{t}k")), ([(2, "a")], [(2,), (2,)]))
         self.assertEqual(self.counts(running)["changes_already_applied"], 7)
+        self.assertRegex(running.text, "warning .*skipping changes")
 
     def test_D17_a_replay_does_not_undo_later_changes(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "CREATE TABLE m{t} (id INT PRIMARY KEY)", "CREATE PUBLICATION {t} FOR TABLE {t}")

@@ -211,8 +211,8 @@ bool mirror_positions::admit_late_record() {
 void mirror_positions::report_skip() {
     host_.count("changes_already_applied", 1);
     if (std::exchange(has_reported_skip_, true)) return;
-    host_.info("skipping redelivered changes that the table ", table_name,
-               " records as applied; to apply them, delete this route's rows there");
+    host_.warning("skipping changes that the table ", table_name,
+                  " records as applied. This is expected after a crash; otherwise delete this route's rows there and read them again");
 }
 
 // Without order, and in a replay, the stored position does not advance.
