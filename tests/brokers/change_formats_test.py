@@ -108,6 +108,13 @@ class Options(Case):
         self.mirror_events(decimal_handling="string")
         self.assertEqual(self.sql("SELECT n::text FROM {t}_copy"), [("0.00",)])
 
+    def test_an_option_that_rounds_keys_gives_a_warning(self):
+        self.sql("ALTER TABLE {t} DROP id, ADD at timestamp DEFAULT now(), ADD PRIMARY KEY (n, at)")
+        for number, options in enumerate([{}, {"decimal_handling": "double"}, {"time_precision": "connect"}]):
+            self.sql(f"INSERT INTO {{t}} VALUES ({number})")
+            log = self.drain(self.source(format="debezium", **options), None).text
+            self.assertEqual("can round the key" in log, bool(options), log)
+
     def test_a_delete_without_a_key_finds_its_row_by_the_exact_values(self):
         self.sql("ALTER TABLE {t} DROP id, ALTER n TYPE numeric, REPLICA IDENTITY FULL", "CREATE TABLE {t}_copy (LIKE {t})")
         self.sql("INSERT INTO {t} VALUES (NULL), ('NaN'), (1.0)", "DELETE FROM {t} WHERE n IN ('NaN', 1)")

@@ -236,6 +236,15 @@ class PostgreSql(ServerChanges, Case):
             done = self.bridge("run", routes, "--drain", "--state-dir", "kept")
             self.assertEqual((done.returncode, "was restored" in done.stderr), (0, warns), done.stderr)
 
+    def test_a_mirror_warns_of_a_target_that_was_replaced_after_its_snapshot(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1)", "CREATE PUBLICATION {t} FOR TABLE {t}")
+        self.addCleanup(self.drop_slot)
+        target = self.table("m" + self.name, mirror=True, auto_create_table=True)
+        routes = self.write("r.json", json.dumps({"r": route(self.capture(consume="capture_all"), target, require=["ordered"])}))
+        self.assertNotIn("or replaced", self.bridge("run", routes, "--drain").stderr)
+        self.sql("DROP TABLE m{t}, mqb_mirror_positions")
+        self.assertIn("or replaced", self.bridge("run", routes, "--drain").stderr)
+
     def test_a_mirror_remembers_the_source_of_a_table(self):
         self.publish_table()
         self.sql("INSERT INTO {t} VALUES (1)")

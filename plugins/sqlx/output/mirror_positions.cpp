@@ -117,7 +117,8 @@ void mirror_positions::compare_sources(const stream& state, connection& database
     if (!is_known_source)
         host_.warning("the table ", state.table,
                       " was filled by a capture with another server, slot, checkpoint or options; if the position "
-                      "was lost, rows that were deleted meanwhile remain until you empty the table and repeat its snapshot");
+                      "was lost, rows that were deleted meanwhile remain until you empty the table and repeat its snapshot. "
+                      "If another host still runs this route, stop it, because both apply each change");
 }
 
 // The lock waits for a commit that an earlier connection has left in progress.
@@ -218,6 +219,7 @@ void mirror_positions::report_skip() {
 // Without order, and in a replay, the stored position does not advance.
 void mirror_positions::record(const outgoing& item, bulk& batch) {
     constexpr std::size_t max_recent_rows = 65'536;
+    constexpr std::int64_t snapshot_time = 1;  // later than an empty target, and earlier than any change
     if (stream_ == nullptr) return;
     progress& applied = stream_->applied;
     if (is_ordered_ && !is_replay_) {
@@ -225,7 +227,7 @@ void mirror_positions::record(const outgoing& item, bulk& batch) {
         if (stream_->is_partition && !is_late_) applied.capture_position = item.change.position;
         applied.last_position = position_;
         applied.message_id = message_id_;
-        applied.newest_time = std::max(applied.newest_time, time_.value_or(0));
+        applied.newest_time = std::max(applied.newest_time, time_.value_or(snapshot_time));
         witness_.expect(item.ticket, applied.newest_time);
         if (recent_rows_.size() == max_recent_rows) earlier_rows_ = std::exchange(recent_rows_, {});
         if (!time_) recent_rows_.insert(fingerprint());

@@ -42,6 +42,11 @@ void begin_field(std::string& to, const column_field& field) {
     append(to, field.name, ':');
 }
 
+bool rounds_more(const field_type& chosen, const field_type& usual) {
+    if (chosen.kind == encoding::real) return usual.kind != encoding::real;
+    return (chosen.kind == encoding::time || chosen.kind == encoding::timestamp) && chosen.scale < usual.scale;
+}
+
 }  // namespace
 
 void add_log_message(message_writer& writer, std::string_view prefix, std::string_view content, const log_position& position) {
@@ -68,7 +73,12 @@ event_format::event_format(std::shared_ptr<message_writer> writer, table_definit
       table_metadata_(table_metadata(settings_, writer_->stream(), table())) {
     const server_kind server = writer_->stream().server;
     for (const column_definition& column : table().columns) fields_.emplace_back(column, server, settings_);
-    for (const std::size_t index : table().key) fields_[index].is_key = true;
+    for (const std::size_t index : table().key) {
+        fields_[index].is_key = true;
+        if (rounds_more(fields_[index].type, field_type_of(table().columns[index], server, format_settings{})))
+            writer_->host().warning("decimal_handling or time_precision can round the key in ", column_name(fields_[index]),
+                                    ", so that two rows share a key; their defaults keep it exact");
+    }
     table_metadata_.text("__debezium.context.connectorLogicalName", writer_->topic_prefix())
         .text("__debezium.context.taskId", "0")
         .text("__debezium.context.connectorName", connector_name(server))
