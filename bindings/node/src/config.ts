@@ -377,6 +377,7 @@ export interface _InputKafka {
 export interface _InputMariadb {
   "url": string;
   "table": string;
+  "read_once"?: boolean | Variable;
   "delete_after_read"?: boolean | Variable;
   "lease_seconds"?: number | bigint | Variable;
   "pending_first"?: boolean | Variable;
@@ -389,6 +390,7 @@ export interface _InputMariadb {
   "polling_interval_ms"?: number | bigint | Variable;
   "max_polling_interval_ms"?: number | bigint | Variable;
   "timestamps"?: "text" | "rfc3339" | Variable;
+  "bits"?: "base64" | "number" | Variable;
   "publication"?: string;
   "slot_name"?: string;
   "create_publication"?: boolean | Variable;
@@ -442,7 +444,7 @@ export interface _InputMongodb {
   "url": string;
   "database": string;
   "collection"?: string;
-  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | Variable;
+  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | Variable;
   "extended_json"?: "exact" | "relaxed" | "canonical" | Variable;
   "consume"?: "delete" | "consumer" | "snapshot" | "capture_new" | "capture_all" | Variable;
   "change_stream"?: boolean | Variable;
@@ -456,6 +458,9 @@ export interface _InputMongodb {
   "on_history_lost"?: "fail" | "start_from_now" | Variable;
   "shared"?: boolean | Variable;
   "meta_collection"?: string;
+  "topic_prefix"?: string;
+  "connect_schema"?: boolean | Variable;
+  "deletes"?: "event" | "tombstone" | "both" | Variable;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls;
@@ -484,6 +489,39 @@ export interface _InputMqtt {
   "connect_timeout_ms"?: number | bigint | Variable;
   "source_metadata"?: boolean | Variable;
   "delayed_ack"?: boolean | Variable;
+}
+
+export interface _InputMysqlCdc {
+  "url": string;
+  "tables"?: ReadonlyArray<string>;
+  "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable;
+  "initial_snapshot"?: "beside_changes" | "before_changes" | Variable;
+  "start_gtids"?: string;
+  "on_history_lost"?: "fail" | "start_from_now" | Variable;
+  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "format"?: "row" | "debezium" | Variable;
+  "topic_prefix"?: string;
+  "deletes"?: "event" | "tombstone" | "both" | Variable;
+  "truncates"?: "event" | "skip" | Variable;
+  "column_types"?: boolean | Variable;
+  "id_hash"?: "fnv1a" | "sha256" | Variable;
+  "split_key_change"?: boolean | Variable;
+  "old_row"?: boolean | Variable;
+  "transaction_id"?: boolean | Variable;
+  "timestamps"?: "text" | "rfc3339" | Variable;
+  "connect_schema"?: boolean | Variable;
+  "decimal_handling"?: "precise" | "string" | "double" | Variable;
+  "time_precision"?: "adaptive" | "adaptive_time_microseconds" | "connect" | Variable;
+  "binary_handling"?: "bytes" | "base64" | "hex" | Variable;
+  "bigint_unsigned_handling"?: "long" | "precise" | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "query_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable;
 }
 
 export interface _InputNats {
@@ -522,19 +560,35 @@ export interface _InputPgcdc {
   "url": string;
   "publication": string;
   "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable;
+  "initial_snapshot"?: "before_changes" | "beside_changes" | Variable;
   "slot_name"?: string;
   "create_slot"?: boolean | Variable;
   "temporary_slot"?: boolean | Variable;
+  "failover_slot"?: boolean | Variable;
   "on_slot_lost"?: "fail" | "recreate" | Variable;
   "create_publication"?: boolean | Variable;
   "publication_tables"?: ReadonlyArray<string>;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
   "status_interval_ms"?: number | bigint | Variable;
+  "logical_messages"?: boolean | Variable;
+  "unchanged_values"?: "fetch" | "omit" | Variable;
+  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable;
+  "format"?: "row" | "debezium" | Variable;
+  "topic_prefix"?: string;
+  "deletes"?: "event" | "tombstone" | "both" | Variable;
+  "truncates"?: "event" | "skip" | Variable;
+  "column_types"?: boolean | Variable;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
   "split_key_change"?: boolean | Variable;
-  "unchanged_values"?: "fetch" | "omit" | Variable;
+  "old_row"?: boolean | Variable;
+  "transaction_id"?: boolean | Variable;
   "timestamps"?: "text" | "rfc3339" | Variable;
+  "connect_schema"?: boolean | Variable;
+  "decimal_handling"?: "precise" | "string" | "double" | Variable;
+  "time_precision"?: "adaptive" | "adaptive_time_microseconds" | "connect" | Variable;
+  "binary_handling"?: "bytes" | "base64" | "hex" | Variable;
+  "interval_handling"?: "numeric" | "string" | Variable;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls;
@@ -683,6 +737,7 @@ export interface InputConfig {
   "mqtt"?: _InputMqtt;
   "mqtts"?: _InputMqtt;
   "mysql"?: _InputMariadb;
+  "mysql_cdc"?: _InputMysqlCdc;
   "nats"?: _InputNats;
   "object_store"?: _InputAbfs;
   "objectstore"?: _InputAbfs;
@@ -1043,17 +1098,25 @@ export interface _OutputMariadb {
   "url": string;
   "table": string;
   "timestamps"?: "text" | "rfc3339" | Variable;
+  "bits"?: "base64" | "number" | Variable;
   "columns"?: "auto" | Variable;
-  "key"?: string;
+  "key"?: string | ReadonlyArray<string>;
+  "mirror"?: boolean | Variable;
+  "trust_topic_order"?: boolean | Variable;
+  "format"?: "row" | "debezium" | Variable;
   "version_column"?: string;
   "schemas"?: ReadonlyArray<string>;
   "extra_column"?: string;
   "on_unknown_field"?: "warn" | "reject" | Variable;
+  "on_rounding"?: "warn" | "reject" | Variable;
+  "on_invalid_value"?: "reject" | "replace" | Variable;
+  "date_order"?: "dmy" | "mdy" | "ymd" | Variable;
   "on_delete"?: "delete" | "ignore" | Variable;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "insert_query"?: string;
   "lookup_query"?: string;
   "auto_create_table"?: boolean | Variable;
+  "max_columns"?: number | bigint | Variable;
   "bulk_copy"?: boolean | Variable;
   "max_destinations"?: number | bigint | Variable;
   "username"?: string;
@@ -1105,7 +1168,7 @@ export interface _OutputMongodb {
   "database": string;
   "collection"?: string;
   "max_destinations"?: number | bigint | Variable;
-  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | Variable;
+  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | Variable;
   "extended_json"?: "exact" | "relaxed" | "canonical" | Variable;
   "id_field"?: string;
   "on_duplicate"?: "auto" | "ignore" | "refuse" | Variable;
@@ -1120,6 +1183,9 @@ export interface _OutputMongodb {
   "shared"?: boolean | Variable;
   "update_batch_field"?: string;
   "meta_collection"?: string;
+  "mirror"?: boolean | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls;
@@ -1399,6 +1465,7 @@ export interface _InputMiddlewareCacheSet {
   "field"?: string;
   "value"?: string;
   "ttl"?: string;
+  "on_delete"?: "delete" | "store" | Variable;
   "forward"?: boolean | Variable;
   "key"?: string;
   "when"?: string;
