@@ -76,7 +76,15 @@ void change_mapper::check_collection(const std::string& collection) {
     if (change_.table.empty()) return;
     if (source_tables_.size() == max_remembered) source_tables_.clear();
     const std::string table = source_table();
-    const std::string& first = source_tables_.try_emplace(collection, table).first->second;
+    const auto [entry, is_new] = source_tables_.try_emplace(collection, table);
+    // Earlier runs are not remembered. Of two tables with one name, at least one is outside the usual schema.
+    const bool has_usual_schema = change_.schema == (change_.server == changes::origin::postgres ? "public" : config_.database);
+    if (is_new && config_.mirror && config_.collection.has_tokens() && !has_usual_schema &&
+        collection.find(change_.schema) == std::string::npos)
+        warn_once(
+            "`collection` omits the source's schema, so tables with one name in two schemas would overwrite each other; add "
+            "${metadata:cdc.schema} if the capture has several");
+    const std::string& first = entry->second;
     if (first == table) return;
     const std::string problem =
         "changes of several tables are applied to one collection, where they can overwrite or delete each other's documents; "

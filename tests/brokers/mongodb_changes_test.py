@@ -56,6 +56,12 @@ class Changes(Case):
         self.assertIn("several tables", self.apply(lines, code=1, mirror=True, collection="${metadata:postgres.table}").text)
         self.assertEqual(self.documents(), [{"_id": 1, "v": "a"}])
 
+    def test_a_mirror_warns_of_a_second_schema_in_a_later_run(self):
+        for schema in ("public", "shop"):
+            lines = [change("insert", 1, {"v": schema}, schema=schema, table=self.name)]
+            log = self.apply(lines, mirror=True, collection="${metadata:postgres.table}").text
+            self.assertEqual("omits the source's schema" in log, schema == "shop", log)
+
     def test_G04_a_tombstone_deletes_only_with_on_delete(self):
         self.collection.insert_many({"_id": key} for key in (1, 2, "3", "a", {"a": 1, "b": 2}, "kept"))
         tombstones = [message(None, key=key) for key in ({"id": 1}, "2", "3", "a", {"b": 2, "a": 1}, {"id": {"$ne": 0}})]
