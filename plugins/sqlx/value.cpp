@@ -10,6 +10,12 @@
 
 namespace mqb::sqlx {
 
+std::string lower_case(std::string_view text) {
+    std::string result(text);
+    for (char& letter : result) letter = to_lower(letter);
+    return result;
+}
+
 bool is_json_number(std::string_view text) noexcept {
     std::size_t at = text.starts_with('-') ? 1 : 0;
     const auto skip_digits = [&] {

@@ -10,8 +10,6 @@ namespace mqb::sqlx {
 
 namespace {
 
-char to_lower(char c) noexcept { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
 std::string one_line(std::string_view text) {
     constexpr std::size_t max_size = 600;
     std::string out;
@@ -197,12 +195,6 @@ std::string ordering_expression(dialect language, const column& source) {
 std::string joined(std::span<const std::string> parts, std::string_view separator) {
     std::string out;
     for (std::size_t i = 0; i < parts.size(); ++i) out.append(i == 0 ? "" : separator).append(parts[i]);
-    return out;
-}
-
-std::string lower_case(std::string_view text) {
-    std::string out(text);
-    std::ranges::transform(out, out.begin(), to_lower);
     return out;
 }
 

@@ -144,7 +144,6 @@ std::string value_expression(dialect language, const column& source);
 // What to select for a value that `COLUMN > ?` compares as ORDER BY does. MySQL sorts an ENUM by its number, for example.
 std::string ordering_expression(dialect language, const column& source);
 std::string joined(std::span<const std::string> parts, std::string_view separator = ", ");
-std::string lower_case(std::string_view text);
 // A valid table name for any text. A text that needs changes gets a hash, so that two of them do not share a table.
 std::string derived_table_name(std::string_view text);
 

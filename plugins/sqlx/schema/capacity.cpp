@@ -1,7 +1,7 @@
 #include "capacity.hpp"
 
-#include "drivers/connection.hpp"
 #include "literals.hpp"
+#include "value.hpp"
 
 #include <mqb/sdk/broker/values.hpp>
 
