@@ -258,7 +258,7 @@ class MariaDb(Tables, Case):
 
     def test_D14_a_vector_and_the_columns_after_it_are_read(self):
         if not self.sql("SELECT version()")[0][0].startswith("9."):
-            self.skipTest("needs MySQL 9")
+            self.skipTest("does not apply: this server has no VECTOR type")
         self.sql("CREATE TABLE {t} (v VECTOR(2), id INT PRIMARY KEY)")
         self.insert(f"TO_VECTOR('[{n},2.5]'), {n}" for n in range(5000))
         expected = [{"v": base64.b64encode(struct.pack("<2f", n, 2.5)).decode(), "id": n} for n in range(5000)]
