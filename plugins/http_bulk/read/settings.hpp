@@ -1,0 +1,34 @@
+// The options under `read`.
+#pragma once
+
+#include "http_pages/settings.hpp"
+
+namespace mqb::http_bulk {
+
+struct read_settings : http_pages::settings {
+    std::string path;
+    std::optional<std::string> method, stream;
+    std::uint32_t polling_interval_ms = 1000;
+    std::optional<std::uint32_t> max_polling_interval_ms;
+
+    static constexpr auto options() {
+        using sdk::option;
+        using self = read_settings;
+        return sdk::options(option("path", &self::path)
+                                .required()
+                                .doc("The path and query that follow `url`, with `{cursor}`, `{limit}` and `{since}`."),
+                            option("method", &self::method).doc("The request method. The default is GET, or POST with `body`."),
+                            option("stream", &self::stream)
+                                .value("sse")
+                                .value("ndjson")
+                                .doc("Keeps the response open, and makes each event or line a message."),
+                            option("polling_interval_ms", &self::polling_interval_ms)
+                                .by_default(1000)
+                                .doc("The time between the last page and the next poll."),
+                            option("max_polling_interval_ms", &self::max_polling_interval_ms)
+                                .doc("The limit up to which the interval doubles while polls find nothing.")) +
+               http_pages::settings::options();
+    }
+};
+
+}  // namespace mqb::http_bulk
