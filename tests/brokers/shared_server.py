@@ -9,6 +9,7 @@ import select
 import sys
 import time
 
+import search_servers
 import servers
 
 
@@ -17,6 +18,8 @@ def kind_of(name):
         import amqp1_servers  # needs a client library that only this plugin's tests install
 
         return amqp1_servers.Artemis
+    if name == "opensearch":
+        return search_servers.OpenSearch
     return next(kind for kind in servers.ALL if kind.type == name)
 
 

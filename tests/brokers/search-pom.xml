@@ -1,0 +1,36 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The jars of an OpenSearch or Elasticsearch node. install-opensearch.sh sets the properties. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>mqbridge.test</groupId>
+  <artifactId>search</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <dependencies>
+    <dependency>
+      <groupId>org.${engine}</groupId>
+      <artifactId>${engine}</artifactId>
+      <version>${engine.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.${engine}</groupId>
+      <artifactId>${engine}-plugin-classloader</artifactId>
+      <version>${engine.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.${engine}.plugin</groupId>
+      <artifactId>transport-netty4-client</artifactId>
+      <version>${engine.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.${engine}.plugin</groupId>
+      <artifactId>reindex-client</artifactId>
+      <version>${engine.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.logging.log4j</groupId>
+      <artifactId>log4j-core</artifactId>
+      <version>${engine.log4j}</version>
+    </dependency>
+  </dependencies>
+</project>
