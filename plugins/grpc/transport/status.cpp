@@ -1,0 +1,93 @@
+#include "transport/status.hpp"
+
+#include <array>
+#include <charconv>
+
+namespace mqb::grpc {
+
+namespace {
+
+constexpr std::size_t max_status_message_bytes = 1024;
+constexpr std::array<std::string_view, 17> status_names = {
+    "OK",        "CANCELLED",      "UNKNOWN",           "INVALID_ARGUMENT",   "DEADLINE_EXCEEDED",
+    "NOT_FOUND", "ALREADY_EXISTS", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED", "FAILED_PRECONDITION",
+    "ABORTED",   "OUT_OF_RANGE",   "UNIMPLEMENTED",     "INTERNAL",           "UNAVAILABLE",
+    "DATA_LOSS", "UNAUTHENTICATED"};
+
+bool read_status_number(std::string_view text, int base, unsigned& number) {
+    const char* const end = text.data() + text.size();
+    const auto result = std::from_chars(text.data(), end, number, base);
+    return result.ec == std::errc() && result.ptr == end;
+}
+
+// Does not split a UTF-8 sequence.
+std::string_view shortened_status_message(std::string_view message) {
+    std::size_t size = max_status_message_bytes;
+    while (size > 0 && size < message.size() && (message[size] & 0xC0) == 0x80) --size;
+    return message.substr(0, size);
+}
+
+std::string decode_status_message(std::string_view encoded) {
+    std::string message;
+    while (!encoded.empty()) {
+        unsigned byte = 0;
+        const bool is_escape = encoded[0] == '%' && encoded.size() >= 3 && read_status_number(encoded.substr(1, 2), 16, byte);
+        if (!is_escape) byte = static_cast<unsigned char>(encoded[0]);
+        message += byte < ' ' ? ' ' : static_cast<char>(byte);
+        encoded.remove_prefix(is_escape ? 3 : 1);
+    }
+    return std::string(shortened_status_message(message));
+}
+
+}  // namespace
+
+bool call_status::is_rejection() const noexcept {
+    if (!is_remote) return false;
+    switch (code) {
+        case status_code::invalid_argument:
+        case status_code::not_found:
+        case status_code::already_exists:
+        case status_code::failed_precondition:
+        case status_code::out_of_range: return true;
+        case status_code::resource_exhausted:
+            // gRPC libraries use one code for an exceeded quota and for an oversized message.
+            return message.find("larger than max") != std::string::npos || message.find("exceeds maximum size") != std::string::npos;
+        default: return false;
+    }
+}
+
+std::string call_status::text() const {
+    const std::string name(status_names.at(static_cast<std::size_t>(code)));
+    return message.empty() ? name : name + ": " + message;
+}
+
+call_status parse_status(std::string_view code, std::string_view message) {
+    unsigned number = 0;
+    const bool is_known = read_status_number(code, 10, number) && number < status_names.size();
+    return {is_known ? static_cast<status_code>(number) : status_code::unknown, decode_status_message(message), true};
+}
+
+call_status status_of_http(std::string_view http_status) {
+    status_code code = status_code::unknown;
+    if (http_status == "400") code = status_code::internal;
+    if (http_status == "401") code = status_code::unauthenticated;
+    if (http_status == "403") code = status_code::permission_denied;
+    if (http_status == "404") code = status_code::unimplemented;
+    if (http_status == "429" || http_status == "502" || http_status == "503" || http_status == "504") code = status_code::unavailable;
+    return {code, "the response has HTTP status " + std::string(http_status) + " and no gRPC status"};
+}
+
+std::string encode_status_message(std::string_view message) {
+    constexpr std::string_view digits = "0123456789ABCDEF";
+    std::string encoded;
+    for (const char character : shortened_status_message(message)) {
+        const auto byte = static_cast<unsigned char>(character);
+        if (byte > ' ' && byte <= '~' && byte != '%')
+            encoded += character;
+        else
+            encoded += {'%', digits[byte / 16U], digits[byte % 16U]};
+    }
+    return encoded;
+}
+
+}  // namespace mqb::grpc
