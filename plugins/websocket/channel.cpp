@@ -33,6 +33,14 @@ namespace {
 namespace beast = boost::beast;
 namespace ws = beast::websocket;
 
+// The text is logged, so control characters in the reason are replaced.
+std::string describe_close(const ws::close_reason& close) {
+    std::string reason(close.reason.data(), close.reason.size());
+    std::ranges::replace_if(
+        reason, [](unsigned char byte) { return byte < ' ' || byte == 0x7F; }, ' ');
+    return sdk::join("the other side closed the connection with code ", close.code, reason.empty() ? "" : ": ", reason);
+}
+
 // Beast's own timeouts are not used, because they would close a connection whose reading is paused.
 class beast_channel final : public channel, public std::enable_shared_from_this<beast_channel> {
 public:
@@ -93,6 +101,7 @@ public:
         if (!unwritten_.empty() && now >= write_deadline_) return close("the other side has stopped reading");
         if (is_reading_ && received_ > 0 && now >= message_deadline_) return close("a message arrived too slowly");
         if (is_reading_ && unwritten_.empty() && now - last_activity_ >= patience()) return close("the other side does not answer pings");
+        send_heartbeat_if_due(now);
         ping_if_due(now);
     }
 
@@ -128,6 +137,17 @@ private:
         socket_.async_ping(payload.c_str(), [self = shared_from_this()](const net::error_code& /*error*/) { self->is_pinging_ = false; });
     }
 
+    // At most one heartbeat is queued, so they do not pile up behind a slow write.
+    void send_heartbeat_if_due(net::clock::time_point now) {
+        if (!settings_.heartbeat || has_queued_heartbeat_) return;
+        if (now - last_heartbeat_ < std::chrono::milliseconds(settings_.heartbeat->interval_ms)) return;
+        last_heartbeat_ = now;
+        has_queued_heartbeat_ = true;
+        send({.payload = settings_.heartbeat->message, .is_heartbeat = true});
+    }
+
+    bool is_heartbeat_reply(const frame& message) const { return settings_.heartbeat && settings_.heartbeat->reply == message.payload; }
+
     net::completion then(void (beast_channel::*next)()) {
         return [self = shared_from_this(), next](const net::error_code& error, std::size_t /*size*/) {
             if (!self->failed(error)) ((*self).*next)();
@@ -144,7 +164,7 @@ private:
         else if (error == ws::error::upgrade_declined)
             end(sdk::join("the server answered the handshake with status ", status), status == 401 || status == 403);
         else if (error == ws::error::closed || peer_close_code() != 0)
-            end(sdk::join("the other side closed the connection with code ", socket_.reason().code), false);
+            end(describe_close(socket_.reason()), false);
         else
             end(error.message(), false);
         return true;
@@ -169,7 +189,10 @@ private:
         const std::string_view target = request.target();
         net::error_code ignored;
         const net::tcp::endpoint peer = stream().socket().remote_endpoint(ignored);
-        handshake seen{std::string(target.substr(0, target.find('?'))),
+        const std::string_view path = target.substr(0, target.find('?'));
+        const std::string_view query = target.substr(std::min(path.size() + 1, target.size()));
+        handshake seen{std::string(path),
+                       std::string(query),
                        net::listen_address{peer.address().to_string(), std::to_string(peer.port()), {}}.text(),
                        {}};
         std::string name;
@@ -230,13 +253,14 @@ private:
         stream().limit_input(std::nullopt);
         state_ = state::open;
         deadline_ = net::clock::time_point::max();
+        last_heartbeat_ = net::clock::now();
         observer_.on_open(*this);
         read();
     }
 
     // A peer that does not read its replies is not read either.
     void read() {
-        const bool has_backlog = unwritten_.size() > 1 && unwritten_bytes_ > (4U << 20);
+        const bool has_backlog = unwritten_.size() > (has_queued_heartbeat_ ? 2U : 1U) && unwritten_bytes_ > (4U << 20);
         if (state_ != state::open || is_reading_ || (received_ == 0 && (is_paused_ || has_backlog))) return;
         is_reading_ = true;
         last_activity_ = net::clock::now();
@@ -262,7 +286,8 @@ private:
             const std::size_t length = std::exchange(received_, 0);
             const bool is_large = incoming_.size() > 1024;
             if (is_large) incoming_.resize(length);
-            observer_.on_message(*this, {is_large ? std::exchange(incoming_, {}) : incoming_.substr(0, length), socket_.got_text()});
+            frame message{is_large ? std::exchange(incoming_, {}) : incoming_.substr(0, length), socket_.got_text()};
+            if (!is_heartbeat_reply(message)) observer_.on_message(*this, std::move(message));
         }
         read();
     }
@@ -282,13 +307,17 @@ private:
     }
 
     void on_write() {
+        const bool was_heartbeat = unwritten_.front().is_heartbeat;
         unwritten_bytes_ -= unwritten_.front().payload.size() + sizeof(frame);
         unwritten_.pop_front();
         if (!unwritten_.empty())
             write();
         else if (state_ == state::closing)
             send_close();
-        observer_.on_written(*this);
+        if (was_heartbeat)
+            has_queued_heartbeat_ = false;
+        else
+            observer_.on_written(*this);
         read();
     }
 
@@ -316,9 +345,9 @@ private:
     std::size_t received_ = 0, share_ = 0;  // of the incomplete message
     std::list<frame> unwritten_;            // the first is being written
     std::size_t unwritten_bytes_ = 0;
-    net::clock::time_point deadline_, message_deadline_, write_deadline_, last_activity_, last_ping_;
+    net::clock::time_point deadline_, message_deadline_, write_deadline_, last_activity_, last_ping_, last_heartbeat_;
     std::uint64_t flush_count_ = 0;
-    bool is_reading_ = false, is_paused_ = false, is_pinging_ = false, is_flushing_ = false;
+    bool is_reading_ = false, is_paused_ = false, is_pinging_ = false, is_flushing_ = false, has_queued_heartbeat_ = false;
 };
 
 }  // namespace

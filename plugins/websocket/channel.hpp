@@ -12,6 +12,7 @@ namespace mqb::websocket {
 struct frame {
     std::string payload;
     bool is_text = true;
+    bool is_heartbeat = false;  // queued by the channel itself, so on_written is not called
 
     // Text, unless the metadata says binary or the payload is not UTF-8.
     static frame of(sdk::message_view message);
@@ -19,7 +20,7 @@ struct frame {
 
 // What a client has sent to open a connection.
 struct handshake {
-    std::string path, peer;
+    std::string path, query, peer;
     sdk::metadata_block headers;  // names in lower case
 };
 

@@ -12,11 +12,27 @@ struct remote_url {
     bool is_tls = false;
 };
 
+struct heartbeat_settings {
+    std::string message;
+    std::optional<std::string> reply;
+    std::uint32_t interval_ms = 0;
+
+    static constexpr auto options() {
+        using sdk::option;
+        using self = heartbeat_settings;
+        return sdk::options(
+            option("message", &self::message).required().doc("The text message to send."),
+            option("interval_ms", &self::interval_ms).required().at_least(100).doc("The time between two heartbeats."),
+            option("reply", &self::reply).doc("The other side's response. A received message that equals it is discarded."));
+    }
+};
+
 struct config : net::settings {
     std::string url, mode, message_id_header, execution_mode;
     std::optional<std::string> path, subprotocol;
     std::map<std::string, std::string> custom_headers;
     std::vector<std::string> on_connect, allowed_origins, keep_names;
+    std::optional<heartbeat_settings> heartbeat;
     bool wait_for_pong = false;
     std::uint32_t routed_queue_capacity = 0, max_connections = 0, ping_interval_ms = 0, connect_timeout_ms = 0;
     int backlog = 0;
@@ -52,6 +68,7 @@ struct config : net::settings {
                    option("custom_headers", &config::custom_headers).secret().doc("Headers that are added to this side of the handshake."),
                    option("on_connect", &config::on_connect)
                        .doc("Text messages that are sent first on each connection, such as a subscription."),
+                   option("heartbeat", &config::heartbeat).doc("Sends a text message on each connection at a fixed interval."),
                    option("ping_interval_ms", &config::ping_interval_ms)
                        .by_default(30000)
                        .at_least(200)
@@ -79,7 +96,8 @@ struct config : net::settings {
                    option("keep_names", &config::keep_names)
                        .consumer_only()
                        .warns(server_only)
-                       .doc("Handshake headers that become metadata although they look like credentials. A final `*` matches any ending."),
+                       .doc("Handshake headers and query parameters that become metadata although they look like credentials. A final `*` "
+                            "matches any ending."),
                    option("wait_for_pong", &config::wait_for_pong)
                        .by_default(true)
                        .publisher_only()

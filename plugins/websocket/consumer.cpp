@@ -59,6 +59,7 @@ void consumer::on_joined(channel& one, const handshake& request) {
     sender& from = senders_[one.id];
     const remote_url remote = is_server_ ? remote_url{} : settings_.remote();
     net::add_value(from.metadata, "ws_path", is_server_ ? request.path : remote.target.substr(0, remote.target.find('?')));
+    if (!request.query.empty()) net::add_value(from.metadata, "ws_query", net::masked_query(request.query, settings_.keep_names));
     from.metadata.text("ws_peer_addr", is_server_ ? request.peer : remote.authority);
     for (const sdk::metadata_entry header : request.headers.view()) {
         if (net::equals_ignoring_case(header.key(), settings_.message_id_header)) from.first_id = header.value();
