@@ -66,6 +66,7 @@ struct config : net::settings {
     protocols server_protocol = protocols::both;
     std::optional<hmac_settings> hmac;
     bool fire_and_forget = false, receive_streamable = false, inline_response_fast_path = false, reconnect_after_204 = false;
+    std::optional<bool> answer_head_and_options;
     std::uint32_t internal_buffer_size = 0, concurrency_limit = 0, max_connections = 0, workers = 0;
     std::uint32_t header_read_timeout_ms = 0, idle_timeout_ms = 0, interval_ms = 0;
     std::uint64_t max_body_bytes = 0;
@@ -179,6 +180,9 @@ struct config : net::settings {
                 .warns(R"([{"is":"true","loss":true,"text":"requests are answered before their messages are delivered"}])")
                 .doc("Answers 202 as soon as a request is queued, which is at most once."),
             listener_option("hmac", &config::hmac).doc("Requires a webhook signature on each request."),
+            listener_option("answer_head_and_options", &config::answer_head_and_options)
+                .doc("Responds to HEAD and OPTIONS without creating a message. By default, a listener with `method` does so for OPTIONS, "
+                     "and for HEAD if its method is GET."),
             listener_option("server_protocol", &config::server_protocol)
                 .by_default("auto")
                 .value("auto", protocols::both)

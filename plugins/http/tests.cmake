@@ -1,4 +1,5 @@
 mqb_add_python_test(e2e.http_input web/http_input_test.py PLUGINS http COST 50)
+mqb_add_python_test(e2e.http_early_response web/http_early_response_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_paths web/http_paths_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_limits web/http_limits_test.py PLUGINS http COST 50)
 mqb_add_python_test(e2e.http_output web/http_output_test.py PLUGINS http COST 50)

@@ -266,7 +266,7 @@ private:
             output_.append("connection: keep-alive\r\n");
         if (is_chunked)
             output_.append("transfer-encoding: chunked\r\n");
-        else if (answer.has_body())
+        else if (answer.has_body() && answer.is_length_known)
             output_.append("content-length: ").append(std::to_string(answer.body.size())).append("\r\n");
         output_.append("\r\n");
         if (sends_body && is_chunked) frame_as_chunk(answer);

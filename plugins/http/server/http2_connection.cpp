@@ -39,9 +39,7 @@ public:
             if (now < one.deadline) continue;
             // An incomplete header blocks the whole connection.
             if (!one.is_answered) return close();
-            one.deadline = net::clock::time_point::max();
-            nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, id, NGHTTP2_CANCEL);
-            flush_soon();
+            reset_stream(id, one);
         }
         if (is_surplus_ ? now - opened_ >= std::chrono::seconds(1) : requests_.empty() && now - idle_since_ >= owner_.idle_timeout())
             shut_down();
@@ -76,7 +74,7 @@ public:
         const std::string status = std::to_string(one.answer.status), length = std::to_string(one.answer.body.size());
         fields_.assign({field_of(":status", status), field_of("date", owner_.date())});
         add_fields(one.answer.headers);
-        if (one.answer.has_body()) fields_.push_back(field_of("content-length", length));
+        if (one.answer.has_body() && one.answer.is_length_known) fields_.push_back(field_of("content-length", length));
         const nghttp2_data_provider body{{.ptr = &one}, read_body};
         if (nghttp2_submit_response(session_.get(), stream, fields_.data(), fields_.size(),
                                     one.answer.has_body() && !one.is_head ? &body : nullptr) != 0)
@@ -91,14 +89,18 @@ public:
 
 private:
     static constexpr std::size_t small_input = 2048, large_input = 64 << 10;
+    static constexpr std::size_t max_discarded_bytes = 4 << 20;
+    static constexpr std::chrono::seconds max_discard_time{5};
 
     struct request {
         std::shared_ptr<exchange> receiver;
         response answer;
         std::size_t sent = 0;      // of the answer's body
         std::size_t withheld = 0;  // flow control credit, while the receiver is paused
+        std::size_t discarded = 0;
         net::clock::time_point deadline;
         bool is_head = false, is_answered = false;
+        bool is_discarding = false;  // the response is sent, but the request has not ended
     };
 
     // No exception may pass through nghttp2.
@@ -140,10 +142,9 @@ private:
         nghttp2_session_callbacks_set_on_stream_close_callback(to, [](nghttp2_session*, std::int32_t id, std::uint32_t, void* self) {
             return guarded(self, [&](auto& that) { that.on_close(id); });
         });
-        // After an early response, the client can stop sending its body.
-        nghttp2_session_callbacks_set_on_frame_send_callback(to, [](nghttp2_session* session, const nghttp2_frame* frame, void*) {
+        nghttp2_session_callbacks_set_on_frame_send_callback(to, [](nghttp2_session* session, const nghttp2_frame* frame, void* self) {
             const bool is_early = ends_stream(frame) && nghttp2_session_get_stream_remote_close(session, frame->hd.stream_id) == 0;
-            return is_early ? nghttp2_submit_rst_stream(session, NGHTTP2_FLAG_NONE, frame->hd.stream_id, NGHTTP2_NO_ERROR) : 0;
+            return is_early ? guarded(self, [&](auto& that) { that.begin_discarding(frame->hd.stream_id); }) : 0;
         });
     }
 
@@ -213,11 +214,35 @@ private:
     void on_data(std::int32_t id, std::string_view data) {
         nghttp2_session_consume_connection(session_.get(), data.size());
         const auto found = requests_.find(id);
-        if (found == requests_.end() || !found->second.receiver) return;
+        if (found == requests_.end()) return;
         request& one = found->second;
-        one.receiver->on_body(data);
+        if (one.is_discarding) return discard(id, one, data.size());
         one.withheld += data.size();
+        if (!one.receiver) return;
+        one.receiver->on_body(data);
         if (!one.receiver->is_paused()) nghttp2_session_consume_stream(session_.get(), id, std::exchange(one.withheld, 0));
+    }
+
+    // RFC 9113, 8.1 allows a reset directly after an early response, but libcurl 7.88 then drops the response.
+    void begin_discarding(std::int32_t id) {
+        request& early = requests_.at(id);
+        early.is_discarding = true;
+        early.deadline = net::clock::now() + max_discard_time;
+        discard(id, early, std::exchange(early.withheld, 0));
+    }
+
+    void discard(std::int32_t id, request& early, std::size_t bytes) {
+        early.discarded += bytes;
+        if (early.discarded <= max_discarded_bytes)
+            nghttp2_session_consume_stream(session_.get(), id, bytes);
+        else
+            reset_stream(id, early);
+    }
+
+    void reset_stream(std::int32_t id, request& answered) {
+        answered.deadline = net::clock::time_point::max();
+        nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, id, answered.is_discarding ? NGHTTP2_NO_ERROR : NGHTTP2_CANCEL);
+        flush_soon();
     }
 
     void on_close(std::int32_t id) {

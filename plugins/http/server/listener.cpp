@@ -1,5 +1,7 @@
 #include "server/listener.hpp"
 
+#include "net/headers.hpp"
+
 #include <ctime>
 
 namespace mqb::http {
@@ -25,6 +27,12 @@ std::string_view port_conflict(const config& first, const config& second) {
 
 bool takes_same_requests(const service& first, const service& second) {
     return first.path() == second.path() && first.method() == second.method();
+}
+
+// The route of the method that a probe asks about responds to it, because routes can differ in their headers and credentials.
+bool is_subject_of_probe(const service& route, const request_head& probe) {
+    if (probe.method == "HEAD") return route.method() == "GET";
+    return route.method() == net::value_of(probe.headers.view(), "access-control-request-method");
 }
 
 // A target may also be a whole URL.
@@ -160,7 +168,7 @@ std::shared_ptr<exchange> listener::begin(const request_head& head, responder& t
     const std::size_t path_size = std::min(target.find('?'), target.size());
     const std::string_view path = path_size == 0 ? "/" : target.substr(0, path_size),
                            query = target.substr(std::min(path_size + 1, target.size()));
-    std::shared_ptr<service> chosen;
+    std::shared_ptr<service> chosen, probed;
     std::string allowed;
     {
         const std::lock_guard lock(services_mutex_);
@@ -171,6 +179,7 @@ std::shared_ptr<exchange> listener::begin(const request_head& head, responder& t
         }
         for (const auto& one : services_) {
             if (one->path() != pattern) continue;
+            if (one->is_probe(head.method) && (!probed || is_subject_of_probe(*one, head))) probed = one;
             const auto rank = [](const service& of) { return std::pair(!of.method().empty(), of.is_open()); };
             if (!one->method().empty() && one->method() != head.method)
                 allowed += (allowed.empty() ? "" : ", ") + one->method();
@@ -178,7 +187,11 @@ std::shared_ptr<exchange> listener::begin(const request_head& head, responder& t
                 chosen = one;
         }
     }
-    if (chosen) return chosen->begin(head, path, query, to, stream);
+    if (chosen && !chosen->is_probe(head.method)) return chosen->begin(head, path, query, to, stream);
+    if (probed) {
+        probed->answer_probe(head, allowed, to, stream);
+        return nullptr;
+    }
     response refused =
         allowed.empty() ? text_response(404, "No route has this path") : text_response(405, "The route does not accept this method");
     if (!allowed.empty()) refused.headers.text("allow", allowed);

@@ -24,6 +24,7 @@ struct response {
     sdk::metadata_block headers, trailers;  // names in lower case; without those of the connection
     std::string body;
     std::shared_ptr<void> share = {};  // of the memory budget, until the body is written
+    bool is_length_known = true;       // false only in a response to HEAD
 
     bool has_body() const noexcept { return status != 204 && status != 304; }
 };

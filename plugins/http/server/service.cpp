@@ -106,10 +106,41 @@ std::shared_ptr<exchange> service::begin(const request_head& head, std::string_v
     const auto format = settings_.receive_streamable ? item_format_of(net::value_of(headers, "content-type")) : std::nullopt;
     if (std::optional<response> refused = refusal(head, format.has_value())) return respond(to, stream, std::move(*refused)), nullptr;
     had_request_ = true;
+    warn_of_routed_probe(head.method);
     if (headers.get("expect")) to.send_continue(stream);
     exchange::setup with{shared_from_this(), &to, stream, message_of(head, path, query),
                          *coding_named(net::value_of(headers, "content-encoding"))};
     return format ? make_streamed_request(std::move(with), head, *format) : make_whole_request(std::move(with), head);
+}
+
+bool service::is_probe(std::string_view method) const noexcept {
+    if ((method != "HEAD" && method != "OPTIONS") || method == method_) return false;
+    const bool is_default = method == "HEAD" ? method_ == "GET" : !method_.empty();
+    return settings_.answer_head_and_options.value_or(is_default);
+}
+
+// A browser's preflight request never has credentials, so only HEAD can be refused.
+void service::answer_probe(const request_head& head, std::string_view allowed, responder& to, std::int32_t stream) {
+    response answer;
+    if (head.method == "OPTIONS") {
+        answer.status = 204;
+        if (!method_.empty()) answer.headers.text("allow", allowed);
+    } else if (std::optional<response> refused = refusal(head, false)) {
+        answer = std::move(*refused);
+    } else {
+        answer.status = 200;
+        answer.is_length_known = false;
+    }
+    respond(to, stream, std::move(answer));
+}
+
+void service::warn_of_routed_probe(std::string_view method) {
+    if (method != "HEAD" && method != "OPTIONS") return;
+    const bool is_intended = !method_.empty() || settings_.answer_head_and_options.has_value();
+    if (is_intended || std::exchange(has_warned_of_probe_, true)) return;
+    warn(sdk::join("a request with the method ", method,
+                   " has become a message. Set answer_head_and_options to true to respond without one, or to false if the route handles "
+                   "such requests; this is reported once"));
 }
 
 std::optional<response> service::refusal(const request_head& head, bool is_stream) {

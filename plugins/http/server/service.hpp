@@ -55,6 +55,10 @@ public:
     std::shared_ptr<exchange> begin(const request_head& head, std::string_view path, std::string_view query, responder& to,
                                     std::int32_t stream);
 
+    // A probe is a HEAD or OPTIONS request that gets its response without a message. `allowed` lists the methods of its path.
+    bool is_probe(std::string_view method) const noexcept;
+    void answer_probe(const request_head& head, std::string_view allowed, responder& to, std::int32_t stream);
+
     // For exchanges.
     void respond(responder& to, std::int32_t stream, response answer);
     bool has_room() const noexcept { return queue_.size() < settings_.internal_buffer_size; }
@@ -79,6 +83,7 @@ public:
     response too_large() const;
 
 private:
+    void warn_of_routed_probe(std::string_view method);
     std::optional<response> refusal(const request_head& head, bool is_stream);
     net::incoming message_of(const request_head& head, std::string_view path, std::string_view query);
     void report_departures();
@@ -95,7 +100,7 @@ private:
 
     net::event_loop* loop_ = nullptr;
     std::atomic<bool> is_closed_{false};  // also read by a route that replaces this one
-    bool is_open_ = false, has_warned_of_garbage_ = false;
+    bool is_open_ = false, has_warned_of_garbage_ = false, has_warned_of_probe_ = false;
     std::size_t receiving_bytes_ = 0, sending_bytes_ = 0;
     std::deque<std::shared_ptr<exchange>> deferred_;
     std::array<std::atomic<std::int64_t>, counter_count> counts_{};  // not yet reported
