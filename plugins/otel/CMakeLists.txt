@@ -3,6 +3,8 @@ find_package(CURL QUIET)
 mqb_plugin_needs(otel CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
 find_path(protozero_include protozero/pbf_writer.hpp)
 mqb_plugin_needs(otel protozero_include "protozero (Debian: libprotozero-dev)")
+mqb_add_room(sdk/lib/http_client)
 
-mqb_add_plugin(otel SOURCES config.cpp exporter.cpp plugin.cpp tracer.cpp LIBS mqb::payload CURL::libcurl CONFORMANCE conformance.json)
+mqb_add_plugin(otel SOURCES config.cpp exporter.cpp partial_success.cpp plugin.cpp tracer.cpp LIBS mqb::payload mqb::http_client
+    CONFORMANCE conformance.json)
 target_include_directories(plugin_otel SYSTEM PRIVATE "${protozero_include}")

@@ -31,51 +31,99 @@ std::string decoded(std::string_view text) {
     return out;
 }
 
-std::map<std::string, std::string> pairs_of(const std::string& text, std::string_view name) {
-    std::map<std::string, std::string> out;
-    std::istringstream all(text);
-    for (std::string one; std::getline(all, one, ',');) {
-        const std::size_t sign = one.find('=');
-        if (sign == one.npos || decoded(one).find_first_of("\r\n") != one.npos)
-            throw sdk::bad_config(name, ": must have the form NAME=VALUE,NAME=VALUE");
-        out[decoded(one.substr(0, sign))] = decoded(one.substr(sign + 1));
+// False if an entry is malformed. The others are still added.
+bool read_pairs(const std::string& text, std::map<std::string, std::string>& pairs) {
+    bool is_valid = true;
+    std::istringstream entries(text);
+    for (std::string entry; std::getline(entries, entry, ',');) {
+        const std::size_t sign = entry.find('=');
+        if (sign == entry.npos || decoded(entry).find_first_of("\r\n") != entry.npos)
+            is_valid = false;
+        else
+            pairs[decoded(entry.substr(0, sign))] = decoded(entry.substr(sign + 1));
     }
-    return out;
+    return is_valid;
+}
+
+bool is_http_url(std::string_view url) { return url.starts_with("http://") || url.starts_with("https://"); }
+
+std::string traces_url(std::string_view base) {
+    constexpr std::string_view path = "/v1/traces";
+    if (base.empty()) return {};
+    const std::string_view query = base.substr(std::min(base.find('?'), base.size()));
+    base.remove_suffix(query.size());
+    if (base.ends_with('/')) base.remove_suffix(1);
+    return sdk::join(base, base.ends_with(path) ? "" : path, query);
+}
+
+std::string url_from_environment(std::vector<std::string>& warnings) {
+    const std::string general = traces_url(text_or(std::getenv("OTEL_EXPORTER_OTLP_ENDPOINT")));
+    std::string url = text_or(std::getenv("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"), general);
+    if (url.empty()) return {};
+    if (!is_http_url(url)) {
+        warnings.emplace_back("nothing is traced: OTEL_EXPORTER_OTLP_ENDPOINT and its form for traces must begin with http:// or https://");
+        return {};
+    }
+    if (exporter_setting("PROTOCOL") == "grpc") {
+        warnings.emplace_back(
+            "nothing is traced: OTEL_EXPORTER_OTLP_PROTOCOL is grpc, but only http/protobuf is supported; set endpoint to the collector's "
+            "HTTP port");
+        return {};
+    }
+    return url;
+}
+
+double ratio_from_environment(std::vector<std::string>& warnings) {
+    const std::string text = text_or(std::getenv("OTEL_TRACES_SAMPLER_ARG"), "1");
+    double ratio = -1;
+    std::from_chars(text.data(), text.data() + text.size(), ratio);
+    if (ratio >= 0 && ratio <= 1) return ratio;
+    warnings.emplace_back("OTEL_TRACES_SAMPLER_ARG is not a number from 0 to 1, so 1 is used");
+    return 1;
 }
 
 }  // namespace
 
-destination config::where() const {
+void config::check(std::uint32_t /*side*/) const {
+    std::vector<std::string> ignored;
+    where(ignored);
+}
+
+destination config::where(std::vector<std::string>& warnings) const {
     destination out;
     if (variable_is("OTEL_SDK_DISABLED", "true") || variable_is("OTEL_TRACES_EXPORTER", "none")) return out;
-    if (const std::string base = endpoint.value_or(text_or(std::getenv("OTEL_EXPORTER_OTLP_ENDPOINT"))); !base.empty())
-        out.url = base + (base.ends_with('/') ? "v1/traces" : "/v1/traces");
-    if (!endpoint) out.url = text_or(std::getenv("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"), out.url);
+    if (endpoint && !is_http_url(*endpoint)) throw sdk::bad_config("endpoint: must begin with http:// or https://");
+    out.url = endpoint ? traces_url(*endpoint) : url_from_environment(warnings);
     if (out.url.empty()) return out;
-    if (!out.url.starts_with("http://") && !out.url.starts_with("https://"))
-        throw sdk::bad_config("endpoint: must begin with http:// or https://");
-    if (!endpoint && exporter_setting("PROTOCOL") == "grpc")
-        throw sdk::bad_config(
-            "OTEL_EXPORTER_OTLP_PROTOCOL is grpc, but only http/protobuf is supported: set endpoint to the collector's HTTP port");
     out.ca_file = ca_file.value_or(exporter_setting("CERTIFICATE"));
-    out.headers = pairs_of(headers.value_or(exporter_setting("HEADERS")), "headers");
+    if (!read_pairs(headers.value_or(exporter_setting("HEADERS")), out.headers)) {
+        if (headers) throw sdk::bad_config("headers: must have the form NAME=VALUE,NAME=VALUE");
+        warnings.emplace_back("OTEL_EXPORTER_OTLP_HEADERS or its form for traces has an entry that is not NAME=VALUE, which is ignored");
+    }
     for (const sdk::json_member& option : secret_files.members)
         for (const sdk::json_value& part : option.value.items)
             if (const sdk::json_value* const file = part.find("file")) out.secret_paths.push_back(file->text);
-    out.resource = pairs_of(text_or(std::getenv("OTEL_RESOURCE_ATTRIBUTES")), "OTEL_RESOURCE_ATTRIBUTES");
+    if (!read_pairs(text_or(std::getenv("OTEL_RESOURCE_ATTRIBUTES")), out.resource))
+        warnings.emplace_back("OTEL_RESOURCE_ATTRIBUTES has an entry that is not NAME=VALUE, which is ignored");
     std::string& name = out.resource.try_emplace("service.name", "mqbridge").first->second;
     name = service_name.value_or(text_or(std::getenv("OTEL_SERVICE_NAME"), name));
     return out;
 }
 
-double config::ratio() const {
-    if (sample_ratio) return *sample_ratio;
-    const std::string sampler = text_or(std::getenv("OTEL_TRACES_SAMPLER")), text = text_or(std::getenv("OTEL_TRACES_SAMPLER_ARG"), "1");
-    if (!sampler.ends_with("traceidratio")) return sampler.ends_with("always_off") ? 0 : 1;
-    double out = -1;
-    std::from_chars(text.data(), text.data() + text.size(), out);
-    if (!(out >= 0 && out <= 1)) throw sdk::bad_config("OTEL_TRACES_SAMPLER_ARG: must be a number from 0 to 1");
-    return out;
+sampler config::sampling(std::vector<std::string>& warnings) const {
+    if (sample_ratio) return {*sample_ratio, parent_based.value_or(true)};
+    const std::string name = text_or(std::getenv("OTEL_TRACES_SAMPLER"), "parentbased_always_on");
+    sampler result{1, parent_based.value_or(name != "always_off")};
+    if (name.ends_with("always_off"))
+        result.ratio = 0;
+    else if (name.ends_with("traceidratio"))
+        result.ratio = ratio_from_environment(warnings);
+    else if (!name.ends_with("always_on"))
+        warnings.emplace_back("OTEL_TRACES_SAMPLER names an unsupported sampler, so every new trace is sampled");
+    if (!parent_based && (name == "always_on" || name == "traceidratio"))
+        warnings.push_back(sdk::join("OTEL_TRACES_SAMPLER is ", name,
+                                     ", but a span with a parent follows the parent's decision unless parent_based is false"));
+    return result;
 }
 
 }  // namespace mqb::otel

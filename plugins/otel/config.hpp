@@ -16,9 +16,15 @@ struct destination {
     auto operator<=>(const destination&) const = default;
 };
 
+struct sampler {
+    double ratio = 1;
+    bool follows_parent = true;
+};
+
 struct config {
     std::optional<std::string> endpoint, service_name, headers, ca_file;
     std::optional<double> sample_ratio;
+    std::optional<bool> parent_based;
     sdk::json_value secret_files = {};  // for net::secret_watch
 
     static constexpr auto options() {
@@ -36,13 +42,16 @@ struct config {
             option("sample_ratio", &config::sample_ratio)
                 .at_least(0)
                 .at_most(1)
-                .doc("The fraction of new traces that is sampled; the default is 1. A span with a parent follows the parent's decision."));
+                .doc("The fraction of new traces that is sampled; the default is 1."),
+            option("parent_based", &config::parent_based)
+                .doc("Whether a span with a parent follows the parent's sampling decision instead of the ratio. The default is `true`, "
+                     "except with the sampler `always_off`."));
     }
 
-    // All throw bad_config.
-    void check(std::uint32_t) const { where(), ratio(); }
-    destination where() const;
-    double ratio() const;
+    // A wrong option throws bad_config. A wrong variable only adds a warning, because other programs share the environment.
+    void check(std::uint32_t side) const;
+    destination where(std::vector<std::string>& warnings) const;
+    sampler sampling(std::vector<std::string>& warnings) const;
 };
 
 }  // namespace mqb::otel

@@ -1,6 +1,6 @@
 #include "exporter.hpp"
 
-#include <mqb/sdk/thread.hpp>
+#include "partial_success.hpp"
 
 namespace mqb::otel {
 
@@ -9,6 +9,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t parcel_bytes = 512 << 10, most_parcels = 16;
+constexpr std::chrono::milliseconds export_interval = 500ms, max_backoff = 16s;
 
 // An ExportTraceServiceRequest; the numbers are those of opentelemetry-proto 1.x.
 std::string request_of(const destination& where, const std::string& spans) {
@@ -43,62 +44,31 @@ std::shared_ptr<exporter> exporter::of(const destination& where, const config& s
 }
 
 exporter::exporter(destination where, config settings)
-    : where_(std::move(where)), settings_(std::move(settings)), secrets_(settings_.secret_files) {
-    client_.reset(curl_easy_init());
-    if (!client_) throw sdk::retry_later("cannot initialise libcurl");
-    set_target();
-    CURL* const raw = client_.get();
-#if LIBCURL_VERSION_NUM >= 0x075700
-    curl_easy_setopt(raw, CURLOPT_CA_CACHE_TIMEOUT, 0L);  // each connection reads ca_file again
-#endif
-    if (!where_.ca_file.empty()) {
-        curl_easy_setopt(raw, CURLOPT_CAINFO, where_.ca_file.c_str());
-        curl_easy_setopt(raw, CURLOPT_CAPATH, nullptr);  // the system's authorities
-    }
-    curl_easy_setopt(raw, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(raw, CURLOPT_TIMEOUT, 10L);
-    curl_easy_setopt(
-        raw, CURLOPT_WRITEFUNCTION, +[](char*, std::size_t, std::size_t size, void*) { return size; });
-    curl_easy_setopt(raw, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(raw, CURLOPT_XFERINFODATA, this);
-    curl_easy_setopt(
-        raw, CURLOPT_XFERINFOFUNCTION,
-        +[](void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t) -> int { return static_cast<exporter*>(self)->stops_; });
+    : where_(std::move(where)), settings_(std::move(settings)), secrets_(settings_.secret_files), backoff_(export_interval),
+      client_(client_options()) {
+    request.method = "POST";
+    request.timeout = 10s;
+    request.max_response_bytes = 4 << 20;
 }
 
-void exporter::set_target() {
-    headers_.reset(curl_slist_append(nullptr, "Content-Type: application/x-protobuf"));
-    for (const auto& [name, text] : where_.headers)
-        if (headers_) curl_slist_append(headers_.get(), (name + ": " + text).c_str());
-    curl_easy_setopt(client_.get(), CURLOPT_URL, where_.url.c_str());
-    curl_easy_setopt(client_.get(), CURLOPT_HTTPHEADER, headers_.get());
-}
+exporter::~exporter() { client_.close(); }
 
-void exporter::refresh_secrets() {
-    const auto adopt = [this](const config& candidate) { where_ = candidate.where(); };
-    const auto warn = [this](std::string_view text) {
-        const std::lock_guard lock(mutex_);
-        trouble_.why = text;
-    };
-    if (secrets_.refresh(settings_, adopt, warn)) set_target();
-}
-
-exporter::~exporter() {
-    {
-        std::lock_guard lock(mutex_);
-        stops_ = true;
-    }
-    changed_.notify_all();
-    if (thread_.joinable()) thread_.join();
+http_client::client_options exporter::client_options() {
+    http_client::client_options options;
+    if (!where_.ca_file.empty()) options.ca_file = where_.ca_file;
+    options.connect_timeout = 10s;
+    options.on_tick = [this](http_client::clock::time_point) { post_if_due(); };
+    return options;
 }
 
 void exporter::add(const std::string& spans, std::int64_t count) {
     std::lock_guard lock(mutex_);
-    if (!thread_.joinable()) thread_ = sdk::start_thread([this] { run(); });
+    client_.open();
+    if (waiting_.empty()) next_post_ = std::max(next_post_, http_client::clock::now() + export_interval);
     if (waiting_.empty() || waiting_.back().spans.size() >= parcel_bytes) {
         if (waiting_.size() >= most_parcels) return void(trouble_.dropped += count);
         waiting_.emplace_back();
-        changed_.notify_all();
+        client_.post([this] { post_if_due(); });
     }
     waiting_.back().spans += spans;
     waiting_.back().count += count;
@@ -107,8 +77,8 @@ void exporter::add(const std::string& spans, std::int64_t count) {
 void exporter::flush() {
     std::unique_lock lock(mutex_);
     hurries_ = true;
-    changed_.notify_all();
-    if (!changed_.wait_for(lock, 2s, [this] { return is_failing_ || (waiting_.empty() && !is_posting_); }))
+    if (!waiting_.empty()) client_.post([this] { post_if_due(); });
+    if (!changed_.wait_for(lock, 2s, [this] { return is_failing_ || (waiting_.empty() && !posting_); }))
         is_failing_ = true, trouble_.why = "the collector does not respond";
     hurries_ = false;
 }
@@ -118,39 +88,82 @@ exporter::trouble exporter::take_trouble() {
     return std::exchange(trouble_, {});
 }
 
-void exporter::run() {
+void exporter::post_if_due() {
     std::unique_lock lock(mutex_);
-    for (auto pause = 500ms;;) {
-        changed_.wait(lock, [this] { return stops_ || !waiting_.empty(); });
-        changed_.wait_for(lock, pause, [this] { return stops_ || (!is_failing_ && (hurries_ || waiting_.size() > 1)); });
-        if (stops_) return;
-        parcel next = std::move(waiting_.front());
-        waiting_.pop_front();
-        is_posting_ = true;
-        lock.unlock();
-        const refusal said = post(next.spans);
-        lock.lock();
-        is_posting_ = false;
-        if (!std::exchange(is_failing_, !said.why.empty()) && is_failing_) trouble_.why = said.why;
-        if (is_failing_) said.may_pass ? waiting_.push_front(std::move(next)) : void(trouble_.dropped += next.count);
-        pause = is_failing_ ? std::min(2 * pause, 16'000ms) : 500ms;
-        changed_.notify_all();
+    if (posting_ || waiting_.empty()) return;
+    const bool is_urgent = !is_failing_ && (hurries_ || waiting_.size() > 1);
+    if (!is_urgent && http_client::clock::now() < next_post_) return;
+    const parcel& next = posting_.emplace(std::move(waiting_.front()));
+    waiting_.pop_front();
+    lock.unlock();
+    try {
+        prepare_request(next.spans);
+        client_.start(*this);
+    } catch (const std::exception& error) {
+        response = {};
+        response.error = error.what();
+        on_done();
     }
 }
 
+void exporter::prepare_request(const std::string& spans) {
+    const auto adopt = [this](const config& candidate) {
+        std::vector<std::string> already_logged;
+        where_ = candidate.where(already_logged);
+    };
+    const auto warn = [this](std::string_view text) {
+        const std::lock_guard lock(mutex_);
+        trouble_.why = text;
+    };
+    secrets_.refresh(settings_, adopt, warn);
+    body_ = request_of(where_, spans);
+    request.url = where_.url;
+    request.body = body_;
+    request.headers.clear();
+    request.headers.text("Content-Type", "application/x-protobuf");
+    for (const auto& [name, value] : where_.headers)
+        if (!name.empty() && !value.empty()) request.headers.raw_bytes(name, value);
+}
+
+void exporter::on_done() {
+    std::unique_lock lock(mutex_);
+    parcel posted = std::exchange(posting_, std::nullopt).value();
+    if (response.is_success())
+        note_success(posted.count);
+    else
+        note_failure(std::move(posted));
+    changed_.notify_all();
+    lock.unlock();
+    post_if_due();
+}
+
+// "OTLP Specification", "Partial Success": rejected spans must not be sent again.
+void exporter::note_success(std::int64_t span_count) {
+    is_failing_ = false;
+    backoff_ = export_interval;
+    next_post_ = http_client::clock::now() + export_interval;
+    const partial_success result = read_partial_success(response.body);
+    const std::int64_t rejected = std::min(result.rejected_spans, span_count);
+    trouble_.dropped += rejected;
+    if (rejected > 0 && !is_rejecting_)
+        trouble_.why =
+            sdk::join("the collector rejected ", rejected, " of ", span_count, result.message.empty() ? "" : ": ", result.message);
+    is_rejecting_ = rejected > 0;
+}
+
 // "OTLP Specification", "Retryable Response Codes".
-exporter::refusal exporter::post(const std::string& spans) {
-    refresh_secrets();
-    const std::string body = request_of(where_, spans);
-    curl_easy_setopt(client_.get(), CURLOPT_POSTFIELDSIZE, static_cast<long>(body.size()));
-    curl_easy_setopt(client_.get(), CURLOPT_POSTFIELDS, body.data());
-    if (const CURLcode failed = curl_easy_perform(client_.get())) return {curl_easy_strerror(failed), true};
-    long code = 0;
-    curl_easy_getinfo(client_.get(), CURLINFO_RESPONSE_CODE, &code);
-    const bool awaits_rotation = (code == 401 || code == 403) && !where_.secret_paths.empty();
-    return code / 100 == 2 ? refusal{}
-                           : refusal{sdk::join("the collector responded with HTTP status ", code),
-                                     awaits_rotation || code == 429 || (code >= 502 && code <= 504)};
+void exporter::note_failure(parcel failed) {
+    const int status = response.status;
+    if (!std::exchange(is_failing_, true))
+        trouble_.why = status == 0 ? response.error : sdk::join("the collector responded with HTTP status ", status);
+    const bool awaits_rotation = (status == 401 || status == 403) && !where_.secret_paths.empty();
+    const bool is_unavailable = status == 0 || status == 429 || (status >= 502 && status <= 504);
+    if (awaits_rotation || is_unavailable)
+        waiting_.push_front(std::move(failed));
+    else
+        trouble_.dropped += failed.count;
+    backoff_ = std::min(2 * backoff_, max_backoff);
+    next_post_ = http_client::clock::now() + std::max<std::chrono::milliseconds>(backoff_, response.retry_after);
 }
 
 }  // namespace mqb::otel

@@ -3,27 +3,28 @@
 #pragma once
 
 #include "config.hpp"
+#include "http_client/client.hpp"
 #include "net/secret_watch.hpp"
 
-#include <curl/curl.h>
 #include <protozero/pbf_writer.hpp>
 
-#include <atomic>
 #include <condition_variable>
 #include <deque>
-#include <thread>
 
 namespace mqb::otel {
 
 // A KeyValue of common.proto.
 void add_attribute(protozero::pbf_writer& to, protozero::pbf_tag_type field, std::string_view key, std::string_view text);
 
-// Threads: [any].
-class exporter {
+// One request is in flight at most, and `posting_` holds its spans. The next starts at `next_post_`, or earlier if the collector is
+// healthy and a full parcel or a flush is waiting.
+//
+// Threads: the public functions from any; the private ones on the client's.
+class exporter final : private http_client::transfer {
 public:
     static std::shared_ptr<exporter> of(const destination& where, const config& settings);
     exporter(destination where, config settings);
-    ~exporter();
+    ~exporter() override;
 
     // spans: so many fields `spans` of a ScopeSpans.
     void add(const std::string& spans, std::int64_t count);
@@ -42,27 +43,27 @@ private:
         std::string spans;
         std::int64_t count = 0;
     };
-    struct refusal {
-        std::string why;  // empty: it was taken
-        bool may_pass = false;
-    };
-    void run();
-    void set_target();
-    void refresh_secrets();
-    refusal post(const std::string& spans);
+    http_client::client_options client_options();
+    void post_if_due();
+    void prepare_request(const std::string& spans);
+    void on_done() override;
+    // These two need the lock.
+    void note_success(std::int64_t span_count);
+    void note_failure(parcel failed);
 
     destination where_;
     config settings_;
     net::secret_watch secrets_;
-    std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers_{nullptr, curl_slist_free_all};
-    std::unique_ptr<CURL, void (*)(CURL*)> client_{nullptr, curl_easy_cleanup};
-    std::mutex mutex_;
+    std::string body_;
+    std::mutex mutex_;  // guards the rest
     std::condition_variable changed_;
     std::deque<parcel> waiting_;
+    std::optional<parcel> posting_;
     trouble trouble_;
-    bool is_posting_ = false, is_failing_ = false, hurries_ = false;
-    std::atomic<bool> stops_ = false;
-    std::thread thread_;
+    http_client::clock::time_point next_post_;
+    std::chrono::milliseconds backoff_;
+    bool is_failing_ = false, is_rejecting_ = false, hurries_ = false;
+    http_client::client client_;
 };
 
 }  // namespace mqb::otel

@@ -34,6 +34,13 @@ bool read_parent(std::string_view text, span& into) {
            into.parent != decltype(into.parent){};
 }
 
+// A number from 0 to below 1 that all spans of a trace share. The last seven bytes of a trace id are its random part.
+double position_of(const std::array<char, 16>& trace) {
+    double position = 0;
+    for (const char byte : std::span(trace).subspan(9, 6)) position = 256 * position + static_cast<unsigned char>(byte);
+    return position / 0x1p48;
+}
+
 // A collector refuses a whole request for one text that is no UTF-8.
 void add_text(protozero::pbf_writer& to, protozero::pbf_tag_type field, std::string_view text) {
     if (text = text.substr(0, 512); sdk::is_utf8(text)) to.add_string(field, text.data(), text.size());
@@ -42,8 +49,14 @@ void add_text(protozero::pbf_writer& to, protozero::pbf_tag_type field, std::str
 }  // namespace
 
 tracer::tracer(const sdk::context& made, const config& with)
-    : host_(made.host()), is_input_(made.side() == MQB_SIDE_CONSUMER), route_(made.route()), path_(made.path()), ratio_(with.ratio()) {
-    if (const destination where = with.where(); !where.url.empty()) to_ = exporter::of(where, with);
+    : host_(made.host()), is_input_(made.side() == MQB_SIDE_CONSUMER), route_(made.route()), path_(made.path()) {
+    std::vector<std::string> warnings;
+    const destination where = with.where(warnings);
+    if (!where.url.empty()) {
+        sampler_ = with.sampling(warnings);
+        to_ = exporter::of(where, with);
+    }
+    for (const std::string& warning : warnings) host_.warning("otel: ", warning);
 }
 
 tracer::~tracer() {
@@ -60,8 +73,8 @@ void tracer::begin(span& made, mqb_message& of) {
     if (!has_parent) {
         made.trace = std::bit_cast<decltype(made.trace)>(std::array{random_() | 1, random_()});
         made.parent = {};
-        made.is_open = std::bernoulli_distribution(ratio_)(random_);
     }
+    if (!has_parent || !sampler_.follows_parent) made.is_open = position_of(made.trace) < sampler_.ratio;
     made.id = std::bit_cast<decltype(made.id)>(random_() | 1);
     made.began_ns = host_.wall();
     made.metadata.clear();

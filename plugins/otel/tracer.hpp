@@ -36,7 +36,7 @@ private:
     const sdk::host_ref host_;
     const bool is_input_;
     const std::string route_, path_, name_ = (is_input_ ? "process " : "send ") + route_;
-    const double ratio_;
+    sampler sampler_;
     std::shared_ptr<exporter> to_;
     std::mt19937_64 random_{std::uint64_t{std::random_device{}()} << 32 | std::random_device{}()};
     std::string ended_;

@@ -117,6 +117,9 @@ mqb_add_fuzz(associations LIBS mqb::sdk SOURCES associations.cpp ../../plugins/a
 mqb_add_fuzz(connection_string SOURCES connection_string.cpp ../../plugins/amqp1/azure/connection_string.cpp LIBS mqb::sdk)
 mqb_add_fuzz(qmb_header RUNS 20000 LIBS mqb::sdk SOURCES qmb_header.cpp ../../plugins/association/qmb/import/association_file.cpp
     ../../plugins/association/qmb/import/c_header.cpp ../../plugins/association/qmb/import/header_numbers.cpp)
+if(TARGET plugin_otel)
+    mqb_add_fuzz(otlp_response RUNS 20000 SOURCES otlp_response.cpp ../../plugins/otel/partial_success.cpp)
+endif()
 mqb_add_fuzz(cron RUNS 20000 SOURCES cron.cpp ../../plugins/timer/cron.cpp)
 mqb_add_fuzz(dates SOURCES dates.cpp LIBS mqb::core)
 mqb_add_fuzz(aws_profile SOURCES aws_profile.cpp ../../sdk/lib/aws/profile.cpp)
