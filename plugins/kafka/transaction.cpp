@@ -12,6 +12,22 @@ constexpr std::hash<std::string_view> hash;
 
 std::uint64_t fingerprint(std::string_view message_id, std::string_view topic) noexcept { return hash(message_id) * 31 + hash(topic); }
 
+// librdkafka refuses timeouts above that of the transaction, whose end would cut them short in any case. Returns their names.
+std::vector<std::string> shorten_timeouts(properties& options, std::int64_t transaction_timeout_ms) {
+    const std::string_view configured = value_of(options, "transaction.timeout.ms").value_or("");
+    const std::int64_t limit = broker::number_in<std::int64_t>(configured).value_or(transaction_timeout_ms);
+    std::vector<std::string> shortened;
+    for (auto& option : options) {
+        const std::string& name = option[0];
+        const bool is_limited =
+            name.ends_with("delivery.timeout.ms") || name.ends_with("message.timeout.ms") || name == "socket.timeout.ms";
+        if (!is_limited || broker::number_in<std::int64_t>(option[1]).value_or(0) <= limit) continue;
+        option[1] = std::to_string(limit);
+        shortened.push_back(name);
+    }
+    return shortened;
+}
+
 }  // namespace
 
 std::shared_ptr<transaction> transaction::of_route(std::uint64_t route) {
@@ -49,6 +65,13 @@ void transaction::open(sdk::host_ref host, const config& input, const std::strin
     require_cluster(cluster);
     producer_settings_ = outermost_ ? outermost_->settings : input;
     broker::reread_secrets(producer_settings_);
+    const std::string owner = outermost_ ? outermost_->path : "input";
+    const std::vector<std::string> shortened = shorten_timeouts(producer_settings_.producer_options, timeout);
+    if (!std::exchange(has_reported_timeouts_, true)) {
+        for (const std::string& name : shortened)
+            host.warning("producer_options of ", owner, ": ", name,
+                         " is shortened to the transaction's timeout; to wait longer, raise transaction_timeout_ms on the input");
+    }
     const properties ours{{"transactional.id", id},
                           {"transaction.timeout.ms", std::to_string(timeout)},
                           {"socket.timeout.ms", std::to_string(std::min<std::int64_t>(timeout, 20'000))},
@@ -59,7 +82,12 @@ void transaction::open(sdk::host_ref host, const config& input, const std::strin
                           {"queue.buffering.max.kbytes", std::to_string(std::max(16 << 10, largest_limit_ >> 9))},
                           {"batch.size", std::to_string(smallest_limit_)},
                           {"message.max.bytes", std::to_string(std::min(largest_limit_, 1'000'000'000))}};
-    producer_.emplace(host, producer_settings_, RD_KAFKA_PRODUCER, ours, bell).assume_reached();
+    try {
+        producer_.emplace(host, producer_settings_, RD_KAFKA_PRODUCER, ours, bell).assume_reached();
+    } catch (const sdk::failure& error) {
+        throw sdk::failure(error.answer,
+                           sdk::join("exactly_once: cannot create a producer with the options of ", owner, ": ", error.what()));
+    }
 }
 
 void transaction::close() noexcept {

@@ -76,7 +76,7 @@ private:
     std::string cluster_;
     int smallest_limit_ = 1'000'000, largest_limit_ = 1'000'000;
     std::map<std::string, topic_handle, std::less<>> topics_;
-    bool has_input_ = false, is_open_ = false;
+    bool has_input_ = false, is_open_ = false, has_reported_timeouts_ = false;
     std::optional<sdk::failure> failure_;
     std::uint64_t unconfirmed_ = 0;
     // The broker refuses a whole batch for one record, which aborts the transaction. When the records of that batch are redelivered they

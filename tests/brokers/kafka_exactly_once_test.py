@@ -168,6 +168,18 @@ class Transactions(Case):
         self.assert_committed(42, {out: numbers(40), dead: ["without a key", "x" * 20000]})
         self.assertGreater(self.counts(running)["transactions_aborted"], 0)
 
+    def test_W22_timeouts_above_that_of_the_transaction_are_shortened_and_named(self):
+        self.topic()
+        out = self.topic(".out")
+        self.produce(numbers(3))
+        names = ["delivery.timeout.ms", "socket.timeout.ms"]
+        running = self.drain(self.source(), self.target(out, producer_options=[[name, "120000"] for name in names]), **ONCE)
+        self.assert_committed(3, {out: numbers(3)})
+        for name in names:
+            self.assertRegex(running.text, f"producer_options of output.*{name} is shortened")
+        running = self.drain(self.source(), self.target(out, producer_options=[["enable.idempotence", "false"]]), code=1, **ONCE)
+        self.assertRegex(running.text, "options of output.*enable.idempotence")
+
     def test_a_fenced_producer_aborts_and_resumes(self):
         self.topic()
         out = self.topic(".out")
