@@ -30,7 +30,7 @@ int run_zlib(int (*step)(z_stream*, int), int flush, z_stream& stream, std::stri
     stream.next_out = reinterpret_cast<Bytef*>(output.data() + start);
     stream.avail_out = static_cast<uInt>(room);
     const int result = step(&stream, flush);
-    output.resize(output.size() - stream.avail_out);
+    output.erase(output.size() - stream.avail_out);
     return result;
 }
 
