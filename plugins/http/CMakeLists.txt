@@ -7,12 +7,12 @@ mqb_plugin_needs(http nghttp2_FOUND "nghttp2 (Debian: libnghttp2-dev)")
 find_package(boost_url ${Boost_VERSION} CONFIG QUIET)
 mqb_plugin_needs(http boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.81-dev)")
 mqb_add_room(sdk/lib/net)
-mqb_add_room(sdk/lib/http_client)
+mqb_add_room(sdk/lib/http_sink)
 
-mqb_add_plugin(http LIBS mqb::net mqb::http_client mqb::codec PkgConfig::nghttp2 Boost::json SOURCES
+mqb_add_plugin(http LIBS mqb::net mqb::http_sink mqb::codec PkgConfig::nghttp2 Boost::json SOURCES
     body_digest.cpp config.cpp content_coding.cpp header_reader.cpp item_splitter.cpp mapping.cpp plugin.cpp
-    client/event_position.cpp client/publisher.cpp client/request_builder.cpp client/response_relay.cpp client/session.cpp
-    client/circuit_breaker.cpp client/url_source.cpp
+    client/event_position.cpp client/publisher.cpp client/request_builder.cpp client/response_relay.cpp
+    client/url_source.cpp
     server/access.cpp server/exchange.cpp server/http1_connection.cpp server/http2_connection.cpp server/listener.cpp server/reply.cpp
     server/request_source.cpp server/service.cpp server/signature.cpp server/streamed_request.cpp server/whole_request.cpp)
 target_include_directories(plugin_http PRIVATE .)

@@ -2,8 +2,7 @@
 #pragma once
 
 #include "client/url_warnings.hpp"
-#include "codec/compression.hpp"
-#include "http_client/oauth2.hpp"
+#include "http_sink/settings.hpp"
 #include "net/listen_address.hpp"
 #include "net/path_pattern.hpp"
 #include "net/settings.hpp"
@@ -52,15 +51,13 @@ struct hmac_settings {
     }
 };
 
-struct config : net::settings {
+struct config : http_sink::settings {
     sdk::name_field url;
     std::optional<std::string> path, method;
     std::map<std::string, sdk::name_field> custom_headers;
     std::string message_id_header;
     std::vector<std::string> keep_names;
-    std::uint32_t request_timeout_ms = 0;
     bool pass_through_status = false, compression_enabled = false;
-    std::uint64_t compression_threshold_bytes = 0;
 
     input_mode mode = input_mode::listen;
     protocols server_protocol = protocols::both;
@@ -71,18 +68,12 @@ struct config : net::settings {
     std::uint32_t header_read_timeout_ms = 0, idle_timeout_ms = 0, interval_ms = 0;
     std::uint64_t max_body_bytes = 0;
 
-    std::optional<http_client::oauth2_settings> oauth2;
-    std::optional<std::string> proxy, no_proxy;
-    std::uint32_t connect_timeout_ms = 0, tcp_keepalive_ms = 0, pool_idle_timeout_ms = 0, batch_concurrency = 0;
-    std::uint64_t max_response_bytes = 0;
-    std::vector<std::uint16_t> retry_statuses, reject_statuses;
+    std::uint32_t batch_concurrency = 0;
     bool forward_method = false;
     std::optional<bool> forward_credentials;
-    codec::compression compression = codec::compression::none;
     batch_format batch = batch_format::none;
     bool metadata_headers = false, allow_metadata_override = false, ignore_response = false, shared = false;
     sdk::child_field stream_response_to;
-    sdk::json_value secret_files = {};  // for net::secret_watch
 
     static constexpr std::string_view listener_only =
         R"([{"with":{"mode":"poll"},"text":"has no effect with mode: poll"},{"with":{"mode":"sse"},"text":"has no effect with mode: sse"}])";
@@ -228,31 +219,8 @@ struct config : net::settings {
         using sdk::option;
         const auto client_option = [](std::string_view name, auto member) { return option(name, member).warns(client_only); };
         return sdk::options(
-            client_option("oauth2", &config::oauth2).doc("Gets a bearer token by the OAuth 2.0 client credentials grant."),
-            client_option("proxy", &config::proxy)
-                .secret()
-                .doc("The URL of an HTTP or SOCKS proxy. The default comes from `http_proxy` and `https_proxy`; an empty string disables "
-                     "that."),
-            client_option("no_proxy", &config::no_proxy).doc("Hosts that are reached without the proxy, separated by commas."),
-            client_option("connect_timeout_ms", &config::connect_timeout_ms)
-                .by_default(4000)
-                .at_least(1)
-                .doc("The time limit for connecting, including TLS."),
-            client_option("tcp_keepalive_ms", &config::tcp_keepalive_ms)
-                .by_default(60000)
-                .doc("The idle time before TCP keepalive probes. 0 disables them."),
-            client_option("pool_idle_timeout_ms", &config::pool_idle_timeout_ms)
-                .by_default(90000)
-                .doc("A connection that has been idle for longer is not reused."),
-            client_option("max_response_bytes", &config::max_response_bytes)
-                .by_default("64 MiB")
-                .size()
-                .at_least(1)
-                .doc("The limit for a decompressed response body, or for one item of a stream."),
-            client_option("retry_statuses", &config::retry_statuses)
-                .at_least(300)
-                .at_most(499)
-                .doc("Statuses that are retried in addition to 408, 429 and 5xx."));
+                   client_option("oauth2", &config::oauth2).doc("Gets a bearer token by the OAuth 2.0 client credentials grant.")) +
+               transport_options(client_option);
     }
 
     static constexpr auto output_options() {
@@ -279,6 +247,9 @@ struct config : net::settings {
                 .value("zstd", codec::compression::zstd)
                 .value("lz4", codec::compression::lz4)
                 .doc("The compression of request bodies."),
+            output_option("expect_continue", &config::expect_continue)
+                .by_default(false)
+                .doc("Sends `Expect: 100-continue`, and waits up to a second for the server's consent before it sends the body."),
             output_option("metadata_headers", &config::metadata_headers)
                 .by_default(true)
                 .doc("Sends a message's metadata as request headers."),
@@ -319,12 +290,14 @@ struct config : net::settings {
     // For the bodies that a listener is receiving, has queued or is sending.
     std::uint64_t memory_budget() const noexcept { return std::max<std::uint64_t>(max_body_bytes, 64 << 20); }
     bool returns_responses() const noexcept { return batch == batch_format::none && !ignore_response; }
-    bool is_retryable(int status) const noexcept;
-    std::chrono::milliseconds request_timeout() const noexcept { return std::chrono::milliseconds(request_timeout_ms); }
+    http_sink::server server() const;
 
 private:
     void check_listener() const;
     void check_client() const;
 };
+
+// The URL of an endpoint without a template, with the option `path`.
+std::string configured_url(const config& with);
 
 }  // namespace mqb::http

@@ -1,6 +1,7 @@
 #include "credentials.hpp"
 
 #include "endpoints.hpp"
+#include "http_client/status.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
@@ -34,8 +35,9 @@ std::string require_token_file(const std::string& path) {
 }
 
 sdk::failure refusal(std::string_view source, int status, std::string_view detail = {}) {
-    const bool is_transient = status >= 500 || status == 429 || detail.starts_with("Throttling") || detail.starts_with("ExpiredToken") ||
-                              detail.starts_with("IDPCommunication") || detail.starts_with("InvalidIdentityToken");
+    const bool is_transient = http_client::is_retryable_status(status) || detail.starts_with("Throttling") ||
+                              detail.starts_with("ExpiredToken") || detail.starts_with("IDPCommunication") ||
+                              detail.starts_with("InvalidIdentityToken");
     return {is_transient ? sdk::status::disconnected : sdk::status::bad_config,
             sdk::join("cannot get credentials: ", source, " responded with status ", status, detail.empty() ? "" : ": ",
                       detail.substr(0, 300))};

@@ -1,5 +1,6 @@
 #include "service.hpp"
 
+#include "http_client/status.hpp"
 #include "profile.hpp"
 
 #include <thread>
@@ -71,9 +72,8 @@ bool is_throttling(std::string_view code) {
 sdk::status class_of_error(int http_status, std::string_view code) {
     if (http_status < 200) return sdk::status::disconnected;  // the connection ended inside the head of the response
     // MinIO responds with 499 to the requests that it cancels when it shuts down.
-    const bool is_server_error = http_status >= 499 && http_status != 501;
-    if (is_transient_code(code) || is_server_error || http_status == 429 || http_status == 408 || http_status == 307)
-        return sdk::status::retry;
+    const bool is_retryable = http_status == 499 || (http_client::is_retryable_status(http_status) && http_status != 501);
+    if (is_transient_code(code) || is_retryable || http_status == 307) return sdk::status::retry;
     if (http_status == 413 || (http_status == 400 && is_about_message(code))) return sdk::status::rejected;
     return sdk::status::bad_config;
 }

@@ -21,8 +21,8 @@ Bytef* bytes_of(const char* text) noexcept { return reinterpret_cast<Bytef*>(con
 
 class gzip_compressor final : public compressor {
 public:
-    gzip_compressor() : piece_(std::make_unique_for_overwrite<char[]>(piece_size)) {
-        constexpr int level = 6, usual_memory = 8;
+    explicit gzip_compressor(int level) : piece_(std::make_unique_for_overwrite<char[]>(piece_size)) {
+        constexpr int usual_memory = 8;
         if (::deflateInit2(&stream_, level, Z_DEFLATED, window_bits + as_gzip, usual_memory, Z_DEFAULT_STRATEGY) != Z_OK)
             throw std::bad_alloc();
     }
@@ -98,7 +98,7 @@ private:
 
 }  // namespace
 
-std::unique_ptr<compressor> make_gzip_compressor() { return std::make_unique<gzip_compressor>(); }
+std::unique_ptr<compressor> make_gzip_compressor(int level) { return std::make_unique<gzip_compressor>(level); }
 std::unique_ptr<decompressor> make_gzip_decompressor() { return std::make_unique<gzip_decompressor>(); }
 
 }  // namespace mqb::codec

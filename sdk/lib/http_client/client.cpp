@@ -108,6 +108,7 @@ void client::start_with_curl(transfer& one, bool opens_plain_connection) {
     one.opens_plain_connection_ = opens_plain_connection;
     follow_certificates();
     one.handle_generation_ = generation_;
+    one.avoids_http2_ = clock::now() < avoids_http2_until_;
     one.begin(take_handle());
     if (curl_multi_add_handle(multi_, one.handle_) != CURLM_OK) one.deadline_ = {};
 }
@@ -237,8 +238,19 @@ void client::expire(clock::time_point now) {
         finish(**late, CURLE_OPERATION_TIMEDOUT);
 }
 
+// libcurl drops an early response if the server resets the HTTP/2 stream directly after it. Over HTTP/1.1, the caller's next attempt
+// gets the status. If that attempt fails too, the server may speak only HTTP/2.
+void client::choose_version(const transfer& ended, CURLcode result) {
+    const int status = ended.response.status;
+    if (status == 0 && (result == CURLE_HTTP2_STREAM || result == CURLE_HTTP2))
+        avoids_http2_until_ = clock::now() + std::chrono::minutes(5);
+    else if (ended.avoids_http2_ && (status == 0 || status == 426 || status == 505))
+        avoids_http2_until_ = {};
+}
+
 void client::finish(transfer& one, CURLcode result) {
     one.end(result);
+    choose_version(one, result);
     // libcurl is more lenient than Beast, so it may accept this server's responses.
     const bool was_interrupted = one.connection_ != nullptr && one.response.failure == fault::interrupted;
     if (was_interrupted && one.connection_->has_unparsed_head()) uses_plain_connections_ = false;

@@ -44,6 +44,8 @@ public:
     // Calls on_done before it returns. Does nothing if the transfer is not running.
     void cancel(transfer& one);
     void resume(transfer& one);
+    // Brings the next on_tick forward to this time.
+    void tick_at(clock::time_point time) noexcept { next_tick_ = std::min(next_tick_, time); }
     // Replaces these options for later requests. It cannot add or remove a proxy.
     void set_secrets(std::optional<std::string> key_password, std::optional<std::string> proxy);
 
@@ -54,6 +56,7 @@ private:
     void finish_ended();
     void expire(clock::time_point now);
     void finish(transfer& one, CURLcode result);
+    void choose_version(const transfer& ended, CURLcode result);
     void start_with_curl(transfer& one, bool opens_plain_connection);
     bool continue_on_plain_connection(transfer& one);
     void advance_plain_connection(int socket);
@@ -77,7 +80,7 @@ private:
     std::vector<std::unique_ptr<plain_connection>> plain_connections_;
     std::vector<pollfd> watched_;  // the doorbell, then libcurl's sockets
     std::vector<pollfd> polled_;   // those, then the plain connections
-    clock::time_point curl_deadline_ = clock::time_point::max(), next_tick_;
+    clock::time_point curl_deadline_ = clock::time_point::max(), next_tick_, avoids_http2_until_;
     bool is_stopping_ = false;
     std::mutex mutex_;
     std::vector<std::function<void()>> posted_;

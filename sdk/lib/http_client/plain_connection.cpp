@@ -74,7 +74,8 @@ private:
 // libcurl would rewrite or interpret a URL with credentials, a fragment, dot segments or characters that need encoding.
 std::string_view plain_connection::authority_if_suitable(const request& candidate) noexcept {
     std::string_view url = candidate.url;
-    if (candidate.keeps_headers || candidate.is_stream || candidate.only_connects || !url.starts_with(plain_scheme)) return {};
+    const bool needs_curl = candidate.keeps_headers || candidate.is_stream || candidate.only_connects || candidate.expects_continue;
+    if (needs_curl || !url.starts_with(plain_scheme)) return {};
     url.remove_prefix(plain_scheme.size());
     const std::string_view authority = url.substr(0, url.find_first_of("/?"));
     const bool is_literal = std::ranges::all_of(url, [](char c) { return c > ' ' && c < '\x7F' && c != '#'; }) &&

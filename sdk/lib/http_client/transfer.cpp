@@ -35,7 +35,10 @@ void transfer::reset() noexcept {
 
 // A handle is reused, so every option that can differ between requests is set here.
 void transfer::begin(CURL* handle) {
-    header_lines_.assign("Expect:\0", 8);  // removes a header that libcurl would add
+    const bool is_head = request.method == "HEAD", has_body = !is_head && request.method != "GET";
+    const bool expects_continue = request.expects_continue && has_body && !request.body.empty();
+    header_lines_ = expects_continue ? "Expect: 100-continue" : "Expect:";  // without a value, it removes a header that libcurl would add
+    header_lines_ += '\0';
     for (const sdk::metadata_entry header : request.headers.view())
         header_lines_.append(header.key()).append(header.value().empty() ? ";" : ": ").append(header.value()).push_back('\0');
     header_list_.clear();
@@ -44,7 +47,6 @@ void transfer::begin(CURL* handle) {
     for (std::size_t i = 1; i < header_list_.size(); ++i) header_list_[i - 1].next = &header_list_[i];
 
     handle_ = handle;
-    const bool is_head = request.method == "HEAD", has_body = !is_head && request.method != "GET";
     curl_easy_setopt(handle, CURLOPT_URL, request.url.c_str());
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, header_list_.data());
     curl_easy_setopt(handle, CURLOPT_HTTPGET, 1L);
@@ -54,8 +56,11 @@ void transfer::begin(CURL* handle) {
         curl_easy_setopt(handle, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
         curl_easy_setopt(handle, CURLOPT_POSTFIELDS, request.body.empty() ? "" : request.body.data());
     }
+    // After status 417, libcurl would repeat the request like a redirect, with the same header.
+    curl_easy_setopt(handle, CURLOPT_MAXREDIRS, expects_continue ? 0L : -1L);
     // A paused HTTP/2 or compressed transfer would keep buffering inside libcurl.
-    curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, long{request.is_stream ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS});
+    curl_easy_setopt(handle, CURLOPT_HTTP_VERSION,
+                     long{request.is_stream || avoids_http2_ ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS});
     curl_easy_setopt(handle, CURLOPT_ACCEPT_ENCODING, request.is_stream ? nullptr : "gzip");
     curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, request.only_connects || opens_plain_connection_ ? 1L : 0L);
     curl_easy_setopt(handle, CURLOPT_PRIVATE, this);

@@ -26,6 +26,7 @@ struct request {
     bool is_stream = false;                       // the response may be paused, so it gets its own connection and no compression
     bool keeps_headers = true;                    // of the response
     bool only_connects = false;                   // nothing is sent
+    bool expects_continue = false;                // the body waits for status 100
 };
 
 enum class fault {
@@ -97,6 +98,7 @@ private:
     std::uint64_t received_ = 0;
     std::size_t position_ = 0;  // among the client's running transfers
     bool is_paused_ = false;
+    bool avoids_http2_ = false;
     bool was_sent_earlier_ = false;  // on a connection that the server then closed
 };
 

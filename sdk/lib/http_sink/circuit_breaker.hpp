@@ -6,7 +6,7 @@
 #include <chrono>
 #include <map>
 
-namespace mqb::http {
+namespace mqb::http_sink {
 
 // States:
 //   working  `window_` requests may be in flight. Each success widens the window, up to the configured concurrency.
@@ -50,4 +50,4 @@ private:
     std::map<sdk::message_id, std::uint64_t> suspects_;  // with `last_started_` at the time of their failure
 };
 
-}  // namespace mqb::http
+}  // namespace mqb::http_sink

@@ -1,8 +1,8 @@
-#include "client/circuit_breaker.hpp"
+#include "http_sink/circuit_breaker.hpp"
 
 #include <algorithm>
 
-namespace mqb::http {
+namespace mqb::http_sink {
 
 circuit_breaker::clock::duration circuit_breaker::remaining_backoff() const noexcept {
     return std::max(resume_at_ - clock::now(), clock::duration::zero());
@@ -51,4 +51,4 @@ void circuit_breaker::trip(std::uint64_t request, clock::duration retry_after) {
     resume_at_ = std::max(resume_at_, now + backoff_);
 }
 
-}  // namespace mqb::http
+}  // namespace mqb::http_sink

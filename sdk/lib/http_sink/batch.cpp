@@ -1,0 +1,89 @@
+#include "http_sink/batch.hpp"
+
+#include "http_sink/dispatcher.hpp"
+
+namespace mqb::http_sink {
+
+namespace {
+
+std::string compressed(codec::compressor& compressor, std::string_view text) {
+    struct collector final : codec::sink {  // NOLINT(cppcoreguidelines-virtual-class-destructor): the class is final
+        int take(std::string_view piece) override {
+            bytes += piece;
+            return 0;
+        }
+        std::string bytes;
+    } result;
+    compressor.begin();
+    if (compressor.add(text, true, result) != 0) throw std::runtime_error("the body cannot be compressed");
+    return std::move(result.bytes);
+}
+
+}  // namespace
+
+void batch::take(std::uint32_t count) {
+    if (count == 0) throw std::logic_error("a batch must keep at least one message");
+    if (count >= size()) return;
+    forget_outcomes(count);
+    const std::uint32_t end = messages_.begin + count;
+    dispatcher_->requeue({messages_.send, end, messages_.end});
+    messages_.end = end;
+}
+
+void batch::forget_outcomes(std::uint32_t first) const noexcept {
+    for (; marked_ > first; --marked_) call_.unsent(messages_.begin + marked_ - 1);
+}
+
+void batch::reply(std::uint32_t index, std::string_view payload, const sdk::metadata_block* metadata) const {
+    mqb_message answer;
+    mqb_message_copy(&call_.raw().messages, messages_.begin + index, &answer);
+    answer.payload = sdk::borrowed(payload);
+    if (metadata != nullptr) answer.metadata = metadata->buffer();
+    call_.answer(messages_.begin + index, answer);
+    confirm(index);
+}
+
+bool batch::is_overfull() const noexcept { return body.size() > dispatcher_->client().settings().max_request_bytes; }
+
+bool batch::is_cancelled() const noexcept { return messages_.send->is_cancelled; }
+
+step batch::send(std::string_view method, std::string_view path, std::string_view content_type) {
+    const settings& config = dispatcher_->client().settings();
+    request.method = method;
+    request.url = dispatcher_->client().url_of(path);
+    request.headers.clear();
+    request.body = {};
+    if (method == "GET" || method == "HEAD") return step::send();
+    request.body = body;
+    request.headers.text("content-type", content_type);
+    if (config.compression != codec::compression::none && !body.empty() && body.size() >= config.compression_threshold_bytes) {
+        compressed_body_ = compressed(dispatcher_->compressor(), body);
+        request.body = compressed_body_;
+        request.headers.text("content-encoding", codec::name_of(config.compression));
+    }
+    return step::send();
+}
+
+step batch::evaluate() {
+    using http_client::fault;
+    if (response.failure == fault::not_connected) return step::hold(describe_failure(*this));
+    if (response.status == 0) return step::uncertain(describe_failure(*this));
+    if (std::ranges::count(dispatcher_->client().settings().reject_statuses, response.status) != 0) return step::by_status();
+    if (!response.is_success()) return decode_error();
+    if (response.failure == fault::too_large) return step::split(describe_failure(*this) + "; raise max_response_bytes");
+    if (response.failure != fault::none) return step::uncertain(describe_failure(*this));
+    return decode();
+}
+
+step batch::decode_error() {
+    const int status = response.status;
+    const bool is_own_refusal = status < 500 && (selects_target() || selects_credentials());
+    if (status == 429 || status == 500 || is_own_refusal) return step::by_status();
+    if (dispatcher_->client().settings().is_retryable(status)) return step::hold(describe_failure(*this));
+    if (status == 400 || status == 409 || status == 413 || status == 422) return step::split(describe_failure(*this));
+    return step::hold(describe_failure(*this));
+}
+
+void batch::on_result() { dispatcher_->on_result(*this); }
+
+}  // namespace mqb::http_sink

@@ -1,0 +1,127 @@
+// What a sink implements: the request for consecutive messages, and their outcomes from the response.
+#pragma once
+
+#include "http_sink/session.hpp"
+
+#include <mqb/sdk/send_call.hpp>
+
+namespace mqb::http_sink {
+
+class dispatcher;
+
+// What happens next to a batch. "The rest" are its messages that have no outcome yet.
+struct [[nodiscard]] step {
+    enum class action { send, confirm, reject, throttle, hold, split, uncertain, restart, incomplete, by_status };
+
+    // Sends batch::request as it is. batch::send prepares the usual request.
+    static step send() { return {action::send}; }
+    // The rest are delivered.
+    static step confirm() { return {action::confirm}; }
+    // The rest are dead letters.
+    static step reject(std::string text) { return {action::reject, std::move(text)}; }
+    // The server is busy. The output backs off, and the rest are sent again without counting towards max_deliveries.
+    static step throttle(std::string text) { return {action::throttle, std::move(text)}; }
+    // The same for an outage or a missing table; the output also reports itself disconnected.
+    static step hold(std::string text) { return {action::hold, std::move(text)}; }
+    // Forgets all outcomes and encodes each half as a new batch. A single message is rejected.
+    static step split(std::string text) { return {action::split, std::move(text)}; }
+    // Forgets all outcomes. The messages may have arrived, and are sent again.
+    static step uncertain(std::string text) { return {action::uncertain, std::move(text)}; }
+    // Forgets all outcomes and encodes the messages as a new batch at once.
+    static step restart() { return {action::restart}; }
+    // Decides by response.failure, whatever the status.
+    static step incomplete() { return {action::incomplete}; }
+    // Decides by a status other than 2xx, as the `http` output does.
+    static step by_status() { return {action::by_status}; }
+
+    // Delays a send.
+    step after(std::chrono::milliseconds time) const { return {next, reason, time}; }
+
+    action next;
+    std::string reason = {};
+    std::chrono::milliseconds delay = {};
+};
+
+namespace detail {
+
+struct pending_send;
+
+// Consecutive messages of one send.
+struct slice {
+    std::shared_ptr<pending_send> send;
+    std::uint32_t begin = 0, end = 0;
+};
+
+}  // namespace detail
+
+// It lives from encode() until a step other than send, so a derived class can keep state across several requests.
+// Indexes count from the batch's first message. Threads: that of the session.
+class batch : public authenticated_call {
+public:
+    std::uint32_t size() const noexcept { return messages_.end - messages_.begin; }
+    sdk::message_view message(std::uint32_t index) const noexcept { return call_[messages_.begin + index]; }
+    // Keeps the first `count` messages, at least one. The others lose their outcomes and form the next batch.
+    void take(std::uint32_t count);
+
+    void confirm(std::uint32_t index) const noexcept { call_.done(mark(index)); }
+    void reject(std::uint32_t index, std::string_view reason) const noexcept { call_.refused(mark(index), reason); }
+    // Counts towards max_deliveries. For a fault of the server, set no outcome and return step::throttle or step::hold.
+    void retry(std::uint32_t index, std::string_view reason) const noexcept { call_.again(mark(index), reason); }
+    bool has_outcome(std::uint32_t index) const noexcept { return call_.outcome(messages_.begin + index).result != MQB_UNSENT; }
+
+    bool wants_replies() const noexcept { return wants_replies_; }
+    // Confirms a message with a reply, which by default has the message's metadata. A reply cannot be withdrawn, so check the whole
+    // response first.
+    void reply(std::uint32_t index, std::string_view payload, const sdk::metadata_block* metadata = nullptr) const;
+
+    std::string body;  // empty at first
+    // The body exceeds max_request_bytes.
+    bool is_overfull() const noexcept;
+    // Prepares `request` with `body`, compressed as configured. `path` is as for session::url_of. Afterwards, the caller may add headers,
+    // and must set request.keeps_headers if it needs those of the response.
+    step send(std::string_view method, std::string_view path, std::string_view content_type = "application/json");
+
+protected:
+    // At first, the batch has all remaining messages of a send. An exception fails only the first one: permanently if it is sdk::rejected.
+    virtual step encode() = 0;
+    // For a complete response with status 2xx. An exception here or in decode_error means step::uncertain.
+    virtual step decode() { return step::confirm(); }
+    // For any other status that is not in reject_statuses. By default, 400, 409, 413 and 422 split the batch, 500 is retried, and the
+    // other statuses hold it.
+    virtual step decode_error();
+    // For every result, including a failed connection. By default, it chooses between the functions above.
+    virtual step evaluate();
+
+    // True if the first message chooses the resource or the credentials, so that a refusal may concern only that message.
+    virtual bool selects_target() const noexcept { return false; }
+    virtual bool selects_credentials() const noexcept { return false; }
+
+    // A batch with asynchronous work of its own overrides both, and calls batch::on_result when that work has ended.
+    void on_result() override;
+    virtual void on_cancel() {}
+    bool is_cancelled() const noexcept;
+    const sdk::send_call& whole_send() const noexcept { return call_; }
+
+private:
+    friend class dispatcher;
+
+    // Notes that the message gets an outcome, and returns its index in the send.
+    std::uint32_t mark(std::uint32_t index) const noexcept {
+        marked_ = std::max(marked_, index + 1);
+        return messages_.begin + index;
+    }
+    void forget_outcomes(std::uint32_t first = 0) const noexcept;
+
+    dispatcher* dispatcher_ = nullptr;
+    sdk::send_call call_;
+    detail::slice messages_;
+    std::string compressed_body_;
+    std::list<std::unique_ptr<batch>>::iterator place_;
+    std::optional<http_client::clock::time_point> send_time_;  // of a delayed request
+    std::uint64_t number_ = 0;                                 // for the circuit breaker
+    std::uint32_t request_count_ = 0;
+    mutable std::uint32_t marked_ = 0;  // no message from this index on has an outcome
+    bool wants_replies_ = false;
+};
+
+}  // namespace mqb::http_sink

@@ -1,0 +1,278 @@
+#include "http_sink/dispatcher.hpp"
+
+#include "codec/formats.hpp"
+
+namespace mqb::http_sink {
+
+namespace {
+
+// Messages behind the first one that must be sent again become unsent, so that their effects are repeated in order.
+void unsend_behind_gap(const detail::slice& messages) {
+    detail::pending_send& pending = *messages.send;
+    bool has_gap = false;
+    for (std::uint32_t index = messages.begin; index < messages.end; ++index) {
+        const std::int32_t result = pending.call->outcome(index).result;
+        if (has_gap && result != MQB_UNCERTAIN) pending.call->unsent(index);
+        if (result != MQB_DONE && result != MQB_REFUSED) has_gap = true;
+    }
+    if (has_gap) pending.has_gap = true;
+}
+
+}  // namespace
+
+sdk::promises policy::promises() const noexcept {
+    sdk::promises all;
+    if (responds) all.responds();
+    if (is_idempotent) all.idempotent();
+    if (keeps_order) return all.ordered().ordered_retry();
+    all.concurrent();
+    return concurrency == 1 ? all.ordered() : all.orders_on_request();
+}
+
+std::unique_ptr<detail::send_queue> detail::make_send_queue(const sdk::context& context, session& client, policy rules,
+                                                            batch_factory make_batch) {
+    return std::make_unique<dispatcher>(context, client, rules, std::move(make_batch));
+}
+
+dispatcher::dispatcher(const sdk::context& context, session& client, policy rules, detail::batch_factory make_batch)
+    : host_(context.host()), session_(client), policy_(rules), make_batch_(std::move(make_batch)),
+      breaker_(rules.keeps_order ? 1 : std::max(rules.concurrency, 1U)), has_callers_(context.input_promises(MQB_RETURNS_FAILURES)) {}
+
+sdk::status dispatcher::send(sdk::send_call& call) {
+    if (call.flushes()) return sdk::status::done;
+    auto pending = std::make_shared<detail::pending_send>();
+    pending->id = call.id();
+    pending->earlier_gaps = gaps_;
+    pending->undecided = call.size();
+    pending->call = call.later();
+    session_.post([this, pending] {
+        waiting_.push_back({pending, 0, pending->undecided});
+        start_batches();
+    });
+    return sdk::status::pending;
+}
+
+void dispatcher::cancel(std::uint64_t operation) {
+    session_.cancel_probe(operation);
+    session_.post([this, operation] { cancel_send(operation); });
+}
+
+void dispatcher::tick(http_client::clock::time_point now) {
+    std::vector<batch*> due;
+    for (const std::unique_ptr<batch>& current : running_) {
+        if (!current->send_time_) continue;
+        if (current->send_time_ <= now)
+            due.push_back(current.get());
+        else
+            session_.tick_at(current->send_time_.value());
+    }
+    for (batch* current : due) start_request(*current, {});
+    start_batches();
+}
+
+codec::compressor& dispatcher::compressor() {
+    constexpr int fastest_level = 1;
+    const codec::compression kind = session_.settings().compression;
+    if (!compressor_)
+        compressor_ = kind == codec::compression::gzip ? codec::make_gzip_compressor(fastest_level) : codec::make_compressor(kind);
+    return *compressor_;
+}
+
+// A request that fails at once calls this again, which the flag turns into another iteration of the loop.
+void dispatcher::start_batches() {
+    if (std::exchange(is_starting_, true)) return;
+    const std::unique_ptr<bool, void (*)(bool*)> reset(&is_starting_, [](bool* flag) { *flag = false; });
+    while (!waiting_.empty()) {
+        if (is_behind_gap(*waiting_.front().send))
+            return_blocked();
+        else if (breaker_.admits(running_.size()))
+            start_batch();
+        else
+            break;
+    }
+    if (has_callers_ && breaker_.is_tripped()) release_callers();
+}
+
+bool dispatcher::is_behind_gap(const detail::pending_send& pending) const noexcept {
+    return pending.has_gap || pending.earlier_gaps != gaps_;
+}
+
+void dispatcher::return_blocked() {
+    const detail::slice messages = std::move(waiting_.front());
+    waiting_.pop_front();
+    if (!messages.send->has_gap)
+        messages.send->unsent_reason = breaker_.is_tripped() ? backoff_reason_ : "an earlier message must be sent again first";
+    conclude(messages, {});
+}
+
+// A caller is told when to come back instead of waiting through a long backoff.
+void dispatcher::release_callers() {
+    const auto remaining = breaker_.remaining_backoff();
+    if (remaining <= std::chrono::seconds(1)) return;
+    for (const detail::slice& messages : std::exchange(waiting_, {})) conclude(messages, retry_outcome(backoff_reason_, remaining));
+}
+
+void dispatcher::start_batch() {
+    batch& current = *running_.emplace_back(make_batch_());
+    current.dispatcher_ = this;
+    current.place_ = std::prev(running_.end());
+    current.messages_ = std::move(waiting_.front());
+    waiting_.pop_front();
+    current.call_ = *current.messages_.send->call;
+    current.wants_replies_ = policy_.responds && current.call_.raw().answer != nullptr;
+    current.number_ = breaker_.number_request();
+    current.body.swap(spare_body_);
+    current.body.clear();
+    const settings& config = session_.settings();
+    current.request.timeout = config.request_timeout();
+    current.request.max_response_bytes = config.max_response_bytes;
+    current.request.expects_continue = config.expect_continue;
+    current.request.keeps_headers = false;
+    follow(current, encode(current));
+}
+
+step dispatcher::encode(batch& current) {
+    try {
+        return current.encode();
+    } catch (const std::exception& error) {
+        const auto* const failure = dynamic_cast<const sdk::failure*>(&error);
+        current.take(1);
+        if (failure != nullptr && failure->answer == sdk::status::rejected)
+            current.reject(0, error.what());
+        else
+            current.retry(0, error.what());
+        return step::confirm();
+    }
+}
+
+step dispatcher::evaluate(batch& current) {
+    if (session_.was_refused_with_old_secrets(current)) return step::restart();
+    try {
+        return current.evaluate();
+    } catch (const std::exception& error) { return step::uncertain(error.what()); }
+}
+
+void dispatcher::on_result(batch& current) {
+    follow(current, evaluate(current));
+    start_batches();
+}
+
+// Every step but send ends the batch.
+void dispatcher::follow(batch& current, const step& next) {
+    switch (next.next) {
+        case step::action::send:
+            if (!current.is_cancelled()) return start_request(current, next.delay);
+            [[fallthrough]];
+        case step::action::uncertain:
+            if (!current.is_cancelled()) note_failure(current, false);
+            current.forget_outcomes();
+            conclude(current.messages_, uncertain_outcome(next.reason));
+            break;
+        case step::action::confirm:
+            note_success(current);
+            conclude(current.messages_, {MQB_DONE});
+            break;
+        case step::action::reject:
+            note_success(current);
+            conclude(current.messages_, refused_outcome(next.reason));
+            break;
+        case step::action::split:
+            note_success(current);
+            split(current, next.reason);
+            break;
+        case step::action::restart:
+            current.forget_outcomes();
+            requeue(current.messages_);
+            break;
+        case step::action::throttle: throttle(current, next.reason); break;
+        case step::action::hold: hold(current, next.reason); break;
+        case step::action::incomplete: decide_incomplete(current); break;
+        case step::action::by_status: decide_by_status(current); break;
+    }
+    constexpr std::size_t max_spare_bytes = 16 << 20;
+    if (current.body.capacity() <= max_spare_bytes) spare_body_.swap(current.body);
+    running_.erase(current.place_);
+}
+
+void dispatcher::start_request(batch& current, std::chrono::milliseconds delay) {
+    if (delay.count() > 0) {
+        current.send_time_ = http_client::clock::now() + delay;
+        return session_.tick_at(current.send_time_.value());
+    }
+    current.send_time_.reset();
+    ++current.request_count_;
+    session_.start(current);
+}
+
+// Halving a rejected batch isolates the messages that are at fault.
+void dispatcher::split(const batch& failed, const std::string& reason) {
+    const detail::slice& messages = failed.messages_;
+    failed.forget_outcomes();
+    if (failed.size() == 1) return conclude(messages, refused_outcome(reason));
+    const std::uint32_t middle = messages.begin + failed.size() / 2;
+    requeue({messages.send, middle, messages.end});
+    requeue({messages.send, messages.begin, middle});
+}
+
+void dispatcher::requeue(const detail::slice& messages) {
+    if (messages.send->is_cancelled)
+        conclude(messages, {});
+    else
+        waiting_.push_front(messages);
+}
+
+void dispatcher::cancel_send(std::uint64_t operation) {
+    const auto is_named = [operation](const detail::slice& messages) { return messages.send->id == operation; };
+    std::vector<batch*> affected;
+    for (const std::unique_ptr<batch>& current : running_)
+        if (is_named(current->messages_)) affected.push_back(current.get());
+    const auto queued = std::ranges::find_if(waiting_, is_named);
+    if (affected.empty() && queued == waiting_.end()) return;
+    const std::shared_ptr<detail::pending_send> pending = affected.empty() ? queued->send : affected.front()->messages_.send;
+    pending->is_cancelled = true;
+    withdraw(*pending, {});
+    for (batch* current : affected) {
+        current->on_cancel();
+        if (current->send_time_)
+            follow(*current, step::uncertain("the request was cancelled"));
+        else
+            session_.cancel(*current);
+    }
+    start_batches();
+}
+
+// Concludes the messages of this send that have not been started.
+void dispatcher::withdraw(const detail::pending_send& pending, const outcome& verdict) {
+    const auto is_other = [&](const detail::slice& messages) { return messages.send.get() != &pending; };
+    const auto first = std::stable_partition(waiting_.begin(), waiting_.end(), is_other);
+    const std::vector<detail::slice> withdrawn(first, waiting_.end());
+    waiting_.erase(first, waiting_.end());
+    for (const detail::slice& messages : withdrawn) conclude(messages, verdict);
+}
+
+// The verdict applies to the messages that have no outcome.
+void dispatcher::conclude(const detail::slice& messages, const outcome& verdict) {
+    detail::pending_send& pending = *messages.send;
+    for (std::uint32_t index = messages.begin; index < messages.end; ++index) {
+        mqb_outcome& entry = pending.call->outcome(index);
+        if (entry.result != MQB_UNSENT) continue;
+        entry.result = verdict.result;
+        entry.number = static_cast<std::uint64_t>(verdict.delay.count());
+        if (!verdict.reason.empty()) pending.call->explain(index, verdict.reason);
+    }
+    if (policy_.keeps_order) unsend_behind_gap(messages);
+    pending.undecided -= messages.end - messages.begin;
+    if (pending.undecided == 0) complete(pending);
+}
+
+void dispatcher::complete(detail::pending_send& pending) {
+    if (pending.is_cancelled)
+        pending.call.complete(sdk::status::cancelled);
+    else if (!pending.unsent_reason.empty())
+        pending.call.complete(sdk::status::retry, pending.unsent_reason);
+    else
+        pending.call.complete(sdk::status::done);
+    if (pending.has_gap) ++gaps_;
+}
+
+}  // namespace mqb::http_sink

@@ -1,0 +1,103 @@
+// Divides sends into batches, runs their steps, and completes the sends. It is private to the library.
+#pragma once
+
+#include "codec/compressor.hpp"
+#include "http_sink/circuit_breaker.hpp"
+#include "http_sink/publisher.hpp"
+
+#include <deque>
+
+namespace mqb::http_sink {
+
+struct detail::pending_send {
+    sdk::operation<sdk::send_call> call;
+    std::string unsent_reason;  // if the server as a whole has refused some of the messages
+    std::uint64_t id = 0;
+    std::uint64_t earlier_gaps = 0;  // the dispatcher's count when the send started
+    std::uint32_t undecided = 0;     // messages that are waiting or running
+    bool is_cancelled = false;
+    bool has_gap = false;  // with keeps_order: a message must be sent again
+};
+
+struct outcome {
+    std::int32_t result = MQB_UNSENT;
+    std::string reason = {};
+    std::chrono::nanoseconds delay = {};
+};
+
+inline outcome retry_outcome(std::string reason, std::chrono::nanoseconds delay) { return {MQB_AGAIN, std::move(reason), delay}; }
+inline outcome refused_outcome(std::string reason) { return {MQB_REFUSED, std::move(reason)}; }
+inline outcome uncertain_outcome(std::string reason) { return {MQB_UNCERTAIN, std::move(reason)}; }
+
+// Invariants:
+//   - Each message of an open send is in one slice of `waiting_`, in one batch of `running_`, or concluded.
+//   - A waiting message has no outcome. A send completes when its last message is concluded.
+//   - With keeps_order, at most one batch runs, and `waiting_` is in the order of sending. Nothing is sent behind a gap: neither the rest
+//     of its send, nor a send that started before the completion of that send had returned.
+//
+// Threads: send and cancel hand their work to the session's thread, which owns everything but `gaps_`.
+class dispatcher final : public detail::send_queue {
+public:
+    dispatcher(const sdk::context& context, session& client, policy rules, detail::batch_factory make_batch);
+
+    sdk::status send(sdk::send_call& call) override;
+    void cancel(std::uint64_t operation) override;
+    void tick(http_client::clock::time_point now) override;
+
+    // For batches.
+    const session& client() const noexcept { return session_; }
+    codec::compressor& compressor();
+    void requeue(const detail::slice& messages);
+    void on_result(batch& current);
+
+private:
+    void start_batches();
+    void start_batch();
+    static step encode(batch& current);
+    step evaluate(batch& current);
+    void follow(batch& current, const step& next);
+    void start_request(batch& current, std::chrono::milliseconds delay);
+    void split(const batch& failed, const std::string& reason);
+    bool is_behind_gap(const detail::pending_send& pending) const noexcept;
+    void return_blocked();
+    void release_callers();
+    void cancel_send(std::uint64_t operation);
+    void withdraw(const detail::pending_send& pending, const outcome& verdict);
+    void conclude(const detail::slice& messages, const outcome& verdict);
+    void complete(detail::pending_send& pending);
+
+    // In failures.cpp.
+    void decide_by_status(const batch& failed);
+    void decide_unsent(const batch& failed);
+    void decide_incomplete(const batch& failed);
+    void decide_refused_login(const batch& failed);
+    void decide_refused_own_login(const batch& failed);
+    void decide_denied(const batch& failed);
+    void decide_unavailable(const batch& failed);
+    void decide_rejected(const batch& failed);
+    void throttle(const batch& failed, const std::string& reason);
+    void hold(const batch& failed, const std::string& reason);
+    void return_unsent(const batch& failed, std::string reason);
+    void note_success(const batch& finished);
+    void note_failure(const batch& failed, bool blames_server);
+    void back_off(const batch& failed, std::string reason);
+    void report_disconnected(int status, std::string_view reason);
+    bool is_proxied(const batch& request) const noexcept;
+
+    const sdk::host_ref host_;
+    session& session_;
+    const policy policy_;
+    const detail::batch_factory make_batch_;
+    circuit_breaker breaker_;
+    std::unique_ptr<codec::compressor> compressor_;
+    std::deque<detail::slice> waiting_;
+    std::list<std::unique_ptr<batch>> running_;
+    std::atomic<std::uint64_t> gaps_{0};  // completed sends that had one
+    std::string spare_body_;              // keeps its capacity for the next batch
+    std::string backoff_reason_;
+    std::optional<int> outage_status_;  // with which the output has reported itself disconnected
+    const bool has_callers_;            // a sender waits for each message, and repeats it after a failure
+    bool is_starting_ = false;
+};
+
+}  // namespace mqb::http_sink

@@ -1,0 +1,157 @@
+// The part of the dispatcher that decides whether a failure concerns the messages or the server.
+#include "http_sink/dispatcher.hpp"
+
+namespace mqb::http_sink {
+
+namespace {
+
+outcome retry_outcome_of(const batch& failed) { return retry_outcome(describe_failure(failed), failed.response.retry_after); }
+
+// For a status that holds its message back for as long as the server repeats it.
+std::string describe_with_remedy(const http_client::transfer& failed) {
+    return sdk::join(describe_failure(failed), "; if this status concerns single messages, set `reject_statuses: [", failed.response.status,
+                     "]` to dead-letter them");
+}
+
+sdk::message_id first_id_of(const batch& messages) noexcept {
+    sdk::message_id id;
+    std::ranges::copy(messages.message(0).id(), id.begin());
+    return id;
+}
+
+}  // namespace
+
+void dispatcher::decide_by_status(const batch& failed) {
+    const settings& config = session_.settings();
+    const int status = failed.response.status;
+    if (std::ranges::count(config.reject_statuses, status) != 0) return decide_rejected(failed);
+    if (status == 401 && failed.selects_credentials()) return decide_refused_own_login(failed);
+    if (status == 401 || status == 407) return decide_refused_login(failed);
+    if (config.is_retryable(status)) return decide_unavailable(failed);
+    if (status == 403 || status == 301 || status == 308) return decide_denied(failed);
+    if (status == 417 && config.expect_continue) return hold(failed, describe_failure(failed) + "; remove expect_continue");
+    decide_rejected(failed);
+}
+
+// The backoff does not grow while the server accepts a part of each batch.
+void dispatcher::throttle(const batch& failed, const std::string& reason) {
+    if (failed.response.is_success() && failed.has_outcome(0)) note_success(failed);
+    back_off(failed, reason);
+    return_unsent(failed, reason);
+}
+
+void dispatcher::hold(const batch& failed, const std::string& reason) {
+    back_off(failed, reason);
+    report_disconnected(failed.response.status, reason);
+    return_unsent(failed, reason);
+}
+
+// The host is the same for every message, so the rest of the batch would fail in the same way.
+void dispatcher::decide_unsent(const batch& failed) {
+    if (failed.lacks_token()) return decide_refused_login(failed);
+    withdraw(*failed.messages_.send, retry_outcome_of(failed));
+    conclude(failed.messages_, retry_outcome_of(failed));
+}
+
+void dispatcher::decide_incomplete(const batch& failed) {
+    if (failed.response.failure == http_client::fault::not_connected) return decide_unsent(failed);
+    if (failed.response.failure == http_client::fault::too_large)
+        return conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+    if (failed.response.failure == http_client::fault::interrupted) note_failure(failed, false);
+    conclude(failed.messages_, uncertain_outcome(describe_failure(failed)));
+}
+
+void dispatcher::decide_refused_login(const batch& failed) {
+    const std::string reason = failed.response.status == 401 ? describe_with_remedy(failed) : describe_failure(failed);
+    if (!is_proxied(failed)) {
+        back_off(failed, describe_failure(failed));
+        report_disconnected(failed.response.status, reason);
+    }
+    return_unsent(failed, reason);
+}
+
+// The credentials came from the message, so other messages may succeed. A caller that waits is told that its request was refused.
+void dispatcher::decide_refused_own_login(const batch& failed) {
+    const bool blames_message = has_callers_ || breaker_.is_singled_out(first_id_of(failed));
+    if (blames_message) return conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+    const std::string reason = describe_with_remedy(failed);
+    note_failure(failed, false);
+    report_disconnected(failed.response.status, reason);
+    return_unsent(failed, reason);
+}
+
+// An unsent message does not count towards max_deliveries. A component that waits for the response needs the failure instead.
+void dispatcher::return_unsent(const batch& failed, std::string reason) {
+    if (has_callers_ || failed.wants_replies())
+        return conclude(failed.messages_, retry_outcome(std::move(reason), failed.response.retry_after));
+    failed.messages_.send->unsent_reason = std::move(reason);
+    conclude(failed.messages_, {});
+}
+
+// The server may forbid, or have moved, either everything or only what this message asks for.
+void dispatcher::decide_denied(const batch& failed) {
+    const bool blames_message = is_proxied(failed) || failed.selects_credentials() || breaker_.is_singled_out(first_id_of(failed));
+    if (blames_message) return conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+    const bool has_own_target = failed.selects_target();
+    // A retry waits behind the backlog, whose responses show by then whether the server refuses every target.
+    if (has_own_target && !breaker_.is_tripped() && breaker_.has_failed_before(first_id_of(failed)))
+        return conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+    note_failure(failed, !has_own_target && !has_callers_);
+    const std::string reason = describe_with_remedy(failed);
+    report_disconnected(failed.response.status, reason);
+    conclude(failed.messages_, retry_outcome(reason, failed.response.retry_after));
+}
+
+void dispatcher::decide_unavailable(const batch& failed) {
+    const int status = failed.response.status;
+    const bool names_delay = failed.response.retry_after.count() > 0;
+    const bool suggests_overload = status == 408 || status == 502 || status == 503 || status == 504 || status == 507;
+    const bool is_throttled = is_proxied(failed) ? status == 429 && names_delay : status == 429 || names_delay;
+    if (is_throttled)
+        back_off(failed, describe_failure(failed));
+    else if (suggests_overload)
+        note_failure(failed, false);
+    if (status == 429) return return_unsent(failed, describe_failure(failed));
+    conclude(failed.messages_, retry_outcome_of(failed));
+}
+
+void dispatcher::decide_rejected(const batch& failed) {
+    note_success(failed);
+    const int status = failed.response.status;
+    const bool blames_content = status == 400 || status == 413 || status == 422;
+    if (blames_content) return split(failed, describe_failure(failed));
+    conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+}
+
+void dispatcher::note_success(const batch& finished) {
+    if (finished.request_count_ == 0) return;
+    breaker_.on_success(finished.number_, first_id_of(finished));
+    if (!outage_status_ || breaker_.is_tripped()) return;
+    outage_status_.reset();
+    host_.connected();
+}
+
+// Unless the failure blames the server, only a series of them makes the output back off.
+void dispatcher::note_failure(const batch& failed, bool blames_server) {
+    if (is_proxied(failed) || breaker_.is_singled_out(first_id_of(failed))) return;
+    breaker_.on_failure(first_id_of(failed));
+    if (blames_server || breaker_.has_long_streak() || breaker_.is_tripped()) back_off(failed, describe_failure(failed));
+}
+
+void dispatcher::back_off(const batch& failed, std::string reason) {
+    const bool was_tripped = breaker_.is_tripped();
+    breaker_.trip(failed.number_, failed.response.retry_after);
+    backoff_reason_ = std::move(reason);
+    if (!was_tripped && breaker_.is_tripped()) host_.warning("all requests back off until one succeeds: ", backoff_reason_);
+}
+
+void dispatcher::report_disconnected(int status, std::string_view reason) {
+    if (outage_status_ == status || !breaker_.is_tripped()) return;
+    outage_status_ = status;
+    host_.reconnecting(reason);
+}
+
+// A caller that chooses the target of its request must not be able to suspend the output for the other callers.
+bool dispatcher::is_proxied(const batch& request) const noexcept { return has_callers_ && request.selects_target(); }
+
+}  // namespace mqb::http_sink

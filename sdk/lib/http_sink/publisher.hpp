@@ -1,0 +1,65 @@
+// The output for a sink. It provides concurrency, order, backoff, cancellation and the control `permissions`.
+#pragma once
+
+#include "http_sink/batch.hpp"
+
+#include <mqb/sdk/promises.hpp>
+#include <mqb/sdk/publisher.hpp>
+
+namespace mqb::http_sink {
+
+struct policy {
+    std::uint32_t concurrency = 1;  // batches in flight
+    // One batch at a time. All messages behind one that must be retried are sent again, even if the same response has confirmed them.
+    bool keeps_order = false;
+    bool responds = false;
+    bool is_idempotent = false;
+
+    sdk::promises promises() const noexcept;
+};
+
+namespace detail {
+
+// Keeps the dispatcher out of the public headers.
+class send_queue {
+public:
+    virtual ~send_queue() = default;
+    virtual sdk::status send(sdk::send_call& call) = 0;
+    virtual void cancel(std::uint64_t operation) = 0;
+    virtual void tick(http_client::clock::time_point now) = 0;
+};
+
+using batch_factory = std::function<std::unique_ptr<batch>()>;
+std::unique_ptr<send_queue> make_send_queue(const sdk::context& context, session& client, policy rules, batch_factory make_batch);
+
+}  // namespace detail
+
+// `Sink` holds what its batches share, and outlives them. It has:
+//   Sink(const sdk::context&, session_for<Config>&)
+//   static http_sink::policy policy(const Config&)
+//   std::unique_ptr<http_sink::batch> make_batch()    on the session's thread
+template <class Config, class Sink>
+class publisher : public sdk::publisher {
+public:
+    publisher(const sdk::context& context, const Config& config)
+        : sdk::publisher(context), session_(context, config, std::bind_front(&publisher::tick, this), Sink::policy(config).concurrency),
+          sink_(context, session_),
+          queue_(detail::make_send_queue(context, session_, Sink::policy(config), [this] { return sink_.make_batch(); })) {}
+    ~publisher() { session_.close(); }
+
+    static sdk::promises promise(const Config& config) { return Sink::policy(config).promises(); }
+
+    void connect() { session_.open(); }
+    sdk::status send(sdk::send_call& call) { return queue_->send(call); }
+    sdk::status control(sdk::control_call& call) { return call.name() == "permissions" ? session_.probe(call) : sdk::status::unsupported; }
+    void cancel(std::uint64_t operation) { queue_->cancel(operation); }
+
+private:
+    void tick(http_client::clock::time_point now) { queue_->tick(now); }
+
+    session_for<Config> session_;
+    Sink sink_;
+    std::unique_ptr<detail::send_queue> queue_;
+};
+
+}  // namespace mqb::http_sink
