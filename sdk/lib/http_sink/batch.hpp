@@ -11,7 +11,7 @@ class dispatcher;
 
 // What happens next to a batch. "The rest" are its messages that have no outcome yet.
 struct [[nodiscard]] step {
-    enum class action { send, confirm, reject, throttle, hold, split, uncertain, restart, incomplete, by_status };
+    enum class action { send, confirm, reject, throttle, hold, stop, split, uncertain, restart, incomplete, by_status };
 
     // Sends batch::request as it is. batch::send prepares the usual request.
     static step send() { return {action::send}; }
@@ -23,6 +23,8 @@ struct [[nodiscard]] step {
     static step throttle(std::string text) { return {action::throttle, std::move(text)}; }
     // The same for an outage or a missing table; the output also reports itself disconnected.
     static step hold(std::string text) { return {action::hold, std::move(text)}; }
+    // The route fails with a configuration error. The rest, and the messages of the send that are still waiting, stay unsent.
+    static step stop(std::string text) { return {action::stop, std::move(text)}; }
     // Forgets all outcomes and encodes each half as a new batch. A single message is rejected.
     static step split(std::string text) { return {action::split, std::move(text)}; }
     // Forgets all outcomes. The messages may have arrived, and are sent again.

@@ -186,6 +186,7 @@ void dispatcher::follow(batch& current, const step& next) {
             break;
         case step::action::throttle: throttle(current, next.reason); break;
         case step::action::hold: hold(current, next.reason); break;
+        case step::action::stop: stop(current, next.reason); break;
         case step::action::incomplete: decide_incomplete(current); break;
         case step::action::by_status: decide_by_status(current); break;
     }
@@ -212,6 +213,12 @@ void dispatcher::split(const batch& failed, const std::string& reason) {
     const std::uint32_t middle = messages.begin + failed.size() / 2;
     requeue({messages.send, middle, messages.end});
     requeue({messages.send, messages.begin, middle});
+}
+
+void dispatcher::stop(const batch& failed, const std::string& reason) {
+    failed.messages_.send->stop_reason = reason;
+    withdraw(*failed.messages_.send, {});
+    conclude(failed.messages_, {});
 }
 
 void dispatcher::requeue(const detail::slice& messages) {
@@ -268,6 +275,8 @@ void dispatcher::conclude(const detail::slice& messages, const outcome& verdict)
 void dispatcher::complete(detail::pending_send& pending) {
     if (pending.is_cancelled)
         pending.call.complete(sdk::status::cancelled);
+    else if (pending.stop_reason)
+        pending.call.complete(sdk::status::bad_config, pending.stop_reason.value());
     else if (!pending.unsent_reason.empty())
         pending.call.complete(sdk::status::retry, pending.unsent_reason);
     else

@@ -12,6 +12,7 @@ namespace mqb::http_sink {
 struct detail::pending_send {
     sdk::operation<sdk::send_call> call;
     std::string unsent_reason;  // if the server as a whole has refused some of the messages
+    std::optional<std::string> stop_reason;
     std::uint64_t id = 0;
     std::uint64_t earlier_gaps = 0;  // the dispatcher's count when the send started
     std::uint32_t undecided = 0;     // messages that are waiting or running
@@ -58,6 +59,7 @@ private:
     void follow(batch& current, const step& next);
     void start_request(batch& current, std::chrono::milliseconds delay);
     void split(const batch& failed, const std::string& reason);
+    void stop(const batch& failed, const std::string& reason);
     bool is_behind_gap(const detail::pending_send& pending) const noexcept;
     void return_blocked();
     void release_callers();
