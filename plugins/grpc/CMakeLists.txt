@@ -1,0 +1,13 @@
+# grpc: the Bridge service and calls to described services, on nghttp2.
+find_package(PkgConfig QUIET)
+pkg_check_modules(grpc_nghttp2 QUIET IMPORTED_TARGET libnghttp2)
+mqb_plugin_needs(grpc grpc_nghttp2_FOUND "nghttp2 (Debian: libnghttp2-dev)")
+find_package(boost_url ${Boost_VERSION} CONFIG QUIET)
+mqb_plugin_needs(grpc boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.81-dev)")
+mqb_add_room(sdk/lib/net)
+add_subdirectory(transport)
+
+mqb_add_plugin(grpc LIBS grpc_transport
+    SOURCES channel.cpp config.cpp plugin.cpp
+    bridge/client_input.cpp bridge/client_output.cpp bridge/listener.cpp bridge/mapping.cpp bridge/publish_stream.cpp
+    bridge/server_input.cpp bridge/server_output.cpp bridge/subscriber_set.cpp bridge/topic.cpp bridge/wire.cpp)

@@ -1,0 +1,171 @@
+// The options of the grpc endpoint.
+#pragma once
+
+#include "net/listen_address.hpp"
+#include "net/settings.hpp"
+#include "transport/call.hpp"
+
+namespace mqb::grpc {
+
+struct config {
+    std::string url, topic, api_key_name, compression;
+    std::optional<std::string> consumer_id, bearer_token, api_key, descriptor_set_path, service_name, method_name;
+    std::optional<std::vector<std::uint8_t>> descriptor_set_bytes;
+    std::map<std::string, std::string> metadata;
+    std::map<std::string, std::vector<std::uint8_t>> binary_metadata;
+    net::tls_settings tls;
+    sdk::json_value request;
+    sdk::json_value secret_files = {};  // for net::secret_watch
+    std::optional<std::uint64_t> max_encoding_message_size;
+    std::uint64_t max_decoding_message_size = 0;
+    std::optional<std::uint32_t> timeout_ms, connect_timeout_ms, request_timeout_ms, idle_stream_timeout_ms, overall_timeout_ms;
+    std::uint32_t initial_stream_window_size = 0, initial_connection_window_size = 0, concurrency_limit_per_connection = 0;
+    std::uint32_t http2_keepalive_interval_ms = 0, http2_keepalive_timeout_ms = 0;
+    bool server_mode = false, reflection = false, server_streaming = false, shared = false;
+
+    static constexpr std::string_view client_only = R"([{"with":{"server_mode":true},"text":"has no effect with server_mode"}])";
+
+    static constexpr auto address_options() {
+        using sdk::option;
+        return sdk::options(
+            option("url", &config::url)
+                .required()
+                .not_empty()
+                .uri_driver()
+                .suggested("http://127.0.0.1:50051")
+                .warns(R"([{"listens":true,"one_process":true,"with":{"server_mode":true},"text":"give it a port of its own"}])")
+                .doc("The server's URL, with `https://` or `grpcs://` for TLS. With `server_mode`, the address to listen on, such as "
+                     "`0.0.0.0:50051`."),
+            option("server_mode", &config::server_mode)
+                .by_default(false)
+                .doc("Serves the Bridge service instead of calling it. An input accepts publishers, and an output accepts subscribers."),
+            option("topic", &config::topic)
+                .by_default("default")
+                .warns(R"([{"with":{"method_name":"*"},"text":"has no effect with method_name"}])")
+                .doc("The topic of the Bridge service. Endpoints with different topics can listen on one address."),
+            option("consumer_id", &config::consumer_id)
+                .not_empty()
+                .consumer_only()
+                .warns(R"([{"with":{"server_mode":true},"text":"has no effect with server_mode"},)"
+                       R"({"unset":true,"loss":true,"without":["server_mode","method_name"]},)"
+                       R"({"with":{"method_name":"*"},"text":"has no effect with method_name"}])")
+                .doc("The name under which the server keeps this subscriber's unacknowledged messages. The default is a random name for "
+                     "each run."),
+            option("tls", &config::tls)
+                .doc("TLS settings: `required`, `ca_file`, `cert_file`, `key_file`, `cert_password` and `accept_invalid_certs`."),
+            option("bearer_token", &config::bearer_token)
+                .not_empty()
+                .secret()
+                .doc("A token for bearer authentication. A server requires it, and a client sends it."),
+            option("api_key", &config::api_key).not_empty().secret().doc("An API key. A server requires it, and a client sends it."),
+            option("api_key_name", &config::api_key_name).by_default("x-api-key").doc("The header that carries `api_key`."),
+            option("metadata", &config::metadata).secret().warns(client_only).doc("Headers that a client adds to each call."),
+            option("binary_metadata", &config::binary_metadata)
+                .secret()
+                .warns(client_only)
+                .doc("Binary headers that a client adds to each call. Names end in `-bin`, and values are lists of bytes."));
+    }
+
+    static constexpr auto method_options() {
+        using sdk::option;
+        return sdk::options(
+            option("descriptor_set_path", &config::descriptor_set_path)
+                .warns(client_only)
+                .not_empty()
+                .doc("A file from `protoc --include_imports --descriptor_set_out` that describes the service to call."),
+            option("descriptor_set_bytes", &config::descriptor_set_bytes)
+                .warns(client_only)
+                .doc("The content of a descriptor set, as a list of bytes."),
+            option("reflection", &config::reflection)
+                .warns(client_only)
+                .by_default(false)
+                .doc("Asks the server to describe the service to call."),
+            option("service_name", &config::service_name).not_empty().doc("The full name of the service to call, such as `shop.Orders`."),
+            option("method_name", &config::method_name).not_empty().doc("The method of `service_name` to call."),
+            option("request", &config::request)
+                .consumer_only()
+                .warns(R"([{"without":["method_name"],"text":"has no effect without method_name"}])")
+                .doc("The request with which an input calls `method_name`, in Protobuf's JSON form."),
+            option("server_streaming", &config::server_streaming)
+                .without_effect()
+                .doc("Accepted for compatibility with mq-bridge and has no effect. The descriptor says whether a method streams."));
+    }
+
+    static constexpr auto limit_options() {
+        using sdk::option;
+        constexpr double max_size = INT32_MAX;
+        return sdk::options(
+            option("timeout_ms", &config::timeout_ms).at_least(1).doc("The default of `connect_timeout_ms` and `request_timeout_ms`."),
+            option("connect_timeout_ms", &config::connect_timeout_ms)
+                .at_least(1)
+                .doc("The time limit for opening a connection. The default is 10 seconds."),
+            option("request_timeout_ms", &config::request_timeout_ms)
+                .at_least(1)
+                .doc("How long to wait for a response or an acknowledgement. The default is 30 seconds."),
+            option("idle_stream_timeout_ms", &config::idle_stream_timeout_ms)
+                .at_least(1)
+                .warns(R"([{"sides":["consumer"],"with":{"server_mode":true},"text":"has no effect with server_mode"},)"
+                       R"({"sides":["publisher"],"text":"has no effect on an output; use request_timeout_ms"}])")
+                .doc("Ends an input's call whose response stream is silent for this long."),
+            option("overall_timeout_ms", &config::overall_timeout_ms)
+                .at_least(1)
+                .warns(client_only)
+                .doc("The deadline of a whole streaming call."),
+            option("compression", &config::compression)
+                .by_default("none")
+                .value("none")
+                .value("gzip")
+                .warns(client_only)
+                .doc("How a client compresses its requests. mq-bridge does not accept `gzip`."),
+            option("max_decoding_message_size", &config::max_decoding_message_size)
+                .by_default("4 MiB")
+                .size()
+                .at_least(1)
+                .at_most(max_size)
+                .doc("The limit for a received message. A larger one ends its call with OUT_OF_RANGE."),
+            option("max_encoding_message_size", &config::max_encoding_message_size)
+                .size()
+                .at_least(1)
+                .at_most(max_size)
+                .doc("The limit for a sent message. A larger one fails permanently. An output with `server_mode` defaults to 4 MiB."),
+            option("initial_stream_window_size", &config::initial_stream_window_size)
+                .by_default(1 << 20)
+                .at_least(1)
+                .at_most(max_size)
+                .doc("The HTTP/2 receive window of a call, in bytes."),
+            option("initial_connection_window_size", &config::initial_connection_window_size)
+                .by_default(4 << 20)
+                .at_least(1)
+                .at_most(max_size)
+                .doc("The HTTP/2 receive window of a connection, in bytes."),
+            option("concurrency_limit_per_connection", &config::concurrency_limit_per_connection)
+                .by_default(256)
+                .at_least(1)
+                .warns(R"([{"without":["server_mode"],"text":"has no effect without server_mode"}])")
+                .doc("How many calls a server accepts at once on one connection."),
+            option("http2_keepalive_interval_ms", &config::http2_keepalive_interval_ms)
+                .by_default(300'000)
+                .doc("A connection that is silent for this long is pinged; 0 disables pings. Many servers refuse more frequent pings."),
+            option("http2_keepalive_timeout_ms", &config::http2_keepalive_timeout_ms)
+                .by_default(20'000)
+                .at_least(1)
+                .doc("A connection is closed if a ping has no response for this long."),
+            option("shared", &config::shared)
+                .without_effect()
+                .doc("Accepted for compatibility with mq-bridge and has no effect. Each client has its own connection."));
+    }
+
+    static constexpr auto options() { return address_options() + method_options() + limit_options(); }
+
+    // True if the endpoint calls a described method instead of the Bridge service.
+    bool is_dynamic() const noexcept { return !server_mode && (descriptor_set_path || descriptor_set_bytes || reflection); }
+    std::chrono::milliseconds request_timeout() const noexcept;
+    transport_options transport() const;
+
+    // All throw bad_config.
+    void check(std::uint32_t side) const;
+    header_list headers() const;  // of a client's calls
+    net::listen_address local() const;
+};
+
+}  // namespace mqb::grpc
