@@ -15,6 +15,17 @@
 
 namespace mqb::loading {
 
+namespace {
+
+// As in a URI, an endpoint's name may be written with hyphens.
+std::string offered_name(offer_kind kind, std::string_view name) {
+    std::string type{name};
+    if (kind == offer_kind::endpoint) std::ranges::replace(type, '-', '_');
+    return type;
+}
+
+}  // namespace
+
 // A file, and what is known of it so far.
 struct plugin_catalogue::candidate {
     found_file found;
@@ -168,7 +179,8 @@ lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view nam
 }
 
 boost::system::result<offered, lookup_failure> plugin_catalogue::find(offer_kind kind, std::string_view name) {
-    const std::vector<candidate*> claim = claimants(kind, name);
+    const std::string type = offered_name(kind, name);
+    const std::vector<candidate*> claim = claimants(kind, type);
     if (claim.empty()) return not_found(kind, name);
     const auto unusable = [](std::string text) { return lookup_failure{lookup_failure::reason::unusable, std::move(text)}; };
     const std::string what = std::string{to_text(kind)} + " \"" + std::string{name} + "\"";
@@ -180,7 +192,7 @@ boost::system::result<offered, lookup_failure> plugin_catalogue::find(offer_kind
         refuse(*claim[0], opened.error().text);
         return unusable("the " + what + " cannot be used: " + opened.error().text);
     }
-    const checked_factory* factory = (*opened)->find(kind, name);
+    const checked_factory* factory = (*opened)->find(kind, type);
     if (!factory) return unusable((*opened)->file().string() + ": does not offer the " + what + ", although its index lists it");
     return offered{*opened, factory};
 }
@@ -211,7 +223,7 @@ lookup_result<plugin_store_factory> plugin_catalogue::find_store(std::string_vie
 
 std::vector<std::filesystem::path> plugin_catalogue::files_that_offer(offer_kind kind, std::string_view name) {
     std::vector<std::filesystem::path> out;
-    for (const candidate* c : claimants(kind, name)) out.push_back(c->found.file);
+    for (const candidate* c : claimants(kind, offered_name(kind, name))) out.push_back(c->found.file);
     return out;
 }
 
