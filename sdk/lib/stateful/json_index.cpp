@@ -14,6 +14,8 @@ namespace ondemand = simdjson::ondemand;
 
 constexpr std::string_view whitespace = " \t\r\n";
 
+bool is_json_space(char byte) noexcept { return byte == ' ' || byte == '\n' || byte == '\r' || byte == '\t'; }
+
 // Removes the first name from a path and returns it.
 std::string_view take_name(std::string_view& path) {
     const std::string_view name = path.substr(0, path.find('.'));
@@ -67,6 +69,10 @@ void check_path(std::string_view option, std::string_view path) {
 }
 
 void append_on_one_line(std::string& output, std::string_view json) {
+    if (json.find('\n') == json.npos && json.find('\r') == json.npos) {
+        output += json;
+        return;
+    }
     std::ranges::copy_if(json, std::back_inserter(output), [](char byte) { return byte != '\n' && byte != '\r'; });
 }
 
@@ -92,7 +98,7 @@ struct json_index::document {
     // Returns the offset after the value, or 0 if it is invalid.
     std::size_t add(ondemand::value& value, std::string_view name, int depth) {
         std::string_view token = value.raw_json_token();
-        token = token.substr(0, token.find_last_not_of(whitespace) + 1);
+        while (!token.empty() && is_json_space(token.back())) token.remove_suffix(1);
         if (token.empty() || depth > max_depth) return 0;
         const std::size_t index = nodes.size();
         const auto begin = static_cast<std::size_t>(token.data() - padded.data());
@@ -149,6 +155,24 @@ struct json_index::document {
         return found;
     }
 };
+
+std::string_view json_index::cursor::json() const { return exists() ? owner_->text_of(index_) : std::string_view(); }
+std::string_view json_index::cursor::name() const { return exists() ? owner_->nodes[index_].name : std::string_view(); }
+
+json_index::cursor json_index::cursor::child(std::string_view key) const {
+    const std::size_t found = exists() ? owner_->child(index_, key) : 0;
+    return found == 0 ? cursor() : cursor(owner_, found, owner_->nodes[index_].next);
+}
+
+json_index::cursor json_index::cursor::first_child() const {
+    return exists() ? cursor(owner_, index_ + 1, owner_->nodes[index_].next) : cursor();
+}
+
+json_index::cursor json_index::cursor::next_sibling() const {
+    return exists() ? cursor(owner_, owner_->nodes[index_].next, end_) : cursor();
+}
+
+json_index::cursor json_index::top() const { return {document_.get(), document::root, document_->nodes.size()}; }
 
 json_index::json_index() = default;
 json_index::~json_index() = default;
