@@ -1,0 +1,31 @@
+#include "config.hpp"
+
+namespace mqb::http_bulk {
+
+http_sink::server config::server() const {
+    if (!url.starts_with(scheme)) return {url};
+    const std::string rest = url.substr(scheme.size());
+    if (rest.starts_with("://") || rest.starts_with("s://")) return {"http" + rest};
+    return {rest.starts_with('+') ? rest.substr(1) : url};
+}
+
+void config::check(std::uint32_t side) const {
+    http_sink::check_url("url", server().url);
+    check_client(server());
+    auth.check_with(*this, server());
+    if (side == MQB_SIDE_CONSUMER) {
+        if (!read) throw sdk::bad_config("read: required on an input");
+    } else if (query) {
+        if (upsert || update || remove) throw sdk::bad_config("query: excludes upsert, update and delete");
+        const bool applies_changes = operation || on_delete || on_truncate != "reject" || format != changes::format::row;
+        if (applies_changes) throw sdk::bad_config("query: excludes format, operation, on_delete and on_truncate");
+        query->check_query();
+    } else {
+        check_requests();
+        if (on_delete == "delete" && !remove) throw sdk::bad_config("on_delete: requires the delete request");
+        if (on_truncate == "delete" && !truncate)
+            throw sdk::bad_config("on_truncate: http_bulk has no request that deletes all documents; use reject or ignore");
+    }
+}
+
+}  // namespace mqb::http_bulk

@@ -1,0 +1,42 @@
+// The options of http_bulk.
+#pragma once
+
+#include "http_auth/settings.hpp"
+#include "http_sink/settings.hpp"
+#include "query/settings.hpp"
+#include "read/settings.hpp"
+#include "write/settings.hpp"
+
+namespace mqb::http_bulk {
+
+struct config : http_sink::settings, write_settings, change_settings {
+    std::string url;
+    http_auth::settings auth;
+    std::optional<query_settings> query;
+    std::optional<read_settings> read;
+
+    // Only presets change these.
+    std::string scheme = "http-bulk";  // SCHEME:// means http://, and SCHEME+https:// means https://
+    bool confirms_writes = true;
+
+    static constexpr auto url_option() {
+        return sdk::options(
+            sdk::option("url", &config::url).required().uri_driver().doc("The server's URL, which may end with a base path."));
+    }
+    static constexpr auto shared_options() { return change_settings::options() + output_options() + client_options(); }
+
+    static constexpr auto options() {
+        using sdk::option;
+        return url_option() + write_settings::options() +
+               sdk::options(option("query", &config::query).publisher_only().doc("The request that looks up a value for each message."),
+                            option("read", &config::read).consumer_only().doc("The request that lists documents. An input needs it."),
+                            option("auth", &config::auth).doc("One of `oauth2`, `aws_sigv4` and `login`.")) +
+               credential_options() + shared_options();
+    }
+
+    http_sink::server server() const;
+    read_settings reading(std::string_view /*route*/) const { return read.value(); }
+    void check(std::uint32_t side) const;
+};
+
+}  // namespace mqb::http_bulk

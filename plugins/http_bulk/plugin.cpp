@@ -1,0 +1,13 @@
+// The endpoint http_bulk, and those for particular search engines.
+#include "presets/presets.hpp"
+#include "publisher.hpp"
+
+#include <mqb/sdk/plugin.hpp>
+
+namespace bulk = mqb::http_bulk;
+using mqb::sdk::offer_endpoint;
+
+MQB_PLUGIN("http_bulk", "0.3.0", "Apache-2.0", offer_endpoint<"http_bulk", bulk::config, mqb::sdk::none, bulk::publisher>,
+           offer_endpoint<"meilisearch", bulk::meilisearch_config, mqb::sdk::none, bulk::preset<bulk::publisher>>,
+           offer_endpoint<"qdrant", bulk::qdrant_config, mqb::sdk::none, bulk::preset<bulk::publisher>>,
+           offer_endpoint<"typesense", bulk::typesense_config, mqb::sdk::none, bulk::preset<bulk::publisher>>);

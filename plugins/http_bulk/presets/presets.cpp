@@ -1,0 +1,135 @@
+#include "presets/presets.hpp"
+
+#include "aws/signature.hpp"
+
+namespace mqb::http_bulk {
+
+namespace {
+
+std::string collection_path(const std::string& name) {
+    if (name == "." || name == ".." || name.find("${") != name.npos) throw sdk::bad_config("collection: must be a name, without templates");
+    return "/collections/" + aws::uri_encode(name);
+}
+
+std::string meilisearch_index_path(const std::string& name) {
+    if (name != aws::uri_encode(name) || name.find_first_of(".~") != name.npos)
+        throw sdk::bad_config("index: \"", name, "\" is not valid; use only letters, digits, - and _");
+    return "/indexes/" + name;
+}
+
+job_settings meilisearch_task() {
+    job_settings task;
+    task.id = "/taskUid";
+    task.poll = "/tasks/{id}";
+    task.status = "/status";
+    task.succeeded = {"succeeded"};
+    task.failed = {"failed", "canceled"};
+    task.error = "/error/message";
+    task.code = "/error/code";
+    task.retry_codes = {"database_size_limit_reached",
+                        "index_not_found",
+                        "index_primary_key_already_exists",
+                        "index_primary_key_multiple_candidates_found",
+                        "internal",
+                        "invalid_state",
+                        "invalid_store_file",
+                        "io_error",
+                        "no_space_left_on_device",
+                        "too_many_open_files",
+                        "vector_embedding_error"};
+    return task;
+}
+
+}  // namespace
+
+config preset_config::connection(std::string_view name, const std::string& key_header) const {
+    config result = static_cast<const config&>(*this);
+    result.scheme = name;
+    if (key_header.empty())
+        result.bearer_token = api_key;
+    else if (api_key)
+        result.headers[key_header] = api_key.value();
+    // A key from a file is reread into the option that now holds it.
+    for (sdk::json_member& file : result.secret_files.members)
+        if (file.name == "/api_key") file.name = key_header.empty() ? "/bearer_token" : "/headers/" + key_header;
+    return result;
+}
+
+read_settings preset_config::listing(std::string path, std::string items) const {
+    read_settings result;
+    result.path = std::move(path);
+    result.items = std::move(items);
+    result.cursor_id = cursor_id;
+    result.checkpoint_store = checkpoint_store;
+    result.polling_interval_ms = polling_interval_ms;
+    result.max_polling_interval_ms = max_polling_interval_ms;
+    return result;
+}
+
+config meilisearch_config::expand(std::string_view route) const {
+    config result = connection("meilisearch", "");
+    const std::string documents = meilisearch_index_path(index.value_or(std::string(route))) + "/documents";
+
+    upsert_settings& writing = result.upsert.emplace();
+    writing.path = primary_key ? documents + "?primaryKey=" + aws::uri_encode(primary_key.value()) : documents;
+    writing.result.job = meilisearch_task();
+    writing.split_on_reject = true;
+    result.update.emplace(writing).method = "PUT";
+
+    delete_settings& deletion = result.remove.emplace();
+    deletion.path = documents + "/delete-batch";
+    deletion.id_field = primary_key.value_or("id");
+    // The first write creates the index, so there is nothing to delete before it.
+    deletion.result.job.emplace(meilisearch_task()).accepted_codes = {"index_not_found"};
+    result.truncate = truncate_settings{{documents, "DELETE"}, "", deletion.result};
+
+    const std::string selection = fields ? "&fields=" + aws::uri_encode(fields.value()) : "";
+    result.read = listing(documents + "?offset={cursor}&limit={limit}" + selection, "/results");
+    return result;
+}
+
+config typesense_config::expand(std::string_view /*route*/) const {
+    config result = connection("typesense", "x-typesense-api-key");
+    const std::string documents = collection_path(collection) + "/documents";
+    result.has_string_ids = true;
+    result.has_backtick_quotes = true;
+
+    upsert_settings& writing = result.upsert.emplace();
+    writing.path = documents + "/import?action=upsert";
+    writing.content_type = "text/plain";
+    writing.result.lines = lines_settings{{}, "/success", "/error"};
+    result.update.emplace(writing).path = documents + "/import?action=emplace";
+
+    delete_settings& deletion = result.remove.emplace();
+    deletion.method = "DELETE";
+    deletion.path = documents + "?filter_by=id:[{ids}]";
+    deletion.max_ids = 100;
+    result.truncate = truncate_settings{{documents + "?truncate=true", "DELETE"}, "", {}};
+    return result;
+}
+
+config qdrant_config::expand(std::string_view /*route*/) const {
+    config result = connection("qdrant", "api-key");
+    const std::string points = collection_path(collection) + "/points";
+    result.confirms_writes = wait;
+    result.stored_fields = {"id", "vector", "vectors", "payload"};
+
+    upsert_settings& writing = result.upsert.emplace();
+    writing.method = "PUT";
+    writing.path = sdk::join(points, "?wait=", wait);
+    writing.format = body_format::json_array;
+    writing.envelope = R"({"points":{documents}})";
+    writing.split_on_reject = true;
+
+    delete_settings& deletion = result.remove.emplace();
+    deletion.path = sdk::join(points, "/delete?wait=", wait);
+    deletion.envelope = R"({"points":{ids}})";
+    result.truncate = truncate_settings{{deletion.path, "POST"}, R"({"filter":{}})", {}};
+
+    read_settings& scrolling = result.read.emplace(listing(points + "/scroll", "/result/points"));
+    scrolling.body = R"({"limit":{limit},"offset":{cursor},"with_payload":true,"with_vector":true})";
+    scrolling.cursor.response = "/result/next_page_offset";
+    return result;
+}
+
+}  // namespace mqb::http_bulk

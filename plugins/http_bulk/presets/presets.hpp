@@ -1,0 +1,109 @@
+// Endpoints that are http_bulk with the requests of one server.
+#pragma once
+
+#include "config.hpp"
+
+#include <mqb/sdk/context.hpp>
+#include <mqb/sdk/promises.hpp>
+
+namespace mqb::http_bulk {
+
+// Each preset adds `config expand(route) const`, which returns the configuration of http_bulk that it stands for.
+struct preset_config : config {
+    optional_text api_key, cursor_id;
+    std::string collection;
+    std::optional<sdk::json_value> checkpoint_store;
+    std::optional<std::uint32_t> max_polling_interval_ms;
+    std::uint32_t polling_interval_ms = 1000;
+
+    static constexpr auto server_options() {
+        return url_option() +
+               sdk::options(sdk::option("api_key", &preset_config::api_key).not_empty().secret().doc("The server's API key."));
+    }
+    static constexpr auto collection_option() {
+        return sdk::option("collection", &preset_config::collection).required().not_empty().uri_path().doc("The name of the collection.");
+    }
+    static constexpr auto input_options() {
+        using sdk::option;
+        using self = preset_config;
+        return sdk::options(
+            option("cursor_id", &self::cursor_id).not_empty().consumer_only().doc("The name under which the input saves its position."),
+            option("checkpoint_store", &self::checkpoint_store)
+                .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
+                .not_empty()
+                .consumer_only()
+                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                .doc("Where the position is saved: `file:///PATH` or a store. The default is the state directory."),
+            option("polling_interval_ms", &self::polling_interval_ms)
+                .by_default(1000)
+                .consumer_only()
+                .doc("The time between the last page and the next poll."),
+            option("max_polling_interval_ms", &self::max_polling_interval_ms)
+                .consumer_only()
+                .doc("The limit up to which the interval doubles while polls find nothing."));
+    }
+
+protected:
+    // Without `key_header`, the API key is a bearer token.
+    config connection(std::string_view name, const std::string& key_header) const;
+    read_settings listing(std::string path, std::string items) const;
+};
+
+struct meilisearch_config : preset_config {
+    optional_text index, primary_key, fields;
+
+    static constexpr auto options() {
+        using sdk::option;
+        using self = meilisearch_config;
+        return server_options() +
+               sdk::options(
+                   option("index", &self::index).not_empty().uri_path().doc("The name of the index. The default is the name of the route."),
+                   option("primary_key", &self::primary_key)
+                       .not_empty()
+                       .doc("The field that identifies a document. By default, the server infers it, and deletes use `id`."),
+                   option("fields", &self::fields).not_empty().consumer_only().doc("The fields to read, separated by commas.")) +
+               input_options() + shared_options();
+    }
+    config expand(std::string_view route) const;
+    void check(std::uint32_t side) const { expand("route").check(side); }
+};
+
+struct typesense_config : preset_config {
+    static constexpr auto options() { return server_options() + sdk::options(collection_option()) + shared_options(); }
+    config expand(std::string_view route) const;
+    void check(std::uint32_t side) const { expand({}).check(side); }
+};
+
+struct qdrant_config : preset_config {
+    bool wait = true;
+
+    static constexpr auto options() {
+        return server_options() +
+               sdk::options(
+                   collection_option(),
+                   sdk::option("wait", &qdrant_config::wait)
+                       .by_default(true)
+                       .publisher_only()
+                       .warns(R"([{"is":"false","loss":true,"text":"a point that the server fails to apply counts as delivered"}])")
+                       .doc("Whether a message is delivered only when the server has applied it.")) +
+               input_options() + shared_options();
+    }
+    config expand(std::string_view route) const;
+    void check(std::uint32_t side) const { expand({}).check(side); }
+};
+
+// The input or output of http_bulk, created from any preset.
+template <class Endpoint>
+class preset : public Endpoint {
+public:
+    preset(const sdk::context& context, const auto& options) : Endpoint(context, options.expand(context.route())) {}
+
+    static sdk::promises promise(const auto& options) {
+        const http_bulk::config expanded = options.expand("route");
+        sdk::promises result = Endpoint::promise(expanded);
+        if (!expanded.confirms_writes) result.unconfirmed();
+        return result;
+    }
+};
+
+}  // namespace mqb::http_bulk

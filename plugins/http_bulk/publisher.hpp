@@ -1,0 +1,38 @@
+// The output of http_bulk, which either writes or queries.
+#pragma once
+
+#include "http_sink/publisher.hpp"
+#include "query/batch.hpp"
+#include "write/batch.hpp"
+
+namespace mqb::http_bulk {
+
+class sink {
+public:
+    sink(const sdk::context& context, http_sink::session_for<config>& session) : config_(session.settings()) {
+        if (config_.query)
+            queries_.emplace(context.host(), config_.query.value());
+        else
+            writes_.emplace(context.host(), config_);
+    }
+
+    static http_sink::policy policy(const config& options) {
+        if (!options.query) return {.keeps_order = true};
+        const query_settings& query = options.query.value();
+        return {.concurrency = query.concurrency.value_or(query.per_message ? 8 : 1), .responds = true, .is_idempotent = true};
+    }
+
+    std::unique_ptr<http_sink::batch> make_batch() {
+        if (queries_) return std::make_unique<query_batch>(config_, queries_.value());
+        return std::make_unique<write_batch>(config_, writes_.value());
+    }
+
+private:
+    const config& config_;
+    std::optional<query_context> queries_;
+    std::optional<write_context> writes_;
+};
+
+using publisher = http_sink::publisher<config, sink>;
+
+}  // namespace mqb::http_bulk

@@ -1,0 +1,6 @@
+mqb_add_shared_server(opensearch)
+mqb_add_python_test(e2e.http_bulk web/http_bulk_test.py PLUGINS http_bulk COST 10)
+mqb_add_python_test(e2e.http_bulk_servers web/http_bulk_servers_test.py PLUGINS http_bulk SHARED opensearch)
+mqb_add_python_test(conformance.http_bulk web/http_bulk_kit_test.py PLUGINS http_bulk SHARED opensearch)
+mqb_add_python_test(e2e.http_bulk_read web/http_bulk_read_test.py PLUGINS http_bulk http sqlite)
+mqb_add_python_test(e2e.http_search_after web/http_search_after_test.py PLUGINS http_bulk http SHARED opensearch)

@@ -1,0 +1,128 @@
+#include "write/batch.hpp"
+
+#include "aws/signature.hpp"
+
+#include <algorithm>
+
+namespace mqb::http_bulk {
+
+namespace {
+
+list_request list_request_of(const upsert_settings& upsert) {
+    return {.method = upsert.upper_case_method(),
+            .path = upsert.path,
+            .layout = upsert.layout("upsert", "{documents}"),
+            .result = &upsert.result,
+            .max_items = upsert.max_documents.value_or(UINT32_MAX),
+            .splits_on_reject = upsert.split_on_reject};
+}
+
+list_request list_request_of(const delete_settings& deletion) {
+    return {.method = deletion.upper_case_method(),
+            .path = deletion.path,
+            .layout = deletion.layout(),
+            .result = &deletion.result,
+            .max_items = deletion.max_ids,
+            .splits_on_reject = true};
+}
+
+list_request list_request_of(const truncate_settings& truncation) {
+    return {.method = truncation.method,
+            .path = truncation.path,
+            .layout = {truncation.body, "", "", "application/json"},
+            .result = &truncation.result};
+}
+
+}  // namespace
+
+write_context::write_context(sdk::host_ref host, const config& options) : encoder(host, options, options) {
+    requests[write_kind::upsert] = list_request_of(options.upsert.value());
+    if (options.update) requests[write_kind::update] = list_request_of(options.update.value());
+    if (options.remove) requests[write_kind::remove] = list_request_of(options.remove.value());
+    if (options.truncate) requests[write_kind::truncate] = list_request_of(options.truncate.value());
+}
+
+http_sink::step write_batch::encode() {
+    std::uint32_t count = 0;
+    while (count < size() && moved_document_.empty() && add_message(count)) ++count;
+    take(count);
+    return send_list();
+}
+
+bool write_batch::add_message(std::uint32_t index) try {
+    const write_item& item = shared_.encoder.encode(message(index));
+    if (item.kind == write_kind::skip) {
+        confirm(index);
+        return true;
+    }
+    const bool is_key_change = !item.old_id.empty();
+    if (!indexes_.empty()) return item.kind == kind_ && !is_key_change && add_item(index, item.text);
+    kind_ = is_key_change ? write_kind::remove : item.kind;
+    if (is_key_change) moved_document_ = item.text;
+    begin_list(shared_.requests.at(kind_));
+    return add_item(index, is_key_change ? item.old_id : item.text);
+} catch (const sdk::failure& error) {
+    reject(index, error.what());
+    return true;
+}
+
+http_sink::step write_batch::evaluate() {
+    if (job_path_.empty()) return list_batch::evaluate();
+    if (is_cancelled()) return http_sink::step::uncertain("the job had not ended");
+    if (response.failure != http_client::fault::none || config_.is_retryable(response.status))
+        return poll_again(http_sink::describe_failure(*this));
+    if (!response.is_success()) return http_sink::step::hold("cannot read the job's state: " + http_sink::describe_failure(*this));
+    return evaluate_job(list_->result->job.value());
+}
+
+http_sink::step write_batch::decode() { return list_->result->job ? begin_job(list_->result->job.value()) : settle_items(); }
+
+http_sink::step write_batch::settle_items() {
+    std::vector<item_failure> failures = read_failures(shared_.parser, *list_->result, response.body, indexes_.size());
+    if (kind_ == write_kind::remove) std::erase_if(failures, [](const item_failure& failure) { return failure.status == 404; });
+    if (failures.empty()) return complete_list();
+    std::vector<bool> has_failed(indexes_.size());
+    for (const item_failure& failure : failures) {
+        has_failed[failure.position] = true;
+        fail_item(failure);
+    }
+    for (std::size_t position = 0; position < indexes_.size(); ++position)
+        if (!has_failed[position]) confirm(indexes_[position]);
+    return finish_items();
+}
+
+http_sink::step write_batch::begin_job(const job_settings& job) {
+    const auto [before, after] = split_at("poll", job.poll, "{id}");
+    job_path_ = before + aws::uri_encode(read_job_id(shared_.parser, job, response.body)) + after;
+    job_start_ = http_client::clock::now();
+    body.clear();
+    return send("GET", job_path_);
+}
+
+http_sink::step write_batch::evaluate_job(const job_settings& job) {
+    const job_report report = read_job(shared_.parser, job, response.body);
+    if (report.state == job_state::running) return poll_again(report.reason);
+    job_path_.clear();
+    if (report.state == job_state::succeeded) return complete_list();
+    return report.state == job_state::retryable ? http_sink::step::throttle(report.reason) : refuse_list(report.reason);
+}
+
+// Waiting adds at most a quarter to the job's duration.
+http_sink::step write_batch::poll_again(std::string_view last_report) {
+    using std::chrono::milliseconds;
+    const auto elapsed = std::chrono::duration_cast<milliseconds>(http_client::clock::now() - job_start_);
+    if (elapsed >= milliseconds(list_->result->job.value().timeout_ms))
+        return http_sink::step::hold(sdk::join("the job has not ended within its time limit; ", last_report));
+    return send("GET", job_path_).after(std::clamp(elapsed / 4, milliseconds(2), milliseconds(1000)));
+}
+
+http_sink::step write_batch::complete_list() {
+    if (moved_document_.empty()) return http_sink::step::confirm();
+    const std::uint32_t index = indexes_.front();
+    kind_ = write_kind::upsert;
+    begin_list(shared_.requests.at(kind_));
+    add_item(index, std::exchange(moved_document_, {}));
+    return send_list();
+}
+
+}  // namespace mqb::http_bulk

@@ -1,0 +1,145 @@
+#include "write/encoder.hpp"
+
+#include "aws/signature.hpp"
+
+#include <strings.h>
+
+#include <algorithm>
+
+namespace mqb::http_bulk {
+
+write_encoder::write_encoder(sdk::host_ref host, const write_settings& requests, const change_settings& rules)
+    : host_(host), requests_(requests), rules_(rules), id_field_(requests_.remove ? requests_.remove->id_field : "id"),
+      reader_(rules_.format, [host](const std::string& text) { host.warn(text); }) {}
+
+const write_item& write_encoder::encode(sdk::message_view message) {
+    item_.text.clear();
+    item_.old_id.clear();
+    item_.kind = write_kind::skip;
+    const changes::change& change = reader_.read(message);
+    switch (operation_of(message, change.action)) {
+        case changes::operation::none: break;
+        case changes::operation::truncate: encode_truncate(change); break;
+        case changes::operation::tombstone: encode_delete(true); break;
+        case changes::operation::remove: encode_delete(false); break;
+        default: encode_row(message, change);
+    }
+    return item_;
+}
+
+changes::operation write_encoder::operation_of(sdk::message_view message, changes::operation captured) {
+    using changes::operation;
+    if (!rules_.operation || captured == operation::none || captured == operation::truncate) return captured;
+    if (!host_.render(rules_.operation, message.raw(), rendered_)) return captured;
+    rendered_.erase(rendered_.find_last_not_of(" \t\r\n") + 1);
+    rendered_.erase(0, rendered_.find_first_not_of(" \t\r\n"));
+    const auto is_named = [&](const std::string& name) { return ::strcasecmp(name.c_str(), rendered_.c_str()) == 0; };
+    if (std::ranges::any_of(rules_.delete_values, is_named)) return operation::remove;
+    if (is_named("truncate")) return operation::truncate;
+    return captured == operation::tombstone ? captured : operation::record;
+}
+
+void write_encoder::encode_truncate(const changes::change& change) {
+    if (rules_.on_truncate == "ignore") return;
+    if (rules_.on_truncate != "delete") throw sdk::rejected("the source table was truncated, and its documents remain; set on_truncate");
+    if (change.is_partition_truncate) throw sdk::rejected("a partition was truncated, and its documents cannot be told from the others");
+    item_.kind = write_kind::truncate;
+}
+
+void write_encoder::encode_delete(bool is_tombstone) {
+    if (rules_.on_delete == "ignore") return;
+    if (is_tombstone && !rules_.on_delete) {
+        if (rules_.format == changes::format::debezium) return;
+        throw sdk::rejected("the message is a tombstone; set on_delete to delete or ignore");
+    }
+    if (!requests_.remove) throw sdk::rejected("the message is a deletion; configure the delete request, or set on_delete: ignore");
+    const std::string_view id = id_in(reader_.values({.key_column = id_field_}).row);
+    if (id.empty()) throw sdk::rejected("the deletion has no string or number in its id field \"", id_field_, '"');
+    item_.text = id_item(id);
+    item_.kind = write_kind::remove;
+}
+
+void write_encoder::encode_row(sdk::message_view message, const changes::change& change) {
+    const changes::row_values& values = reader_.values();
+    const bool is_partial = !values.unchanged.empty();
+    const bool has_new_key = !values.old_key.empty() || change.is_old_key_deleted;
+    if (is_partial && (has_new_key || !requests_.update))
+        throw sdk::rejected("the update omits the unchanged column \"", excerpt(values.unchanged.front()),
+                            "\", which the document would lose; set REPLICA IDENTITY FULL on the source table");
+    if (has_new_key && !change.is_old_key_deleted && rules_.on_delete != "ignore") encode_old_id(values);
+    mqb_message row = message.raw();
+    row.payload = sdk::borrowed(values.row);
+    encode_document(is_partial ? requests_.update.value() : requests_.upsert.value(), row);
+    item_.kind = is_partial ? write_kind::update : write_kind::upsert;
+}
+
+// The old key gives the old id only if the new key gives the new id, which a transform may have replaced.
+void write_encoder::encode_old_id(const changes::row_values& values) {
+    const std::string new_id = unquoted(id_in(values.row));
+    const bool is_id_in_key = values.key.empty() || unquoted(id_in(values.key)) == new_id;
+    const std::string_view old_id = id_in(values.old_key);
+    if (requests_.remove && is_id_in_key && !old_id.empty()) {
+        if (unquoted(old_id) != new_id) item_.old_id = id_item(old_id);
+    } else if (!std::exchange(has_reported_key_change_, true)) {
+        host_.warn(sdk::join("a row's key has changed, and its old document may remain; ",
+                             requests_.remove ? "set split_key_change: true on the capture" : "configure the delete request"));
+    }
+}
+
+void write_encoder::encode_document(const upsert_settings& request, const mqb_message& message) {
+    if (request.action) {
+        render_json(host_, "action", request.action.value(), message, rendered_);
+        append_valid_json(parser_, "action", rendered_, item_.text);
+        item_.text += '\n';
+    }
+    const std::string_view document = checked_document(sdk::view(message.payload));
+    if (!request.document) {
+        stateful::append_on_one_line(item_.text, document);
+        return;
+    }
+    // Values of the message are valid JSON or inside strings, so none of them can pass for the placeholder.
+    constexpr std::string_view placeholder = "{document}";
+    render_json(host_, "document", request.document.value(), message, rendered_);
+    const std::size_t offset = find_outside_strings(rendered_, placeholder);
+    if (offset == std::string::npos) throw sdk::rejected("document: the template must contain {document}, without quotes");
+    rendered_.replace(offset, placeholder.size(), document);
+    append_valid_json(parser_, "document", rendered_, item_.text);
+}
+
+std::string_view write_encoder::checked_document(std::string_view payload) {
+    if (!parser_.read(payload) || !parser_.top().json().starts_with('{')) throw sdk::rejected("the payload is not one JSON object");
+    const json_cursor document = parser_.top();
+    if (!requests_.stored_fields.empty()) report_ignored_fields(document);
+    const std::string_view id = requests_.has_string_ids ? document.child(id_field_).json() : std::string_view();
+    if (!stateful::is_json_number(id)) return document.json();
+    rewritten_ = parser_.with_field(id_field_, sdk::join('"', id, '"')).value();
+    return rewritten_;
+}
+
+void write_encoder::report_ignored_fields(json_cursor document) {
+    for (json_cursor field = document.first_child(); field.exists() && !has_reported_field_; field = field.next_sibling()) {
+        if (std::ranges::count(requests_.stored_fields, field.name()) != 0) continue;
+        has_reported_field_ = true;
+        host_.warn(sdk::join("the server does not store the top-level field \"", excerpt(field.name()),
+                             "\"; move it with a transform. Further such fields are not reported"));
+    }
+}
+
+std::string_view write_encoder::id_in(std::string_view object) {
+    const std::string_view id = parser_.read(object) ? parser_.find(id_field_) : std::string_view();
+    return id.starts_with('"') || stateful::is_json_number(id) ? id : std::string_view();
+}
+
+// A server decodes a URL before it reads the list of ids, so percent-encoding does not keep an id from naming other documents.
+std::string write_encoder::id_item(std::string_view id) const {
+    if (requests_.remove.value().path.find("{ids}") == std::string::npos) return std::string(id);
+    const std::string text = unquoted(id);
+    const bool is_plain = text.find_first_of(" \t\r\n,*()[]{}&|\"'`\\") == text.npos && text.find_first_not_of('.') != text.npos;
+    if (is_plain) return aws::uri_encode(text);
+    const bool is_trimmed = !text.empty() && text.front() != ' ' && text.back() != ' ';
+    const bool is_quotable = is_trimmed && text != "*" && text.find_first_of("`\\\t\r\n") == text.npos;
+    if (requests_.has_backtick_quotes && is_quotable) return aws::uri_encode('`' + text + '`');
+    throw sdk::rejected("the id ", excerpt(id), " could select other documents in the URL of the delete request");
+}
+
+}  // namespace mqb::http_bulk

@@ -1,0 +1,144 @@
+#include "write/results.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+#include <algorithm>
+
+namespace mqb::http_bulk {
+
+namespace {
+
+bool is_listed(const auto& list, const auto& value) { return std::find(list.begin(), list.end(), value) != list.end(); }
+
+int status_in(json_cursor value) { return sdk::broker::number_in<int>(unquoted(value.json())).value_or(0); }
+
+json_cursor parse_result(json_index& parser, std::string_view body) {
+    if (!parser.read(body)) throw sdk::retry_later("the response is not complete JSON: ", excerpt(body));
+    return parser.top();
+}
+
+json_cursor required_result(json_cursor root, std::string_view option, std::string_view pointer) {
+    const json_cursor value = value_at(root, pointer);
+    if (!has_value(value))
+        throw sdk::retry_later("the response has no value at \"", pointer, "\" (result.", option, "): ", excerpt(root.json()));
+    return value;
+}
+
+void check_result_count(std::size_t results, std::size_t documents) {
+    if (results != documents) throw sdk::retry_later("the response has ", results, " results for ", documents, " documents");
+}
+
+void add_item_failure(std::vector<item_failure>& failures, const status_settings& settings, json_cursor item,
+                      std::string_view error_pointer, std::size_t position) {
+    int status = status_in(optional_value_at(item, settings.status));
+    if (status == 0) status = status_near(item, error_pointer);
+    if (is_listed(settings.accepted_statuses, status)) return;
+    const json_cursor error = value_at(item, error_pointer);
+    failures.push_back({excerpt(unquoted(has_value(error) ? error.json() : item.json())), position, status});
+}
+
+std::vector<item_failure> failed_lines(json_index& parser, const lines_settings& lines, std::string_view body, std::size_t count) {
+    std::vector<item_failure> failures;
+    std::size_t position = 0;
+    while (!body.empty()) {
+        const std::string_view line = body.substr(0, body.find('\n'));
+        body.remove_prefix(std::min(body.size(), line.size() + 1));
+        if (line.find_first_not_of(" \t\r") == line.npos) continue;
+        const json_cursor item = parse_result(parser, line);
+        if (position < count && value_at(item, lines.success).json() != "true")
+            add_item_failure(failures, lines, item, lines.error.value_or(""), position);
+        ++position;
+    }
+    check_result_count(position, count);
+    return failures;
+}
+
+bool has_success_state(json_cursor item, const success_settings& success) {
+    const std::string state = unquoted(value_at(item, success.path).json());
+    return state == (success.equals.is(sdk::json_kind::boolean) ? sdk::join(success.equals.boolean) : success.equals.text);
+}
+
+bool has_item_failed(json_cursor item, const items_settings& items) {
+    if (has_value(value_at(item, items.error))) return true;
+    if (items.success && !has_success_state(item, items.success.value())) return true;
+    if (items.status && status_in(value_at(item, items.status.value())) >= 300) return true;
+    // An item such as {"create": {"status": 400, "error": …}} has failed even if the pointer names another action.
+    const json_cursor action = item.first_child();
+    return !action.next_sibling().exists() && has_value(action.child("error")) && status_in(action.child("status")) >= 400;
+}
+
+std::size_t listed_position(json_cursor item, std::string_view pointer, std::size_t count) {
+    const std::size_t position = sdk::broker::number_in<std::size_t>(value_at(item, pointer).json()).value_or(count);
+    if (position >= count)
+        throw sdk::retry_later("a failed item has no position below ", count, " at \"", pointer,
+                               "\" (result.items.index): ", excerpt(item.json()));
+    return position;
+}
+
+std::vector<item_failure> failed_items(json_index& parser, const items_settings& items, std::string_view body, std::size_t count) {
+    const json_cursor array = value_at(parse_result(parser, body), items.path);
+    if (items.index && !has_value(array)) return {};
+    if (!array.json().starts_with('['))
+        throw sdk::retry_later("the response has no array at \"", items.path, "\" (result.items.path): ", excerpt(body));
+    std::vector<item_failure> failures;
+    std::size_t seen = 0;
+    for (json_cursor item = array.first_child(); item.exists(); item = item.next_sibling()) {
+        if (seen < count && has_item_failed(item, items))
+            add_item_failure(failures, items, item, items.error, items.index ? listed_position(item, items.index.value(), count) : seen);
+        ++seen;
+    }
+    if (!items.index || seen > count) check_result_count(seen, count);
+    return failures;
+}
+
+// Without `result`, a response that admits to errors cannot confirm any document.
+std::vector<item_failure> unattributed_failures(json_index& parser, std::string_view body, std::size_t count) {
+    const bool has_errors = body.find("\"errors\"") != body.npos && parser.read(body) && parser.top().child("errors").json() == "true";
+    std::vector<item_failure> failures;
+    for (std::size_t position = 0; has_errors && position < count; ++position)
+        failures.push_back({R"(the response has "errors": true; set result.items to tell which documents failed)", position, 0});
+    return failures;
+}
+
+int own_error_status(json_cursor object) {
+    for (const std::string_view name : {"status", "statusCode", "code"})
+        if (const int status = status_in(object.child(name)); status >= 400 && status <= 599) return status;
+    return 0;
+}
+
+}  // namespace
+
+int status_near(json_cursor item, std::string_view error_pointer) {
+    while (true) {
+        if (const int status = own_error_status(value_at(item, error_pointer))) return status;
+        const std::size_t parent_end = error_pointer.rfind('/');
+        if (parent_end == error_pointer.npos) break;
+        error_pointer = error_pointer.substr(0, parent_end);
+    }
+    const json_cursor action = item.first_child();
+    return action.next_sibling().exists() ? 0 : own_error_status(action);
+}
+
+std::vector<item_failure> read_failures(json_index& parser, const result_settings& result, std::string_view body, std::size_t count) {
+    if (result.lines) return failed_lines(parser, result.lines.value(), body, count);
+    if (result.items) return failed_items(parser, result.items.value(), body, count);
+    return unattributed_failures(parser, body, count);
+}
+
+std::string read_job_id(json_index& parser, const job_settings& job, std::string_view body) {
+    return unquoted(required_result(parse_result(parser, body), "job.id", job.id).json());
+}
+
+job_report read_job(json_index& parser, const job_settings& job, std::string_view body) {
+    const json_cursor root = parse_result(parser, body);
+    const std::string state = unquoted(required_result(root, "job.status", job.status).json());
+    if (is_listed(job.succeeded, state)) return {{}, job_state::succeeded};
+    std::string reason = sdk::join("the job's state is \"", excerpt(state), '"');
+    if (!is_listed(job.failed, state)) return {reason, job_state::running};
+    const std::string code = unquoted(optional_value_at(root, job.code).json());
+    if (is_listed(job.accepted_codes, code)) return {{}, job_state::succeeded};
+    if (const json_cursor error = optional_value_at(root, job.error); has_value(error)) reason += ": " + excerpt(unquoted(error.json()));
+    return {reason, is_listed(job.retry_codes, code) ? job_state::retryable : job_state::rejected};
+}
+
+}  // namespace mqb::http_bulk
