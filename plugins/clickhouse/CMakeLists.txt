@@ -1,0 +1,20 @@
+# clickhouse: inserts, a cursor input and lookups over ClickHouse's HTTP interface.
+find_package(CURL 7.87 QUIET)
+mqb_plugin_needs(clickhouse CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
+find_package(boost_url ${Boost_VERSION} CONFIG QUIET)
+mqb_plugin_needs(clickhouse boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.81-dev)")
+find_package(OpenSSL REQUIRED)
+find_package(date CONFIG REQUIRED)
+mqb_add_room(sdk/lib/conversion)
+mqb_add_room(sdk/lib/http_sink)
+
+# The parsers, which the fuzz target links too.
+add_library(clickhouse_parts STATIC input/position.cpp output/lookup_query.cpp sql.cpp
+    types/column_type.cpp types/numbers.cpp types/times.cpp types/value_writer.cpp)
+target_include_directories(clickhouse_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
+target_link_libraries(clickhouse_parts PUBLIC mqb::conversion PRIVATE date::date-tz)
+set_target_properties(clickhouse_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
+
+mqb_add_plugin(clickhouse LIBS clickhouse_parts mqb::http_sink mqb::support OpenSSL::Crypto
+    SOURCES config.cpp plugin.cpp query_client.cpp responses.cpp input/consumer.cpp input/table_queries.cpp input/table_reader.cpp
+    output/insert_batch.cpp output/publisher.cpp output/row_encoder.cpp output/sink.cpp)

@@ -1,0 +1,131 @@
+#include "config.hpp"
+
+#include "output/lookup_query.hpp"
+
+#include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/broker/url.hpp>
+
+namespace mqb::clickhouse {
+
+namespace {
+
+sdk::broker::url parsed_url(const std::string& text) {
+    static constexpr sdk::broker::scheme schemes[] = {
+        {"clickhouse", 8123}, {"clickhouses", 8443, true}, {"http", 80}, {"https", 443, true}};
+    return {text, schemes};
+}
+
+// Otherwise, the path of the URL is a database.
+bool has_http_scheme(const std::string& url) { return url.starts_with("http://") || url.starts_with("https://"); }
+
+// The type checks and the confirmation rely on these, whatever the user's profile says.
+url_parameters fixed_insert_parameters(const config& settings) {
+    return {{"async_insert", settings.async_insert ? "1" : "0"},
+            {"wait_for_async_insert", settings.wait_for_async_insert ? "1" : "0"},
+            {"insert_deduplication_token", ""},
+            {"distributed_foreground_insert", "1"},
+            {"date_time_input_format", "best_effort"},
+            {"input_format_allow_errors_num", "0"},
+            {"input_format_allow_errors_ratio", "0"},
+            {"input_format_defaults_for_omitted_fields", "1"},
+            {"input_format_json_named_tuples_as_objects", "1"},
+            {"input_format_json_validate_types_from_metadata", "1"},
+            {"input_format_skip_unknown_fields", "0"},
+            // With one block, a bad row leaves no earlier rows behind.
+            {"max_insert_block_size", "100000000"},
+            {"min_insert_block_size_rows", "100000000"},
+            {"min_insert_block_size_bytes", "0"}};
+}
+
+}  // namespace
+
+void config::check(std::uint32_t side) const {
+    check_client(server());
+    const url_parameters parameters = common_parameters();
+    if (is_lookup()) {
+        if (!columns.empty()) throw sdk::bad_config("columns: cannot be combined with lookup_query, which inserts nothing");
+        const clickhouse::lookup_query validated(lookup_query.text);
+        return;
+    }
+    if (table_parts().second.empty()) throw sdk::bad_config("table: is required, as NAME or DATABASE.NAME");
+    if (side == MQB_SIDE_CONSUMER) {
+        if (cursor_column.empty()) throw sdk::bad_config("cursor_column: is required for an input");
+        if (select_columns.find_first_of("()`\"") != std::string::npos)
+            throw sdk::bad_config("select_columns: takes unquoted column names; for expressions, read from a view");
+        return;
+    }
+    for (const auto& [name, value] : fixed_insert_parameters(*this))
+        if (parameters.contains(name)) throw sdk::bad_config("settings: the output sets ", name, " itself; remove it");
+}
+
+http_sink::server config::server() const {
+    const sdk::broker::url parts = parsed_url(url);
+    const bool uses_tls = parts.has_tls || (!has_http_scheme(url) && tls.required);
+    http_sink::server destination{
+        sdk::join(uses_tls ? "https://" : "http://", parts.address(), '/', has_http_scheme(url) ? parts.path : "")};
+    if (username || password || parts.user) {
+        const std::string login =
+            sdk::join(username.value_or(parts.user.value_or("default")), ':', password.value_or(parts.password.value_or("")));
+        std::string& header = destination.credentials["authorization"];
+        header = "Basic ";
+        sdk::append_base64(header, login);
+    }
+    return destination;
+}
+
+url_parameters config::common_parameters() const {
+    const sdk::broker::url parts = parsed_url(url);
+    url_parameters parameters = parts.parameters;
+    if (!has_http_scheme(url) && !parts.path.empty()) parameters["database"] = parts.path;
+    if (database) parameters["database"] = database.value();
+    if (server_settings)
+        for (const auto& [name, value] : server_settings.value().members)
+            parameters[name] = value.is(sdk::json_kind::boolean) ? std::to_string(static_cast<int>(value.boolean)) : value.text;
+    parameters["wait_end_of_query"] = "1";  // otherwise a late error has status 200
+    return parameters;
+}
+
+url_parameters config::select_parameters() const {
+    url_parameters parameters = common_parameters();
+    parameters.insert({{"date_time_output_format", "iso"},
+                       {"output_format_json_escape_forward_slashes", "0"},
+                       {"output_format_json_quote_64bit_integers", "0"},
+                       {"output_format_json_quote_denormals", "1"},
+                       // With `break` in a profile, a partial result would look complete.
+                       {"read_overflow_mode", "throw"},
+                       {"result_overflow_mode", "throw"},
+                       {"sort_overflow_mode", "throw"},
+                       {"timeout_overflow_mode", "throw"}});
+    return parameters;
+}
+
+url_parameters config::insert_parameters() const {
+    url_parameters parameters = common_parameters();
+    parameters.merge(fixed_insert_parameters(*this));
+    // A JSON column would otherwise rewrite strings that look like times.
+    parameters.insert({{"input_format_try_infer_dates", "0"}, {"input_format_try_infer_datetimes", "0"}});
+    if (async_insert) parameters.emplace("async_insert_deduplicate", "1");
+    return parameters;
+}
+
+std::pair<std::string, std::string> config::table_parts() const {
+    const std::size_t dot = table.find('.');
+    if (dot == std::string::npos) return {"", table};
+    return {table.substr(0, dot), table.substr(dot + 1)};
+}
+
+std::string config::quoted_table() const {
+    const auto [qualifier, name] = table_parts();
+    return qualifier.empty() ? quoted_name(name) : sdk::join(quoted_name(qualifier), '.', quoted_name(name));
+}
+
+std::string config::quoted_selection() const {
+    std::string list;
+    for (const std::string& name : sdk::broker::split(select_columns, ','))
+        list += sdk::join(list.empty() ? "" : ", ", name == "*" ? name : quoted_name(name));
+    return list;
+}
+
+std::string config::describe_sql() const { return sdk::join("DESCRIBE TABLE ", quoted_table(), " FORMAT JSONCompactEachRow"); }
+
+}  // namespace mqb::clickhouse

@@ -1,0 +1,142 @@
+// The options of the clickhouse endpoint.
+#pragma once
+
+#include "http_sink/settings.hpp"
+#include "sql.hpp"
+
+namespace mqb::clickhouse {
+
+struct config : http_sink::settings {
+    std::string url, table, cursor_column, select_columns;
+    sdk::json_value lookup_query;
+    std::optional<std::string> username, password, database, cursor_id;
+    std::optional<sdk::json_value> checkpoint_store, server_settings;
+    std::map<std::string, sdk::name_field> columns;
+    std::uint32_t polling_interval_ms = 100, max_polling_interval_ms = 0, min_age_ms = 0;
+    bool async_insert = false, wait_for_async_insert = true, deduplicate_redeliveries = false;
+    bool skip_unknown_fields = false, null_as_default = false, allow_precision_loss = false, single_writer = false;
+
+    static constexpr auto server_options() {
+        using sdk::option;
+        return sdk::options(
+            option("url", &config::url)
+                .required()
+                .not_empty()
+                .uri_driver()
+                .address("server")
+                .doc("The HTTP interface: `http://HOST:8123`, `https://…`, or `clickhouse[s]://HOST[:PORT][/DATABASE]`."),
+            option("table", &config::table)
+                .not_empty()
+                .address("name")
+                .doc("The table, as `NAME` or `DATABASE.NAME`. Required unless `lookup_query` is set."),
+            option("database", &config::database)
+                .not_empty()
+                .address("scope")
+                .doc("The database. By default, it is the user's default database."),
+            option("username", &config::username).doc("The user. It overrides the one in the URL; without either, it is `default`."),
+            option("password", &config::password).secret().doc("The user's password."),
+            option("settings", &config::server_settings)
+                .schema(R"("type":"object","additionalProperties":{"type":["string","number","boolean"]})")
+                .doc("ClickHouse settings for every query, such as `{insert_quorum: auto}`."));
+    }
+
+    static constexpr auto cursor_options() {
+        using sdk::option;
+        return sdk::options(
+            option("cursor_column", &config::cursor_column)
+                .not_empty()
+                .consumer_only()
+                .doc("The column in whose order an input reads the table. Required. Its values may repeat."),
+            option("cursor_id", &config::cursor_id)
+                .not_empty()
+                .consumer_only()
+                .doc("The name under which the cursor is saved. Without it, each run reads the whole table."),
+            option("checkpoint_store", &config::checkpoint_store)
+                .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
+                .consumer_only()
+                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"},)"
+                       R"({"without":["cursor_id"],"text":"has no effect without cursor_id"}])")
+                .doc("Where the cursor is saved: `file:///PATH` or a store. By default, it is saved in the state directory."),
+            option("select_columns", &config::select_columns)
+                .by_default("*")
+                .not_empty()
+                .consumer_only()
+                .doc("The columns of a message, separated by commas."),
+            option("single_writer", &config::single_writer)
+                .by_default(false)
+                .consumer_only()
+                .warns(R"([{"unset":true,"warn":true,"loss":true,"sides":["consumer"],"without":["min_age_ms"],)"
+                       R"("text":"a cursor skips a row that is inserted after a row with a higher value; )"
+                       R"(set single_writer if that cannot happen, or min_age_ms"}])")
+                .doc("Declares that no row appears after a row with a higher cursor value, which makes the input at least once."),
+            option("min_age_ms", &config::min_age_ms)
+                .at_least(1)
+                .consumer_only()
+                .doc("Reads a row only when its timestamp cursor is this old. It declares that no insert is later, which makes the input "
+                     "at least once."),
+            option("polling_interval_ms", &config::polling_interval_ms)
+                .by_default(100)
+                .consumer_only()
+                .doc("The wait after the input has reached the end of the table."),
+            option("max_polling_interval_ms", &config::max_polling_interval_ms)
+                .consumer_only()
+                .doc("The wait doubles up to this limit while there are no new rows."));
+    }
+
+    static constexpr auto insert_options() {
+        using sdk::option;
+        const auto flag = [](std::string_view name, bool config::*member) {
+            return option(name, member)
+                .by_default(false)
+                .publisher_only()
+                .warns(R"([{"with":{"lookup_query":"*"},"text":"has no effect with lookup_query"}])");
+        };
+        return sdk::options(
+            option("columns", &config::columns)
+                .publisher_only()
+                .doc("A template for each column to write. By default, each field of the payload goes to the column of its name."),
+            flag("skip_unknown_fields", &config::skip_unknown_fields)
+                .warns(R"([{"with":{"lookup_query":"*"},"text":"has no effect with lookup_query"},)"
+                       R"({"with":{"columns":"*"},"text":"has no effect with columns"}])")
+                .doc("Omits fields that have no column, instead of rejecting the message."),
+            flag("null_as_default", &config::null_as_default)
+                .doc("Stores the default of a column that is not Nullable for a null, instead of rejecting the message."),
+            flag("allow_precision_loss", &config::allow_precision_loss)
+                .doc("Rounds floats and cuts the excess digits of decimals and times, instead of rejecting the message."),
+            flag("deduplicate_redeliveries", &config::deduplicate_redeliveries)
+                .doc("Derives the deduplication token from the message ids and rows, so that the table also drops an identical batch after "
+                     "a restart."),
+            flag("async_insert", &config::async_insert).doc("Lets the server combine the inserts of several clients."),
+            option("wait_for_async_insert", &config::wait_for_async_insert)
+                .by_default(true)
+                .publisher_only()
+                .warns(R"([{"is":false,"with":{"async_insert":true},"loss":true,"text":"the server confirms rows before it stores them"},)"
+                       R"({"without":["async_insert"],"text":"has no effect without async_insert"}])")
+                .doc("With `async_insert`, waits until the rows are stored. `false` makes the route at most once."),
+            option("lookup_query", &config::lookup_query)
+                .schema(R"("type":"string","minLength":1,"x-mqb-own-tokens":true,"x-mqb-expressions":true)")
+                .publisher_only()
+                .doc("A SELECT with tokens. The output responds with its first row and inserts nothing."));
+    }
+
+    static constexpr auto options() {
+        return server_options() + cursor_options() + insert_options() + output_options("zstd") + client_options();
+    }
+
+    void check(std::uint32_t side) const;
+    http_sink::server server() const;
+    bool is_lookup() const noexcept { return !lookup_query.text.empty(); }
+
+    // The URL parameters of each kind of statement.
+    url_parameters common_parameters() const;
+    url_parameters select_parameters() const;
+    url_parameters insert_parameters() const;
+
+    // The database, which may be empty, and the name.
+    std::pair<std::string, std::string> table_parts() const;
+    std::string quoted_table() const;
+    std::string quoted_selection() const;
+    std::string describe_sql() const;
+};
+
+}  // namespace mqb::clickhouse

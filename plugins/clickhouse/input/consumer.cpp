@@ -1,0 +1,116 @@
+#include "consumer.hpp"
+
+#include <mqb/sdk/message_id.hpp>
+
+namespace mqb::clickhouse {
+
+consumer::consumer(const sdk::context& context, const config& settings)
+    : sdk::broker::consumer<row_receipt>(context), client_(context, settings) {
+    if (!settings.cursor_id) return;
+    const std::string& name = settings.cursor_id.value();
+    const support::checkpoint_context place(context);
+    auto storage = place.storage(settings.checkpoint_store, sdk::join(settings.table, ':', name));
+    if (!storage) throw sdk::bad_config("cursor_id: there is no state directory for the position; set checkpoint_store");
+    const support::checkpoint_source source{sdk::join("clickhouse:", settings.table, ':', settings.cursor_column),
+                                            settings.common_parameters()["database"]};
+    checkpoint_.emplace(place, name, std::move(storage), source, [](const std::string& text) { position::parse(text); });
+}
+
+consumer::~consumer() {
+    client_.interrupt();
+    stop();
+}
+
+sdk::promises consumer::promise(const config& settings) {
+    sdk::promises promised;
+    promised.acknowledges(sdk::settles::prefix).stable_identity();
+    if (settings.cursor_id) promised.keeps_position();
+    if (!settings.single_writer && settings.min_age_ms == 0) promised.clear(MQB_ACKNOWLEDGES);
+    return promised;
+}
+
+sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() != sdk::checkpoint_control::name) return sdk::broker::consumer<row_receipt>::control(call);
+    return checkpoint_control_.start(call, [this](const sdk::checkpoint_request& request) {
+        return checkpoint_ ? sdk::checkpoint_reports{checkpoint_->handle(request)} : sdk::checkpoint_reports{};
+    });
+}
+
+void consumer::open() {
+    client_.open();
+    if (checkpoint_ && !has_opened_) {
+        if (const auto text = checkpoint_->load()) settled_ = position::parse(text.value());
+        saved_ = settled_.mark();
+    }
+    start_reader();
+    has_opened_ = true;
+}
+
+// A login or a table that has worked can return.
+std::optional<std::string> consumer::run_query(const statement& query) {
+    try {
+        return client_.run(query);
+    } catch (const sdk::failure& error) {
+        if (has_opened_) throw sdk::disconnected(error.what());
+        throw;
+    }
+}
+
+void consumer::start_reader() {
+    reader_ = std::make_unique<table_reader>(host(), client_.settings(), std::bind_front(&consumer::run_query, this), settled_);
+}
+
+void consumer::rewind() noexcept {
+    waiting_.clear();
+    reader_.reset();
+    unsettled_ = 0;
+    next_poll_ = {};
+    ++lane_;
+}
+
+void consumer::poll(bool drains) {
+    using std::chrono::milliseconds;
+    if (drains || sdk::broker::clock::now() >= next_poll_) {
+        if (!reader_) start_reader();
+        is_at_end_ = reader_->fetch(waiting_, drains);
+        flush();
+        const milliseconds shortest(client_.settings().polling_interval_ms);
+        const milliseconds longest = std::max(shortest, milliseconds(client_.settings().max_polling_interval_ms));
+        interval_ = waiting_.empty() ? std::clamp(2 * interval_, shortest, longest) : shortest;
+        next_poll_ = sdk::broker::clock::now() + (is_at_end_ ? interval_ : milliseconds(0));
+    }
+    hurry(std::max(milliseconds(0), std::chrono::ceil<milliseconds>(next_poll_ - sdk::broker::clock::now())));
+}
+
+void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, const sdk::receive_call& call) {
+    if (waiting_.empty()) poll(call.drains());
+    for (; !waiting_.empty() && messages.takes(call, waiting_.front().json.size()); waiting_.pop_front()) {
+        auto& [json, mark] = waiting_.front();
+        const sdk::message_id id =
+            sdk::id_from_text(sdk::join(client_.settings().table, ':', mark.copies, ':', mark.value.value(), ':', mark.hash));
+        messages.add(json).id(id.data()).lane(lane_);
+        receipts.push_back({std::move(mark), lane_});
+        ++unsettled_;
+    }
+}
+
+bool consumer::record(const row_receipt& receipt, const sdk::settle_entry&) {
+    if (receipt.lane != lane_) return false;
+    settled_.move_to(receipt.mark);
+    --unsettled_;
+    return true;
+}
+
+void consumer::give_back(const row_receipt& receipt) {
+    if (receipt.lane == lane_) rewind();
+}
+
+void consumer::flush() {
+    // The reader also moves without delivering a row: past rows that it has seen, and after a gap.
+    if (reader_ && unsettled_ == 0 && waiting_.empty()) settled_.move_to(reader_->mark());
+    if (!checkpoint_ || settled_.mark() == saved_) return;
+    checkpoint_->save(settled_.text());
+    saved_ = settled_.mark();
+}
+
+}  // namespace mqb::clickhouse

@@ -1,0 +1,136 @@
+#include "insert_batch.hpp"
+
+#include "responses.hpp"
+
+#include <mqb/sdk/uuid.hpp>
+
+#include <openssl/rand.h>
+#include <openssl/sha.h>
+
+namespace mqb::clickhouse {
+
+using http_sink::step;
+
+namespace {
+
+bool is_refusal(verdict result) { return result == verdict::bad_data || result == verdict::stale_columns; }
+
+}  // namespace
+
+step insert_batch::encode() {
+    repeated_ = sink_.unconfirmed.find(message(0));
+    if (!repeated_) return sink_.encoder ? insert() : describe();
+    if (repeated_->is_stored) return confirm_repeated();
+    phase_ = phase::repeating;
+    body = repeated_->body;
+    token_ = repeated_->token;
+    return post_insert();
+}
+
+step insert_batch::describe() {
+    phase_ = phase::describing;
+    body = sink_.settings.describe_sql();
+    return post(sink_.settings.common_parameters());
+}
+
+step insert_batch::read_description() {
+    if (verdict_of(response) != verdict::success) return wait_for_server();
+    if (!sink_.encoder || response.body != sink_.description) {
+        const std::string_view zone = header_of(response, "x-clickhouse-timezone");
+        try {
+            sink_.encoder = std::make_unique<row_encoder>(sink_.host, sink_.settings, response.body, zone.empty() ? "UTC" : zone);
+        } catch (const sdk::failure& error) { return step::hold(error.what()); }
+        sink_.description = response.body;
+    }
+    has_described_ = true;
+    return insert();
+}
+
+// False if the table must be described first.
+bool insert_batch::append_row(std::uint32_t index) {
+    const std::size_t start = body.size();
+    try {
+        if (body.back() != '[') body += ',';
+        const bool is_complete = sink_.encoder->append_row(body, message(index));
+        return is_complete || has_described_;
+    } catch (const sdk::failure& refusal) {
+        body.resize(start);
+        if (has_described_) reject(index, refusal.what());
+        return has_described_;
+    }
+}
+
+step insert_batch::insert() {
+    body = sink_.encoder->insert_start();
+    for (std::uint32_t index = 0; index < size(); ++index) {
+        if (index > 0 && (is_overfull() || sink_.unconfirmed.find(message(index)))) {
+            take(index);
+            break;
+        }
+        if (!append_row(index)) return describe();
+    }
+    if (body.back() == '[') return step::confirm();  // for an empty list, the server would insert a row of defaults
+    body += row_encoder::insert_end;
+    phase_ = phase::inserting;
+    token_ = create_token();
+    return post_insert();
+}
+
+step insert_batch::post_insert() {
+    sink_.parameters["insert_deduplication_token"] = token_;
+    return post(sink_.parameters);
+}
+
+std::string insert_batch::create_token() const {
+    std::array<std::uint8_t, SHA256_DIGEST_LENGTH> bytes{};
+    bool is_created = false;
+    if (sink_.settings.deduplicate_redeliveries) {
+        std::string content = body;
+        for (std::uint32_t index = 0; index < size(); ++index) content += sdk::view(message(index).id());
+        is_created = SHA256(sdk::bytes_of(content).data(), content.size(), bytes.data()) != nullptr;
+    } else {
+        is_created = RAND_bytes(bytes.data(), SHA256_DIGEST_LENGTH) == 1;
+    }
+    if (!is_created) throw sdk::retry_later("OpenSSL cannot create a deduplication token");
+    return sdk::uuid_text(bytes.data());
+}
+
+bool insert_batch::is_stored() const { return verdict_of(response) == verdict::success && response.body.empty(); }
+
+// Also runs after a cancellation and a broken connection, which decode() does not see.
+void insert_batch::on_result() {
+    const bool was_sent = phase_ == phase::inserting && response.failure != http_client::fault::not_connected;
+    if (was_sent && !is_stored() && !is_refusal(verdict_of(response))) {
+        open_insert& attempt = sink_.unconfirmed.add();
+        attempt.body = body;
+        attempt.token = token_;
+        for (std::uint32_t index = 0; index < size(); ++index)
+            if (!has_outcome(index)) attempt.add(message(index));
+    }
+    batch::on_result();
+}
+
+step insert_batch::decode() {
+    if (phase_ == phase::describing) return read_description();
+    if (is_stored()) return phase_ == phase::repeating ? confirm_repeated() : step::confirm();
+    const verdict result = verdict_of(response);
+    if (!is_refusal(result)) return wait_for_server();
+    if (phase_ == phase::repeating) {
+        sink_.unconfirmed.remove(repeated_);
+        return step::restart();
+    }
+    if (result == verdict::bad_data) return step::split(error_text(response));
+    return has_described_ ? wait_for_server() : describe();
+}
+
+step insert_batch::confirm_repeated() {
+    repeated_->is_stored = true;
+    std::string().swap(repeated_->body);
+    std::uint32_t count = 0;
+    while (count < size() && repeated_->claim(message(count))) ++count;
+    if (repeated_->is_finished()) sink_.unconfirmed.remove(repeated_);
+    take(count);
+    return step::confirm();
+}
+
+}  // namespace mqb::clickhouse

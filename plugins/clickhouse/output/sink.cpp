@@ -1,0 +1,67 @@
+#include "sink.hpp"
+
+#include "insert_batch.hpp"
+#include "responses.hpp"
+
+namespace mqb::clickhouse {
+
+using http_sink::step;
+
+namespace {
+
+class lookup_batch final : public statement_batch {
+public:
+    explicit lookup_batch(sink& output) : sink_(output) {}
+
+private:
+    step encode() override {
+        take(1);
+        statement query = sink_.lookup.bind(sink_.host, message(0));
+        query.parameters.insert(sink_.parameters.begin(), sink_.parameters.end());
+        body = std::move(query.sql);
+        return post(query.parameters);
+    }
+
+    step decode() override {
+        const verdict result = verdict_of(response);
+        if (result == verdict::bad_data) return step::reject(error_text(response));
+        if (result != verdict::success) return wait_for_server();
+        std::string_view rows = response.body;
+        const std::string_view row = take_until(rows, '\n');
+        if (!rows.empty() || (!row.empty() && !row.starts_with('{'))) return wait_for_server();
+        sdk::metadata_block metadata;
+        metadata.text("clickhouse.found", row.empty() ? "false" : "true");
+        if (wants_replies()) reply(0, row, &metadata);
+        return step::confirm();
+    }
+
+    sink& sink_;
+};
+
+}  // namespace
+
+sink::sink(const sdk::context& context, http_sink::session_for<config>& session)
+    : host(context.host()), settings(session.settings()),
+      parameters(settings.is_lookup() ? settings.select_parameters() : settings.insert_parameters()), lookup(settings.lookup_query.text) {}
+
+http_sink::policy sink::policy(const config& settings) {
+    if (!settings.is_lookup()) return {.keeps_order = true};
+    return {.concurrency = 8, .responds = true};
+}
+
+std::unique_ptr<http_sink::batch> sink::make_batch() {
+    if (!settings.is_lookup()) return std::make_unique<insert_batch>(*this);
+    return std::make_unique<lookup_batch>(*this);
+}
+
+step statement_batch::post(const url_parameters& parameters) {
+    step next = send("POST", query_string(parameters), "text/plain");
+    request.keeps_headers = true;
+    return next;
+}
+
+step statement_batch::wait_for_server() const {
+    return verdict_of(response) == verdict::busy ? step::throttle(error_text(response)) : step::hold(error_text(response));
+}
+
+}  // namespace mqb::clickhouse

@@ -1,0 +1,38 @@
+// What the batches of one output share.
+#pragma once
+
+#include "http_sink/publisher.hpp"
+#include "lookup_query.hpp"
+#include "open_inserts.hpp"
+#include "row_encoder.hpp"
+
+namespace mqb::clickhouse {
+
+// Threads: that of the session.
+struct sink {
+    sink(const sdk::context& context, http_sink::session_for<config>& session);
+
+    static http_sink::policy policy(const config& settings);
+    std::unique_ptr<http_sink::batch> make_batch();
+
+    sdk::host_ref host;
+    const config& settings;
+    url_parameters parameters;  // of an insert or a lookup
+    lookup_query lookup;
+    std::string description;  // from which the encoder was created
+    std::unique_ptr<row_encoder> encoder;
+    open_inserts unconfirmed;
+};
+
+// Leaves every complete response to decode(), whatever its status.
+class statement_batch : public http_sink::batch {
+protected:
+    http_sink::step post(const url_parameters& parameters);
+    // For a response that is no success and is not the fault of a message.
+    http_sink::step wait_for_server() const;
+
+private:
+    http_sink::step decode_error() final { return decode(); }
+};
+
+}  // namespace mqb::clickhouse

@@ -1,0 +1,11 @@
+// The clickhouse endpoint, also under mq-bridge's alias and the scheme for TLS.
+#include "input/consumer.hpp"
+#include "output/publisher.hpp"
+
+#include <mqb/sdk/plugin.hpp>
+
+template <mqb::sdk::fixed_text Name>
+using clickhouse_endpoint = mqb::sdk::offer_endpoint<Name, mqb::clickhouse::config, mqb::clickhouse::consumer, mqb::clickhouse::publisher>;
+
+MQB_PLUGIN("clickhouse", "0.3.0", "Apache-2.0", clickhouse_endpoint<"clickhouse">, clickhouse_endpoint<"clickhouses">,
+           clickhouse_endpoint<"click_house">);

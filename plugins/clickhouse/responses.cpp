@@ -1,0 +1,108 @@
+#include "responses.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+#include <mqb/sdk/utf8.hpp>
+
+namespace mqb::clickhouse {
+
+namespace {
+
+constexpr int readonly_code = 164;
+
+int exception_code(const http_client::response& response) {
+    return sdk::broker::number_in<int>(header_of(response, "x-clickhouse-exception-code")).value_or(0);
+}
+
+// Every result that the plugin asks for consists of whole lines, in which line breaks are escaped.
+bool has_late_error(std::string_view body) {
+    if (body.empty()) return false;
+    const bool has_marker = body.find("__exception__\r\n") != body.npos || body.starts_with("Code: ") || body.find("\nCode: ") != body.npos;
+    return has_marker || !body.ends_with('\n');
+}
+
+verdict verdict_of_exception(int code, std::string_view text) {
+    switch (code) {
+        case 6:    // CANNOT_PARSE_TEXT
+        case 25:   // CANNOT_PARSE_ESCAPE_SEQUENCE
+        case 26:   // CANNOT_PARSE_QUOTED_STRING
+        case 27:   // CANNOT_PARSE_INPUT_ASSERTION_FAILED
+        case 32:   // ATTEMPT_TO_READ_AFTER_EOF
+        case 38:   // CANNOT_PARSE_DATE
+        case 41:   // CANNOT_PARSE_DATETIME
+        case 43:   // ILLEGAL_TYPE_OF_ARGUMENT
+        case 53:   // TYPE_MISMATCH
+        case 69:   // ARGUMENT_OUT_OF_BOUND
+        case 70:   // CANNOT_CONVERT_TYPE
+        case 72:   // CANNOT_PARSE_NUMBER
+        case 128:  // TOO_LARGE_ARRAY_SIZE
+        case 130:  // CANNOT_READ_ARRAY_FROM_TEXT
+        case 131:  // TOO_LARGE_STRING_SIZE
+        case 153:  // ILLEGAL_DIVISION
+        case 190:  // SIZES_OF_ARRAYS_DONT_MATCH
+        case 306:  // TOO_DEEP_RECURSION
+        case 321:  // VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE
+        case 349:  // CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN
+        case 376:  // CANNOT_PARSE_UUID
+        case 386:  // NO_COMMON_TYPE
+        case 395:  // FUNCTION_THROW_IF_VALUE_IS_NON_ZERO
+        case 407:  // DECIMAL_OVERFLOW
+        case 457:  // BAD_QUERY_PARAMETER
+        case 467:  // CANNOT_PARSE_BOOL
+        case 469:  // VIOLATED_CONSTRAINT
+        case 632:  // UNEXPECTED_DATA_AFTER_PARSED_VALUE
+        case 675:  // CANNOT_PARSE_IPV4
+        case 676:  // CANNOT_PARSE_IPV6
+        case 691:  // UNKNOWN_ELEMENT_OF_ENUM
+            return verdict::bad_data;
+        case 117:  // INCORRECT_DATA
+            return text.starts_with("Code: 117. DB::Exception: Type ") ? verdict::stale_columns : verdict::bad_data;
+        case 16:  // NO_SUCH_COLUMN_IN_TABLE
+        case 44:  // ILLEGAL_COLUMN
+            return verdict::stale_columns;
+        case 252:  // TOO_MANY_PARTS
+            return text.find("Too many partitions") == text.npos ? verdict::busy : verdict::bad_data;
+        case 201:  // QUOTA_EXCEEDED
+        case 202:  // TOO_MANY_SIMULTANEOUS_QUERIES
+        case 241:  // MEMORY_LIMIT_EXCEEDED
+            return verdict::busy;
+        case 47:   // UNKNOWN_IDENTIFIER
+        case 60:   // UNKNOWN_TABLE
+        case 81:   // UNKNOWN_DATABASE
+        case 115:  // UNKNOWN_SETTING
+        case readonly_code:
+        case 194:  // REQUIRED_PASSWORD
+        case 497:  // ACCESS_DENIED
+        case 516:  // AUTHENTICATION_FAILED
+            return verdict::misconfigured;
+        default: return verdict::unavailable;
+    }
+}
+
+}  // namespace
+
+std::string_view header_of(const http_client::response& response, std::string_view name) {
+    const auto entry = response.headers.view().get(name);
+    return entry ? entry->value() : std::string_view();
+}
+
+verdict verdict_of(const http_client::response& response) {
+    if (response.failure != http_client::fault::none) return verdict::unknown;
+    if (const int code = exception_code(response); code != 0) return verdict_of_exception(code, response.body);
+    if (response.is_success()) return has_late_error(response.body) ? verdict::unknown : verdict::success;
+    // The response is a proxy's.
+    if (response.status == 413 || response.status == 414) return verdict::bad_data;
+    return response.status == 429 ? verdict::busy : verdict::unavailable;
+}
+
+std::string error_text(const http_client::response& response) {
+    constexpr std::size_t max_shown = 1024;
+    if (response.failure != http_client::fault::none) return response.error;
+    if (response.is_success() && exception_code(response) == 0)
+        return "the response is cut short, ends with an error or is not from ClickHouse";
+    std::string text = sdk::join("ClickHouse responded with status ", response.status, ": ");
+    sdk::append_as_utf8(std::string_view(response.body).substr(0, std::min(response.body.find('\n'), max_shown)), text);
+    if (exception_code(response) == readonly_code) text += "; a user that only reads needs readonly=2, which allows format settings";
+    return text;
+}
+
+}  // namespace mqb::clickhouse

@@ -1,0 +1,23 @@
+// Classifies the server's responses. The exception code decides, because one HTTP status covers both bad data and outages.
+#pragma once
+
+#include "http_client/transfer.hpp"
+
+namespace mqb::clickhouse {
+
+enum class verdict {
+    success,
+    unknown,        // no complete response, or an error behind status 200
+    bad_data,       // a smaller batch or another message can succeed
+    stale_columns,  // the table differs from the description in an insert
+    busy,
+    misconfigured,  // a login, a permission, or a name that does not exist
+    unavailable
+};
+
+verdict verdict_of(const http_client::response& response);
+std::string error_text(const http_client::response& response);
+// Empty if it is absent.
+std::string_view header_of(const http_client::response& response, std::string_view name);
+
+}  // namespace mqb::clickhouse

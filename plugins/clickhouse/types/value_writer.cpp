@@ -1,0 +1,256 @@
+#include "value_writer.hpp"
+
+#include "numbers.hpp"
+#include "times.hpp"
+
+#include <mqb/sdk/status.hpp>
+#include <mqb/sdk/utf8.hpp>
+#include <mqb/sdk/uuid_text.hpp>
+
+#include <arpa/inet.h>
+
+#include <algorithm>
+#include <array>
+
+namespace mqb::clickhouse {
+
+namespace {
+
+using sdk::json_kind;
+using sdk::json_value;
+
+void append_string(std::string& json, std::string_view text) {
+    const auto needs_escape = [](unsigned char byte) { return byte < 0x20 || byte == '"' || byte == '\\'; };
+    if (std::ranges::any_of(text, needs_escape)) return sdk::append_json_text(json, text);
+    json += '"';
+    json += text;
+    json += '"';
+}
+
+void separate(std::string& json) {
+    if (json.back() != '[' && json.back() != '{') json += ',';
+}
+
+void append_key(std::string& json, std::string_view name) {
+    separate(json);
+    append_string(json, name);
+    json += ':';
+}
+
+std::string shortened(std::string_view text) {
+    constexpr std::size_t max_shown = 80;
+    std::string shown;
+    sdk::append_as_utf8(text.substr(0, max_shown), shown);
+    return text.size() > max_shown ? shown + "…" : shown;
+}
+
+std::size_t index_in(const std::vector<std::string>& names, std::string_view name) {
+    return static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+}
+
+// A step from the column to a value inside it.
+struct value_place {
+    const value_place* parent = nullptr;
+    std::string_view name = {};
+    std::optional<std::size_t> index = {};
+
+    std::string text() const {
+        if (parent == nullptr) return std::string(name);
+        return index ? sdk::join(parent->text(), '[', index.value(), ']') : sdk::join(parent->text(), '.', shortened(name));
+    }
+};
+
+class value_writer {
+public:
+    value_writer(std::string& json, excess_digits policy) : json_(json), policy_(policy) {}
+
+    void write(const column_type& type, const json_value& value, const value_place& place) {
+        try {
+            write_by_kind(type, value, place);
+        } catch (const misfit& reason) {
+            std::string shown;
+            append_compact(shown, value);
+            throw sdk::rejected("column \"", place.text(), "\" (", shortened(type.name), "): ", shortened(shown), ' ', reason.what());
+        }
+    }
+
+private:
+    static void require_kind(const json_value& value, json_kind kind) {
+        if (!value.is(kind)) throw misfit(sdk::join("is not ", sdk::name_of(kind)));
+    }
+    static std::string_view number_text(const json_value& value) {
+        if (!value.is(json_kind::boolean)) return value.text;
+        return value.boolean ? "1" : "0";
+    }
+
+    void write_by_kind(const column_type& type, const json_value& value, const value_place& place) {
+        if (value.is(json_kind::null)) {
+            if (type.is_nullable) return append_compact(json_, value);
+            throw misfit(place.parent == nullptr ? "needs a Nullable column, or null_as_default" : "needs a Nullable type");
+        }
+        switch (type.kind) {
+            case type_kind::unchecked: return append_compact(json_, value);
+            case type_kind::boolean: return write_boolean(number_text(value));
+            case type_kind::integer: return append_integer(json_, type, number_text(value));
+            case type_kind::decimal: return append_decimal(json_, type, value.text, policy_);
+            case type_kind::floating: return append_floating(json_, type.size, value.text, policy_);
+            case type_kind::string: return write_string(type, value);
+            case type_kind::enumeration: return write_enumeration(type, value);
+            case type_kind::uuid: return write_uuid(value.text);
+            case type_kind::ipv4:
+            case type_kind::ipv6: return write_address(type, value.text);
+            case type_kind::date: return append_date(json_, type, value.text, policy_);
+            case type_kind::timestamp: return append_timestamp(json_, type, value.text, policy_);
+            case type_kind::array: return write_array(type, value, place);
+            case type_kind::map: return write_map(type, value, place);
+            case type_kind::tuple: return write_tuple(type, value, place);
+            case type_kind::json: return write_document(type, value, place, "");
+        }
+    }
+
+    void write_boolean(std::string_view text) {
+        const bool is_true = text == "1" || text == "true";
+        if (!is_true && text != "0" && text != "false") throw misfit("is not a boolean");
+        json_ += is_true ? "true" : "false";
+    }
+
+    void write_string(const column_type& type, const json_value& value) {
+        std::string compact;
+        if (!value.is(json_kind::text)) append_compact(compact, value);
+        const std::string& text = value.is(json_kind::text) ? value.text : compact;
+        if (type.size != 0 && std::ssize(text) > type.size) throw misfit("is too long");
+        append_string(json_, text);
+    }
+
+    void write_enumeration(const column_type& type, const json_value& value) {
+        std::size_t index = value.is(json_kind::text) ? index_in(type.labels, value.text) : type.labels.size();
+        if (index == type.labels.size()) index = index_in(type.codes, value.text);
+        if (index == type.labels.size()) throw misfit("is not one of its values");
+        append_string(json_, type.labels[index]);
+    }
+
+    void write_uuid(std::string_view text) {
+        std::array<std::uint8_t, 16> bytes{};
+        const bool is_dashed = text.size() == sdk::uuid_text_size && sdk::get_uuid(text.data(), bytes.data());
+        const bool is_plain = text.size() == 32 && text.find_first_not_of("0123456789abcdefABCDEF") == text.npos;
+        if (!is_dashed && !is_plain) throw misfit("is not a UUID");
+        append_string(json_, text);
+    }
+
+    void write_address(const column_type& type, const std::string& text) {
+        const int family = type.kind == type_kind::ipv6 && text.find(':') != text.npos ? AF_INET6 : AF_INET;
+        in6_addr address{};
+        if (text.find('\0') != text.npos || ::inet_pton(family, text.c_str(), &address) != 1)
+            throw misfit("is not an address of this type");
+        append_string(json_, text);
+    }
+
+    void write_array(const column_type& type, const json_value& value, const value_place& place) {
+        require_kind(value, json_kind::array);
+        json_ += '[';
+        for (std::size_t index = 0; index < value.items.size(); ++index) {
+            separate(json_);
+            write(type.children[0], value.items[index], {&place, {}, index});
+        }
+        json_ += ']';
+    }
+
+    void write_map(const column_type& type, const json_value& value, const value_place& place) {
+        require_kind(value, json_kind::object);
+        json_value key;
+        key.kind = json_kind::text;
+        json_ += '{';
+        for (const sdk::json_member& member : value.members) {
+            separate(json_);
+            key.text = member.name;
+            write(type.children[0], key, place);  // the server reads a key like a value, so a number stays unquoted
+            json_ += ':';
+            write(type.children[1], member.value, {&place, member.name});
+        }
+        json_ += '}';
+    }
+
+    void write_tuple(const column_type& type, const json_value& value, const value_place& place) {
+        const bool is_named = !type.labels.empty() && !type.labels.front().empty();
+        if (!is_named || !value.is(json_kind::object)) {
+            require_kind(value, json_kind::array);
+            if (value.items.size() != type.children.size()) throw misfit("has the wrong number of elements");
+        }
+        for (const sdk::json_member& member : value.members)
+            if (index_in(type.labels, member.name) == type.labels.size()) throw misfit("has the unknown element " + shortened(member.name));
+        json_ += is_named ? '{' : '[';
+        for (std::size_t index = 0; index < type.children.size(); ++index) {
+            const std::string& label = type.labels[index];
+            const json_value* const element = value.is(json_kind::array) ? &value.items[index] : value.find(label);
+            if (element == nullptr) continue;
+            if (is_named)
+                append_key(json_, label);
+            else
+                separate(json_);
+            write(type.children[index], *element, is_named ? value_place{&place, label} : value_place{&place, {}, index});
+        }
+        json_ += is_named ? '}' : ']';
+    }
+
+    // An object inside a JSON column. `prefix` is its path, with a final dot.
+    void write_document(const column_type& type, const json_value& value, const value_place& place, const std::string& prefix) {
+        require_kind(value, json_kind::object);
+        json_ += '{';
+        for (const sdk::json_member& member : value.members) {
+            append_key(json_, member.name);
+            const std::string path = type.labels.empty() ? std::string() : prefix + member.name;
+            if (const std::size_t index = index_in(type.labels, path); index < type.labels.size()) {
+                write(type.children[index], member.value, {&place, member.name});
+            } else if (member.value.is(json_kind::object)) {
+                write_document(type, member.value, {&place, member.name}, path + '.');
+            } else {
+                check_untyped_numbers(member.value);
+                append_compact(json_, member.value);
+            }
+        }
+        json_ += '}';
+    }
+
+    void check_untyped_numbers(const json_value& value) const {
+        for (const json_value& item : value.items) check_untyped_numbers(item);
+        for (const sdk::json_member& member : value.members) check_untyped_numbers(member.value);
+        if (!value.is(json_kind::number) || value.as_integer<std::int64_t>() || value.as_integer<std::uint64_t>()) return;
+        std::string unused;
+        append_floating(unused, 64, value.text, policy_);
+    }
+
+    std::string& json_;
+    excess_digits policy_;
+};
+
+}  // namespace
+
+void append_value(std::string& json, std::string_view column, const column_type& type, const json_value& value, excess_digits policy) {
+    value_writer(json, policy).write(type, value, {nullptr, column});
+}
+
+void append_compact(std::string& json, const json_value& value) {
+    switch (value.kind) {
+        case json_kind::null: json += "null"; break;
+        case json_kind::boolean: json += value.boolean ? "true" : "false"; break;
+        case json_kind::number: json += value.text; break;
+        case json_kind::text: append_string(json, value.text); break;
+        case json_kind::array:
+            json += '[';
+            for (const json_value& item : value.items) {
+                separate(json);
+                append_compact(json, item);
+            }
+            json += ']';
+            break;
+        case json_kind::object:
+            json += '{';
+            for (const sdk::json_member& member : value.members) {
+                append_key(json, member.name);
+                append_compact(json, member.value);
+            }
+            json += '}';
+    }
+}
+
+}  // namespace mqb::clickhouse

@@ -1,0 +1,27 @@
+// Reads the first line as a ClickHouse type, a lookup query and a position, and the rest as a JSON value of that type.
+#include "input/position.hpp"
+#include "output/lookup_query.hpp"
+#include "types/value_writer.hpp"
+
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    using namespace mqb::clickhouse;
+    std::string_view rest(reinterpret_cast<const char*>(data), size);
+    const std::string line(take_until(rest, '\n'));
+    try {
+        const column_type type = parse_type(line, "UTC");
+        mqb::conversion::json_reader reader;
+        std::string json;
+        append_value(json, "c", type, reader.read(rest), excess_digits::reject);
+        if (json.empty() || json.find('\n') != std::string::npos) std::abort();
+    } catch (const mqb::sdk::failure&) {}
+    try {
+        const lookup_query query(line);
+    } catch (const mqb::sdk::failure&) {}
+    try {
+        const position parsed = position::parse(line);
+        if (position::parse(parsed.text()).mark() != parsed.mark()) std::abort();
+    } catch (const std::runtime_error&) {}
+    return 0;
+}

@@ -1,0 +1,58 @@
+"""ClickHouse, through its HTTP interface."""
+
+import contextlib
+
+from clickhouse_server import ClickHouse
+from endpoint import FIRST_PASSWORD, Endpoint, NotApplicable
+
+
+def user(password):
+    return f"<bob><password>{password}</password></bob>"
+
+
+def serve(link):
+    return ClickHouse(user(FIRST_PASSWORD), front=link.port)
+
+
+class Table(Endpoint):
+    input_row = "clickhouse: {url: c, table: t, cursor_column: id, cursor_id: c, single_writer: true}"
+    output_row = "clickhouse: {url: c, table: t}"
+    is_main = True
+    long_faults = ("server_crash", "refused_login", "replaced_secret", "full_ordered")
+    expire = NotApplicable("a row that has expired looks like an unused cursor value")
+
+    def create(self):
+        columns = "id UInt64 DEFAULT generateSnowflakeID(), n UInt32, k UInt32, text String, CONSTRAINT short CHECK length(text) < 10000"
+        self.server.sql(f"CREATE TABLE {self.name} ({columns}) ENGINE = MergeTree ORDER BY id")
+
+    def input(self):
+        return self.server.input(self.name, url=f"127.0.0.1:{self.link.port}", **self.login())
+
+    def output(self):
+        return self.server.output(self.name, url=f"127.0.0.1:{self.link.port}", **self.login())
+
+    def write(self, payloads):
+        """Numbers the rows from 0, so that a recreated or restored table repeats cursor values."""
+        [[count]] = self.server.sql(f"SELECT count() FROM {self.name}")
+        rows = "\n".join(f'{{"id":{number},{payload[1:]}' for number, payload in enumerate(payloads, count))
+        self.server.sql(f"INSERT INTO {self.name} FORMAT JSONEachRow {rows}")
+
+    def read(self):
+        return self.server.sql(f"SELECT n, k, text FROM {self.name} ORDER BY id FORMAT JSONEachRow")
+
+    def recreate(self):
+        self.server.sql(f"DROP TABLE {self.name}")
+        self.create()
+
+    @contextlib.contextmanager
+    def full(self):
+        self.server.sql(f"ALTER TABLE {self.name} MODIFY SETTING max_parts_in_total = 1")
+        yield
+        self.server.sql(f"ALTER TABLE {self.name} RESET SETTING max_parts_in_total")
+
+    def set_password(self, password):
+        with self.server.down("kill"):
+            (self.server.folder / "extra.conf").write_text(user(password))
+
+    def offline(self):
+        return self.server.down("kill")
