@@ -2,7 +2,7 @@
 find_package(CURL 7.87 QUIET)
 mqb_plugin_needs(schema_registry CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
 find_package(PkgConfig QUIET)
-pkg_check_modules(protobuf_library QUIET IMPORTED_TARGET protobuf>=3.21 protobuf<4)
+pkg_check_modules(protobuf_library QUIET protobuf>=3.21 protobuf<4)
 mqb_plugin_needs(schema_registry protobuf_library_FOUND "Protocol Buffers 3.21 (Debian: libprotobuf-dev)")
 find_path(MQB_PROTO_PARSER google/protobuf/compiler/parser.h HINTS ${protobuf_library_INCLUDE_DIRS})
 mqb_plugin_needs(schema_registry MQB_PROTO_PARSER "the header of the .proto parser (Debian: libprotoc-dev)")
@@ -13,12 +13,13 @@ mqb_plugin_needs(schema_registry nlohmann_json_FOUND "nlohmann/json (Debian: nlo
 find_package(simdjson REQUIRED)
 mqb_add_room(sdk/lib/http_client)
 mqb_add_room(sdk/lib/json_schema)
+mqb_add_room(sdk/lib/protobuf_json)
 
 add_library(avro_parts STATIC avro/decoder.cpp avro/encoder.cpp avro/logical_types.cpp avro/schema.cpp json_tree.cpp type_hints.cpp)
 target_include_directories(avro_parts PUBLIC .)
 target_link_libraries(avro_parts PUBLIC mqb::sdk PRIVATE simdjson::simdjson)
 add_library(schema_codecs STATIC json_codec.cpp protobuf_codec.cpp protobuf_restore.cpp record_metadata.cpp)
-target_link_libraries(schema_codecs PUBLIC avro_parts PRIVATE json_schema_parts PkgConfig::protobuf_library)
+target_link_libraries(schema_codecs PUBLIC avro_parts PRIVATE json_schema_parts mqb::protobuf_json)
 set_target_properties(avro_parts schema_codecs PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(schema_registry LIBS schema_codecs mqb::http_client mqb::payload

@@ -100,6 +100,14 @@ TEST_CASE("W01: Protobuf keeps absent and unknown fields, but not those of an ed
     CHECK(protobuf_again(schema, record, R"({"n":8,"parts":[{"p":1}]})") == "\0\x10\x08\x1a\2\x08\1"s);
 }
 
+TEST_CASE("Protobuf refuses a value that it would change, and keeps accepting lenient forms") {
+    const std::string schema = R"(syntax = "proto3"; import "google/protobuf/struct.proto";
+        message M { int64 id = 1; repeated string tags = 2; google.protobuf.Struct extra = 3; })";
+    for (const char* json : {R"({"id":9007199254740993.0})", R"({"tags":["a",null]})", R"({"extra":{"id":9007199254740993}})"})
+        CHECK_THROWS_AS(protobuf_again(schema, "\0"s, json), invalid);
+    CHECK(protobuf_again(schema, "\0"s, R"({"tags":"x"})") == "\0\x12\1x"s);
+}
+
 TEST_CASE("W01: JSON Schema keeps the text, and its title names the type") {
     const auto converter = make_json_codec({{"", R"({"title":"Order","type":"object"})"}});
     converter->prepare_encoding();

@@ -1,17 +1,17 @@
 // Protobuf: the body is the path of the message type in its file, followed by the message.
+#include "json_tree.hpp"
+#include "protobuf_json/encoder.hpp"
+#include "protobuf_json/printer.hpp"
 #include "protobuf_restore.hpp"
 #include "type_hints.hpp"
 #include "wire.hpp"
 
 #include <google/protobuf/compiler/parser.h>
 #include <google/protobuf/descriptor.pb.h>
-#include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/util/json_util.h>
-#include <google/protobuf/util/type_resolver.h>
-#include <google/protobuf/util/type_resolver_util.h>
 
 #include <algorithm>
 #include <cstring>
@@ -22,8 +22,6 @@ namespace mqb::schema_registry {
 namespace {
 
 namespace pb = google::protobuf;
-
-constexpr const char* url_prefix = "type.googleapis.com";
 
 class first_error final : public pb::io::ErrorCollector, public pb::DescriptorPool::ErrorCollector {
 public:
@@ -70,16 +68,15 @@ public:
         wire_reader in(body);
         const pb::Descriptor& type = read_type(in);
         const pb::LogSilencer quiet;
-        hidden_parts_ = 0;
-        const std::string json = json_of(*parse(type, in.rest()));
-        to += json;
+        const protobuf_json::printed_message printed = print(*parse(type, in.rest()));
+        to += printed.json;
         hint_writer hints;
         if (&type != file_->message_type(0)) hints.add_type(json_path(), type.full_name());
         record_details details{type.full_name(), hints.text(), {}};
         if (in.rest().size() <= max_hint_bytes) {
-            const original_header header{type_hash(type), hash_of(json), hidden_parts_};
+            const original_header header{type_hash(type), hash_of(printed.json), printed.hidden_parts};
             details.original.assign(reinterpret_cast<const char*>(&header), sizeof header).append(in.rest());
-        } else if (hidden_parts_ != 0) {
+        } else if (printed.hidden_parts != 0) {
             details.types = hints_overflow;
         }
         return details;
@@ -118,37 +115,41 @@ private:
         if (header.hidden_parts == 0) return binary_of(type, json);
         const auto edited = parse(type, binary_of(type, json));
         const auto source = parse(type, original);
-        const auto unedited = parse(type, binary_of(type, json_of(*source)));
+        const auto unedited = parse(type, binary_of(type, print(*source).json));
         restore_unedited_parts(*source, *unedited, *edited);
         return edited->SerializeAsString();
     }
 
-    std::string json_of(const pb::Message& message) {
-        const pb::Descriptor& type = *message.GetDescriptor();
-        std::int64_t fields_left = 1'000'000;
-        check_size(message, 0, fields_left);
+    protobuf_json::printed_message print(const pb::Message& message) try {
         pb::util::JsonPrintOptions options;
         options.preserve_proto_field_names = true;
         options.always_print_primitive_fields = true;
-        std::string json;
-        if (!pb::util::BinaryToJsonString(resolver_.get(), url_of(type), message.SerializeAsString(), &json, options).ok())
-            throw invalid("the record has a value without a JSON form, such as a timestamp out of range or an Any of an unknown type");
-        if (json.size() > max_json_bytes) throw invalid("the record is larger than 64 MiB as JSON");
-        return json;
-    }
+        return printer_.print(message, options);
+    } catch (const protobuf_json::error& error) { throw invalid(error.what()); }
 
     std::string binary_of(const pb::Descriptor& type, std::string_view json) {
         constexpr std::size_t max_shown = 200;
         std::string bytes;
-        const auto result = pb::util::JsonToBinaryString(resolver_.get(), url_of(type), {json.data(), json.size()}, &bytes);
+        const auto result =
+            pb::util::JsonToBinaryString(printer_.resolver(), protobuf_json::printer::url_of(type), {json.data(), json.size()}, &bytes);
         if (!result.ok()) {
             const std::string text = result.message().ToString();
             throw invalid("the payload is not a valid " + type.full_name() + ": " + text.substr(0, std::min(text.find('\n'), max_shown)));
         }
+        refuse_changed_values(type, json);
         return bytes;
     }
 
-    static std::string url_of(const pb::Descriptor& type) { return url_prefix + ('/' + type.full_name()); }
+    void refuse_changed_values(const pb::Descriptor& type, std::string_view json) const {
+        try {
+            std::string unused;
+            protobuf_json::encode(pool_, type, read_json_tree(json), unused);
+        } catch (const protobuf_json::changed_value& error) {
+            throw invalid("the payload is not a valid " + type.full_name() + ": " + error.what());
+        } catch (const std::runtime_error&) {
+            // The library also accepts forms outside the standard mapping, on which routes may rely.
+        }
+    }
 
     [[nodiscard]] std::vector<const pb::Descriptor*> declared_types(const pb::Descriptor* parent) const {
         std::vector<const pb::Descriptor*> types;
@@ -173,35 +174,9 @@ private:
         return counted + bytes;
     }
 
-    std::unique_ptr<pb::Message> parse(const pb::Descriptor& type, std::string_view bytes) {
-        std::unique_ptr<pb::Message> message(factory_.GetPrototype(&type)->New());
-        if (bytes.size() > max_json_bytes || !message->ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-            throw invalid("the record is truncated or is not a valid " + type.full_name());
-        return message;
-    }
-
-    // The library's JSON writer builds a node for every field, set or not, and follows nested Any values without a limit.
-    void check_size(const pb::Message& message, int depth, std::int64_t& fields_left) {
-        const pb::Descriptor& type = *message.GetDescriptor();
-        const pb::Reflection& reflection = *message.GetReflection();
-        if (depth > 100) throw invalid("the record is nested deeper than 100 levels");
-        if ((fields_left -= type.field_count() + 1) < 0) throw invalid("the record has more than 1000000 fields");
-        if (type.file()->syntax() != pb::FileDescriptor::SYNTAX_PROTO3 || !reflection.GetUnknownFields(message).empty()) ++hidden_parts_;
-        if (type.full_name() == "google.protobuf.Any") {
-            const std::string url = reflection.GetString(message, type.field(0)), bytes = reflection.GetString(message, type.field(1));
-            if (const pb::Descriptor* const inner = pool_.FindMessageTypeByName(url.substr(url.rfind('/') + 1)))
-                check_size(*parse(*inner, bytes), depth + 10, fields_left);
-        }
-        for (int i = 0; i < type.field_count(); ++i) {
-            const pb::FieldDescriptor* const field = type.field(i);
-            if (!field->message_type()) continue;
-            if (field->message_type()->well_known_type() == pb::Descriptor::WELLKNOWNTYPE_VALUE) ++hidden_parts_;
-            if (!field->is_repeated() && reflection.HasField(message, field))
-                check_size(reflection.GetMessage(message, field), depth + 1, fields_left);
-            for (int k = 0; field->is_repeated() && k < reflection.FieldSize(message, field); ++k)
-                check_size(reflection.GetRepeatedMessage(message, field, k), depth + 1, fields_left);
-        }
-    }
+    std::unique_ptr<pb::Message> parse(const pb::Descriptor& type, std::string_view bytes) try {
+        return printer_.parse(type, bytes);
+    } catch (const protobuf_json::error& error) { throw invalid(error.what()); }
 
     const pb::FileDescriptor& build(const schema_text& schema) {
         if (const pb::FileDescriptor* const built_in = pool_.FindFileByName(schema.name)) return *built_in;
@@ -233,13 +208,11 @@ private:
     }
 
     pb::DescriptorPool pool_{pb::DescriptorPool::generated_pool()};  // which has the well-known types
-    pb::DynamicMessageFactory factory_{&pool_};
-    const std::unique_ptr<pb::util::TypeResolver> resolver_{pb::util::NewTypeResolverForDescriptorPool(url_prefix, &pool_)};
+    protobuf_json::printer printer_{pool_};
     const pb::FileDescriptor* file_ = nullptr;
     const pb::Descriptor* written_ = nullptr;
     const bool is_type_fixed_;
     std::size_t schema_hash_ = 0;
-    std::size_t hidden_parts_ = 0;  // counted by check_size
     std::string written_indexes_;
     std::set<std::string> added_types_;
 };

@@ -1,0 +1,296 @@
+#include "protobuf_json/encoder.hpp"
+
+#include "protobuf_json/scalars.hpp"
+
+#include <google/protobuf/struct.pb.h>
+#include <google/protobuf/util/field_mask_util.h>
+
+#include <algorithm>
+#include <bit>
+#include <set>
+#include <span>
+
+namespace mqb::protobuf_json {
+
+namespace {
+
+namespace pb = google::protobuf;
+using pb::Descriptor;
+using pb::FieldDescriptor;
+using sdk::json_kind;
+using sdk::json_value;
+
+enum class wire_type : unsigned { varint = 0, fixed64 = 1, delimited = 2, group_start = 3, group_end = 4, fixed32 = 5 };
+
+struct wire_number {
+    wire_type type;
+    std::uint64_t bits;
+};
+
+wire_number signed_varint(std::int64_t number) { return {wire_type::varint, static_cast<std::uint64_t>(number)}; }
+
+wire_number zigzag_varint(std::int64_t number) {
+    return {wire_type::varint, static_cast<std::uint64_t>(number) << 1 ^ static_cast<std::uint64_t>(number >> 63)};
+}
+
+void append_varint(std::string& output, std::uint64_t number) {
+    for (; number >= 0x80; number >>= 7) output += static_cast<char>(number | 0x80);
+    output += static_cast<char>(number);
+}
+
+bool has_own_json_form(const Descriptor& type) {
+    return type.well_known_type() != Descriptor::WELLKNOWNTYPE_UNSPECIFIED && type.file()->pool() == pb::DescriptorPool::generated_pool();
+}
+
+bool takes_null(const FieldDescriptor& field) {
+    return field.message_type() == pb::Value::descriptor() || field.enum_type() == pb::NullValue_descriptor();
+}
+
+const FieldDescriptor& field_named(const Descriptor& type, const std::string& name) {
+    const FieldDescriptor* const declared = type.FindFieldByName(name);
+    if (declared && declared->json_name() == name) return *declared;
+    for (int i = 0; i < type.field_count(); ++i)
+        if (type.field(i)->json_name() == name) return *type.field(i);
+    if (!declared) throw error(type.full_name() + " has no such field");
+    return *declared;
+}
+
+std::int32_t read_enum(const pb::EnumDescriptor& type, const json_value& value) {
+    if (value.is(json_kind::null)) return pb::NULL_VALUE;
+    if (value.is(json_kind::text)) {
+        if (const auto* const named = type.FindValueByName(value.text)) return named->number();
+    } else {
+        const auto number = read_integer<std::int32_t>(value);
+        if (type.file()->syntax() == pb::FileDescriptor::SYNTAX_PROTO3 || type.FindValueByNumber(number)) return number;
+    }
+    throw error(type.full_name() + " has no such value");
+}
+
+wire_number read_wire_number(const FieldDescriptor& field, const json_value& value) {
+    switch (field.type()) {
+        case FieldDescriptor::TYPE_INT32: return signed_varint(read_integer<std::int32_t>(value));
+        case FieldDescriptor::TYPE_INT64: return signed_varint(read_integer<std::int64_t>(value));
+        case FieldDescriptor::TYPE_SINT32: return zigzag_varint(read_integer<std::int32_t>(value));
+        case FieldDescriptor::TYPE_SINT64: return zigzag_varint(read_integer<std::int64_t>(value));
+        case FieldDescriptor::TYPE_UINT32: return {wire_type::varint, read_integer<std::uint32_t>(value)};
+        case FieldDescriptor::TYPE_UINT64: return {wire_type::varint, read_integer<std::uint64_t>(value)};
+        case FieldDescriptor::TYPE_FIXED32: return {wire_type::fixed32, read_integer<std::uint32_t>(value)};
+        case FieldDescriptor::TYPE_FIXED64: return {wire_type::fixed64, read_integer<std::uint64_t>(value)};
+        case FieldDescriptor::TYPE_SFIXED32: return {wire_type::fixed32, static_cast<std::uint32_t>(read_integer<std::int32_t>(value))};
+        case FieldDescriptor::TYPE_SFIXED64: return {wire_type::fixed64, static_cast<std::uint64_t>(read_integer<std::int64_t>(value))};
+        case FieldDescriptor::TYPE_FLOAT: return {wire_type::fixed32, std::bit_cast<std::uint32_t>(read_real<float>(value))};
+        case FieldDescriptor::TYPE_DOUBLE: return {wire_type::fixed64, std::bit_cast<std::uint64_t>(read_real<double>(value))};
+        case FieldDescriptor::TYPE_ENUM: return signed_varint(read_enum(*field.enum_type(), value));
+        default: return signed_varint(expect(value, json_kind::boolean).boolean ? 1 : 0);
+    }
+}
+
+int value_field_number(json_kind kind) {
+    switch (kind) {
+        case json_kind::null: return pb::Value::kNullValueFieldNumber;
+        case json_kind::boolean: return pb::Value::kBoolValueFieldNumber;
+        case json_kind::number: return pb::Value::kNumberValueFieldNumber;
+        case json_kind::text: return pb::Value::kStringValueFieldNumber;
+        case json_kind::array: return pb::Value::kListValueFieldNumber;
+        default: return pb::Value::kStructValueFieldNumber;
+    }
+}
+
+// The JSON pointer of `target`, which is searched only after an error.
+std::optional<std::string> pointer_to(const json_value& root, const json_value* target) {
+    constexpr std::size_t max_shown_name = 100;
+    if (&root == target) return "";
+    for (std::size_t i = 0; i < root.items.size(); ++i)
+        if (const auto rest = pointer_to(root.items[i], target)) return '/' + std::to_string(i) + *rest;
+    for (const sdk::json_member& member : root.members)
+        if (const auto rest = pointer_to(member.value, target))
+            return '/' + (member.name.size() > max_shown_name ? "…" : member.name) + *rest;
+    return std::nullopt;
+}
+
+class message_writer {
+public:
+    message_writer(const pb::DescriptorPool& pool, std::string& output) : pool_(pool), output_(output) { set_fields_.reserve(32); }
+
+    void write_message(const Descriptor& type, const json_value& value) {
+        current_ = &value;
+        if (!has_own_json_form(type)) return write_fields(type, value, nullptr);
+        switch (type.well_known_type()) {
+            case Descriptor::WELLKNOWNTYPE_ANY: return write_any(value);
+            case Descriptor::WELLKNOWNTYPE_TIMESTAMP: return write_time(read_timestamp(value));
+            case Descriptor::WELLKNOWNTYPE_DURATION: return write_time(read_duration(value));
+            case Descriptor::WELLKNOWNTYPE_FIELDMASK: return write_field_mask(value);
+            case Descriptor::WELLKNOWNTYPE_VALUE: return write_single(*type.FindFieldByNumber(value_field_number(value.kind)), value);
+            default: return write_field(*type.field(0), value);  // Struct, ListValue and the wrappers
+        }
+    }
+
+    std::string describe(const json_value& root, const error& cause) const {
+        const std::string pointer = pointer_to(root, current_).value_or("");
+        return pointer.empty() ? cause.what() : pointer + ": " + cause.what();
+    }
+
+private:
+    void write_fields(const Descriptor& type, const json_value& object, const json_value* skipped) {
+        const std::size_t first = set_fields_.size();
+        for (const sdk::json_member& member : expect(object, json_kind::object).members) {
+            if (&member.value == skipped) continue;
+            current_ = &member.value;
+            const FieldDescriptor& field = field_named(type, member.name);
+            if (member.value.is(json_kind::null) && (field.is_repeated() || !takes_null(field))) continue;
+            for (const FieldDescriptor* const other : std::span(set_fields_).subspan(first)) {
+                if (other == &field) throw error("the field is set twice");
+                if (field.containing_oneof() && field.containing_oneof() == other->containing_oneof())
+                    throw error("it excludes `" + other->name() + "`, which is in the same oneof");
+            }
+            set_fields_.push_back(&field);
+            write_field(field, member.value);
+        }
+        current_ = &object;
+        for (int i = 0; i < type.field_count(); ++i)
+            if (type.field(i)->is_required() && std::ranges::count(std::span(set_fields_).subspan(first), type.field(i)) == 0)
+                throw error("the required field `" + type.field(i)->name() + "` is missing");
+        set_fields_.resize(first);
+    }
+
+    void write_field(const FieldDescriptor& field, const json_value& value) {
+        if (field.is_map()) return write_map(field, value);
+        if (!field.is_repeated()) return write_single(field, value);
+        if (expect(value, json_kind::array).items.empty()) return;
+        if (!field.is_packed()) {
+            for (const json_value& item : value.items) write_single(field, enter_element(field, item));
+            return;
+        }
+        const std::size_t start = begin_delimited(field.number());
+        for (const json_value& item : value.items) write_bits(read_wire_number(field, enter_element(field, item)));
+        end_delimited(start);
+    }
+
+    const json_value& enter_element(const FieldDescriptor& field, const json_value& element) {
+        current_ = &element;
+        if (element.is(json_kind::null) && !takes_null(field)) throw changed_value("a list or map cannot hold null");
+        return element;
+    }
+
+    void write_map(const FieldDescriptor& field, const json_value& object) {
+        const FieldDescriptor& value_field = *field.message_type()->map_value();
+        std::set<std::uint64_t> numeric_keys;
+        for (const sdk::json_member& member : expect(object, json_kind::object).members) {
+            enter_element(value_field, member.value);
+            const std::size_t start = begin_delimited(field.number());
+            write_key(*field.message_type()->map_key(), member.name, numeric_keys);
+            write_single(value_field, member.value);
+            end_delimited(start);
+        }
+    }
+
+    void write_key(const FieldDescriptor& field, const std::string& name, std::set<std::uint64_t>& numeric_keys) {
+        if (field.type() == FieldDescriptor::TYPE_STRING) return write_string(field.number(), name);
+        const bool is_boolean = name == "true" || name == "false";
+        const json_value key{is_boolean ? json_kind::boolean : json_kind::text, name == "true", name, {}, {}};
+        const wire_number number = read_wire_number(field, key);
+        if (!numeric_keys.insert(number.bits).second) throw changed_value("the map has this key twice");
+        write_number(field.number(), number);
+    }
+
+    void write_single(const FieldDescriptor& field, const json_value& value) {
+        switch (field.type()) {
+            case FieldDescriptor::TYPE_STRING: return write_string(field.number(), expect(value, json_kind::text).text);
+            case FieldDescriptor::TYPE_BYTES: return write_string(field.number(), read_bytes(value));
+            case FieldDescriptor::TYPE_GROUP:
+                write_tag(field.number(), wire_type::group_start);
+                write_message(*field.message_type(), value);
+                return write_tag(field.number(), wire_type::group_end);
+            case FieldDescriptor::TYPE_MESSAGE: {
+                const std::size_t start = begin_delimited(field.number());
+                write_message(*field.message_type(), value);
+                return end_delimited(start);
+            }
+            default: return write_number(field.number(), read_wire_number(field, value));
+        }
+    }
+
+    void write_any(const json_value& object) {
+        if (expect(object, json_kind::object).members.empty()) return;
+        const json_value* const url = object.find("@type");
+        const std::size_t slash = url ? url->text.rfind('/') : std::string::npos;
+        const Descriptor* const type = slash == std::string::npos ? nullptr : pool_.FindMessageTypeByName(url->text.substr(slash + 1));
+        if (!type) throw error("`@type` must be the URL of a known type, such as type.googleapis.com/shop.Order");
+        write_string(1, url->text);
+        const std::size_t start = begin_delimited(2);
+        if (has_own_json_form(*type)) {
+            const json_value* const value = object.find("value");
+            if (!value || object.members.size() != 2) throw error("expected exactly the members `@type` and `value`");
+            write_message(*type, *value);
+        } else {
+            write_fields(*type, object, url);
+        }
+        end_delimited(start);
+    }
+
+    void write_time(const seconds_and_nanos& time) {
+        if (time.seconds != 0) write_number(1, signed_varint(time.seconds));
+        if (time.nanos != 0) write_number(2, signed_varint(time.nanos));
+    }
+
+    void write_field_mask(const json_value& value) {
+        pb::FieldMask mask;
+        if (!pb::util::FieldMaskUtil::FromJsonString(expect(value, json_kind::text).text, &mask))
+            throw error("expected field paths in lowerCamelCase, separated by commas");
+        mask.AppendToString(&output_);
+    }
+
+    void write_tag(int field, wire_type type) { append_varint(output_, static_cast<unsigned>(field) << 3 | static_cast<unsigned>(type)); }
+
+    void write_bits(wire_number number) {
+        if (number.type == wire_type::varint) return append_varint(output_, number.bits);
+        const int width = number.type == wire_type::fixed32 ? 32 : 64;
+        for (int shift = 0; shift < width; shift += 8) output_ += static_cast<char>(number.bits >> shift);
+    }
+
+    void write_number(int field, wire_number number) {
+        write_tag(field, number.type);
+        write_bits(number);
+    }
+
+    void write_string(int field, std::string_view bytes) {
+        write_tag(field, wire_type::delimited);
+        append_varint(output_, bytes.size());
+        output_ += bytes;
+    }
+
+    // Reserves one byte for the length, and returns where the content starts.
+    std::size_t begin_delimited(int field) {
+        ++depth_;
+        if (depth_ > 100) throw error("the message is nested deeper than 100 levels");
+        write_string(field, {});
+        return output_.size();
+    }
+
+    void end_delimited(std::size_t start) {
+        --depth_;
+        std::string length;
+        append_varint(length, output_.size() - start);
+        output_[start - 1] = length[0];
+        if (length.size() > 1) output_.insert(start, length, 1);
+    }
+
+    const pb::DescriptorPool& pool_;
+    std::string& output_;
+    std::vector<const FieldDescriptor*> set_fields_;  // of each open message, outermost first
+    const json_value* current_ = nullptr;
+    int depth_ = 0;
+};
+
+}  // namespace
+
+void encode(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, std::string& output) {
+    message_writer writer(pool, output);
+    try {
+        writer.write_message(type, value);
+    } catch (const changed_value& cause) { throw changed_value(writer.describe(value, cause)); } catch (const error& cause) {
+        throw error(writer.describe(value, cause));
+    }
+}
+
+}  // namespace mqb::protobuf_json

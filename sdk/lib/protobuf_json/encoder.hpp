@@ -1,0 +1,17 @@
+// Converts JSON to Protobuf. libprotobuf's own parser rounds numbers, drops nulls from lists and flattens nested lists without an error.
+#pragma once
+
+#include "protobuf_json/error.hpp"
+
+#include <mqb/sdk/json.hpp>
+
+#include <google/protobuf/descriptor.h>
+
+namespace mqb::protobuf_json {
+
+// Appends the serialized message. `pool` has the types of Any values, and the generated pool as its underlay.
+// Throws error, which names the field by its JSON pointer.
+void encode(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type, const sdk::json_value& value,
+            std::string& output);
+
+}  // namespace mqb::protobuf_json

@@ -1,0 +1,17 @@
+// A value that cannot be converted between Protobuf and JSON. The text quotes no values.
+#pragma once
+
+#include <stdexcept>
+
+namespace mqb::protobuf_json {
+
+struct error : std::runtime_error {
+    using runtime_error::runtime_error;
+};
+
+// libprotobuf's JSON parser would accept the value and change it.
+struct changed_value : error {
+    using error::error;
+};
+
+}  // namespace mqb::protobuf_json

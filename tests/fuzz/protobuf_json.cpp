@@ -1,0 +1,22 @@
+// Encodes any JSON as an Any, which reaches each built-in type. libprotobuf must be able to parse what the encoder accepts.
+#include "protobuf_json/encoder.hpp"
+#include "protobuf_json/printer.hpp"
+
+#include <google/protobuf/any.pb.h>
+
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    namespace pb = google::protobuf;
+    const pb::DescriptorPool& pool = *pb::DescriptorPool::generated_pool();
+    static mqb::protobuf_json::printer printer(pool);
+    std::string bytes;
+    try {
+        mqb::protobuf_json::encode(pool, *pb::Any::descriptor(), mqb::sdk::parse_json({reinterpret_cast<const char*>(data), size}), bytes);
+    } catch (const std::runtime_error&) { return 0; }
+    pb::Any any;
+    if (!any.ParseFromString(bytes)) std::abort();
+    const std::string name = any.type_url().substr(any.type_url().rfind('/') + 1);
+    if (const pb::Descriptor* const type = pool.FindMessageTypeByName(name)) printer.parse(*type, any.value());
+    return 0;
+}
