@@ -4,10 +4,15 @@ pkg_check_modules(grpc_nghttp2 QUIET IMPORTED_TARGET libnghttp2)
 mqb_plugin_needs(grpc grpc_nghttp2_FOUND "nghttp2 (Debian: libnghttp2-dev)")
 find_package(boost_url ${Boost_VERSION} CONFIG QUIET)
 mqb_plugin_needs(grpc boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.81-dev)")
+pkg_check_modules(grpc_protobuf QUIET protobuf>=3.21 protobuf<4)
+mqb_plugin_needs(grpc grpc_protobuf_FOUND "Protocol Buffers 3.21 (Debian: libprotobuf-dev)")
+mqb_add_room(sdk/lib/conversion)
 mqb_add_room(sdk/lib/net)
+mqb_add_room(sdk/lib/protobuf_json)
 add_subdirectory(transport)
 
-mqb_add_plugin(grpc LIBS grpc_transport
+mqb_add_plugin(grpc LIBS grpc_transport mqb::conversion mqb::protobuf_json
     SOURCES channel.cpp config.cpp plugin.cpp
     bridge/client_input.cpp bridge/client_output.cpp bridge/listener.cpp bridge/mapping.cpp bridge/publish_stream.cpp
-    bridge/server_input.cpp bridge/server_output.cpp bridge/subscriber_set.cpp bridge/topic.cpp bridge/wire.cpp)
+    bridge/server_input.cpp bridge/server_output.cpp bridge/subscriber_set.cpp bridge/topic.cpp bridge/wire.cpp
+    dynamic/method.cpp dynamic/method_input.cpp dynamic/method_output.cpp dynamic/reflection.cpp dynamic/remote_method.cpp)

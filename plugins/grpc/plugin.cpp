@@ -1,5 +1,6 @@
 // The endpoint grpc, also under the other scheme of its URIs.
 #include "bridge/endpoints.hpp"
+#include "dynamic/endpoints.hpp"
 
 #include <mqb/sdk/plugin.hpp>
 
@@ -10,6 +11,7 @@ public:
     grpc_consumer(const sdk::context& context, const config& settings) : sdk::consumer(context), input_(create(context, settings)) {}
 
     static sdk::promises promise(const config& settings) {
+        if (settings.is_dynamic()) return dynamic::input_promises;
         return settings.server_mode ? bridge::server_input_promises() : bridge::client_input_promises(settings);
     }
 
@@ -22,6 +24,7 @@ public:
 
 private:
     static std::unique_ptr<input> create(const sdk::context& context, const config& settings) {
+        if (settings.is_dynamic()) return dynamic::make_input(context, settings);
         return settings.server_mode ? bridge::make_server_input(context, settings) : bridge::make_client_input(context, settings);
     }
 
@@ -33,6 +36,7 @@ public:
     grpc_publisher(const sdk::context& context, const config& settings) : sdk::publisher(context), output_(create(context, settings)) {}
 
     static sdk::promises promise(const config& settings) {
+        if (settings.is_dynamic()) return dynamic::output_promises;
         return settings.server_mode ? bridge::server_output_promises() : bridge::client_output_promises();
     }
 
@@ -43,6 +47,7 @@ public:
 
 private:
     static std::unique_ptr<output> create(const sdk::context& context, const config& settings) {
+        if (settings.is_dynamic()) return dynamic::make_output(context, settings);
         return settings.server_mode ? bridge::make_server_output(context, settings) : bridge::make_client_output(context, settings);
     }
 

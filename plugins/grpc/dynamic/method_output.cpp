@@ -1,0 +1,190 @@
+// The output: a call for each message, or for each batch if the method takes a stream.
+#include "dynamic/endpoints.hpp"
+#include "dynamic/remote_method.hpp"
+
+#include <deque>
+#include <list>
+
+namespace mqb::grpc::dynamic {
+
+namespace {
+
+// Invariants:
+// - One send is open at a time. Each of its messages is in `waiting_`, is in an open call, or has its outcome.
+// - The messages of an open call are marked uncertain, so the send can end at any moment.
+// - Streaming calls run one at a time, in order.
+// Threads: the public functions post to the loop, which owns the state.
+class method_output final : public output {
+public:
+    method_output(sdk::host_ref host, config settings)
+        : settings_(std::move(settings)), channel_(host, settings_, [this](net::clock::time_point now) { tick(now); }),
+          method_(host, channel_, settings_) {
+        if (method_.is_known()) check_method();
+        if (settings_.idle_stream_timeout_ms) host.warning("idle_stream_timeout_ms has no effect on an output with method_name");
+    }
+    ~method_output() override { channel_.stop(); }
+
+    sdk::status connect(sdk::connect_call& request) override {
+        return channel_.connect(request, [this] { method_.forget(); });
+    }
+
+    sdk::status send(sdk::send_call& request) override {
+        if (request.flushes()) return sdk::status::done;
+        channel_.post([this, operation = request.later()]() mutable {
+            send_ = std::move(operation);
+            started_ = net::clock::now();
+            method_.resolve([this] { begin_send(); }, [this](const sdk::failure& error) { end_send(error.answer, error.what()); });
+        });
+        return sdk::status::pending;
+    }
+
+    void cancel(std::uint64_t operation) override {
+        channel_.cancel(operation);
+        channel_.post([this, operation] {
+            if (send_ && send_.id() == operation) end_send(sdk::status::cancelled, {});
+        });
+    }
+
+private:
+    static constexpr std::size_t max_unary_calls = 64;
+
+    struct index_range {
+        std::uint32_t begin, end;
+    };
+    struct open_call {
+        call_ptr stream;
+        std::vector<std::uint32_t> indexes;
+        std::string response;
+        std::uint64_t responses = 0;
+    };
+    using call_position = std::list<open_call>::iterator;
+
+    void check_method() const {
+        if (method_->streams_responses())
+            throw sdk::bad_config("method_name: ", method_->path(),
+                                  " streams its responses, which an output cannot take as a confirmation; use it as an input");
+    }
+
+    void begin_send() {
+        if (!send_) return;
+        check_method();
+        const std::uint32_t step = method_->streams_requests() ? send_->size() : 1;
+        for (std::uint32_t index = 0; index < send_->size(); index += step) waiting_.push_back({index, index + step});
+        advance();
+    }
+
+    void advance() {
+        const std::size_t max_calls = method_->streams_requests() ? 1 : max_unary_calls;
+        while (!waiting_.empty() && calls_.size() < max_calls) {
+            call_with(waiting_.front());
+            waiting_.pop_front();
+        }
+        if (!calls_.empty()) return;
+        const std::string outage = outage_;
+        end_send(outage.empty() ? sdk::status::done : sdk::status::disconnected, outage);
+    }
+
+    void call_with(index_range range) {
+        open_call* current = nullptr;
+        for (std::uint32_t index = range.begin; index < range.end; ++index) {
+            if (send_->outcome(index).result == MQB_REFUSED) continue;
+            try {
+                const std::string_view request = method_.encode((*send_)[index].text());
+                if (!current) current = &start_call();
+                current->stream->send(request);
+                current->indexes.push_back(index);
+                send_->uncertain(index);
+            } catch (const sdk::failure& error) { send_->refused(index, error.what()); }
+        }
+        if (current) current->stream->close_send();
+    }
+
+    open_call& start_call() {
+        const auto position = calls_.emplace(calls_.end());
+        call_handlers handlers;
+        handlers.on_message = [position](std::string_view response) {
+            position->response = response;
+            ++position->responses;
+        };
+        handlers.on_close = [this, position](const call_status& status) { on_close(position, status); };
+        position->stream = channel_.start(method_->path(), settings_.request_timeout(), std::move(handlers));
+        return *position;
+    }
+
+    void on_close(call_position position, const call_status& reported) try {
+        const call_status status = method_.checked(reported, position->responses);
+        if (status.is_ok())
+            confirm(*position);
+        else if (status.is_rejection() || status.code == status_code::out_of_range)  // or the response was too large
+            reject(position->indexes, status);
+        else
+            defer(position->indexes, status);
+        calls_.erase(position);
+        advance();
+    } catch (const std::exception& error) { end_send(sdk::status::retry, error.what()); }
+
+    void confirm(const open_call& ended) {
+        for (const std::uint32_t index : ended.indexes) send_->done(index);
+        if (!send_->raw().answer) return;
+        const std::uint32_t first = ended.indexes.front();
+        try {
+            mqb_message reply;
+            mqb_message_copy(&send_->raw().messages, first, &reply);
+            reply.payload = sdk::borrowed(method_.decode(ended.response));
+            reply.metadata = {};
+            send_->answer(first, reply);
+        } catch (const sdk::failure& error) { send_->refused(first, sdk::join("the server accepted the request; ", error.what())); }
+    }
+
+    void reject(const std::vector<std::uint32_t>& indexes, const call_status& status) {
+        if (indexes.size() == 1) return send_->refused(indexes.front(), status.text());
+        const std::uint32_t middle = indexes[indexes.size() / 2];
+        waiting_.push_front({middle, indexes.back() + 1});
+        waiting_.push_front({indexes.front(), middle});
+    }
+
+    void defer(const std::vector<std::uint32_t>& indexes, const call_status& status) {
+        const std::string text = status.text();
+        const bool may_have_arrived = !status.is_remote || status.code == status_code::deadline_exceeded || indexes.size() > 1;
+        for (const std::uint32_t index : indexes) {
+            if (may_have_arrived)
+                send_->uncertain(index, text);
+            else
+                send_->again(index, text);
+        }
+        if (!status.is_remote && status.code == status_code::unavailable) outage_ = status.message;
+        if (may_have_arrived || method_->streams_requests()) waiting_.clear();
+    }
+
+    void tick(net::clock::time_point now) {
+        const auto& limit = settings_.overall_timeout_ms;
+        if (send_ && limit && now - started_ >= std::chrono::milliseconds(*limit))
+            end_send(sdk::status::retry, "the batch was not sent within overall_timeout_ms");
+    }
+
+    void end_send(sdk::status result, std::string_view text) {
+        for (const open_call& abandoned : calls_)
+            if (abandoned.stream) abandoned.stream->cancel();
+        calls_.clear();
+        waiting_.clear();
+        outage_.clear();
+        if (send_) send_.complete(result, text);
+    }
+
+    const config settings_;
+    channel channel_;
+    remote_method method_;
+    sdk::operation<sdk::send_call> send_;
+    net::clock::time_point started_;
+    std::deque<index_range> waiting_;
+    std::list<open_call> calls_;
+    std::string outage_;  // why the connection was lost during this send
+};
+
+}  // namespace
+
+std::unique_ptr<output> make_output(const sdk::context& context, const config& settings) {
+    return std::make_unique<method_output>(context.host(), settings);
+}
+
+}  // namespace mqb::grpc::dynamic
