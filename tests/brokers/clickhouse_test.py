@@ -85,7 +85,7 @@ class Endpoint(clickhouse_server.Case):
         self.append(ids([*range(5), 300, *range(5, 50)]))
         self.drain(output=self.output(url=self.proxy(lose), columns={"id": "${payload:id}", "mark": "${gen:uuid}"}), batch_size=10)
         self.assertEqual((self.stored(), responses), (list(range(50)), []))
-        self.assert_reasons(self.reasons(), "300 is out of range")
+        self.assert_reasons(self.reasons(), '"300" is out of range')
 
     def test_trap2_a_value_that_would_change_is_a_dead_letter(self):
         self.create("id UInt8, i Int32, d Decimal(9, 2), t DateTime, ms DateTime64(3), day Date, n UInt8, a Array(Tuple(x UInt8))")

@@ -51,6 +51,9 @@ WARNINGS = {
         "mongo_in.input.mongodb.meta_collection: has no effect",
         "redis_in.input.redis_streams.internal_buffer_size: has no effect",
         "redis_in.input.redis_streams.reader_connections: has no effect",
+        "click.input.click_house.single_writer: makes the route at most once",
+        "click.output.clickhouse: the route click feeds its own input",
+        "click.output.clickhouse.wait_for_async_insert: makes the route at most once",
     ],
     "36-ibmmq-aws-grpc-ws.yaml": [
         "i.input.ibmmq.internal_buffer_size: has no effect",
@@ -74,7 +77,6 @@ REFUSED = {
 }
 # The endpoints that a later file lacks, as it spells them.
 MISSING = {
-    "35-stores-mongo-redis-click.yaml": {"click_house", "clickhouse"},
     "36-ibmmq-aws-grpc-ws.yaml": {"grpc"},
     "37-http-client-bulk.yaml": {"elasticsearch", "http-bulk", "http_bulk", "meilisearch", "qdrant", "typesense"},
 }
