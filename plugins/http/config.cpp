@@ -1,5 +1,7 @@
 #include "config.hpp"
 
+#include "client/paged_source.hpp"
+#include "http_pages/placeholders.hpp"
 #include "net/headers.hpp"
 
 #include <boost/url/parse.hpp>
@@ -18,6 +20,7 @@ void config::check(std::uint32_t side) const {
         net::check_custom_header(name, value);
         if (is_input && value.has_tokens()) throw sdk::bad_config("custom_headers.", name, ": templates are supported only on outputs");
     }
+    if (is_input && pages) check_pages();
     if (is_input && mode == input_mode::listen)
         check_listener();
     else
@@ -33,12 +36,19 @@ void config::check_listener() const {
             "verified. Use the split middleware instead");
 }
 
+void config::check_pages() const {
+    if (mode != input_mode::poll) throw sdk::bad_config("pages: needs mode: poll");
+    if (path) throw sdk::bad_config("path cannot be used with pages; put the path into url");
+    if (receive_streamable) throw sdk::bad_config("receive_streamable cannot be used with pages; use pages.items or the split middleware");
+    listing_of(*this).check();
+}
+
 void config::check_client() const {
     if (batch != batch_format::none && stream_response_to) throw sdk::bad_config("stream_response_to cannot be used with batch_format");
     if (batch != batch_format::none && method && (net::equals_ignoring_case(*method, "GET") || net::equals_ignoring_case(*method, "HEAD")))
         throw sdk::bad_config("batch_format needs a method that has a body, such as POST");
     if (path && url.has_tokens()) throw sdk::bad_config("path cannot be used with a template in url; put the path into url");
-    if (!url.has_tokens()) http_sink::check_url("url", url);
+    if (!url.has_tokens() && !pages) http_sink::check_url("url", url);
     if (path && boost::urls::url_view(url).encoded_path().size() > 1)
         throw sdk::bad_config("url already has a path; remove `path` or the path in url");
     http_sink::settings::check_client(server());
@@ -46,7 +56,8 @@ void config::check_client() const {
 
 net::listen_address config::address() const { return net::listen_address::parse(url, "http", path); }
 
-http_sink::server config::server() const { return {url.has_tokens() ? std::string() : configured_url(*this)}; }
+http_sink::server config::server() const {
+ if (pages) return {http_pages::fill_url(url, {})}; return {url.has_tokens() ? std::string() : configured_url(*this)}; }
 
 std::string configured_url(const config& with) {
     if (!with.path) return std::string(std::string_view(with.url));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "client/url_warnings.hpp"
+#include "http_pages/settings.hpp"
 #include "http_sink/settings.hpp"
 #include "net/listen_address.hpp"
 #include "net/path_pattern.hpp"
@@ -66,7 +67,9 @@ struct config : http_sink::settings {
     std::optional<bool> answer_head_and_options;
     std::uint32_t internal_buffer_size = 0, concurrency_limit = 0, max_connections = 0, workers = 0;
     std::uint32_t header_read_timeout_ms = 0, idle_timeout_ms = 0, interval_ms = 0;
+    bool follow_redirects = true;
     std::uint64_t max_body_bytes = 0;
+    std::optional<http_pages::settings> pages;
 
     std::uint32_t batch_concurrency = 0;
     bool forward_method = false;
@@ -145,8 +148,9 @@ struct config : http_sink::settings {
                 .value("poll", input_mode::poll)
                 .value("sse", input_mode::sse)
                 .consumer_only()
-                .warns(R"([{"is":"poll","loss":true,"text":"a response that is lost in a crash is not requested again"},)"
-                       R"({"is":"sse","local_state":true,"text":"the last event id is saved in the state directory"}])")
+                .warns(
+                    R"([{"is":"poll","without":["pages"],"loss":true,"text":"a response that is lost in a crash is not requested again"},)"
+                    R"({"is":"sse","local_state":true,"text":"the last event id is saved in the state directory"}])")
                 .doc("`listen` accepts requests, `poll` requests `url` at an interval, and `sse` reads server-sent events from it."),
             option("interval_ms", &config::interval_ms)
                 .by_default(3000)
@@ -154,6 +158,15 @@ struct config : http_sink::settings {
                 .consumer_only()
                 .warns(client_only)
                 .doc("The time between two polls, or before an event stream is reopened."),
+            option("pages", &config::pages)
+                .consumer_only()
+                .doc("Makes each poll read a listing to its last page, and saves the position. `url` can then contain `{cursor}`, "
+                     "`{limit}` and `{since}`."),
+            option("follow_redirects", &config::follow_redirects)
+                .by_default(true)
+                .consumer_only()
+                .warns(client_only)
+                .doc("Follows up to ten redirects. Another origin gets no credentials and no `custom_headers`."),
             option("reconnect_after_204", &config::reconnect_after_204)
                 .by_default(false)
                 .consumer_only()
@@ -294,6 +307,7 @@ struct config : http_sink::settings {
 
 private:
     void check_listener() const;
+    void check_pages() const;
     void check_client() const;
 };
 

@@ -16,9 +16,9 @@ public:
         return with.mode == input_mode::listen ? request_source_promises(with) : url_source_promises(with);
     }
 
-    void connect() { source_->connect(); }
+    sdk::status connect(sdk::connect_call& call) { return source_->start_connect(call); }
     sdk::status receive(sdk::receive_call& call) { return source_->receive(call); }
-    void settle(sdk::settle_call& call) { source_->settle(call); }
+    sdk::status settle(sdk::settle_call& call) { return source_->start_settle(call); }
     void free_batch(void* batch) { source_->free_batch(batch); }
     sdk::status control(sdk::control_call& call) { return source_->control(call); }
     void cancel(std::uint64_t operation) { source_->cancel(operation); }

@@ -1,5 +1,5 @@
 // Splits any bytes as NDJSON and as an event stream. The items do not depend on where the input is cut, and keep to the limit.
-#include "plugins/http/item_splitter.hpp"
+#include "sdk/lib/http_pages/item_splitter.hpp"
 
 #include <mqb/sdk/status.hpp>
 
@@ -8,14 +8,14 @@
 
 namespace {
 
-using mqb::http::item;
-using mqb::http::item_format;
+using mqb::http_pages::item;
+using mqb::http_pages::item_format;
 
 constexpr std::size_t item_limit = 40;
 
 // An item that is too large appears as an empty optional, and ends the list.
 std::vector<std::optional<item>> items_of(item_format format, std::string_view body, std::size_t piece) {
-    mqb::http::item_splitter splitter(format, item_limit);
+    mqb::http_pages::item_splitter splitter(format, item_limit);
     std::vector<std::optional<item>> items;
     try {
         for (std::size_t at = 0; at <= body.size(); at += piece) {

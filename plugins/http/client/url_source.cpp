@@ -1,8 +1,13 @@
 #include "client/url_source.hpp"
 
 #include "client/event_position.hpp"
+#include "client/paged_source.hpp"
 #include "client/session.hpp"
+#include "client/unread_pages.hpp"
 #include "header_reader.hpp"
+#include "http_pages/pacing.hpp"
+#include "http_pages/request_target.hpp"
+#include "http_pages/stream_decoder.hpp"
 #include "mapping.hpp"
 #include "net/inbox.hpp"
 
@@ -15,11 +20,10 @@ class url_source final : public source, private authenticated_call {
 public:
     url_source(const sdk::context& made, const config& with)
         : host_(made.host()), is_sse_(with.mode == input_mode::sse), drains_(made.drains()), interval_(with.interval_ms),
-          position_(made, with), headers_(made.host(), with.keep_names), queue_([this] {
+          position_(made, with), target_(with.tls.cert_file.has_value()), headers_(made.host(), with.keep_names), queue_([this] {
               if (is_paused_.exchange(false)) session_.post([this] { session_.resume(*this); });
           }),
           session_(made, with, [this](http_client::clock::time_point now) { tick(now); }) {
-        request.method = net::upper_case(with.method.value_or("GET"));
         request.timeout = with.request_timeout();
         request.max_response_bytes = with.max_response_bytes;
         request.is_stream = is_sse_ || with.receive_streamable;
@@ -38,7 +42,8 @@ public:
 
     // The first request waits for the first receive, so that `check --connect` sends none.
     sdk::status receive(sdk::receive_call& call) override {
-        if (!is_wanted_.exchange(true)) session_.post([this] { tick(http_client::clock::now()); });
+        permit_.renew();
+        if (awaits_receive_.exchange(false)) session_.post([this] { tick(http_client::clock::now()); });
         return queue_.receive(call);
     }
 
@@ -97,23 +102,31 @@ private:
         if (is_requesting_) {
             // An event stream has no end, so a drain stops after a quiet second.
             if (is_sse_ && splitter_) queue_.set_exhausted(!is_paused_ && now - last_item_ >= std::chrono::seconds(1));
-        } else if (is_wanted_ && now >= next_request_ && queue_.size() == 0) {
-            start_request();
+        } else if (now >= next_request_ && queue_.size() == 0) {
+            if (permit_.is_valid()) return start_request();
+            awaits_receive_ = true;
+            queue_.end_wait_empty();
         }
     }
 
     void start_request() {
         std::string name;
-        request.url = configured_url(session_.current());
+        const bool was_redirected = std::exchange(is_redirected_, false);
+        if (!was_redirected)
+            target_.begin(configured_url(session_.current()), net::upper_case(session_.current().method.value_or("GET")), {});
+        target_.apply(request);
+        is_anonymous = !target_.is_trusted();
         request.headers.clear();
         for (const auto& [key, value] : session_.current().custom_headers) {
             net::assign_lower_case(name, key);
-            request.headers.text(name, value);
+            if (!is_anonymous) request.headers.text(name, value);
         }
         if (is_sse_ && !request.headers.view().get("accept")) request.headers.text("accept", "text/event-stream");
         if (is_sse_) request.headers.text("cache-control", "no-cache");
         if (!last_id_.empty() && net::is_header_value(last_id_)) request.headers.text("last-event-id", last_id_);
-        request.headers.append(validators_.view());
+        if (request.url == validated_url_ || !was_redirected) request.headers.append(validators_.view());
+        decoder_.reset();
+        coding_error_.clear();
         splitter_.reset();
         has_examined_ = false;
         is_requesting_ = true;
@@ -137,20 +150,53 @@ private:
 
     bool on_data(std::string_view data) override {
         constexpr std::size_t max_queued_bytes = 4 << 20;
-        examine();
-        if (!splitter_) {
-            if (is_sse_ && response.is_success()) throw sdk::rejected("the response is not an event stream");
+        if (!request.is_stream || !response.is_success()) {
             response.body += response.is_success() ? data : data.substr(0, error_body_bytes - response.body.size());
             return true;
         }
-        // The flag is set first, so that a receive between the two steps resumes the transfer.
-        is_paused_ = true;
-        if (queue_.bytes() > max_queued_bytes) return false;
-        is_paused_ = false;
-        restart_limits();
-        splitter_->feed(data);
-        queue_items();
-        return true;
+        decode([&] { decoder().feed(data); });
+        examine();
+        if (is_sse_ && !splitter_) throw sdk::rejected("the response is not an event stream");
+        if (splitter_) restart_limits();
+        for (;;) {
+            // The flag is set first, so that a receive between the two steps resumes the transfer.
+            is_paused_ = true;
+            if (queue_.bytes() > max_queued_bytes) break;
+            is_paused_ = false;
+            const std::string_view piece = decode([this] { return decoder().next(); });
+            if (piece.empty()) return true;
+            take_piece(piece);
+        }
+        decoder().expect_again(data);
+        return false;
+    }
+
+    // The messages do not get the Content-Encoding, because their payloads no longer have it.
+    http_pages::stream_decoder& decoder() {
+        if (decoder_) return decoder_.value();
+        decoder_.emplace(response.headers.view());
+        const auto is_coding = [](std::string_view name) { return name == "content-encoding"; };
+        response.headers = sdk::metadata_block().append_without(response.headers.view(), is_coding);
+        return decoder_.value();
+    }
+
+    // Keeps the error of a step, which the transfer would report as a response that is too large.
+    template <class Step>
+    std::invoke_result_t<Step> decode(Step step) try {
+        return step();
+    } catch (const sdk::failure& error) {
+        coding_error_ = error.what();
+        throw;
+    }
+
+    void take_piece(std::string_view piece) {
+        if (splitter_) {
+            splitter_->feed(piece);
+            return queue_items();
+        }
+        response.body += piece;
+        if (response.body.size() > request.max_response_bytes)
+            throw sdk::rejected("the response exceeds the limit of ", request.max_response_bytes, " bytes");
     }
 
     void queue_items() {
@@ -173,10 +219,14 @@ private:
 
     void on_result() override {
         is_requesting_ = false;
-        if (session_.was_refused_with_old_secrets(*this)) return start_request();
+        if (session_.was_refused_with_old_secrets(*this)) return request_again();
+        if (!coding_error_.empty()) return report_failure(sdk::bad_config(coding_error_));
         examine();
-        next_request_ = http_client::clock::now() + std::max<std::chrono::milliseconds>(interval_, response.retry_after);
+        next_request_ = http_client::clock::now() + std::max<std::chrono::milliseconds>(interval_, http_pages::requested_delay(response));
         try {
+            const bool may_redirect = session_.current().follow_redirects && !session_.settings().is_retryable(response.status);
+            is_redirected_ = may_redirect && target_.follow_redirect(response);
+            if (is_redirected_) return request_again();
             take_result();
         } catch (const sdk::failure& error) { return report_failure(error); }
         report_success();
@@ -184,6 +234,11 @@ private:
         queue_.set_exhausted(true);
         if (drains_) next_request_ = http_client::clock::time_point::max();
         if (is_sse_ && response.status == 204 && !session_.settings().reconnect_after_204) end_input();
+    }
+
+    void request_again() {
+        next_request_ = {};
+        tick(http_client::clock::now());
     }
 
     void end_input() {
@@ -196,7 +251,7 @@ private:
     void take_result() {
         if (response.status == 304 || response.status == 204) return;
         if (response.status != 0 && !response.is_success() && !session_.settings().is_retryable(response.status))
-            throw sdk::rejected(describe_failure(*this));
+            throw sdk::rejected(describe_failure(*this), is_anonymous ? http_pages::anonymous_note : "");
         if (is_sse_ && response.is_success() && !splitter_)
             throw sdk::rejected("the response is not an event stream: its Content-Type is not text/event-stream");
         // Another request would meet the same item again.
@@ -204,6 +259,8 @@ private:
             throw sdk::bad_config(describe_failure(*this), "; raise max_response_bytes");
         if (!response.is_success() || response.failure != http_client::fault::none) throw sdk::retry_later(describe_failure(*this));
         if (is_sse_) return;  // an event without its terminator is incomplete
+        if (decoder_) decoder_->check_end();
+        warn_of_unread_pages();
         if (splitter_) {
             splitter_->finish();
             queue_items();
@@ -214,9 +271,18 @@ private:
         remember_validators();
     }
 
+    void warn_of_unread_pages() {
+        if (has_warned_of_pages_) return;
+        const std::string cursor = suggested_cursor(response);
+        if (cursor.empty()) return;
+        has_warned_of_pages_ = true;
+        host_.warn(sdk::join("the response names a next page, but only the first page is read; set `pages: {cursor: ", cursor, "}`"));
+    }
+
     // With them, the server answers 304 for a resource that has not changed.
     void remember_validators() {
         validators_.clear();
+        validated_url_ = request.url;
         for (const auto& [header, condition] : {std::pair{"etag", "if-none-match"}, std::pair{"last-modified", "if-modified-since"}})
             if (const std::string_view value = net::value_of(response.headers.view(), header);
                 !value.empty() && net::is_header_value(value))
@@ -241,10 +307,12 @@ private:
     const bool is_sse_, drains_;
     std::chrono::milliseconds interval_;
     const event_position position_;
+    http_pages::request_target target_;
+    http_pages::request_permit permit_;
     header_reader headers_;
     queue queue_;
-    std::atomic<bool> is_wanted_{false}, is_paused_{false};
-    bool is_connected_ = false;
+    std::atomic<bool> awaits_receive_{true}, is_paused_{false};
+    bool is_connected_ = false, is_redirected_ = false, has_warned_of_pages_ = false;
     bool is_requesting_ = false, has_examined_ = false, has_succeeded_ = false, is_failing_ = false, has_warned_of_ids_ = false;
     http_client::clock::time_point next_request_, last_item_;
     std::string last_id_;           // received, but possibly not settled
@@ -252,6 +320,9 @@ private:
     std::uint64_t last_queued_ = 0;
     std::atomic<std::uint64_t> last_settled_{0};
     sdk::metadata_block validators_, stream_metadata_;
+    std::string validated_url_;  // a redirect to another URL gets no validators
+    std::optional<http_pages::stream_decoder> decoder_;
+    std::string coding_error_;
     std::optional<item_splitter> splitter_;
     std::uint64_t item_count_ = 0;
     session session_;
@@ -261,10 +332,14 @@ private:
 }  // namespace
 
 sdk::promises url_source_promises(const config& with) {
-    return with.mode == input_mode::sse ? sdk::promises().acknowledges(sdk::settles::prefix).keeps_position()
-                                        : sdk::promises().takes(MQB_ACK);
+    if (with.pages) return listing_of(with).promises();
+    return with.mode == input_mode::sse ? sdk::promises().acknowledges(sdk::settles::prefix).keeps_position().needs_polling()
+                                        : sdk::promises().takes(MQB_ACK).needs_polling();
 }
 
-std::unique_ptr<source> make_url_source(const sdk::context& made, const config& with) { return std::make_unique<url_source>(made, with); }
+std::unique_ptr<source> make_url_source(const sdk::context& made, const config& with) {
+    if (with.pages) return make_paged_source(made, with);
+    return std::make_unique<url_source>(made, with);
+}
 
 }  // namespace mqb::http

@@ -5,6 +5,7 @@
 
 namespace mqb::http_pages {
 
+// Checkpoints depend on the numbers of the styles.
 enum class cursor_style { none, link, next_url, response, header, item, page, offset };
 enum class end_action { restart, follow, stop };
 
@@ -98,7 +99,8 @@ struct settings {
             option("checkpoint_store", &settings::checkpoint_store)
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                 .not_empty()
-                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"},)"
+                       R"({"unset":true,"local_state":true,"text":"the position is not shared with other hosts"}])")
                 .doc("Where the position is saved: `file:///PATH` or a store. The default is the state directory."));
     }
 };

@@ -100,6 +100,12 @@ public:
         return sdk::status::pending;
     }
 
+    // Completes a waiting receive without messages, which needs the promise needs_polling.
+    void end_wait_empty() {
+        std::unique_lock lock(mutex_);
+        if (waiting_) end_wait(lock, waiting_->nothing_now());
+    }
+
     void cancel(std::uint64_t operation) {
         std::unique_lock lock(mutex_);
         if (waiting_ && waiting_.id() == operation) end_wait(lock, sdk::status::cancelled);

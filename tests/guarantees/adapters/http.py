@@ -6,6 +6,7 @@ import threading
 import time
 
 import bridge
+import listings
 import peers
 import web
 from endpoint import SIZE_LIMIT, NotApplicable, Peer
@@ -124,3 +125,21 @@ class Poll(Service):
             body = "".join(payload + "\n" for payload in self.events)
             self.events.clear()
         request.reply(200, body.encode(), ("content-type", "application/x-ndjson"))
+
+
+class Pages(Service):
+    input_row = 'http: {url: "http://h", mode: poll, pages: {cursor: {link: true}}}'
+    can_drain = True
+    expire = recreate = restore = NotApplicable("links are opaque, so only the server can tell that one no longer fits its data")
+
+    def input(self):
+        pages = {"items": "", "payload": "", "cursor": {"link": True}, "on_end": "follow"}
+        return self.config(mode="poll", interval_ms=100, pages=pages)
+
+    def respond(self, request):
+        start = int(listings.query(request.seen).get("from", 0))
+        end = start + 37
+        with self.lock:
+            headers = [listings.link(f"?from={end}")] if end < len(self.events) else []
+            response = listings.page(self.events[start:end], *headers)
+        request.reply(*response)

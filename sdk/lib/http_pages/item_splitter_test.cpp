@@ -5,9 +5,9 @@
 
 #include <vector>
 
-using mqb::http::item;
-using mqb::http::item_format;
-using mqb::http::item_splitter;
+using mqb::http_pages::item;
+using mqb::http_pages::item_format;
+using mqb::http_pages::item_splitter;
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include <charconv>
 #include <utility>
 
-namespace mqb::http {
+namespace mqb::http_pages {
 
 void item_splitter::feed(std::string_view data) {
     buffer_.erase(0, begin_);
@@ -75,4 +75,4 @@ void item_splitter::require_within_limit(std::size_t size, std::size_t allowance
         throw sdk::rejected("an item of the stream exceeds the limit of ", max_item_bytes_, " bytes");
 }
 
-}  // namespace mqb::http
+}  // namespace mqb::http_pages

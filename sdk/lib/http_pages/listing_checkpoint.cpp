@@ -1,0 +1,35 @@
+#include "http_pages/listing_checkpoint.hpp"
+
+#include "http_pages/links.hpp"
+
+namespace mqb::http_pages {
+
+namespace {
+
+// Only a fingerprint is stored, because a path or a body can contain a secret.
+support::checkpoint_source source_of(const listing& plan) {
+    std::string url = without_credentials(plan.masked_url, plan.masked_url);
+    const std::size_t authority = url.find("://") + 3;
+    const std::size_t user_end = url.find('@', authority);
+    if (user_end < url.find_first_of("/?", authority)) url.erase(authority, user_end + 1 - authority);
+    std::string identity = sdk::join(url, '\n', plan.masked_body, '\n', static_cast<int>(plan.style()), plan.cursor.item.value_or(""));
+    if (plan.cursor.page && plan.uses("{limit}")) identity += sdk::join('\n', plan.page_size.value());
+    return {sdk::join("the listing ", fingerprint(identity))};
+}
+
+}  // namespace
+
+std::optional<support::checkpoint> make_checkpoint(const sdk::context& context, const listing& plan) {
+    if (!plan.promises().has(MQB_KEEPS_POSITION)) return std::nullopt;
+    support::checkpoint_context checkpoints(context);
+    if (checkpoints.store == nullptr) checkpoints.store = context.store_child(sdk::join('/', plan.block, "/checkpoint_store"));
+    const std::string name = "http:" + plan.cursor_id.value_or(checkpoints.route);
+    std::unique_ptr<support::checkpoint_storage> storage = checkpoints.storage(plan.checkpoint_store, name);
+    if (!storage && (plan.cursor_id || plan.checkpoint_store))
+        throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
+    if (!storage) return std::nullopt;
+    return support::checkpoint(checkpoints, name, std::move(storage), source_of(plan),
+                               [&plan](const std::string& text) { plan.parse_position(text); });
+}
+
+}  // namespace mqb::http_pages

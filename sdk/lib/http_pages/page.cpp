@@ -1,0 +1,164 @@
+#include "http_pages/page.hpp"
+
+#include "http_pages/json_text.hpp"
+#include "http_pages/links.hpp"
+#include "net/headers.hpp"
+
+#include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/broker/destination.hpp>
+
+namespace mqb::http_pages {
+
+namespace {
+
+bool is_blank(const changes::json_node& value) noexcept { return value.is_null() || value.text.empty(); }
+
+record broken_record(const changes::json_node& element, std::string_view reason) {
+    record result{compact_json(element.raw)};
+    result.metadata.text(MQB_META_BROKEN_KEY, reason);
+    return result;
+}
+
+}  // namespace
+
+std::string item_cursor(const listing& plan, changes::json_parser& parser, const changes::json_node& element) {
+    const std::string& pointer = plan.cursor.item.value();
+    const changes::json_node value = value_at(parser, element, pointer);
+    if (value.is_null()) throw sdk::rejected(plan.block, ".cursor.item: an item has no value at \"", pointer, '"');
+    return plan.cursor.add ? add_to_integer(value.raw, plan.cursor.add.value()) : storable_json(value.raw);
+}
+
+page::page(const listing& plan, const http_client::response& response) : plan_(plan), response_(response) {
+    if (response.status == 204) return;
+    if (!plan.items) {
+        items_.push_back({.raw = response.body});
+        return;
+    }
+    const changes::json_node list = find(plan.items.value());
+    const bool is_empty = list.exists() ? list.is_null() : plan.empty_when_missing;
+    if (!list.is_array() && !is_empty)
+        throw sdk::rejected(plan.block, ".items: the response has no array at \"", plan.items.value(),
+                            "\": ", sdk::broker::quoted(response.body),
+                            "; correct the pointer, or set empty_when_missing if the API omits an empty array");
+    items_ = parser_.children(list);
+}
+
+changes::json_node page::find(std::string_view pointer) {
+    if (!root_.exists() && response_.status != 204) {
+        constexpr std::ptrdiff_t max_values = 4'000'000;  // bounds the memory for the nodes
+        std::string_view body = response_.body;
+        if (body.starts_with("\xEF\xBB\xBF")) body.remove_prefix(3);
+        if (std::ranges::count(body, ',') > max_values)
+            throw sdk::rejected("a page has more than ", max_values, " values; request smaller pages");
+        root_ = parser_.parse(body);
+        if (!root_.exists()) throw sdk::rejected("the response is not complete JSON: ", sdk::broker::quoted(body));
+    }
+    return value_at(parser_, root_, pointer);
+}
+
+record page::record_of(const changes::json_node& element) {
+    if (!plan_.items) {
+        record whole{response_.body};
+        const std::string_view type = net::value_of(response_.headers.view(), "content-type");
+        if (!type.empty()) net::add_value(whole.metadata, "content-type", type);
+        return whole;
+    }
+    if (!plan_.payload) return {compact_json(element.raw)};
+    const std::string& pointer = plan_.payload.value();
+    const changes::json_node value = value_at(parser_, element, pointer);
+    if (!value.exists()) return broken_record(element, sdk::join(plan_.block, ".payload: the item has no value at \"", pointer, '"'));
+    if (!plan_.payload_encoding) return {value.is_string() ? std::string(value.text) : compact_json(value.raw)};
+    std::string bytes(value.text.size(), '\0');
+    const std::optional<std::size_t> size = sdk::read_base64(bytes.data(), value.text);
+    if (!value.is_string() || !size)
+        return broken_record(element, sdk::join(plan_.block, ".payload: the value at \"", pointer, "\" is not base64"));
+    bytes.resize(size.value());
+    return {std::move(bytes)};
+}
+
+continuation page::next(const std::string& cursor, const request_target& target) {
+    continuation result{next_cursor(cursor, target)};
+    const cursor_settings& rules = plan_.cursor;
+    if (response_.status == 204 || (items_.empty() && rules.end_when_empty)) {
+        result.is_last = true;
+    } else if (rules.has_more) {
+        const changes::json_node flag = find_end_marker("has_more", rules.has_more.value(), true);
+        result.is_last = is_blank(flag) || flag.text == "false" || flag.text == "0";
+        if (!result.is_last && !result.cursor)
+            throw sdk::rejected(plan_.block, ".cursor: the response announces more items, but names no next page");
+    } else {
+        // A feed that has nothing new returns the cursor that it was given.
+        const bool can_be_feed = !plan_.follows_urls() || plan_.on_end == end_action::follow;
+        const bool ends_if_empty = rules.page || (can_be_feed && result.cursor == cursor);
+        result.is_last = !result.cursor || (items_.empty() && ends_if_empty);
+    }
+    if (result.is_last && rules.page) result.cursor.reset();
+    return result;
+}
+
+changes::json_node page::find_end_marker(std::string_view option, const std::string& pointer, bool is_required) {
+    const changes::json_node value = find(pointer);
+    if (!value.exists() && is_required && !plan_.cursor.end_when_missing)
+        throw sdk::rejected(plan_.block, ".cursor.", option, ": the response has no value at \"", pointer,
+                            "\"; correct the pointer, or set cursor.end_when_missing if the API omits it on the last page");
+    return value;
+}
+
+std::optional<std::string> page::next_cursor(const std::string& cursor, const request_target& target) {
+    const cursor_settings& rules = plan_.cursor;
+    switch (plan_.style()) {
+        case cursor_style::none: break;
+        case cursor_style::link:
+        case cursor_style::next_url: return next_url(target);
+        case cursor_style::page: return add_to_integer(cursor, 1);
+        case cursor_style::offset: return add_to_integer(cursor, std::ssize(items_));
+        case cursor_style::item: return items_.empty() ? cursor : item_cursor(plan_, parser_, items_.back());
+        case cursor_style::response: {
+            if (response_.status == 204) return cursor;
+            const changes::json_node value = find_end_marker("response", rules.response.value(), !rules.has_more);
+            if (!is_blank(value)) return storable_json(value.raw);
+            if (rules.has_more && items_.empty()) return cursor;  // a GraphQL connection has no end cursor without items
+            break;
+        }
+        case cursor_style::header: {
+            std::string name;
+            net::assign_lower_case(name, rules.header.value());
+            const std::string_view value = net::value_of(response_.headers.view(), name);
+            if (!value.empty()) return storable_json(json_string(value));
+            break;
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> page::next_url(const request_target& target) {
+    std::optional<std::string_view> reference;
+    if (plan_.cursor.link) {
+        reference = next_link(response_.headers.view());
+    } else if (const changes::json_node value = find(plan_.cursor.next_url.value()); !is_blank(value)) {
+        if (!value.is_string())
+            throw sdk::rejected(plan_.block, ".cursor.next_url: expected a URL, but the response has ", sdk::name_of(value.kind));
+        reference = value.text;
+    }
+    if (!reference) return std::nullopt;
+    return storable_json(json_string(target.absolute(reference.value())));
+}
+
+bool page::ends_with_equal_cursors() {
+    if (!plan_.cursor.item || items_.size() < 2) return false;
+    return item_cursor(plan_, parser_, items_.back()) == item_cursor(plan_, parser_, items_[items_.size() - 2]);
+}
+
+std::string page::time_of(const changes::json_node& element) {
+    const std::string& pointer = plan_.since.value().item.value();
+    const changes::json_node value = value_at(parser_, element, pointer);
+    if (!value.exists()) throw sdk::rejected(plan_.block, ".since.item: an item has no value at \"", pointer, '"');
+    return storable_json(value.raw);
+}
+
+std::string page::since_of_response() {
+    const changes::json_node value = find(plan_.since.value().response.value());
+    return is_blank(value) ? "null" : storable_json(value.raw);
+}
+
+}  // namespace mqb::http_pages

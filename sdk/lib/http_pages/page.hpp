@@ -1,0 +1,48 @@
+// One response of a listing: its items, and what it says about the next page.
+#pragma once
+
+#include "changes/json_nodes.hpp"
+#include "http_pages/listing.hpp"
+#include "http_pages/record.hpp"
+#include "http_pages/request_target.hpp"
+
+namespace mqb::http_pages {
+
+struct continuation {
+    std::optional<std::string> cursor;  // JSON; a last page may have one, from which later items can be read
+    bool is_last = false;
+};
+
+// The cursor after an item, as JSON. Throws rejected.
+std::string item_cursor(const listing& plan, changes::json_parser& parser, const changes::json_node& element);
+
+// Borrows its arguments. Every function throws rejected for a response that does not have the configured form.
+class page {
+public:
+    page(const listing& plan, const http_client::response& response);
+
+    // Without the option `items`, the body is the only item.
+    const changes::json_nodes& items() const noexcept { return items_; }
+    record record_of(const changes::json_node& element);
+    continuation next(const std::string& cursor, const request_target& target);
+    bool ends_with_equal_cursors();
+    bool lacks_next_url() { return plan_.cursor.next_url && !find(plan_.cursor.next_url.value()).exists(); }
+
+    // As JSON. The response's value is null if it has none.
+    std::string time_of(const changes::json_node& element);
+    std::string since_of_response();
+
+private:
+    changes::json_node find(std::string_view pointer);
+    changes::json_node find_end_marker(std::string_view option, const std::string& pointer, bool is_required);
+    std::optional<std::string> next_cursor(const std::string& cursor, const request_target& target);
+    std::optional<std::string> next_url(const request_target& target);
+
+    const listing& plan_;
+    const http_client::response& response_;
+    changes::json_parser parser_;
+    changes::json_node root_;  // parsed on first use
+    changes::json_nodes items_;
+};
+
+}  // namespace mqb::http_pages

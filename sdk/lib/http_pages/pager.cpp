@@ -1,0 +1,131 @@
+#include "http_pages/pager.hpp"
+
+#include "http_pages/json_text.hpp"
+#include "net/headers.hpp"
+
+namespace mqb::http_pages {
+
+namespace {
+
+bool starts_with_prefix(const changes::json_nodes& items, const page_prefix& expected) noexcept {
+    if (expected.count > items.size()) return false;
+    page_prefix actual;
+    while (actual.count < expected.count) actual.add(fingerprint(items[actual.count].raw));
+    return actual == expected;
+}
+
+}  // namespace
+
+pager::pager(const listing& plan, std::function<void(std::string_view)> warn) : plan_(plan), warn_(std::move(warn)) {
+    move_to(plan.start());
+}
+
+void pager::move_to(position place) { current_ = std::make_shared<const position>(std::move(place)); }
+
+bool pager::restart_pass() {
+    position first = plan_.start();
+    const bool is_issued_by_server = !plan_.counts() && !plan_.cursor.item && !plan_.stream;
+    if (!is_issued_by_server || plan_.action_at_end(false) != end_action::restart || current_->cursor == first.cursor) return false;
+    first.since = current_->since;
+    move_to(std::move(first));
+    pass_ = {};
+    return true;
+}
+
+page_result pager::read_page(const http_client::response& response, const request_target& target) {
+    page content(plan_, response);
+    const continuation next = content.next(current_->cursor, target);
+    position after = *current_;
+    page_result result{unread_records(content, after), {}, next.is_last};
+    if (plan_.counts() && !content.items().empty() && after.read == previous_page_)
+        throw sdk::rejected(
+            "the server has sent the same page for two values of {cursor}; check the parameter's name, or set cursor.has_more");
+    warn_of_risks(content, next.is_last);
+    pass_.empty_pages = content.items().empty() ? pass_.empty_pages + 1 : 0;
+
+    if (!next.is_last) result.error = find_loop(next.cursor.value(), target);
+    if (result.error.empty() && next.cursor && next.cursor != after.cursor) {
+        after.cursor = next.cursor.value();
+        previous_page_ = std::exchange(after.read, {});
+    }
+    move_to(next.is_last ? after_last_page(std::move(after), next.cursor) : std::move(after));
+    return result;
+}
+
+// Adds all items of the page to `after`.
+std::vector<record> pager::unread_records(page& content, position& after) {
+    const std::uint64_t skipped = starts_with_prefix(content.items(), after.read) ? after.read.count : 0;
+    after.read = {};
+    if (plan_.since && plan_.since->response && after.newest.value == "null") after.newest.value = content.since_of_response();
+    std::vector<record> records;
+    for (const changes::json_node& element : content.items()) {
+        const std::uint64_t item_fingerprint = fingerprint(element.raw);
+        after.read.add(item_fingerprint);
+        const std::string time = plan_.since && plan_.since->item ? content.time_of(element) : "null";
+        if (time != "null") pass_.times.add(after.newest, time, item_fingerprint);
+        if (after.read.count <= skipped || after.since.items.contains(item_fingerprint)) continue;
+        record& added = records.emplace_back(content.record_of(element));
+        added.resume = current_;
+        added.read = after.read;
+    }
+    return records;
+}
+
+std::string pager::find_loop(const std::string& next_cursor, const request_target& target) {
+    constexpr std::size_t max_cursors = 100'000;
+    const std::string own_cursor = plan_.follows_urls() ? json_string(target.absolute("")) : current_->cursor;
+    if (next_cursor == own_cursor || next_cursor == current_->cursor) {
+        if (!plan_.cursor.item) return "a page links to itself, so the rest of the listing cannot be read";
+        return "a page ends with the item that {cursor} names; use a parameter that excludes it, or cursor.add, or since";
+    }
+    if (pass_.cursors.contains(fingerprint(next_cursor))) return "a page links to an earlier page, so the listing would never end";
+    if (pass_.cursors.size() >= max_cursors) pass_.cursors.clear();
+    pass_.cursors.insert(fingerprint(own_cursor));
+    pass_.cursors.insert(fingerprint(current_->cursor));
+    return {};
+}
+
+position pager::after_last_page(position after, const std::optional<std::string>& cursor) {
+    pass_ = {};
+    const end_action action = plan_.action_at_end(cursor.has_value());
+    after.is_end = action == end_action::stop;
+    if (action != end_action::restart) return after;
+    previous_page_ = {};
+    const bool has_advanced = after.newest.value != "null";
+    if (!has_advanced && plan_.since && plan_.since->response)
+        warn_once("since.response: no page has this value, so the next poll reads the same items");
+    position first = plan_.start();
+    first.since = has_advanced ? after.newest : after.since;
+    return first;
+}
+
+void pager::warn_of_risks(page& content, bool is_last) {
+    const bool is_first = current_->cursor == plan_.start().cursor;
+    if (content.ends_with_equal_cursors())
+        warn_once("cursor.item: two items have the same value, so items can be missed between pages; use a unique field, or since");
+    if (!is_first && !content.items().empty() && !pass_.times.is_sorted())
+        warn_once("since.item: the listing is not sorted by this value, so a change during a poll can be missed; sort it, newest first");
+    if (is_first && is_last && content.lacks_next_url())
+        warn_once("cursor.next_url: the first page has no such member; if the listing has more pages, correct the pointer");
+}
+
+void pager::warn_once(std::string_view text) {
+    if (warnings_.emplace(text).second) warn_(sdk::join(plan_.block, '.', text));
+}
+
+record pager::read_stream_item(item streamed) {
+    if (plan_.cursor.item) {
+        stream_parser_.clear();
+        move_to({item_cursor(plan_, stream_parser_, stream_parser_.parse(streamed.payload))});
+    } else if (streamed.id) {
+        move_to({storable_json(json_string(streamed.id.value()))});
+    } else if (plan_.stream == item_format::sse && current_->cursor == "null") {
+        warn_once("stream: delivery is not at least once, because the server sends events without an id");
+    }
+    record result{std::move(streamed.payload), {}, current_};
+    if (streamed.id) net::add_value(result.metadata, "sse_id", streamed.id.value());
+    if (!streamed.event.empty()) net::add_value(result.metadata, "sse_event", streamed.event);
+    return result;
+}
+
+}  // namespace mqb::http_pages

@@ -1,0 +1,59 @@
+// Moves the read position through a listing, one response at a time. It performs no I/O.
+#pragma once
+
+#include "http_pages/change_tracker.hpp"
+#include "http_pages/page.hpp"
+
+#include <functional>
+#include <unordered_set>
+
+namespace mqb::http_pages {
+
+struct page_result {
+    std::vector<record> records;  // the items that have not been read before
+    std::string error;            // why the poll cannot go on after these records
+    bool is_last = false;
+};
+
+// A pass runs from the position at which a poll begins to the last page. Invariants:
+// - The position passes only items that have been returned. A page that throws leaves it unchanged.
+// - A page that leads nowhere new keeps the position on that page, so another attempt repeats none of its items.
+// - `since` changes only when a pass ends.
+class pager {
+public:
+    // Borrows the listing. `warn` is called once for each kind of problem.
+    pager(const listing& plan, std::function<void(std::string_view)> warn);
+
+    const std::shared_ptr<const position>& current() const noexcept { return current_; }
+    void move_to(position place);
+    // Returns to the first page after the server has refused a cursor. False if polls do not begin there.
+    bool restart_pass();
+    std::uint32_t empty_pages() const noexcept { return pass_.empty_pages; }  // in a row
+
+    // Both throw rejected.
+    page_result read_page(const http_client::response& response, const request_target& target);
+    record read_stream_item(item streamed);
+
+private:
+    struct pass {
+        std::unordered_set<std::uint64_t> cursors;  // fingerprints
+        change_tracker times;
+        std::uint32_t empty_pages = 0;
+    };
+
+    std::vector<record> unread_records(page& content, position& after);
+    std::string find_loop(const std::string& next_cursor, const request_target& target);
+    position after_last_page(position after, const std::optional<std::string>& cursor);
+    void warn_of_risks(page& content, bool is_last);
+    void warn_once(std::string_view text);
+
+    const listing& plan_;
+    std::function<void(std::string_view)> warn_;
+    std::set<std::string, std::less<>> warnings_;
+    std::shared_ptr<const position> current_;
+    pass pass_;
+    page_prefix previous_page_;  // all items of the page that led to the current cursor
+    changes::json_parser stream_parser_;
+};
+
+}  // namespace mqb::http_pages

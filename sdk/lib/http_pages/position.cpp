@@ -1,0 +1,85 @@
+#include "http_pages/position.hpp"
+
+#include "http_pages/json_text.hpp"
+
+#include <mqb/sdk/status.hpp>
+
+namespace mqb::http_pages {
+
+namespace {
+
+constexpr std::uint64_t fnv_prime = 0x100000001b3;
+
+[[noreturn]] void throw_invalid_position() { throw sdk::rejected(R"(expected {"at": CURSOR}, {"since": VALUE} or "end")"); }
+
+std::uint64_t stored_number(const sdk::json_value& value) {
+    const std::optional<std::uint64_t> number = value.as_integer<std::uint64_t>();
+    if (!number) throw_invalid_position();
+    return number.value();
+}
+
+std::set<std::uint64_t> stored_fingerprints(const sdk::json_value& list) {
+    std::set<std::uint64_t> fingerprints;
+    for (const sdk::json_value& element : list.items) fingerprints.insert(stored_number(element));
+    return fingerprints;
+}
+
+void append_watermark(std::string& json, std::string_view name, const watermark& mark) {
+    if (mark.value != "null") json += sdk::join(",\"", name, "\":", mark.value);
+    if (mark.items.empty()) return;
+    json += sdk::join(",\"", name, "_items\":[");
+    for (const std::uint64_t item_fingerprint : mark.items) {
+        changes::begin_element(json);
+        json += std::to_string(item_fingerprint);
+    }
+    json += ']';
+}
+
+}  // namespace
+
+std::uint64_t fingerprint(std::string_view bytes) noexcept {
+    std::uint64_t hash = 0xcbf29ce484222325;
+    for (const char c : bytes) hash = (hash ^ static_cast<unsigned char>(c)) * fnv_prime;
+    return hash;
+}
+
+void page_prefix::add(std::uint64_t item_fingerprint) noexcept {
+    ++count;
+    digest = (digest ^ item_fingerprint) * fnv_prime;
+    digest ^= digest >> 32U;
+}
+
+position position::parse(std::string_view text, position start) {
+    start.is_end = text == R"("end")";
+    if (start.is_end) return start;
+    if (!text.starts_with('{')) throw_invalid_position();
+    const sdk::json_value fields = sdk::parse_json(text);
+    for (const auto& [name, value] : fields.members) {
+        if (name == "at")
+            start.cursor = to_json(value);
+        else if (name == "read" && value.items.size() == 2)
+            start.read = {stored_number(value.items[0]), stored_number(value.items[1])};
+        else if (name == "since")
+            start.since.value = to_json(value);
+        else if (name == "since_items")
+            start.since.items = stored_fingerprints(value);
+        else if (name == "newest")
+            start.newest.value = to_json(value);
+        else if (name == "newest_items")
+            start.newest.items = stored_fingerprints(value);
+        else
+            throw_invalid_position();
+    }
+    return start;
+}
+
+std::string position::text() const {
+    if (is_end) return R"("end")";
+    std::string json = R"({"at":)" + cursor;
+    if (read.count != 0) json += sdk::join(R"(,"read":[)", read.count, ',', read.digest, ']');
+    append_watermark(json, "since", since);
+    append_watermark(json, "newest", newest);
+    return json + '}';
+}
+
+}  // namespace mqb::http_pages
