@@ -54,7 +54,10 @@ class Styles(listings.Case):
 
     def test_G05_whole_pages_can_be_split_and_each_poll_reads_them_all(self):
         source = poll(self.api.url, {"cursor": {"next_url": "/next"}}) | {"middlewares": [{"split": {"path": "items"}}]}
-        self.assertEqual(self.read(source) + self.read(source), rows(5) * 2)
+        target = self.stub()
+        self.host(r=route(source, {"http": {"url": target.url, "batch_concurrency": 1}}))
+        self.until(lambda: len(target.requests) >= 10)
+        self.assertEqual([json.loads(body) for body in target.bodies()[:10]], rows(5) * 2)
 
     def test_G05_a_kill_inside_a_page_resumes_at_the_first_unsettled_item(self):
         target = self.stub(lambda handler: handler.hang() if handler.seen.body == b'{"id":4}' else handler.reply())

@@ -1,4 +1,4 @@
-"""Redirects and compressed streams on the http input."""
+"""Redirects and compressed streams in the http client."""
 
 import gzip
 import zlib
@@ -6,7 +6,7 @@ import zlib
 import bridge
 import listings
 from listings import link, page, poll
-from routes import route
+from routes import file, route
 
 SSE = ("content-type", "text/event-stream")
 NDJSON = ("content-type", "application/x-ndjson")
@@ -67,6 +67,12 @@ class Compression(listings.Case):
         lines = [f"{number:0500}" for number in range(20000)]
         stub = self.script((200, gzip.compress("\n".join(lines).encode(), 1), NDJSON, GZIP))
         self.assertTrue(self.received(poll(stub.url, receive_streamable=True)) == lines)
+
+    def test_W06_an_output_relays_compressed_lines(self):
+        lines = [f"{number:0500}" for number in range(2000)]
+        stub = self.script((200, gzip.compress("\n".join(lines).encode()), NDJSON, GZIP))
+        self.drain(self.from_messages(("x", {})), {"http": {"url": stub.url, "stream_response_to": file("out")}})
+        self.assertTrue(self.lines() == [*lines, ""])
 
     def test_W06_compressed_events_arrive_while_the_stream_is_open(self):
         def respond(handler):

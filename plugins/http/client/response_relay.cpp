@@ -7,14 +7,24 @@ namespace mqb::http {
 response_relay::response_relay(session& through, authenticated_call& call, mqb_publisher& target, item_format format,
                                sdk::metadata_block metadata, std::function<void()> on_end)
     : session_(through), call_(call), target_(target), splitter_(format, through.settings().max_response_bytes),
-      metadata_(std::move(metadata)), on_end_(std::move(on_end)) {}
+      metadata_(sdk::metadata_block().append_without(metadata.view(), [](std::string_view name) { return name == "content-encoding"; })), on_end_(std::move(on_end)) {}
 
 bool response_relay::on_data(std::string_view data) {
     if (is_sending_) return false;
-    splitter_.feed(data);
-    take_items();
+    if (!decoder_) decoder_.emplace(call_.response.headers.view());
+    decoder_->feed(data);
+    constexpr std::size_t max_decoded_bytes = 64 << 10;  // for one send
+    bool is_consumed = false;
+    for (std::size_t decoded = 0; !is_consumed && (items_.empty() || decoded < max_decoded_bytes);) {
+        const std::string_view piece = decoder_->next();
+        is_consumed = piece.empty();
+        decoded += piece.size();
+        splitter_.feed(piece);
+        take_items();
+    }
+    if (!is_consumed) decoder_->expect_again(data);
     if (!items_.empty()) send();
-    return true;
+    return is_consumed;
 }
 
 void response_relay::finish() {
@@ -83,9 +93,10 @@ void response_relay::close_stream() {
     if (is_skipped) return std::function(on_end_)();  // it destroys this object
     if (error_.empty()) {
         try {
+            if (decoder_) decoder_->check_end();
             splitter_.finish();
             take_items();
-        } catch (const sdk::failure& too_large) { error_ = too_large.what(); }
+        } catch (const sdk::failure& error) { error_ = error.what(); }
     }
     if (!error_.empty()) add_item({error_, {}, {}}, false, true);
     add_item({}, true);

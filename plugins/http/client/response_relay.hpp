@@ -2,6 +2,7 @@
 #pragma once
 
 #include "client/session.hpp"
+#include "http_pages/stream_decoder.hpp"
 #include "item_splitter.hpp"
 #include "net/inbox.hpp"
 
@@ -37,6 +38,7 @@ private:
     session& session_;
     authenticated_call& call_;
     mqb_publisher& target_;
+    std::optional<http_pages::stream_decoder> decoder_;
     item_splitter splitter_;
     const sdk::metadata_block metadata_;
     const std::function<void()> on_end_;

@@ -213,6 +213,7 @@ void poller::wait(state next, milliseconds delay) {
     if (requested > std::max(delay, 10'000ms)) host_.info("the server limits the rate; the next request is in ", requested.count(), " s");
     state_ = next;
     next_request_ = clock::now() + std::max<milliseconds>(delay, requested);
+    session_.tick_at(next_request_);
 }
 
 void poller::report_success() {

@@ -100,7 +100,7 @@ struct settings {
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                 .not_empty()
                 .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"},)"
-                       R"({"unset":true,"local_state":true,"text":"the position is not shared with other hosts"}])")
+                       R"({"unset":true,"warn":true,"local_state":true,"text":"a position can only be saved in the state directory"}])")
                 .doc("Where the position is saved: `file:///PATH` or a store. The default is the state directory."));
     }
 };

@@ -1,7 +1,5 @@
 #include "http_pages/source.hpp"
 
-#include "http_pages/placeholders.hpp"
-
 namespace mqb::http_pages {
 
 namespace {
@@ -46,7 +44,7 @@ void source::free_batch(void* batch) {
 }
 
 sdk::status source::control(sdk::control_call& call) {
-    if (call.name() == "permissions") return session_.probe(call, fill_url(plan_.url, {}));
+    if (call.name() == "permissions") return session_.probe(call);
     if (call.name() != sdk::checkpoint_control::name) return sdk::status::unsupported;
     return checkpoint_commands_.start(call, [this](const sdk::checkpoint_request& request) {
         return checkpoint_ ? sdk::checkpoint_reports{checkpoint_->handle(request)} : sdk::checkpoint_reports{};
