@@ -57,7 +57,9 @@ void config::check_client() const {
 net::listen_address config::address() const { return net::listen_address::parse(url, "http", path); }
 
 http_sink::server config::server() const {
- if (pages) return {http_pages::fill_url(url, {})}; return {url.has_tokens() ? std::string() : configured_url(*this)}; }
+    if (pages) return {http_pages::fill_url(url, {})};
+    return {url.has_tokens() ? std::string() : configured_url(*this)};
+}
 
 std::string configured_url(const config& with) {
     if (!with.path) return std::string(std::string_view(with.url));

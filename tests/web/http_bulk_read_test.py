@@ -34,7 +34,7 @@ class Read(listings.Case):
         running = self.host(r=route(source(stub, "/{cursor}", payload="/p", payload_encoding="base64"), file("out")))
         self.until(lambda: self.messages() == [1, 2])
         self.stop(running)
-        self.assertRegex(running.text, "2 dead")
+        self.assertRegex(running.text, "2 messages were dead-lettered.*read.payload")
 
     def test_a_cursor_that_confirms_items_waits_for_their_delivery(self):
         def count_requests(handler):
@@ -44,7 +44,9 @@ class Read(listings.Case):
 
         counts = []
         stub = self.script(page([{"id": 7}]), page([]))
-        self.drain(source(stub, "/{cursor}", cursor={"item": "/id", "add": 1, "start": 0}), {"http": {"url": self.stub(count_requests).url}})
+        self.drain(
+            source(stub, "/{cursor}", cursor={"item": "/id", "add": 1, "start": 0}), {"http": {"url": self.stub(count_requests).url}}
+        )
         self.assertEqual((counts, self.targets(stub)), ([1], ["/0", "/8"]))
 
     def test_events_resume_after_the_last_id(self):

@@ -143,7 +143,11 @@ class Requests(listings.Case):
 
 class Failures(listings.Case):
     def test_W19_a_loop_ends_the_poll_with_an_error(self):
-        for text, targets in (("links to itself", ["/"]), ("links to itself", ["/2", "#x"]), ("links to an earlier page", ["/2", "/3", "/"])):
+        for text, targets in (
+            ("links to itself", ["/"]),
+            ("links to itself", ["/2", "#x"]),
+            ("links to an earlier page", ["/2", "/3", "/"]),
+        ):
             stub = self.script(*(page([number], link(target)) for number, target in enumerate(targets)))
             self.assertEqual(self.read(poll(stub.url, BY_LINK | {"cursor_id": targets[-1] + text}), 1), list(range(len(targets))))
             self.assertIn(text, self.log)

@@ -7,7 +7,8 @@ namespace mqb::http {
 response_relay::response_relay(session& through, authenticated_call& call, mqb_publisher& target, item_format format,
                                sdk::metadata_block metadata, std::function<void()> on_end)
     : session_(through), call_(call), target_(target), splitter_(format, through.settings().max_response_bytes),
-      metadata_(sdk::metadata_block().append_without(metadata.view(), [](std::string_view name) { return name == "content-encoding"; })), on_end_(std::move(on_end)) {}
+      metadata_(sdk::metadata_block().append_without(metadata.view(), [](std::string_view name) { return name == "content-encoding"; })),
+      on_end_(std::move(on_end)) {}
 
 bool response_relay::on_data(std::string_view data) {
     if (is_sending_) return false;

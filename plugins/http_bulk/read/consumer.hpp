@@ -13,7 +13,7 @@ http_pages::listing checked_listing(const std::string& url, const read_settings&
 
 // `Config` derives from http_sink::settings, and has `read_settings reading(std::string_view route) const`.
 template <class Config>
-class read_consumer final : public sdk::consumer {
+class read_consumer : public sdk::consumer {
 public:
     read_consumer(const sdk::context& context, const Config& settings)
         : sdk::consumer(context), route_(context.route()),

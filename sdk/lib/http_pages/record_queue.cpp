@@ -20,22 +20,24 @@ void record_queue::mark(const std::shared_ptr<const position>& place) {
 
 sdk::status record_queue::give(sdk::receive_call& call) {
     auto batch = batches_.open();
-    batch->extra = next_;
     for (; next_ - first_ < records_.size(); ++next_) {
         const record& entry = records_[next_ - first_];
         if (!batch->takes(call, entry.payload.size())) break;
-        batch->add(entry.payload).metadata(entry.metadata.view());
+        batch->add(entry.payload).metadata(entry.metadata.view()).lane(generation_);
         waiting_bytes_ -= bytes_of(entry);
     }
+    batch->extra = {next_ - batch->size(), next_, generation_};
     if (!is_acknowledged_) settle_before(next_);
     return batch.give(call);
 }
 
-void record_queue::settle(const sdk::settle_call& call) {
+bool record_queue::settle(const sdk::settle_call& call) {
+    const range& given = batch_pool::of(call)->extra;
+    if (given.generation != generation_) return false;
     std::uint64_t end = first_;
-    for (const sdk::settle_entry entry : call) end = std::max(end, batch_pool::of(call)->extra + entry.index() + 1);
-    const bool was_requeued = end > next_;
-    if (!was_requeued) settle_before(end);
+    for (const sdk::settle_entry entry : call) end = std::max(end, given.begin + entry.index() + 1);
+    settle_before(end);
+    return true;
 }
 
 void record_queue::settle_before(std::uint64_t end) {
@@ -47,15 +49,15 @@ void record_queue::settle_before(std::uint64_t end) {
 }
 
 record_queue::range record_queue::release(void* batch) {
-    const std::uint64_t begin = batch_pool::of(batch)->extra;
-    const range released{begin, begin + batch_pool::of(batch)->size()};
+    const range released = batch_pool::of(batch)->extra;
     batch_pool::recycle(batch);
     return released;
 }
 
 void record_queue::requeue(range released) noexcept {
-    if (released.end <= first_) return;
-    while (next_ > std::max(released.begin, first_)) {
+    if (released.end <= first_ || released.generation != generation_) return;
+    ++generation_;
+    while (next_ > first_) {
         --next_;
         waiting_bytes_ += bytes_of(records_[next_ - first_]);
     }

@@ -10,11 +10,12 @@
 namespace mqb::http_pages {
 
 // Records have consecutive numbers. Those before `first_` are settled and gone, those before `next_` are with the route, and the
-// rest wait. A record stays until it is settled, so that redelivery needs no request. Threads: one, except for `release`.
+// rest wait. A record stays until it is settled, so that redelivery needs no request. Freeing an unsettled batch makes all records wait
+// again and starts a new generation, which is a new lane; older batches can no longer be settled. Threads: one, except for `release`.
 class record_queue {
 public:
     struct range {
-        std::uint64_t begin = 0, end = 0;
+        std::uint64_t begin = 0, end = 0, generation = 0;
     };
 
     // Without acknowledgements, a record is settled when it is given.
@@ -30,7 +31,8 @@ public:
     void mark(const std::shared_ptr<const position>& place);
 
     sdk::status give(sdk::receive_call& call);
-    void settle(const sdk::settle_call& call);
+    // False for a batch of an older generation.
+    bool settle(const sdk::settle_call& call);
     // Frees a batch, and returns its records for `requeue`.
     static range release(void* batch);
     void requeue(range released) noexcept;
@@ -39,11 +41,11 @@ private:
     static std::size_t bytes_of(const record& entry) noexcept { return sizeof entry + entry.payload.size() + entry.metadata.buffer().size; }
     void settle_before(std::uint64_t end);
 
-    using batch_pool = sdk::batch_pool<std::uint64_t>;  // with the number of a batch's first record
+    using batch_pool = sdk::batch_pool<range>;
     batch_pool batches_;
     std::deque<record> records_;
     position settled_;
-    std::uint64_t first_ = 0, next_ = 0;
+    std::uint64_t first_ = 0, next_ = 0, generation_ = 0;
     std::size_t waiting_bytes_ = 0;
     bool is_acknowledged_;
 };

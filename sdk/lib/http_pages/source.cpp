@@ -70,9 +70,12 @@ void source::load_position(sdk::operation<sdk::connect_call>& call) {
 void source::begin_receive(sdk::operation<sdk::receive_call>& call) { receiving_ = std::move(call); }
 
 void source::record_settled(sdk::operation<sdk::settle_call>& call) {
-    queue_.settle(*call);
-    save_position();
-    call->all_ok();
+    if (queue_.settle(*call)) {
+        save_position();
+        call->all_ok();
+    } else {
+        call->all_gone();
+    }
     call.complete(sdk::status::done);
 }
 
