@@ -6,7 +6,7 @@ mqb_plugin_needs(http_bulk boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.
 find_package(pugixml QUIET)
 mqb_plugin_needs(http_bulk pugixml_FOUND "pugixml (Debian: libpugixml-dev)")
 find_package(simdjson REQUIRED)
-foreach(library IN ITEMS aws changes http_auth http_sink stateful)
+foreach(library IN ITEMS aws changes http_auth http_pages http_sink stateful)
     mqb_add_room(sdk/lib/${library})
 endforeach()
 
@@ -16,7 +16,7 @@ target_include_directories(mqb_http_bulk_results PUBLIC .)
 target_link_libraries(mqb_http_bulk_results PUBLIC mqb::stateful)
 set_target_properties(mqb_http_bulk_results PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(http_bulk LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_sink simdjson::simdjson
+mqb_add_plugin(http_bulk LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_pages mqb::http_sink simdjson::simdjson
     SOURCES config.cpp list_batch.cpp plugin.cpp request_settings.cpp
-    presets/presets.cpp query/batch.cpp
+    presets/presets.cpp query/batch.cpp read/consumer.cpp
     write/batch.cpp write/encoder.cpp write/settings.cpp)

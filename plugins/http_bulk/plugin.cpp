@@ -1,13 +1,15 @@
 // The endpoint http_bulk, and those for particular search engines.
 #include "presets/presets.hpp"
 #include "publisher.hpp"
+#include "read/consumer.hpp"
 
 #include <mqb/sdk/plugin.hpp>
 
 namespace bulk = mqb::http_bulk;
+using bulk_consumer = bulk::read_consumer<bulk::config>;
 using mqb::sdk::offer_endpoint;
 
-MQB_PLUGIN("http_bulk", "0.3.0", "Apache-2.0", offer_endpoint<"http_bulk", bulk::config, mqb::sdk::none, bulk::publisher>,
-           offer_endpoint<"meilisearch", bulk::meilisearch_config, mqb::sdk::none, bulk::preset<bulk::publisher>>,
-           offer_endpoint<"qdrant", bulk::qdrant_config, mqb::sdk::none, bulk::preset<bulk::publisher>>,
+MQB_PLUGIN("http_bulk", "0.3.0", "Apache-2.0", offer_endpoint<"http_bulk", bulk::config, bulk_consumer, bulk::publisher>,
+           offer_endpoint<"meilisearch", bulk::meilisearch_config, bulk::preset<bulk_consumer>, bulk::preset<bulk::publisher>>,
+           offer_endpoint<"qdrant", bulk::qdrant_config, bulk::preset<bulk_consumer>, bulk::preset<bulk::publisher>>,
            offer_endpoint<"typesense", bulk::typesense_config, mqb::sdk::none, bulk::preset<bulk::publisher>>);
