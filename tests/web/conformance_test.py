@@ -23,6 +23,9 @@ class Suite(web.Case):
         self.assertEqual(done.returncode, 0)
         self.assertGreaterEqual(sum(line.startswith("pass") for line in done.stdout.splitlines()), 30)
 
+    def test_grpc(self):
+        self.run_suite("grpc")
+
     def test_http(self):
         self.run_suite("http")
 

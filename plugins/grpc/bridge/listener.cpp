@@ -1,7 +1,5 @@
 #include "bridge/listener.hpp"
 
-#include <mutex>
-
 namespace mqb::grpc::bridge {
 
 namespace {
@@ -43,23 +41,28 @@ std::shared_ptr<listener> listener::shared(const config& settings) {
 
 listener::listener(const config& settings)
     : address_(settings.local()), tls_(settings.tls), options_(settings.transport()),
-      server_(loop_, tls_, options_, {std::bind_front(&listener::on_call, this), std::bind_front(&listener::warn, this)}) {
+      server_(loop_, tls_, options_, {std::bind_front(&listener::on_call, this), std::bind_front(&listener::warn, this)}) {}
+
+void listener::run(const std::function<void()>& work) {
+    std::unique_lock lock(start_mutex_);
     loop_.start({std::bind_front(&listener::tick, this), std::bind_front(&listener::warn, this)});
+    lock.unlock();
+    loop_.call(work);
 }
 
 // The last responses get a moment to leave, or clients would repeat delivered messages.
 listener::~listener() {
-    loop_.call([this] { server_.shut_down(); });
+    run([this] { server_.shut_down(); });
     const auto deadline = net::clock::now() + std::chrono::milliseconds(500);
     for (bool is_writing = true; is_writing && net::clock::now() < deadline;) {
         std::this_thread::sleep_for(std::chrono::milliseconds(2));
-        loop_.call([&] { is_writing = server_.has_pending_output(); });
+        run([&] { is_writing = server_.has_pending_output(); });
     }
     loop_.stop();
 }
 
 void listener::add(topic& target) {
-    loop_.call([&] {
+    run([&] {
         const topic* const existing = find(target.name);
         if (existing == &target) return;
         if (existing != nullptr)
@@ -71,12 +74,12 @@ void listener::add(topic& target) {
 }
 
 void listener::remove(topic& target) {
-    loop_.call([&] {
+    run([&] {
         std::erase(topics_, &target);
         for (auto& [stream, publisher] : publishers_) publisher.on_topic_removed(target);
         target.subscribers.close();
     });
-    loop_.call([] {});  // follows the work that the topic has posted in the meantime
+    run([] {});  // follows the work that the topic has posted in the meantime
 }
 
 call_handlers listener::on_call(const call_ptr& stream, std::string_view path, const header_list& headers) {

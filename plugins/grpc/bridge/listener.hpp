@@ -5,6 +5,8 @@
 #include "net/event_loop.hpp"
 #include "transport/server.hpp"
 
+#include <mutex>
+
 namespace mqb::grpc::bridge {
 
 // Threads: post() on any; the other public functions on any but the loop, which owns the private state.
@@ -27,6 +29,8 @@ public:
     }
 
 private:
+    // Starts the loop if necessary, and waits until it has run the work.
+    void run(const std::function<void()>& work);
     call_handlers on_call(const call_ptr& stream, std::string_view path, const header_list& headers);
     call_handlers serve_publisher(const call_ptr& stream, const header_list& headers, bool is_unary);
     call_handlers serve_subscriber(const call_ptr& stream, const header_list& headers);
@@ -39,6 +43,7 @@ private:
     const net::listen_address address_;
     const net::tls_settings tls_;
     const transport_options options_;
+    std::mutex start_mutex_;
     net::event_loop loop_;
     server server_;
     std::vector<topic*> topics_;

@@ -50,18 +50,18 @@ void publish_stream::advance() {
 
 // A response changes pending_, so the requests are collected first.
 template <class Predicate>
-void publish_stream::abandon_if(std::string_view reason, Predicate is_abandoned) {
+void publish_stream::abandon_if(std::optional<std::string_view> reason, Predicate is_abandoned) {
     std::vector<std::shared_ptr<publication>> requests;
     for (const auto& request : pending_)
         if (!request->is_answered() && is_abandoned(*request)) requests.push_back(request);
     for (const auto& request : requests) {
-        request->refuse(reason);
+        request->refuse(reason.value_or(request->reason_at_deadline));
         request->target->on_abandoned(*request);
     }
 }
 
 void publish_stream::abort() {
-    abandon_if({}, [](const publication& /*request*/) { return true; });
+    abandon_if(std::nullopt, [](const publication& /*request*/) { return true; });
     end_input({});
 }
 
@@ -71,8 +71,7 @@ void publish_stream::on_topic_removed(const topic& target) {
 }
 
 void publish_stream::tick(std::chrono::steady_clock::time_point now) {
-    abandon_if("the route did not deliver the message within request_timeout_ms",
-               [now](const publication& request) { return now >= request.deadline; });
+    abandon_if(std::nullopt, [now](const publication& request) { return now >= request.deadline; });
     advance();
 }
 

@@ -18,7 +18,8 @@ struct publication {
     std::string id, response;
     std::size_t size = 0;
     std::chrono::steady_clock::time_point deadline;
-    std::optional<sdk::message_id> route_id;  // once the route has received the message
+    std::string_view reason_at_deadline = "the route did not deliver the message within request_timeout_ms";
+    std::optional<sdk::message_id> route_id;  // while the route has the message
 
     bool is_answered() const noexcept { return stream == nullptr; }
     void respond(const publish_response& result);
@@ -47,8 +48,9 @@ public:
     void tick(std::chrono::steady_clock::time_point now);
 
 private:
+    // Without `reason`, each NACK has its reason_at_deadline.
     template <class Predicate>
-    void abandon_if(std::string_view reason, Predicate is_abandoned);
+    void abandon_if(std::optional<std::string_view> reason, Predicate is_abandoned);
 
     const call_ptr call_;
     std::function<void()> on_end_;

@@ -34,8 +34,8 @@ public:
 
     sdk::status settle(sdk::settle_call& request) override {
         listener_->post([this, operation = request.later()]() mutable {
-            const std::vector<receipt>& receipts = queue::pool::of(*operation)->extra;
-            for (const sdk::settle_entry entry : *operation) respond(*receipts[entry.index()], entry);
+            std::vector<receipt>& receipts = queue::pool::of(*operation)->extra;
+            for (const sdk::settle_entry entry : *operation) respond(*std::exchange(receipts[entry.index()], nullptr), entry);
             queue_.defer_end();
             operation->all_ok();
             operation.complete(sdk::status::done);
@@ -45,7 +45,8 @@ public:
 
     void free_batch(void* batch) override {
         listener_->post([receipts = std::exchange(queue::pool::of(batch)->extra, {})] {
-            for (const receipt& request : receipts) request->refuse("the route has stopped");
+            for (const receipt& request : receipts)
+                if (request) request->refuse("the route has stopped");
         });
         queue::pool::recycle(batch);
     }
@@ -82,10 +83,19 @@ private:
 
     // The reason for a failure stays in the log and the dead letter, because it may describe internal systems.
     void respond(publication& request, const sdk::settle_entry& entry) {
-        if (entry.disposition() == MQB_NACK) return request.refuse("the route could not deliver the message");
+        if (entry.disposition() == MQB_NACK) return refuse_after(request, entry.delay_ns());
         if (entry.reply() != nullptr) return reply(request, sdk::message_view(entry.reply()));
         const std::string_view reason = entry.reason() == "dead_lettered" ? "dead_lettered" : "";
         request.respond({.ack = acknowledgement{.id = request.id, .reason = reason}});
+    }
+
+    // A NACK cannot name a delay, so it is held back instead, until the deadline at most.
+    void refuse_after(publication& request, std::uint64_t delay_ns) const {
+        request.route_id.reset();
+        request.reason_at_deadline = "the route could not deliver the message";
+        if (delay_ns == 0) return request.refuse(request.reason_at_deadline);
+        const std::chrono::milliseconds delay(static_cast<std::int64_t>(delay_ns / 1'000'000 + 1));
+        request.deadline = std::min(request.deadline, net::clock::now() + std::min(delay, timeout));
     }
 
     void reply(publication& request, sdk::message_view message) {
