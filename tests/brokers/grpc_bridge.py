@@ -44,7 +44,7 @@ class Client:
         options = {"grpc.enable_http_proxy": 0, "grpc.use_local_subchannel_pool": 1}
         options |= {"grpc.initial_reconnect_backoff_ms": 100, "grpc.max_reconnect_backoff_ms": 100}
         self.channel = grpc.insecure_channel(f"127.0.0.1:{port}", list(options.items()))
-        self.options = {"timeout": bridge.PATIENCE} | call_options
+        self.options = {"timeout": bridge.PATIENCE, "wait_for_ready": True} | call_options
 
     def close(self):
         self.channel.close()

@@ -69,7 +69,7 @@ class Docs(bridge.Case):
 
     def test_recipes_for_brokers(self):
         self.check("brokers.md", 2)
-        for name in ("amqp", "amqp1", "http", "ibmmq", "kafka", "mongodb", "mqtt", "nats", "websocket", "zeromq"):
+        for name in ("amqp", "amqp1", "grpc", "http", "ibmmq", "kafka", "mongodb", "mqtt", "nats", "websocket", "zeromq"):
             # Blocks copied from examples/ have tests of their own.
             text = re.sub(r"<!-- from .*?\n```\n", "", (DOCS.parent / "plugins" / name / "README.md").read_text(), flags=re.S)
             # Kafka's login recipes are single endpoints, which kafka_logins_test checks.

@@ -57,6 +57,11 @@ WARNINGS = {
     ],
     "36-ibmmq-aws-grpc-ws.yaml": [
         "i.input.ibmmq.internal_buffer_size: has no effect",
+        "g.input.grpc.topic: has no effect with method_name",
+        "g.input.grpc.consumer_id: has no effect with method_name",
+        "g.input.grpc.server_streaming: has no effect",
+        "g.output.grpc.shared: has no effect",
+        "g.output.grpc.descriptor_set_bytes: has no effect with server_mode",
         "w.input.websocket.execution_mode: has no effect",
     ],
     "37-http-client-bulk.yaml": ["client.output.http.shared: has no effect"],
@@ -77,7 +82,6 @@ REFUSED = {
 }
 # The endpoints that a later file lacks, as it spells them.
 MISSING = {
-    "36-ibmmq-aws-grpc-ws.yaml": {"grpc"},
     "37-http-client-bulk.yaml": {"elasticsearch", "http-bulk", "http_bulk", "meilisearch", "qdrant", "typesense"},
 }
 # Each bad file: how its one finding begins; … stands for any text.

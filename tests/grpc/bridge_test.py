@@ -28,7 +28,7 @@ class Case(web.Case):
         return {"grpc": {"url": f"http://127.0.0.1:{self.port}"} | options}
 
     def caller(self, **options):
-        return self.enterContext(contextlib.closing(grpc_bridge.Client(self.port, wait_for_ready=True, **options)))
+        return self.enterContext(contextlib.closing(grpc_bridge.Client(self.port, **options)))
 
     def serve(self, **handlers):
         self.port = self.enterContext(contextlib.closing(grpc_bridge.Server(**handlers))).port
@@ -296,14 +296,14 @@ class MqBridge(Case):
         self.assert_all(self.lines(), numbers(3000))
 
     def test_trap1_trap5_an_unknown_topic_and_gzip_make_no_dead_letter(self):
-        self.peer(self.listener(), file("out"))
+        self.peer(self.listener(topic="default"), file("out"))
         for options, text in (({"topic": "none"}, "NACK"), ({"compression": "gzip"}, "UNIMPLEMENTED")):
             running = self.host(r=route(file(self.write("in", "a\nb\n")), self.remote(**options)))
             self.assertTrue(running.wait_for(text), running.text)
             self.assertEqual((self.status(running)["delivered"], self.dead_letters(running)), (0, []))
 
     def test_we_get_its_replies_and_subscribe_to_it(self):
-        self.peer(self.listener(), web.ECHO)
+        self.peer(self.listener(topic="default"), web.ECHO)
         client = self.caller()
         running = self.host(r=route(self.remote(consumer_id="c"), file("out")))
         self.until(lambda: client.publish("probe") and self.lines())

@@ -146,7 +146,7 @@ std::unique_ptr<output> make_client_output(const sdk::context& context, const co
     return std::make_unique<client_output>(context.host(), settings);
 }
 
-// Not ordered, because mq-bridge spreads the messages of one stream over several queues.
-sdk::promises client_output_promises() { return sdk::promises().responds().concurrent(); }
+// Order takes one message at a time, because mq-bridge spreads the messages of one stream over several queues.
+sdk::promises client_output_promises() { return sdk::promises().responds().concurrent().orders_on_request(); }
 
 }  // namespace mqb::grpc::bridge

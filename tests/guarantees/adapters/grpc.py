@@ -16,8 +16,9 @@ class Listener(peers.Caller):
     input_row = 'grpc: {url: "g:1", server_mode: true}'
 
     def create(self):
-        self.client = self.cell.enterContext(contextlib.closing(grpc_bridge.Client(self.link.port)))
+        self.client = grpc_bridge.Client(self.link.port)
         super().create()
+        self.cell.addCleanup(self.client.close)
 
     def input(self):
         return {"grpc": self.address() | {"server_mode": True}}
@@ -25,7 +26,7 @@ class Listener(peers.Caller):
     def deliver(self, payload):
         try:
             return grpc_bridge.status_of(self.client.publish(payload)) == ACK
-        except grpc.RpcError:
+        except (grpc.RpcError, ValueError):  # the latter after close()
             return False
 
 
