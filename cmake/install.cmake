@@ -4,6 +4,7 @@ include_guard(GLOBAL)
 include(CMakePackageConfigHelpers)
 
 set(mqb_cmake_dir "${CMAKE_INSTALL_LIBDIR}/cmake")
+set(mqb_sdk_source_dir "${CMAKE_INSTALL_DATADIR}/mqbridge/sdk")
 
 # Moves `targets` into the export set `set` under the name mqb::NAME; skips what a build tree does not have.
 function(mqb_export set)
@@ -20,7 +21,7 @@ endfunction()
 function(mqb_install_package package)
     set(folder "${mqb_cmake_dir}/${package}")
     configure_package_config_file("${PROJECT_SOURCE_DIR}/cmake/${package}-config.cmake.in" "${PROJECT_BINARY_DIR}/${package}-config.cmake"
-        INSTALL_DESTINATION "${folder}" NO_SET_AND_CHECK_MACRO)
+        INSTALL_DESTINATION "${folder}" PATH_VARS mqb_sdk_source_dir NO_SET_AND_CHECK_MACRO)
     write_basic_package_version_file("${PROJECT_BINARY_DIR}/${package}-config-version.cmake" COMPATIBILITY AnyNewerVersion ${ARGN})
     install(FILES "${PROJECT_BINARY_DIR}/${package}-config.cmake" "${PROJECT_BINARY_DIR}/${package}-config-version.cmake"
         DESTINATION "${folder}" COMPONENT development)
@@ -43,6 +44,26 @@ function(mqb_install_headers)
         endif()
         get_filename_component(folder "${header}" DIRECTORY)
         install(FILES "${PROJECT_SOURCE_DIR}/${header}" DESTINATION "${root}/${folder}" COMPONENT development)
+    endforeach()
+endfunction()
+
+# Installs the sources that sdk/cmake/mqb_sdk_components.cmake compiles. Of codec and net, these are only the files that the components use.
+function(mqb_install_sdk_components)
+    set(root "${PROJECT_SOURCE_DIR}/sdk/lib")
+    set(patterns http_client/* http_sink/* payload/*
+        codec/broken codec/compression codec/compressor codec/decompressor codec/formats codec/gzip codec/lz4 codec/zstd
+        net/file_watch net/headers net/secret_watch net/settings net/tls)
+    list(TRANSFORM patterns PREPEND "${root}/")
+    list(TRANSFORM patterns APPEND ".[ch]pp")
+    file(GLOB files RELATIVE "${root}" ${patterns})
+    list(FILTER files EXCLUDE REGEX "_test\\.")
+    foreach(file IN LISTS files)
+        get_filename_component(folder "${file}" DIRECTORY)
+        set(destination "${mqb_sdk_source_dir}")
+        if(file MATCHES "\\.hpp$")
+            set(destination "${CMAKE_INSTALL_INCLUDEDIR}/mqb/lib")
+        endif()
+        install(FILES "${root}/${file}" DESTINATION "${destination}/${folder}" COMPONENT development)
     endforeach()
 endfunction()
 
@@ -82,6 +103,7 @@ if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
     install(DIRECTORY "${PROJECT_SOURCE_DIR}/plugin-api/include/" "${PROJECT_SOURCE_DIR}/sdk/include/"
         DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT development FILES_MATCHING PATTERN "*.h" PATTERN "*.hpp")
     install(DIRECTORY "${PROJECT_SOURCE_DIR}/sdk/cmake/" DESTINATION "${mqb_cmake_dir}/mqbridge-sdk" COMPONENT development USE_SOURCE_PERMISSIONS)
+    mqb_install_sdk_components()
     mqb_install_package(mqbridge-sdk ARCH_INDEPENDENT)
 
     if(TARGET mqb_core AND TARGET mqb_loading)

@@ -33,7 +33,9 @@ set(boost "${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}")
 string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "mqbridge (= ${PROJECT_VERSION})" "cmake (>= 3.25)" make
     libboost${boost}-dev libboost-json${boost}-dev libhowardhinnant-date-dev libre2-dev libsimdjson-dev libsqlite3-dev libssl-dev
     libyaml-cpp-dev)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS g++)
+# The libraries are for the SDK's optional components.
+string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS g++
+    libboost-url${boost}-dev libcurl4-openssl-dev liblz4-dev libzstd-dev zlib1g-dev)
 
 foreach(name IN LISTS mqb_all_plugins)
     string(TOUPPER "CPACK_DEBIAN_PLUGIN_${name}" prefix)

@@ -66,6 +66,11 @@ for plugin in ${MQB_OUTSIDE-zeromq}; do
   ok "the plugin $plugin builds from its folder alone"
 done
 
+MQB_TEST_PREFIX=$work/prefix MQB_BINARY=$host MQB_TEST_PLUGINS=$work/prefix/lib/mqbridge/plugins MQB_TEST_BUILD=$build \
+  PYTHONPATH=$tree/tests/end-to-end:$tree/tests/brokers:$tree/tests/web python3 -B "$tree/tests/installed/components_test.py" \
+  >"$work/components.log" 2>&1 || fail "the optional components of the SDK" "$work/components.log"
+ok "the optional components build, and the guide's HTTP sink runs"
+
 # The examples of the first release, unchanged, and one source that includes every header which that release installed.
 cp -r "$tree/tests/old-plugins/v1/examples" "$work/embed"
 sed 's/.*/#include <&>/' "$tree/tests/old-plugins/v1/installed-headers.txt" >"$work/embed/headers.cpp"

@@ -34,3 +34,9 @@ include(alone.cmake)
 # e2e.first_use_sdk builds the guide's example against an installation. This target gives the linter a compile command for it.
 add_library(sdk_udp_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/udp-plugin/plugin.cpp")
 target_link_libraries(sdk_udp_example PRIVATE mqb::sdk)
+
+# The same for the guide's sink, which tests/installed builds.
+if(TARGET mqb::http_sink)
+    add_library(sdk_sink_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/http-sink-plugin/plugin.cpp")
+    target_link_libraries(sdk_sink_example PRIVATE mqb::http_sink)
+endif()

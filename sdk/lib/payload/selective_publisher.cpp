@@ -1,4 +1,4 @@
-#include "selective_publisher.hpp"
+#include "payload/selective_publisher.hpp"
 
 #include <utility>
 

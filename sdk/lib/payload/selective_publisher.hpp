@@ -1,8 +1,8 @@
 // An output middleware that sends the valid messages of a batch, and rejects or discards the others.
 #pragma once
 
-#include "part_consumer.hpp"
-#include "publisher.hpp"
+#include "payload/part_consumer.hpp"
+#include "payload/publisher.hpp"
 
 #include <optional>
 #include <string>

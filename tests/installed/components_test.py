@@ -1,0 +1,74 @@
+"""Builds and runs the plugin guide's HTTP sink with the optional components of the SDK that is installed in MQB_TEST_PREFIX."""
+
+import gzip
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+
+import bridge
+import web
+from routes import file, route
+
+TREE = pathlib.Path(__file__).resolve().parents[2]
+EXAMPLE = TREE / "examples/http-sink-plugin"
+
+
+class Components(web.Case):
+    def cmake(self, *arguments, code=0):
+        done = subprocess.run(["cmake", *arguments], cwd=self.folder, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stderr
+
+    def configure(self, *options, code=0):
+        return self.cmake("-B", "build", "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={os.environ['MQB_TEST_PREFIX']}", *options, code=code)
+
+    def test_the_guide_contains_the_example(self):
+        guide = (TREE / "docs/writing-a-plugin.md").read_text()
+        for name in ("CMakeLists.txt", "plugin.cpp"):
+            self.assertIn((EXAMPLE / name).read_text(), guide)
+
+    def test_the_sink_settles_each_line_by_its_own_status(self):
+        shutil.copytree(EXAMPLE, self.folder, dirs_exist_ok=True)
+        self.configure()
+        self.cmake("--build", "build")
+        failures = [(503, b""), (200, b"[]"), (200, b"[201,")]
+        first_statuses = {"busy": 429, "refused": 400}
+        stored = []
+
+        def respond(request):
+            if failures:
+                return request.reply(*failures.pop(0))
+            lines = json.loads(gzip.decompress(request.seen.body))
+            statuses = [first_statuses.pop(line, 201) for line in lines]
+            stored.extend(line for line, status in zip(lines, statuses, strict=True) if status == 201)
+            return request.reply(200, json.dumps(statuses).encode())
+
+        service = self.stub(respond)
+        (self.folder / "in").write_bytes(b'"first"\nbusy\nrefused\n\xff\nlast\n')
+        target = {"logbook": {"url": service.url, "bearer_token": "token", "compression": "gzip"}}
+        running = self.host("--drain", "--plugin", "build/libmqb_logbook.so", r=route(file("in"), target))
+        self.assertEqual(running.end(), 0, running.text)
+        self.assertCountEqual(stored, ['"first"', "busy", "last"])
+        self.assertEqual([running.ledgers()["r"][count] for count in ("delivered", "dead_lettered")], [3, 2])
+        self.assertEqual({(seen.target, seen.headers["authorization"]) for seen in service.requests}, {("/lines", "Bearer token")})
+
+    def test_a_missing_library_is_named(self):
+        shutil.copytree(EXAMPLE, self.folder, dirs_exist_ok=True)
+        self.assertIn("http_sink needs libcurl", self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_CURL=ON", code=1))
+
+    def test_payload_builds_without_the_libraries_of_the_others(self):
+        project = """
+            cmake_minimum_required(VERSION 3.25)
+            project(middleware LANGUAGES CXX)
+            find_package(mqbridge-sdk REQUIRED COMPONENTS payload OPTIONAL_COMPONENTS http_client)
+            find_package(mqbridge-sdk REQUIRED COMPONENTS payload)
+        """
+        self.write("CMakeLists.txt", project)
+        self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_CURL=ON")
+        self.cmake("--build", "build", "--target", "mqb_payload")
+
+
+if __name__ == "__main__":
+    bridge.main()
