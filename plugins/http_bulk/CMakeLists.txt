@@ -11,12 +11,14 @@ foreach(library IN ITEMS aws changes http_auth http_pages http_sink stateful)
 endforeach()
 
 # The readers of responses, which the fuzzer links too.
-add_library(mqb_http_bulk_results STATIC json.cpp query/answers.cpp write/results.cpp)
+add_library(mqb_http_bulk_results STATIC json.cpp query/answers.cpp write/results.cpp
+    elasticsearch/document_id.cpp elasticsearch/document_scanner.cpp elasticsearch/responses.cpp)
 target_include_directories(mqb_http_bulk_results PUBLIC .)
-target_link_libraries(mqb_http_bulk_results PUBLIC mqb::stateful)
+target_link_libraries(mqb_http_bulk_results PUBLIC mqb::changes simdjson::simdjson mqb::stateful)
 set_target_properties(mqb_http_bulk_results PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(http_bulk LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_pages mqb::http_sink simdjson::simdjson
     SOURCES config.cpp list_batch.cpp plugin.cpp request_settings.cpp
+    elasticsearch/bulk_request.cpp elasticsearch/config.cpp elasticsearch/mapping_check.cpp elasticsearch/sink.cpp elasticsearch/write_mapper.cpp
     presets/presets.cpp query/batch.cpp read/consumer.cpp
     write/batch.cpp write/encoder.cpp write/settings.cpp)

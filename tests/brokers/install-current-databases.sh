@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs PostgreSQL 18, MySQL 8.4 and Valkey from conda-forge, and links them as MQB_BROKER_CACHE/databases/NAME.
+# Installs PostgreSQL 18, MySQL 8.4, Valkey and OpenSearch 3 from conda-forge, and links them as MQB_BROKER_CACHE/databases/NAME.
 set -euo pipefail
 # shellcheck source=common.sh
 . "$(dirname "$0")/common.sh"
@@ -25,3 +25,4 @@ install_server() { # NAME PACKAGE
 install_server postgres postgresql=18
 install_server mysql mysql-server=8.4
 install_server valkey valkey-server=9
+install_server opensearch opensearch=3.5

@@ -5,6 +5,7 @@ import http.client
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import unittest
 
@@ -14,6 +15,11 @@ import servers
 class SearchServer(servers.Server):
     type, script, program = "elasticsearch", "opensearch", "java"
 
+    def __exit__(self, *_):
+        private = (self.folder / "private").resolve()
+        super().__exit__()
+        shutil.rmtree(private, ignore_errors=True)
+
     def url(self, host="127.0.0.1", port=None):
         return f"http://{host}:{port or self.front}"
 
@@ -21,11 +27,17 @@ class SearchServer(servers.Server):
         return {}, {"index": name}
 
     def request(self, method, path, body=None):
-        """Returns the status and the parsed body."""
+        """Takes bytes or a value for JSON. Returns the status and the parsed body."""
+        data = body if isinstance(body, bytes | None) else json.dumps(body)
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)) as connection:
-            connection.request(method, path, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
+            connection.request(method, path, data, {"Content-Type": "application/json"})
             response = connection.getresponse()
             return response.status, json.load(response)
+
+    def relay(self, call):
+        """Answers a request to an aws_stub.Stub with this server's response."""
+        status, result = self.request(call.command, call.path, call.body)
+        call.reply(result, status)
 
     def call(self, method, path, body=None):
         status, result = self.request(method, path, body)

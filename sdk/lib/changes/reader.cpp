@@ -115,6 +115,13 @@ public:
         return values_;
     }
 
+    std::string_view tombstone_key(std::string_view column) {
+        const target table;
+        row_decoder decoder(json_, change_.server, table, [this](std::string_view name, std::string_view text) { warn_once(name, text); });
+        tombstone_key_ = decode_key(decoder, message_key_, column);
+        return tombstone_key_;
+    }
+
 private:
     // The last entry that is named `prefix` + `name`.
     std::string_view entry(std::string_view prefix, std::string_view name) const noexcept {
@@ -356,6 +363,7 @@ private:
     std::string before_, key_, old_key_, new_key_;
     row_values values_;
 
+    std::string tombstone_key_;
     format format_;
 };
 
@@ -365,5 +373,6 @@ reader::~reader() = default;
 
 const change& reader::read(sdk::message_view message) { return state_->read(message); }
 const row_values& reader::values(const target& table) { return state_->values(table); }
+std::string_view reader::tombstone_key(std::string_view column) { return state_->tombstone_key(column); }
 
 }  // namespace mqb::changes

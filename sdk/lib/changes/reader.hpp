@@ -20,6 +20,8 @@ public:
     const change& read(sdk::message_view message);
     // The values of the message that was read last. A further call, as after the table was altered, replaces the result.
     const row_values& values(const target& table = {});
+    // The key that a tombstone for that message would have, with a single value under the name `column`. Empty if there is none.
+    std::string_view tombstone_key(std::string_view column);
 
 private:
     class state;

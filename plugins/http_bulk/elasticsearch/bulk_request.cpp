@@ -1,0 +1,135 @@
+#include "bulk_request.hpp"
+
+#include <algorithm>
+
+namespace mqb::elasticsearch {
+
+namespace {
+
+// Unchanged values are large, so this bounds the memory of a request.
+constexpr std::size_t max_lookups = 16;
+
+}  // namespace
+
+// An object without its closing brace. A fixed index is in the URL instead.
+void bulk_request::append_address(const document_write& write, std::string_view id, std::string& json) const {
+    const auto append = [&](std::string_view label, std::string_view value) {
+        if (value.empty()) return;
+        changes::begin_element(json);
+        json += label;
+        sdk::append_json_text(json, value);
+    };
+    json += '{';
+    if (config_.index.has_tokens()) append(R"("_index":)", write.index);
+    append(R"("_id":)", id);
+    append(R"("routing":)", write.routing);
+}
+
+void bulk_request::add_action(action kind, const document_write& write, std::string_view id, std::size_t message) {
+    body_.append("{\"").append(name_of(kind)).append("\":");
+    const std::size_t start = body_.size();
+    append_address(write, id, body_);
+    addresses_.emplace_back(start, body_.size() - start);
+    if (!write.version.empty()) {
+        // A delete often carries the version of the row that it removes.
+        const bool admits_equal = kind == action::remove || config_.version_type == "external_gte";
+        body_.append(R"(,"version":)").append(write.version);
+        body_ += admits_equal ? R"(,"version_type":"external_gte")" : R"(,"version_type":"external")";
+    }
+    body_ += "}}\n";
+    actions_.push_back(kind);
+    messages_.push_back(message);
+}
+
+bool bulk_request::add_lookups(const document_write& write) {
+    const bool is_delete = write.kind == document_write::effect::remove;
+    std::vector<lookup> wanted{{{}, is_delete}};
+    append_address(write, write.id, wanted.back().address);
+    if (!is_delete && !write.old_id.empty()) {
+        wanted.push_back({{}, true});
+        append_address(write, write.old_id, wanted.back().address);
+    }
+    if (lookups_.size() + wanted.size() > max_lookups) return false;
+    for (const auto& [offset, size] : addresses_)
+        if (std::ranges::count(wanted, std::string_view(body_).substr(offset, size), &lookup::address) != 0) return false;
+    lookups_.insert(lookups_.end(), wanted.begin(), wanted.end());
+    return true;
+}
+
+bool bulk_request::has_room_for(const document_write& write) const noexcept {
+    constexpr std::size_t action_bytes = 128;  // names, punctuation and a version
+    const std::size_t address_bytes = write.index.size() + write.id.size() + write.routing.size();
+    const std::size_t document_bytes = write.kind == document_write::effect::store ? write.document.size() : 0;
+    return body_.empty() || body_.size() + action_bytes + address_bytes + document_bytes <= config_.max_request_bytes;
+}
+
+bool bulk_request::add(const document_write& write, std::size_t message) {
+    if (write.kind == document_write::effect::none) return true;
+    if (write.kind == document_write::effect::truncate || !has_room_for(write)) return false;
+    if (write.kind == document_write::effect::remove) {
+        if (write.precedes_new_key && !add_lookups(write)) return false;
+        add_action(action::remove, write, write.id, message);
+        return true;
+    }
+    const bool is_update = config_.mode == action::update;
+    const bool has_gap = !write.unchanged.empty() && !(is_update && write.old_id.empty());
+    const std::size_t first_lookup = lookups_.size();
+    if (has_gap && !add_lookups(write)) return false;
+
+    add_action(config_.mode, write, write.id, message);
+    if (is_update) body_ += R"({"doc_as_upsert":true,"doc":)";
+    body_ += write.document;
+    if (has_gap) {
+        const std::size_t offset = body_.find_last_not_of(" \t", body_.size() - 2) + 1;
+        gaps_.push_back({offset, first_lookup, {write.unchanged.begin(), write.unchanged.end()}, !write.old_id.empty()});
+    }
+    body_ += is_update ? "}\n" : "\n";
+    if (write.deletes_old_id) add_action(action::remove, write, write.old_id, message);
+    return true;
+}
+
+std::string bulk_request::lookup_body() const {
+    std::string json = R"({"docs":[)";
+    for (const lookup& entry : lookups_) {
+        changes::begin_element(json);
+        json.append(entry.address).append("}");
+    }
+    return json + "]}";
+}
+
+// If the new id exists already, this is a replay, and the old id may belong to another row by now.
+std::string_view bulk_request::previous_source(const gap& place, std::span<const std::string> sources, const moved_documents& moved) const {
+    const std::string& stored = sources[place.first_lookup];
+    if (!stored.empty() || !place.has_old_id) return stored;
+    const auto old = std::ranges::find(moved, lookups_[place.first_lookup + 1].address, &moved_document::address);
+    return old == moved.end() ? std::string_view() : old->source;
+}
+
+std::int64_t bulk_request::fill_gaps(std::string_view lookup_response, moved_documents& moved) {
+    const std::vector<std::string> sources = read_documents(lookup_response, lookups_.size());
+    for (std::size_t at = 0; at < sources.size(); ++at)
+        if (lookups_[at].is_moved && !sources[at].empty()) moved.push_front({lookups_[at].address, sources[at]});
+
+    changes::json_parser json;
+    std::string filled;
+    std::size_t copied = 0;
+    std::int64_t incomplete = 0;
+    for (const gap& place : gaps_) {
+        filled.append(body_, copied, place.offset - copied);
+        copied = place.offset;
+        std::size_t found = 0;
+        for (const changes::json_node& field : json.children(json.parse(previous_source(place, sources, moved)))) {
+            if (std::ranges::count(place.fields, field.name) == 0) continue;
+            changes::begin_member(filled, field.name);
+            std::ranges::replace_copy(field.raw, std::back_inserter(filled), '\n', ' ');  // another client may have indented it
+            ++found;
+        }
+        if (found < place.fields.size()) ++incomplete;
+    }
+    filled.append(body_, copied);
+    body_ = std::move(filled);
+    moved.resize(std::min(moved.size(), max_lookups));
+    return incomplete;
+}
+
+}  // namespace mqb::elasticsearch

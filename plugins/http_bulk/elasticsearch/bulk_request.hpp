@@ -1,0 +1,62 @@
+// Builds the body of one request to _bulk.
+#pragma once
+
+#include "responses.hpp"
+#include "write_mapper.hpp"
+
+#include <deque>
+
+namespace mqb::elasticsearch {
+
+// The documents that recent key changes have deleted, newest first. They hold the only copy of their unchanged values.
+struct moved_document {
+    std::string address, source;
+};
+using moved_documents = std::deque<moved_document>;
+
+// A write with unchanged fields leaves a gap in the body, which `fill_gaps` closes with values from a request to _mget.
+// That lookup precedes the whole request, so it must not read a document that an earlier action of the request changes.
+class bulk_request {
+public:
+    explicit bulk_request(const config& settings) : config_(settings) {}
+
+    // False if the write has to wait for the next request. An empty request takes any write but a truncate.
+    bool add(const document_write& write, std::size_t message);
+
+    bool needs_lookup() const noexcept { return !lookups_.empty(); }
+    std::string lookup_body() const;
+    // Returns the number of documents whose unchanged values were not found. Throws retry_later.
+    std::int64_t fill_gaps(std::string_view lookup_response, moved_documents& moved);
+
+    std::string& body() noexcept { return body_; }
+    std::span<const action> actions() const noexcept { return actions_; }
+    std::span<const std::size_t> messages() const noexcept { return messages_; }  // of each action
+
+private:
+    struct lookup {
+        std::string address;
+        bool is_moved = false;
+    };
+    struct gap {
+        std::size_t offset = 0;  // behind the document's last member
+        std::size_t first_lookup = 0;
+        std::vector<std::string> fields;
+        bool has_old_id = false;  // in the next lookup
+    };
+
+    void append_address(const document_write& write, std::string_view id, std::string& json) const;
+    bool has_room_for(const document_write& write) const noexcept;
+    bool add_lookups(const document_write& write);
+    void add_action(action kind, const document_write& write, std::string_view id, std::size_t message);
+    std::string_view previous_source(const gap& place, std::span<const std::string> sources, const moved_documents& moved) const;
+
+    const config& config_;
+    std::string body_;
+    std::vector<action> actions_;
+    std::vector<std::size_t> messages_;
+    std::vector<std::pair<std::size_t, std::size_t>> addresses_;  // of each action: offset and size in the body
+    std::vector<lookup> lookups_;
+    std::vector<gap> gaps_;
+};
+
+}  // namespace mqb::elasticsearch

@@ -1,0 +1,36 @@
+// The output `elasticsearch`: the requests for a batch of messages, and their outcomes.
+#pragma once
+
+#include "bulk_request.hpp"
+#include "mapping_check.hpp"
+
+#include "http_sink/publisher.hpp"
+
+namespace mqb::elasticsearch {
+
+class sink {
+public:
+    sink(const sdk::context& context, http_sink::session_for<config>& session);
+
+    static http_sink::policy policy(const config& settings);
+    std::unique_ptr<http_sink::batch> make_batch();
+
+private:
+    class index_batch;
+
+    void report_lost_cells(std::int64_t documents);
+    void report_conflicts(std::int64_t items);
+
+    sdk::host_ref host_;
+    const config& config_;
+    std::string index_path_;  // empty for a template
+    std::string bulk_path_;
+    mapping_check mappings_;
+    write_mapper mapper_;
+    moved_documents moved_;
+    bool has_reported_lost_cells_ = false, has_reported_conflicts_ = false;
+};
+
+using publisher = http_sink::publisher<config, sink>;
+
+}  // namespace mqb::elasticsearch

@@ -1,0 +1,217 @@
+#include "write_mapper.hpp"
+
+#include "document_id.hpp"
+
+#include <mqb/sdk/uuid_text.hpp>
+
+#include <algorithm>
+#include <charconv>
+
+namespace mqb::elasticsearch {
+
+using effect = document_write::effect;
+
+namespace {
+
+// Either fault would fail the whole request.
+void check_document_id(std::string_view id) {
+    constexpr std::size_t max_bytes = 512;
+    if (id.size() > max_bytes) throw sdk::rejected("the document's id has ", id.size(), " bytes, and the limit is ", max_bytes);
+    if (!sdk::is_utf8(id)) throw sdk::rejected("the document's id is not UTF-8");
+}
+
+bool is_same_word(std::string_view left, std::string_view right) {
+    const auto lower = [](char letter) { return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter; };
+    return std::ranges::equal(left, right, {}, lower, lower);
+}
+
+}  // namespace
+
+write_mapper::write_mapper(sdk::host_ref host, const config& settings, fraction_handler on_fraction)
+    : host_(host), config_(settings), id_path_(settings.id_field.empty() ? "id" : settings.id_field.c_str()),
+      indexes_(host, "index", settings.index), reader_(settings.format, [this](const std::string& text) { warn_once(text); }),
+      scanner_(id_path_, std::string(std::string_view(settings.version_field)), [this, on_fraction](std::string_view path) {
+          if (write_.kind == effect::store) on_fraction(write_.index, path);
+      }) {}
+
+void write_mapper::warn_once(const std::string& text) {
+    if (warnings_.insert(text).second) host_.warn(text);
+}
+
+void write_mapper::render(std::string_view option, const sdk::name_field& field, sdk::message_view message, std::string& text) const {
+    if (!field.has_tokens())
+        text = std::string_view(field);
+    else if (!host_.render({field.number}, message.raw(), text))
+        throw sdk::rejected(option, ": ", host_.why_not_rendered({field.number}, message.raw()));
+}
+
+const document_write& write_mapper::map(sdk::message_view message) {
+    change_ = reader_.read(message);
+    if (config_.operation.is_set()) apply_operation_option(message);
+    write_.kind = effect_of_change();
+    if (write_.kind == effect::none) return write_;
+    write_.index = indexes_.of(message);
+    if (indexes_.is_templated() && !is_index_name(write_.index)) indexes_.reject(index_name_rule);
+    if (!change_.table.empty()) check_source_table(message);
+    if (write_.kind != effect::truncate) map_document(message);
+    return write_;
+}
+
+void write_mapper::apply_operation_option(sdk::message_view message) {
+    if (change_.action == changes::operation::tombstone || change_.action == changes::operation::none) return;
+    operation_ = std::string_view(config_.operation);
+    if (config_.operation.has_tokens() && !host_.render({config_.operation.number}, message.raw(), operation_))
+        warn_once("operation: the template has no value for some messages, which are handled as without this option");
+    const auto matches = [&](std::string_view value) { return is_same_word(operation_, value); };
+    if (std::ranges::any_of(config_.delete_values, matches)) change_.action = changes::operation::remove;
+    if (matches("truncate")) change_.action = changes::operation::truncate;
+}
+
+effect write_mapper::effect_of_change() {
+    if (config_.mirror && change_.table.starts_with("mqb_")) return effect::none;
+    if (config_.mode == action::create && change_.action == changes::operation::update)
+        throw sdk::rejected("mode: create cannot apply a captured update; set mode: index");
+    switch (change_.action) {
+        case changes::operation::none: return effect::none;
+        case changes::operation::truncate: return admits_truncate() ? effect::truncate : effect::none;
+        case changes::operation::tombstone: return admits_tombstone() ? effect::remove : effect::none;
+        case changes::operation::remove: has_seen_delete_ = true; return config_.on_delete == "ignore" ? effect::none : effect::remove;
+        default: return effect::store;
+    }
+}
+
+bool write_mapper::admits_tombstone() {
+    if (config_.on_delete) return config_.on_delete == "delete";
+    if (config_.format != changes::format::debezium) throw sdk::rejected("the message is a tombstone; set on_delete to delete or ignore");
+    if (!has_seen_delete_) warn_once("a tombstone without a delete event was skipped; set on_delete: delete to delete its document");
+    return false;
+}
+
+bool write_mapper::admits_truncate() const {
+    const std::string policy = config_.on_truncate.value_or(config_.mirror ? "delete" : "reject");
+    if (policy == "reject") throw sdk::rejected("the source table was truncated; set on_truncate to delete or ignore");
+    if (policy == "ignore") return false;
+    if (config_.version_field.is_set())
+        throw sdk::rejected("a truncate has no version, so it cannot be applied with version_field; set on_truncate: ignore");
+    if (change_.is_partition_truncate)
+        throw sdk::rejected("a partition of the source table was truncated, and its documents cannot be told from the others");
+    return true;
+}
+
+void write_mapper::check_source_table(sdk::message_view message) {
+    constexpr std::size_t max_remembered = 10'000;
+    const auto definition = change_.server == changes::origin::mysql ? message.metadata().get("cdc.columns") : std::nullopt;
+    if (definition && definition.value().value().find("\"foreign_keys\":") != std::string_view::npos)
+        warn_once("a source table has a cascading foreign key; MySQL does not log its changes, so they do not reach the index");
+
+    const std::string_view schema = change_.root_table.empty() ? change_.schema : change_.root_schema;
+    const std::string_view table = change_.root_table.empty() ? change_.table : change_.root_table;
+    const auto entry = source_tables_.find(write_.index);
+    if (entry == source_tables_.end()) {
+        if (source_tables_.size() == max_remembered) source_tables_.clear();
+        source_tables_.try_emplace(std::string(write_.index), schema, table);
+        return;
+    }
+    const auto& [first_schema, first_table] = entry->second;
+    if (first_schema == schema && first_table == table) return;
+    const std::string problem =
+        "changes of several tables are applied to one index, where they can overwrite or delete each other's documents; use a template in "
+        "`index`";
+    if (config_.mirror) throw sdk::rejected(problem, " that tells ", first_schema, '.', first_table, " from ", schema, '.', table);
+    warn_once(problem);
+}
+
+void write_mapper::map_document(sdk::message_view message) {
+    json_.clear();
+    const changes::row_values& values = reader_.values({{}, id_path_});
+    const bool needs_payload = write_.kind == effect::store || !config_.id_field.has_tokens() || !config_.version_field.empty();
+    const scanned_document document = needs_payload ? scanner_.scan(values.row) : scanned_document();
+    assign_id(message, values, document);
+    check_document_id(write_.id);
+    if (config_.version_field.is_set()) assign_version(message, document);
+    render("routing", config_.routing, message, write_.routing);
+    if (config_.routing.is_set() && (write_.routing.empty() || !sdk::is_utf8(write_.routing)))
+        throw sdk::rejected("routing: the value is empty or not UTF-8");
+    write_.precedes_new_key = change_.is_key_change_delete;
+    if (write_.kind == effect::remove) return;
+
+    const bool is_keyed_by_id_member = config_.id_field.is_set() ? id_path_ == "_id" : change_.server == changes::origin::mongodb;
+    write_.document = is_keyed_by_id_member ? without_id_member(document.line) : document.line;
+    write_.unchanged = values.unchanged;
+    write_.old_id = old_id_of(values);
+    if (write_.old_id == write_.id) write_.old_id.clear();
+    check_document_id(write_.old_id);
+    write_.deletes_old_id = !write_.old_id.empty() && !change_.is_old_key_deleted && config_.on_delete != "ignore";
+}
+
+// A key that is not a change's may only select a partition. It identifies the document where tombstones delete by it.
+std::string write_mapper::id_of_message_key(std::string_view key) {
+    const bool is_change = change_.server != changes::origin::unknown || config_.format == changes::format::debezium;
+    const bool deletes_by_key = config_.on_delete == "delete";
+    if (deletes_by_key && key.empty()) key = reader_.tombstone_key(id_path_);
+    return key.empty() || !(is_change || deletes_by_key) ? "" : id_of_key(json_, key);
+}
+
+void write_mapper::assign_id(sdk::message_view message, const changes::row_values& values, const scanned_document& document) {
+    std::string& id = write_.id;
+    if (config_.id_field.has_tokens()) {
+        render("id_field", config_.id_field, message, id);
+        if (id.empty()) throw sdk::rejected("id_field: the template is empty for this message");
+        return;
+    }
+    const bool is_new = change_.action == changes::operation::record || change_.action == changes::operation::insert;
+    id.clear();
+    if (config_.generate_ids) {
+        if (!is_new) throw sdk::rejected("generate_ids: an update or a delete cannot name its document");
+        return;
+    }
+    if (config_.id_field.empty()) id += id_of_message_key(values.key);
+    if (id.empty()) id = document.id.value_or("");
+    if (id.empty() && document.id) id = id_at_path(json_, values.row, id_path_);
+    if (id.empty() && config_.id_field.empty() && change_.server == changes::origin::mongodb) id = id_at_path(json_, values.row, "_id");
+    if (!id.empty()) return;
+
+    if (!is_new || document.id || config_.needs_document_ids())
+        throw sdk::rejected("the document has no id: the field \"", id_path_, "\" is missing, null or empty; id_field selects another");
+    if (!message.has_id()) return;
+    id.resize(sdk::uuid_text_size);
+    sdk::put_uuid(id.data(), message.id().data());
+}
+
+std::string write_mapper::old_id_of(const changes::row_values& values) {
+    if (config_.id_field.has_tokens()) {
+        if (values.old_key.empty() || change_.is_old_key_deleted) return {};
+        throw sdk::rejected("id_field: a template cannot name the old document of a key change; set split_key_change on the capture");
+    }
+    if (config_.id_field.empty() && !values.key.empty()) return values.old_key.empty() ? "" : id_of_key(json_, values.old_key);
+    const std::string_view old_row = values.before.empty() ? values.old_key : values.before;
+    return old_row.empty() ? "" : id_at_path(json_, old_row, id_path_);
+}
+
+void write_mapper::assign_version(sdk::message_view message, const scanned_document& document) {
+    std::string& text = write_.version;
+    if (config_.version_field.has_tokens())
+        render("version_field", config_.version_field, message, text);
+    else
+        text = document.version.value_or("");
+    std::int64_t version = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), version);
+    if (error != std::errc() || end != text.data() + text.size() || version < 0)
+        throw sdk::rejected("version_field: each message, also a delete, needs an integer from 0 to 2^63-1, not ",
+                            sdk::broker::quoted(text));
+    text = std::to_string(version);
+}
+
+// The server refuses `_id` inside a document.
+std::string_view write_mapper::without_id_member(std::string_view document) {
+    stripped_ = '{';
+    for (const changes::json_node& field : json_.children(json_.parse(document))) {
+        if (field.name == "_id") continue;
+        changes::begin_member(stripped_, field.name);
+        stripped_ += field.raw;
+    }
+    stripped_ += '}';
+    return stripped_;
+}
+
+}  // namespace mqb::elasticsearch

@@ -1,0 +1,305 @@
+"""The elasticsearch output on real servers. A gateway in front of the server produces the faults that the server cannot."""
+
+import json
+import os
+import subprocess
+import uuid
+from unittest import mock
+
+import botocore.auth
+import botocore.awsrequest
+import botocore.credentials
+import bridge
+import routes
+import search_servers
+from aws_stub import Stub
+
+
+def envelope(message):
+    """Takes a payload, or a payload and its metadata."""
+    payload, metadata = message if isinstance(message, tuple) else (message, {})
+    text = payload if isinstance(payload, str) else json.dumps(payload)
+    return json.dumps({"message_id": uuid.uuid4().hex, "payload": text, "metadata": metadata})
+
+
+def change(operation, row, key=("id",), table="t", **details):
+    details["key"] = {column: row[column] for column in key}
+    metadata = {f"postgres.{name}": json.dumps(value) for name, value in details.items()}
+    return row, metadata | {"postgres.operation": operation, "postgres.schema": "public", "postgres.table": table}
+
+
+def event(code, key, after=None, **metadata):
+    payload = {"op": code, "after": after, "source": {"connector": "postgresql", "schema": "public", "table": "t"}}
+    return payload, {"key": json.dumps(key)} | metadata
+
+
+def tombstone(key, **metadata):
+    return "", {"mqb.kafka.tombstone": "true", "key": key} | metadata
+
+
+def rows(*ids):
+    return [{"id": number} for number in ids]
+
+
+TRUNCATE = change("truncate", {}, key=())
+
+
+class Output(routes.Case):
+    def setUp(self):
+        super().setUp()
+        self.addCleanup(self.server.request, "DELETE", f"/{self.name}*")
+
+    def launch(self, messages, route=None, **options):
+        path = self.write(f"in{next(self.hosts)}", "".join(envelope(message) + "\n" for message in messages))
+        source = routes.file(path, format="text")
+        return self.host("--drain", r=routes.route(source, self.server.output(self.name, **options), **route or {}))
+
+    def finish(self, running, reasons=(), code=0):
+        """Expects one dead letter for each pattern in `reasons`."""
+        self.assertEqual(running.end(), code, running.text)
+        letters = self.dead_letters(running)
+        self.assertEqual(len(letters), len(reasons), letters)
+        for reason in reasons:
+            self.assertRegex(str(letters), reason)
+        return running
+
+    def deliver(self, messages, reasons=(), code=0, **options):
+        return self.finish(self.launch(messages, **options), reasons, code)
+
+    def create_index(self, **types):
+        self.server.call("PUT", f"/{self.name}", {"mappings": {"properties": {name: {"type": kind} for name, kind in types.items()}}})
+
+    def assert_stored(self, documents, suffix=""):
+        expected = documents if isinstance(documents, dict) else {str(document["id"]): document for document in documents}
+        self.assertEqual(self.server.documents(self.name + suffix), expected)
+
+    def gateway(self, *first_answers):
+        """Each of `first_answers` handles one request to _bulk. All others reach the server."""
+        answers = iter(first_answers)
+        relay = self.server.relay
+        return self.enterContext(Stub(lambda call: (next(answers, relay) if "_bulk" in call.path else relay)(call)))
+
+
+class OnBothServers:
+    def test_TP4_each_item_is_delivered_retried_or_dead_lettered_by_its_own_status(self):
+        self.create_index(n="long")
+        self.server.call("PUT", f"/{self.name}-full")
+        documents = [{"id": 1, "to": self.name}, {"id": 2, "to": self.name, "n": "x"}, {"id": 3, "to": f"{self.name}-full"}]
+        with self.server.blocked(f"{self.name}-full"):
+            running = self.launch(documents, index="${payload:to}")
+            running.wait_for("status 429")
+        self.finish(running, ["mapper_parsing_exception"])
+        self.assert_stored(documents[:1])
+        self.assert_stored(documents[2:], "-full")
+
+    def test_a_closed_index_a_write_block_and_a_missing_pipeline_are_outages(self):
+        self.create_index()
+        with self.server.blocked(self.name, "write"):
+            running = self.launch(rows(1))
+            running.wait_for("status 403")
+        self.finish(running)
+        self.server.call("POST", f"/{self.name}/_close")
+        running = self.launch(rows(2))
+        running.wait_for("index_closed_exception")
+        self.server.call("POST", f"/{self.name}/_open")
+        self.finish(running)
+        running = self.launch(rows(3), pipeline=f"{self.name}&")
+        running.wait_for("pipeline with id")
+        self.server.call("PUT", f"/_ingest/pipeline/{self.name}%26", {"processors": []})
+        self.finish(running)
+        self.assert_stored(rows(1, 2, 3))
+
+    def test_a_line_break_never_starts_another_action(self):
+        self.create_index(id="keyword")
+        odd = {"id": 'a"}}\n{"delete":{"_id":"1"}}', "text": "x\ny"}
+        bad = ['{"id":2}\n{"delete":{"_id":"1"}}', '{"id":3},"upsert":{}', '{"id":4,"a":[tru]}', '{"id":"a\nb"}', "[1]", ""]
+        for mode in ("index", "update"):
+            self.deliver([{"id": 1}, *bad, json.dumps(odd, indent=2) + "\r\n"], ["not one JSON object"] * len(bad), mode=mode)
+            self.assert_stored([{"id": 1}, odd])
+
+    def test_a_bad_id_or_index_fails_only_its_message(self):
+        good = rows("é" * 256, 2**70)
+        self.create_index(id="keyword")
+        messages = [(row, {"to": self.name}) for row in [*rows("x" * 513, "", None), {"id": 5, "_id": 5}, *good]]
+        messages += [({"id": 6}, {"to": name}) for name in (f"{self.name}A", f"{self.name}*", f"{self.name},b", "_all")]
+        self.deliver(messages, ["513 bytes", "no id", "no id", "metadata field", *["index: "] * 4], index="${metadata:to}")
+        self.assert_stored(good)
+
+    def test_an_older_version_a_repeated_create_and_a_missing_document_are_successes(self):
+        self.deliver([change("delete", {"id": 9})])
+        newest = {"id": 1, "v": 5}
+        messages = [newest, {"id": 1, "v": 4}, {"id": 2, "v": 3}, change("delete", {"id": 2, "v": 3}), change("delete", {"id": 1, "v": 2})]
+        running = self.deliver([*messages, {"id": 3, "v": -1}, {"id": 3}], ["version_field"] * 2, version_field="v")
+        self.assertEqual(self.counts(running)["version_conflicts"], 2)
+        self.deliver([{"id": 1}, change("delete", {"id": 9})], mode="create")
+        self.assert_stored([newest])
+        self.deliver([({"id": 1}, {"v": "5"})], version_field="${metadata:v}", version_type="external_gte")
+        self.assert_stored(rows(1))
+
+    def test_update_merges_and_index_removes_fields(self):
+        self.deliver([{"id": 1, "a": 1}, {"id": 1, "b": 2}], mode="update")
+        self.assert_stored([{"id": 1, "a": 1, "b": 2}])
+        self.deliver(rows(1))
+        self.assert_stored(rows(1))
+
+    def test_a_fraction_in_an_integer_field_is_reported(self):
+        running = self.deliver([{"id": 1, "a": {"price": 1}, "rate": 0.5}, {"id": 2, "a": {"price": 1.9}, "rate": 1.5}])
+        self.assertRegex(running.text, "a.price.* has an integer type")
+        self.assertEqual(running.text.count("has an integer type"), 1)
+
+    def test_a_mirror_applies_key_changes_unchanged_values_and_truncates(self):
+        messages = [
+            TRUNCATE,
+            change("insert", {"id": 9}),
+            TRUNCATE,
+            change("insert", {"id": 1, "large": "L", "details": {"a": 1}}),
+            change("update", {"id": 1, "details": {"b": 2}}, unchanged=["large"]),
+            change("update", {"id": 2}, old_key={"id": 1}, unchanged=["large", "details"]),
+            change("update", {"id": 3}, unchanged=["large"]),
+            change("insert", {"b": 1, "a": "x"}, key="ba"),
+            change("insert", {"b": 2, "a": "x"}, key="ba"),
+            change("delete", {"b": 2, "a": "x"}, key="ab"),
+        ]
+        running = self.deliver(messages, mirror=True)
+        self.assert_stored({"2": {"id": 2, "large": "L", "details": {"b": 2}}, "3": {"id": 3}, '{"a":"x","b":1}': {"a": "x", "b": 1}})
+        self.assertEqual(self.counts(running)["rows_with_lost_cells"], 1)
+
+    def test_conformance(self):
+        config = self.server.output(self.name)["elasticsearch"]
+        quirks = {"json_payload": True, "payload": '{"id":"message-${N}"}', "patience_ms": 30000}
+        path = self.write("conformance.json", json.dumps({"endpoint": "elasticsearch", "config": config, "quirks": quirks}))
+        command = [bridge.BINARY, "conformance", bridge.PLUGINS / "libmqb_http_bulk.so", "--config", path, "--limit", "90000"]
+        done = subprocess.run(command, cwd=self.folder, env=bridge.environment(), stdout=subprocess.PIPE, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertGreaterEqual(done.stdout.count("\npass"), 10, done.stdout)
+
+
+class Elasticsearch(OnBothServers, Output):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(search_servers.Elasticsearch())
+
+
+class OpenSearch(OnBothServers, Output):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(search_servers.OpenSearch.shared())
+
+    def test_a_data_stream_needs_create_and_stores_a_redelivered_message_once(self):
+        self.server.call("PUT", f"/_index_template/{self.name}", {"index_patterns": [self.name], "data_stream": {}})
+        self.addCleanup(self.server.request, "DELETE", f"/_data_stream/{self.name}")
+        entry = {"@timestamp": "2024-01-02T03:04:05Z"}
+        self.assertIn("set mode: create", self.deliver([entry], code=1).text)
+        source = routes.file(self.write("log", envelope([entry, entry]) + "\n"), format="text") | {"middlewares": [{"split": {}}]}
+        for _ in range(2):
+            self.drain(source, self.server.output(self.name, mode="create"))
+        self.assertEqual(list(self.server.documents(self.name).values()), [entry, entry])
+
+    def test_the_options_of_mq_bridge_select_the_id_and_the_operation(self):
+        messages = [{"a": {"b": 1}}, {"a": {"b": 2}, "op": "update"}, {"a": {"b": 2}, "op": "DELETE"}, {"op": "truncate"}, {"id": 3}]
+        self.deliver(messages, ["on_truncate", "no id"], id_field="a.b", operation="${payload:op}", compression="gzip")
+        self.assert_stored({"1": messages[0]})
+
+    def test_templates_give_the_id_and_the_routing(self):
+        self.deliver(
+            [{"shop": "a", "n": 1}, {"shop": "a"}], ["id_field"], id_field="${payload:shop}/${payload:n}", routing="${payload:shop}"
+        )
+        self.assertEqual([(hit["_id"], hit["_routing"]) for hit in self.server.hits(self.name)], [("a/1", "a")])
+
+    def test_a_tombstone_deletes_the_document_of_its_key_on_request(self):
+        keys = ["a", "7", '{"x":1,"y":2}']
+        self.deliver([({"n": 1}, {"key": key}) for key in [*keys, "kept"]] + list(map(tombstone, keys)), on_delete="delete")
+        self.deliver([tombstone("kept")], ["on_delete"])
+        self.deliver([tombstone("kept"), change("delete", {"id": "kept"})], on_delete="ignore")
+        self.assert_stored({"kept": {"n": 1}})
+
+    def test_a_debezium_key_change_keeps_an_unchanged_value(self):
+        leaving = {"__debezium.newkey": '{"id":2}'}
+        messages = [
+            event("r", {"id": 1}, {"id": 1, "large": "L"}),
+            {"ts_ms": 1},
+            event("d", {"id": 1}, **leaving),
+            tombstone('{"id":1}', **leaving),
+            event("c", {"id": 2}, {"id": 2, "large": "__debezium_unavailable_value"}, **{"__debezium.oldkey": '{"id":1}'}),
+        ]
+        self.deliver(messages, format="debezium")
+        self.assert_stored([{"id": 2, "large": "L"}])
+
+    def test_the_id_of_a_mongodb_document_moves_out_of_its_source(self):
+        document = {"_id": {"$oid": "65f0" * 6}, "n": 1}
+        self.deliver([(document, {"mongodb.operation": "insert", "mongodb.document_id": json.dumps(document["_id"])})], mirror=True)
+        self.assert_stored({"65f0" * 6: {"n": 1}})
+
+    def test_a_mirror_stops_at_a_change_that_it_cannot_apply(self):
+        self.create_index(id="long")
+        for bad, reason in ((change("insert", {"id": "x"}), "mapper_parsing"), (change("insert", {"id": 2}, table="u"), "several tables")):
+            self.assertRegex(self.deliver([change("insert", {"id": 1}), bad], code=1, mirror=True).text, f"the mirror stops.*{reason}")
+
+    def test_a_retried_item_does_not_overtake_a_later_change(self):
+        def refuse_first_item(call):
+            result = self.server.call("POST", call.path, call.body.split(b"\n", 2)[2])
+            call.reply({"items": [{"index": {"status": 429}}, *result["items"]]})
+
+        for count in (3, 30):
+            versions = [{"id": 1, "n": n} for n in range(count)]
+            self.deliver(versions, url=self.gateway(refuse_first_item).url, route={"batch_size": 3, "concurrency": 4})
+            self.assert_stored(versions[-1:])
+
+    def test_a_response_that_is_cut_short_or_has_the_wrong_count_confirms_nothing(self):
+        item = {"index": {"status": 201}}
+        bodies = [
+            json.dumps({"items": [item] * 2})[:-2],
+            {"items": [item]},
+            {"items": [item] * 3},
+            {"items": [{"index": {}}] * 2},
+            "<html>",
+        ]
+        for number, body in enumerate(bodies):
+            self.deliver(rows(2 * number, 2 * number + 1), url=self.gateway(lambda call, body=body: call.reply(body)).url)
+        self.assert_stored(rows(*range(10)))
+
+    def test_a_request_that_is_too_large_is_halved(self):
+        gateway = self.enterContext(Stub(lambda call: call.reply("", 413) if len(call.body) > 200 else self.server.relay(call)))
+        self.deliver([*rows(*range(10)), {"id": 10, "text": "x" * 200}, {"id": 11}], ["413"], url=gateway.url)
+        self.assert_stored(rows(*range(10), 11))
+
+    def test_signatures_equal_those_of_botocore(self):
+        self.enterContext(mock.patch.dict(os.environ, AWS_EC2_METADATA_DISABLED="true"))
+        keys = {"access_key": "AKIDEXAMPLE", "secret_key": "secret/+key", "session_token": "token"}
+        for service in ("es", "aoss"):
+            gateway = self.gateway()
+            auth = {"aws_sigv4": {"region": "eu-west-1", "service": service} | keys}
+            self.deliver([{"id": 1, "a b": 0.5}, TRUNCATE], url=gateway.url, index=f"{self.name}+é", auth=auth, mirror=True)
+            signer = botocore.auth.SigV4Auth(botocore.credentials.Credentials(*keys.values()), service, "eu-west-1")
+            self.assertGreaterEqual(len(gateway.seen), 4)
+            for call in gateway.seen:
+                parts = dict(part.strip().split("=") for part in call.headers["authorization"].split(" ", 1)[1].split(","))
+                request = botocore.awsrequest.AWSRequest(call.command, gateway.url + call.path, data=call.body)
+                self.assertEqual(call.headers["x-amz-content-sha256"], signer.payload(request))
+                for name in parts["SignedHeaders"].split(";"):
+                    request.headers[name] = call.headers[name]
+                request.context["timestamp"] = call.headers["x-amz-date"]
+                signature = signer.signature(signer.string_to_sign(request, signer.canonical_request(request)), request)
+                self.assertEqual((parts["Credential"], parts["Signature"]), (signer.scope(request), signature), call.path)
+                self.assertEqual(request.headers["x-amz-security-token"], "token")
+
+    def test_copy_takes_a_uri(self):
+        done = self.bridge(
+            "copy", self.write("in.jsonl", '{"id":1}\n'), f"opensearch://127.0.0.1:{self.server.port}/{self.name}", "--drain"
+        )
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_stored(rows(1))
+
+    def test_options_that_contradict_each_other_are_refused(self):
+        cases = [
+            ({"index": "Orders"}, "lower case"),
+            ({"mirror": True, "mode": "update"}, "mirror: needs mode: index"),
+            ({"version_field": "v", "mode": "create"}, "version_field: needs mode: index"),
+            ({"version_type": "external"}, "needs version_field"),
+            ({"generate_ids": True, "id_field": "n"}, "generate_ids"),
+        ]
+        self.assert_refused(("output", fields, text) for fields, text in cases)
+
+
+if __name__ == "__main__":
+    bridge.main()

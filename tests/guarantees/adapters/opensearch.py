@@ -1,0 +1,66 @@
+"""OpenSearch. The server has no logins, so a gateway in front of it checks the API key."""
+
+import contextlib
+
+import search_servers
+from aws_stub import Stub
+from endpoint import FIRST_PASSWORD, Endpoint, NotApplicable
+from routes import LONG
+
+
+@contextlib.contextmanager
+def behind_gateway(link, server_context):
+    def admit(call):
+        if call.headers["authorization"] == f"ApiKey {server.api_key}":
+            server.relay(call)
+        else:
+            call.reply({"error": {"type": "security_exception"}}, 401)
+
+    with server_context as server, Stub(admit) as gateway:
+        server.api_key = FIRST_PASSWORD
+        server.front = link.port
+        link.target = gateway.server_port
+        yield server
+
+
+def serve(link):
+    return behind_gateway(link, search_servers.OpenSearch() if LONG else search_servers.OpenSearch.shared())
+
+
+class Index(Endpoint):
+    output_row = 'elasticsearch: {url: "http://e", index: i}'
+    is_main = True
+    long_faults = ("output_server_crash", "output_refused_login")
+    options = {}
+
+    def create(self):
+        """A keyword has at most 32,766 bytes."""
+        self.server.call("PUT", f"/{self.name}", {"mappings": {"properties": {"text": {"type": "keyword"}}}})
+        self.cell.addCleanup(self.server.call, "DELETE", f"/{self.name}")
+
+    def output(self):
+        return self.server.output(self.name, api_key=self.secret(), **self.tls, **self.options)
+
+    def read(self):
+        return [hit["_source"] for hit in sorted(self.server.hits(self.name), key=lambda hit: hit["_seq_no"])]
+
+    def full(self):
+        return self.server.blocked(self.name)
+
+    def set_password(self, password):
+        self.server.api_key = password
+
+
+class Mirror(Index):
+    output_row = 'elasticsearch: {url: "http://e", index: i, mirror: true}'
+    is_main = False
+    long_faults = ("output_crash",)
+    oversize = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
+    options = {"mirror": True, "id_field": "n"}
+
+
+class GeneratedIds(Index):
+    output_row = 'elasticsearch: {url: "http://e", index: i, generate_ids: true}'
+    is_main = False
+    long_faults = ("output_crash",)
+    options = {"generate_ids": True}
