@@ -240,11 +240,18 @@ void client::expire(clock::time_point now) {
 
 // libcurl drops an early response if the server resets the HTTP/2 stream directly after it. Over HTTP/1.1, the caller's next attempt
 // gets the status. If that attempt fails too, the server may speak only HTTP/2.
-void client::choose_version(const transfer& ended, CURLcode result) {
-    const int status = ended.response.status;
-    if (status == 0 && (result == CURLE_HTTP2_STREAM || result == CURLE_HTTP2))
+void client::choose_version(transfer& ended, CURLcode result) {
+    response& outcome = ended.response;
+    const bool is_fallback = ended.avoids_http2_ && !ended.request.is_stream;
+    if (is_fallback && (outcome.status == 426 || outcome.status == 505)) {
+        outcome = {};  // the status concerns the client's choice, and must not reject the request
+        outcome.failure = fault::interrupted;
+        outcome.error = "the server requires HTTP/2";
+    }
+    if (outcome.status != 0) return;
+    if (result == CURLE_HTTP2_STREAM || result == CURLE_HTTP2)
         avoids_http2_until_ = clock::now() + std::chrono::minutes(5);
-    else if (ended.avoids_http2_ && (status == 0 || status == 426 || status == 505))
+    else if (is_fallback)
         avoids_http2_until_ = {};
 }
 

@@ -56,7 +56,7 @@ private:
     void finish_ended();
     void expire(clock::time_point now);
     void finish(transfer& one, CURLcode result);
-    void choose_version(const transfer& ended, CURLcode result);
+    void choose_version(transfer& ended, CURLcode result);
     void start_with_curl(transfer& one, bool opens_plain_connection);
     bool continue_on_plain_connection(transfer& one);
     void advance_plain_connection(int socket);
