@@ -15,3 +15,5 @@ mqb_add_python_test(e2e.web_rotation web/rotation_test.py PLUGINS http websocket
 mqb_add_python_test(conformance.http web/conformance_test.py -k test_http PLUGINS http)
 mqb_add_python_test(e2e.http_brokers web/http_brokers_test.py PLUGINS http kafka nats COST 50)
 mqb_add_python_test(protocols.suites web/suites_test.py PLUGINS http websocket CONFIGURATIONS protocols)
+mqb_add_python_test(e2e.http_upload web/http_upload_test.py PLUGINS http)
+mqb_add_python_test(e2e.http_sink_faults web/sink_faults_test.py Http PLUGINS http)
