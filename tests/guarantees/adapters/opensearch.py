@@ -39,7 +39,8 @@ class Index(Endpoint):
         self.cell.addCleanup(self.server.call, "DELETE", f"/{self.name}")
 
     def output(self):
-        return self.server.output(self.name, api_key=self.secret(), **self.tls, **self.options)
+        url = self.server.url().replace("http", "https" if self.tls else "http")
+        return self.server.output(self.name, url=url, api_key=self.secret(), **self.tls, **self.options)
 
     def read(self):
         return [hit["_source"] for hit in sorted(self.server.hits(self.name), key=lambda hit: hit["_seq_no"])]
