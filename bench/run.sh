@@ -12,6 +12,7 @@ if [[ ${1-} == --peers ]]; then
   MQB_BENCH_PEERS=$(realpath "$peers")
   python3 bench/http/bench.py build/bench/bin/mqbridge
   python3 bench/transforms/bench.py build/bench/bin/mqbridge
+  python3 bench/sinks/bench.py build/bench/bin/mqbridge
   /usr/bin/python3 bench/amqp1/bench.py build/bench/bin/mqbridge
   exec python3 bench/databases/bench.py build/bench/bin/mqbridge
 fi
@@ -32,6 +33,7 @@ python3 bench/brokers/bench.py build/bench/bin
 python3 bench/ordered/bench.py build/bench/bin/mqbridge
 python3 bench/http/bench.py build/bench/bin/mqbridge # MQB_BENCH_PEERS: a directory with mq-bridge-app and bento
 python3 bench/transforms/bench.py build/bench/bin/mqbridge
+python3 bench/sinks/bench.py build/bench/bin/mqbridge
 python3 bench/databases/bench.py build/bench/bin/mqbridge
 /usr/bin/python3 bench/debezium/bench.py build/bench/bin/mqbridge
 python3 bench/associations/bench.py build/bench/bin/mqbridge
