@@ -225,6 +225,13 @@ class ClientOutput(Case):
         self.drain(self.from_messages(("x", {"k": "v", TOPIC: "earlier"})), target)
         self.assertEqual(seen, [({"k": "v", TOPIC: "t"}, "a", b"\0\xff", "k")])
 
+    def test_a_tombstone_stays_distinct_from_an_empty_payload(self):
+        self.listen(web.with_middlewares(file("out"), {"filter": "$tombstone"}))
+        self.caller().publish("")
+        self.assertEqual(self.lines(), [])
+        self.send(["{}"], web.with_middlewares(self.remote(), {"transform": {"tombstone": "true"}}))
+        self.assertEqual(self.lines(), [""])
+
     def test_copy_takes_uris(self):
         self.start("copy", f"grpc://127.0.0.1:{self.port}?server_mode=true&topic=t", "file:out?format=raw")
         self.write("in", "a\n")
