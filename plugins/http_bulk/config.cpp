@@ -12,7 +12,10 @@ http_sink::server config::server() const {
 void config::check(std::uint32_t side) const {
     http_sink::check_url("url", server().url);
     check_client(server());
-    auth.check_with(*this, server());
+    // Route files of mq-bridge may have an Authorization header beside `auth`, which then replaces it.
+    http_sink::settings credentials = static_cast<const http_sink::settings&>(*this);
+    credentials.headers.clear();
+    auth.check_with(credentials, server());
     if (side == MQB_SIDE_CONSUMER) {
         if (!read) throw sdk::bad_config("read: required on an input");
     } else if (query) {

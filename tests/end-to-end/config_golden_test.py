@@ -64,7 +64,11 @@ WARNINGS = {
         "g.output.grpc.descriptor_set_bytes: has no effect with server_mode",
         "w.input.websocket.execution_mode: has no effect",
     ],
-    "37-http-client-bulk.yaml": ["client.output.http.shared: has no effect"],
+    "37-http-client-bulk.yaml": [
+        "client.output.http.shared: has no effect",
+        "bulk.output.http-bulk.delete.envelope: has no effect with line",
+        "qd.output.qdrant.wait: makes the route at most once",
+    ],
     "38-cdc-and-reader.yaml": [
         'named.input.ref: there is no "some_registered_endpoint" under "endpoints"',
         'named.output.my_sink: no plugin offers the endpoint "my_sink"',
@@ -81,9 +85,7 @@ REFUSED = {
     ],
 }
 # The endpoints that a later file lacks, as it spells them.
-MISSING = {
-    "37-http-client-bulk.yaml": {"elasticsearch", "http-bulk", "http_bulk", "meilisearch", "qdrant", "typesense"},
-}
+MISSING = {}
 # Each bad file: how its one finding begins; … stands for any text.
 BAD = {
     "01-route-unknown-field.yaml": '2:3: r.concurency: unknown key (did you mean "concurrency"?)',
@@ -171,9 +173,6 @@ class Golden(bridge.Case):
 
     def test_files_of_another_form_are_refused(self):
         self.assert_as_expected("never")
-
-    def test_the_others_lack_endpoints_and_nothing_else(self):
-        self.assert_as_expected("later")
 
     def test_bad_files_are_refused_at_the_right_place(self):
         for name in BAD:

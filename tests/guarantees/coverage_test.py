@@ -20,6 +20,7 @@ WITHOUT_ADAPTER = {
     "null": "it discards its messages, so there is no destination that could fail",
     "association_control": "it executes commands on the associations of its own host, and carries no messages",
     "ibmmq_rpc": "it returns each outcome to its caller, who decides whether to retry; tests/brokers has its faults",
+    **dict.fromkeys(("meilisearch", "qdrant", "typesense"), "it is http_bulk with fixed requests, which tests/web checks"),
 }
 
 

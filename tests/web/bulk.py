@@ -54,7 +54,7 @@ class Case(web.Case):
     def deliver(self, messages, output, *reasons):
         """Each reason is a part of one dead letter's error, and there are no others."""
         running = self.host("--drain", r=web.route(self.source(messages), output))
-        running.end()
+        self.assertNotEqual(running.end(), 2, running.text)
         letters = [json.dumps(letter) for letter in self.dead_letters(running)]
         self.assertEqual(len(letters), len(reasons), running.text)
         for reason in reasons:

@@ -48,6 +48,12 @@ class Requests(bulk.Case):
             self.deliver([{"k": 1, "op": "d"}, {"k": "a/b", "op": "DELETE"}, {"op": "d"}], target, "id field")
             self.assertEqual([call[1:] for call in calls(stub)], expected)
 
+    def test_auth_replaces_a_configured_header(self):
+        stub = self.answering({"token": "fresh"})
+        login = {"url": stub.url, "body": "{}", "token": "/token"}
+        self.deliver(rows(1), output(stub, auth={"login": login}, headers={"Authorization": "stale"}))
+        self.assertEqual(stub.requests[-1].headers.get_all("authorization"), ["Bearer fresh"])
+
     def test_bad_options_are_named(self):
         write = {"path": "/w"}
         cases = (

@@ -41,7 +41,6 @@ list_layout delete_settings::layout() const {
         return {before, ",", after, ""};
     }
     if (!line) return array_layout("delete", envelope, "{ids}");
-    if (envelope) throw sdk::bad_config("delete: set only one of envelope and line");
     std::string pattern;
     stateful::append_on_one_line(pattern, line.value());
     const auto [before, after] = split_at("delete/line", pattern, "{id}");

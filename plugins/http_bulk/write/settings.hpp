@@ -43,7 +43,9 @@ struct delete_settings : request_settings {
                        .not_empty()
                        .doc("The field that holds a document's id, a string or a number."),
                    option("max_ids", &self::max_ids).by_default(1000).at_least(1).doc("The maximum number of ids in one request."),
-                   option("envelope", &self::envelope).doc("The JSON around the array of ids, which replaces `{ids}`."),
+                   option("envelope", &self::envelope)
+                       .warns(R"([{"with":{"line":"*"},"text":"has no effect with line"}])")
+                       .doc("The JSON around the array of ids, which replaces `{ids}`."),
                    option("line", &self::line).doc("Sends one line of JSON for each id, which replaces `{id}`, instead of an array."),
                    result_option<self>());
     }
