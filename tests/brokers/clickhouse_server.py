@@ -1,9 +1,13 @@
 """A ClickHouse server, and a test case that runs routes against it."""
 
+import contextlib
 import decimal
 import http.client
 import json
 import platform
+import socketserver
+import subprocess
+import threading
 import unittest
 import urllib.parse
 import uuid
@@ -23,9 +27,10 @@ class ClickHouse(servers.Server):
         if platform.machine() != "x86_64":
             raise unittest.SkipTest("does not apply: the tests have ClickHouse only for x86-64")
         super().__init__(extra, front)
+        self.own_port = self.port
 
     def start(self):
-        super().start()
+        subprocess.run([servers.HERE / "start-clickhouse.sh", self.folder, str(self.own_port)], check=True)
         self.sql("CREATE DATABASE IF NOT EXISTS mqb", database="default")
 
     def url(self, host="127.0.0.1", port=None):
@@ -36,7 +41,7 @@ class ClickHouse(servers.Server):
         return table | {"cursor_column": "id", "cursor_id": "c", "single_writer": True}, table
 
     def post(self, path, body, headers=None):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=bridge.PATIENCE)
+        connection = http.client.HTTPConnection("127.0.0.1", self.own_port, timeout=bridge.PATIENCE)
         try:
             connection.request("POST", path, body, headers or {})
             response = connection.getresponse()
@@ -52,10 +57,45 @@ class ClickHouse(servers.Server):
         return [json.loads(line, parse_float=decimal.Decimal) for line in body.splitlines()]
 
 
+class Relay(socketserver.StreamRequestHandler):
+    """Forwards only whole requests, and reads each response to its end."""
+
+    def handle(self):
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            while line := self.rfile.readline():
+                headers = http.client.parse_headers(self.rfile)
+                size = int(headers["Content-Length"] or 0)
+                request = self.rfile.read(size)
+                if not request or len(request) < size:
+                    return
+                status, fields, body = self.server.post(line.split()[1].decode(), request, dict(headers))
+                fields.pop("Transfer-Encoding", None)
+                fields["Content-Length"] = len(body)
+                head = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
+                self.wfile.write(f"HTTP/1.1 {status} -\r\n{head}\r\n".encode() + body)
+
+
+class RelayedClickHouse(ClickHouse):
+    """For tests that kill clients or cut connections: chDB's build of the server can abort when a connection breaks."""
+
+    def __enter__(self):
+        self.own_port = servers.free_port()
+        self.relay = socketserver.ThreadingTCPServer(("127.0.0.1", self.port), Relay)
+        self.relay.daemon_threads = True
+        self.relay.post = self.post
+        threading.Thread(target=self.relay.serve_forever, args=(0.05,), daemon=True).start()
+        return super().__enter__()
+
+    def __exit__(self, *error):
+        self.relay.shutdown()
+        self.relay.server_close()
+        super().__exit__(*error)
+
+
 class Case(bridge.Case):
     @classmethod
     def setUpClass(cls):
-        cls.server = cls.enterClassContext(ClickHouse())
+        cls.server = cls.enterClassContext(RelayedClickHouse())
 
     def setUp(self):
         super().setUp()

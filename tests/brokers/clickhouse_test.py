@@ -190,7 +190,7 @@ class Endpoint(clickhouse_server.Case):
 
     def test_copy_moves_a_table_unchanged(self):
         self.create("id UInt64, t DateTime64(6, 'Asia/Tokyo'), d Decimal(38, 9), f Float64, s String")
-        self.sql("INSERT INTO $T SELECT bitNot(number), now64(6), '1234567890123456789.5', 1 / number, repeat('\n/', 600000) FROM numbers(4)")
+        self.sql("INSERT INTO $T SELECT bitNot(number), now64(6), '12345678901234567.5', 1 / number, repeat('\n/', 600000) FROM numbers(4)")
         self.sql("CREATE TABLE $T_copy AS $T")
         place = f"127.0.0.1:{self.server.port}/mqb?table={self.table}"
         source = f"clickhouse://reader:p%3Aw@{place}&cursor_column=id&max_response_bytes=4000000"

@@ -2,7 +2,7 @@
 
 import contextlib
 
-from clickhouse_server import ClickHouse
+from clickhouse_server import RelayedClickHouse
 from endpoint import FIRST_PASSWORD, Endpoint, NotApplicable
 
 
@@ -11,7 +11,7 @@ def user(password):
 
 
 def serve(link):
-    return ClickHouse(user(FIRST_PASSWORD), front=link.port)
+    return RelayedClickHouse(user(FIRST_PASSWORD), front=link.port)
 
 
 class Table(Endpoint):
