@@ -51,9 +51,12 @@ WARNINGS = {
         "mongo_in.input.mongodb.meta_collection: has no effect",
         "redis_in.input.redis_streams.internal_buffer_size: has no effect",
         "redis_in.input.redis_streams.reader_connections: has no effect",
-        "click.input.click_house.single_writer: makes the route at most once",
-        "click.output.clickhouse: the route click feeds its own input",
-        "click.output.clickhouse.wait_for_async_insert: makes the route at most once",
+        "click.input.click_house.single_writer: makes the route at most once: "
+        "a cursor skips a row that is inserted after a row with a higher value",
+        "click.output.clickhouse: the route click feeds its own input: "
+        "add the middleware echo_guard to a two-way bridge, or hop_limit to an intended loop",
+        "click.output.clickhouse.wait_for_async_insert: makes the route at most once: "
+        "the server confirms rows before it stores them. Set required_delivery: at_most_once to accept that",
     ],
     "36-ibmmq-aws-grpc-ws.yaml": [
         "i.input.ibmmq.internal_buffer_size: has no effect",
