@@ -70,7 +70,8 @@ WARNINGS = {
     "37-http-client-bulk.yaml": [
         "client.output.http.shared: has no effect",
         "bulk.output.http-bulk.delete.envelope: has no effect with line",
-        "qd.output.qdrant.wait: makes the route at most once",
+        "qd.output.qdrant.wait: makes the route at most once: a point that the server fails to apply counts as delivered. "
+        "Set required_delivery: at_most_once to accept that",
     ],
     "38-cdc-and-reader.yaml": [
         'named.input.ref: there is no "some_registered_endpoint" under "endpoints"',
