@@ -26,7 +26,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 if len(sys.argv) < 2:
     sys.exit(__doc__)
 MQBRIDGE = pathlib.Path(sys.argv[1]).resolve()
-os.environ.update(MQB_SEARCH_HEAP="1g", MQB_BINARY=str(MQBRIDGE), MQB_TEST_PLUGINS=str(MQBRIDGE.parents[1] / "plugins"))
+BUILD = MQBRIDGE.parents[1]
+os.environ.update(MQB_SEARCH_HEAP="1g", MQB_BINARY=str(MQBRIDGE), MQB_TEST_BUILD=str(BUILD), MQB_TEST_PLUGINS=str(BUILD / "plugins"))
 sys.path += [str(ROOT / name) for name in ("tests/brokers", "tests/end-to-end", "bench/peers")]
 measuring = importlib.import_module("measuring")
 
@@ -58,7 +59,7 @@ def write_sources() -> None:
             note = " ".join(generator.choices(words, k=14))
             values = (number, generator.choice(words), generator.randrange(100), generator.randrange(100_000) / 100, note)
             print(json.dumps(dict(zip(COLUMNS, values, strict=True)), separators=(",", ":")), file=orders)
-            print(json.dumps({"id": str(number), "payload": "e30=", "metadata": {"note": note}}), file=calls)
+            print(json.dumps({"id": str(number), "payload": "e30=", "metadata": {"mq_bridge.topic": "t", "note": note}}), file=calls)
 
 
 def uri(scheme: str, port: int, **options: object) -> str:
@@ -106,8 +107,8 @@ def grpc_work(is_dynamic: bool) -> Iterator[Work]:
     received = pathlib.Path("received")
     received.touch()
     program = SETTING.mq_bridge if PEERS else SETTING.mqbridge
-    command = program("copy", uri("grpc", port, url=f"127.0.0.1:{port}", server_mode=True), f"file://{received}?format=raw")
-    work = Work(uri("grpc", port), None, lambda: os.truncate(received, 0), lambda: received.read_bytes().count(b"\n"))
+    command = program("copy", uri("grpc", port, url=f"127.0.0.1:{port}", server_mode=True, topic="t"), f"file://{received}?format=raw")
+    work = Work(uri("grpc", port, topic="t"), None, lambda: os.truncate(received, 0), lambda: received.read_bytes().count(b"\n"))
     if is_dynamic:
         definition = ROOT / "plugins/grpc/bridge.proto"
         subprocess.run(["protoc", f"-I{definition.parent}", "-obridge.pb", definition], check=True)
@@ -124,7 +125,7 @@ def grpc_work(is_dynamic: bool) -> Iterator[Work]:
 
 def measure(work: Work, command: list[str]) -> Figures:
     work.clear()
-    with measuring.running(["timeout", "300", *command]) as process:
+    with measuring.running(["timeout", "--foreground", "300", *command]) as process:
         status = process.wait()
     seconds = time.monotonic() - process.began
     if status != 0 or work.count() != MESSAGES:

@@ -190,6 +190,34 @@ export interface _InputAws {
   "source_metadata"?: boolean | Variable;
 }
 
+export interface _InputClickHouse {
+  "url": string;
+  "table"?: string;
+  "database"?: string;
+  "username"?: string;
+  "password"?: string;
+  "settings"?: Record<string, boolean | number | string>;
+  "cursor_column"?: string;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "select_columns"?: string;
+  "single_writer"?: boolean | Variable;
+  "min_age_ms"?: number | bigint | Variable;
+  "polling_interval_ms"?: number | bigint | Variable;
+  "max_polling_interval_ms"?: number | bigint | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
 export interface _InputDirSpool {
   "path": string;
   "shard_depth"?: number | bigint | Variable;
@@ -227,6 +255,76 @@ export interface _InputFile {
   "encryption"?: _InputAbfsEncryption;
 }
 
+export interface _InputGrpc {
+  "url": string;
+  "server_mode"?: boolean | Variable;
+  "topic"?: string;
+  "consumer_id"?: string;
+  "tls"?: _InputAbfsTls;
+  "bearer_token"?: string;
+  "api_key"?: string;
+  "api_key_name"?: string;
+  "metadata"?: Record<string, string>;
+  "binary_metadata"?: Record<string, ReadonlyArray<number | bigint | Variable>>;
+  "descriptor_set_path"?: string;
+  "descriptor_set_bytes"?: ReadonlyArray<number | bigint | Variable>;
+  "reflection"?: boolean | Variable;
+  "service_name"?: string;
+  "method_name"?: string;
+  "request"?: unknown;
+  "server_streaming"?: boolean | Variable;
+  "timeout_ms"?: number | bigint | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "idle_stream_timeout_ms"?: number | bigint | Variable;
+  "overall_timeout_ms"?: number | bigint | Variable;
+  "compression"?: "none" | "gzip" | Variable;
+  "max_decoding_message_size"?: number | bigint | string | Variable;
+  "max_encoding_message_size"?: number | bigint | string | Variable;
+  "initial_stream_window_size"?: number | bigint | Variable;
+  "initial_connection_window_size"?: number | bigint | Variable;
+  "concurrency_limit_per_connection"?: number | bigint | Variable;
+  "http2_keepalive_interval_ms"?: number | bigint | Variable;
+  "http2_keepalive_timeout_ms"?: number | bigint | Variable;
+  "shared"?: boolean | Variable;
+}
+
+export interface _InputHttpPagesCursor {
+  "link"?: boolean | Variable;
+  "next_url"?: string;
+  "response"?: string;
+  "header"?: string;
+  "item"?: string;
+  "add"?: number | bigint | Variable;
+  "page"?: boolean | Variable;
+  "start"?: unknown;
+  "has_more"?: string;
+  "end_when_missing"?: boolean | Variable;
+  "end_when_empty"?: boolean | Variable;
+}
+
+export interface _InputHttpPagesSince {
+  "item"?: string;
+  "response"?: string;
+  "start"?: unknown;
+}
+
+export interface _InputHttpPages {
+  "body"?: string;
+  "items"?: string;
+  "empty_when_missing"?: boolean | Variable;
+  "payload"?: string;
+  "payload_encoding"?: "base64" | Variable;
+  "cursor"?: _InputHttpPagesCursor;
+  "since"?: _InputHttpPagesSince;
+  "on_end"?: "restart" | "follow" | "stop" | Variable;
+  "page_size"?: number | bigint | Variable;
+  "page_interval_ms"?: number | bigint | Variable;
+  "read_ahead"?: boolean | Variable;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+}
+
 export interface _InputHttpHmac {
   "secret": string;
   "scheme"?: "body" | "stripe" | "slack" | "standard_webhooks" | Variable;
@@ -253,10 +351,13 @@ export interface _InputHttp {
   "require_credentials"?: boolean | Variable;
   "mode"?: "listen" | "poll" | "sse" | Variable;
   "interval_ms"?: number | bigint | Variable;
+  "pages"?: _InputHttpPages;
+  "follow_redirects"?: boolean | Variable;
   "reconnect_after_204"?: boolean | Variable;
   "receive_streamable"?: boolean | Variable;
   "fire_and_forget"?: boolean | Variable;
   "hmac"?: _InputHttpHmac;
+  "answer_head_and_options"?: boolean | Variable;
   "server_protocol"?: "auto" | "http1_only" | "http2_only" | Variable;
   "concurrency_limit"?: number | bigint | Variable;
   "internal_buffer_size"?: number | bigint | Variable;
@@ -267,6 +368,68 @@ export interface _InputHttp {
   "workers"?: number | bigint | Variable;
   "inline_response_fast_path"?: boolean | Variable;
   "oauth2"?: _InputAmqp1AzureOauth2;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
+export interface _InputHttpBulkRead {
+  "path": string;
+  "method"?: string;
+  "stream"?: "sse" | "ndjson" | Variable;
+  "polling_interval_ms"?: number | bigint | Variable;
+  "max_polling_interval_ms"?: number | bigint | Variable;
+  "body"?: string;
+  "items"?: string;
+  "empty_when_missing"?: boolean | Variable;
+  "payload"?: string;
+  "payload_encoding"?: "base64" | Variable;
+  "cursor"?: _InputHttpPagesCursor;
+  "since"?: _InputHttpPagesSince;
+  "on_end"?: "restart" | "follow" | "stop" | Variable;
+  "page_size"?: number | bigint | Variable;
+  "page_interval_ms"?: number | bigint | Variable;
+  "read_ahead"?: boolean | Variable;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+}
+
+export interface _InputHttpBulkAuthAwsSigv4 {
+  "region": string;
+  "service": string;
+  "access_key"?: string;
+  "secret_key"?: string;
+  "session_token"?: string;
+}
+
+export interface _InputHttpBulkAuthLogin {
+  "url": string;
+  "body": string;
+  "token": string;
+  "expires_at"?: string;
+  "expires_in"?: string;
+}
+
+export interface _InputHttpBulkAuth {
+  "oauth2"?: _InputAmqp1AzureOauth2;
+  "aws_sigv4"?: _InputHttpBulkAuthAwsSigv4;
+  "login"?: _InputHttpBulkAuthLogin;
+}
+
+export interface _InputHttpBulk {
+  "url": string;
+  "read"?: _InputHttpBulkRead;
+  "auth"?: _InputHttpBulkAuth;
+  "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
+  "bearer_token"?: string;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
   "connect_timeout_ms"?: number | bigint | Variable;
@@ -408,6 +571,29 @@ export interface _InputMariadb {
   "max_lifetime_ms"?: number | bigint | Variable;
   "test_before_acquire"?: boolean | Variable;
   "shared"?: boolean | Variable;
+}
+
+export interface _InputMeilisearch {
+  "url": string;
+  "api_key"?: string;
+  "index"?: string;
+  "primary_key"?: string;
+  "fields"?: string;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "polling_interval_ms"?: number | bigint | Variable;
+  "max_polling_interval_ms"?: number | bigint | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _InputMemory {
@@ -597,6 +783,27 @@ export interface _InputPgcdc {
   "source_metadata"?: boolean | Variable;
 }
 
+export interface _InputQdrant {
+  "url": string;
+  "api_key"?: string;
+  "collection": string;
+  "cursor_id"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "polling_interval_ms"?: number | bigint | Variable;
+  "max_polling_interval_ms"?: number | bigint | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
 export interface _InputRedis {
   "url": string;
   "stream"?: string;
@@ -658,6 +865,12 @@ export interface _InputTimer {
   "checkpoint_store"?: string | Record<string, unknown>;
 }
 
+export interface _InputWebsocketHeartbeat {
+  "message": string;
+  "interval_ms": number | bigint | Variable;
+  "reply"?: string;
+}
+
 export interface _InputWebsocket {
   "url": string;
   "mode"?: "listen" | "connect" | Variable;
@@ -665,6 +878,7 @@ export interface _InputWebsocket {
   "subprotocol"?: string;
   "custom_headers"?: Record<string, string>;
   "on_connect"?: ReadonlyArray<string>;
+  "heartbeat"?: _InputWebsocketHeartbeat;
   "ping_interval_ms"?: number | bigint | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
@@ -719,18 +933,25 @@ export interface InputConfig {
   "aws_sqs"?: _InputAws | null;
   "az"?: _InputAbfs;
   "azure"?: _InputAbfs;
+  "click_house"?: _InputClickHouse;
+  "clickhouse"?: _InputClickHouse;
+  "clickhouses"?: _InputClickHouse;
   "dir_spool"?: _InputDirSpool;
   "dirspool"?: _InputDirSpool;
   "file"?: _InputFile;
   "gcs"?: _InputAbfs;
+  "grpc"?: _InputGrpc;
+  "grpcs"?: _InputGrpc;
   "gs"?: _InputAbfs;
   "http"?: _InputHttp;
+  "http_bulk"?: _InputHttpBulk;
   "https"?: _InputHttp;
   "ibm_mq"?: _InputIbmMq;
   "ibmmq"?: _InputIbmMq;
   "kafka"?: _InputKafka;
   "local_store"?: _InputAbfs;
   "mariadb"?: _InputMariadb;
+  "meilisearch"?: _InputMeilisearch;
   "memory"?: _InputMemory;
   "messageq"?: _InputMessageq;
   "mongodb"?: _InputMongodb;
@@ -745,6 +966,7 @@ export interface InputConfig {
   "postgres"?: _InputMariadb;
   "postgres_cdc"?: _InputPgcdc;
   "postgresql"?: _InputMariadb;
+  "qdrant"?: _InputQdrant;
   "rabbitmq"?: _InputAmqp;
   "rabbitmqs"?: _InputAmqp;
   "redis"?: _InputRedis;
@@ -904,6 +1126,36 @@ export interface _OutputAws {
   "connect_timeout_ms"?: number | bigint | Variable;
 }
 
+export interface _OutputClickHouse {
+  "url": string;
+  "table"?: string;
+  "database"?: string;
+  "username"?: string;
+  "password"?: string;
+  "settings"?: Record<string, boolean | number | string>;
+  "columns"?: Record<string, string>;
+  "skip_unknown_fields"?: boolean | Variable;
+  "null_as_default"?: boolean | Variable;
+  "allow_precision_loss"?: boolean | Variable;
+  "deduplicate_redeliveries"?: boolean | Variable;
+  "async_insert"?: boolean | Variable;
+  "wait_for_async_insert"?: boolean | Variable;
+  "lookup_query"?: string;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "max_request_bytes"?: number | bigint | string | Variable;
+  "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
 export interface _OutputDirSpool {
   "path": string;
   "naming_pattern"?: string;
@@ -918,6 +1170,41 @@ export interface _OutputDirSpool {
   "producer_file"?: string;
   "consumer_file"?: string;
   "claim"?: "exclusive" | "warn" | "off" | Variable;
+}
+
+export interface _OutputElasticsearch {
+  "url": string;
+  "index": string;
+  "mode"?: "index" | "create" | "update" | Variable;
+  "id_field"?: string;
+  "generate_ids"?: boolean | Variable;
+  "version_field"?: string;
+  "version_type"?: "external" | "external_gte" | Variable;
+  "routing"?: string;
+  "pipeline"?: string;
+  "mirror"?: boolean | Variable;
+  "format"?: "row" | "debezium" | Variable;
+  "operation"?: string;
+  "delete_values"?: ReadonlyArray<string>;
+  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
+  "api_key"?: string;
+  "auth"?: _InputHttpBulkAuth;
+  "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
+  "bearer_token"?: string;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "max_request_bytes"?: number | bigint | string | Variable;
+  "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _OutputFileRolling {
@@ -942,6 +1229,38 @@ export interface _OutputFile {
   "encryption"?: _InputAbfsEncryption;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "idempotency"?: boolean | Variable;
+}
+
+export interface _OutputGrpc {
+  "url": string;
+  "server_mode"?: boolean | Variable;
+  "topic"?: string;
+  "tls"?: _InputAbfsTls;
+  "bearer_token"?: string;
+  "api_key"?: string;
+  "api_key_name"?: string;
+  "metadata"?: Record<string, string>;
+  "binary_metadata"?: Record<string, ReadonlyArray<number | bigint | Variable>>;
+  "descriptor_set_path"?: string;
+  "descriptor_set_bytes"?: ReadonlyArray<number | bigint | Variable>;
+  "reflection"?: boolean | Variable;
+  "service_name"?: string;
+  "method_name"?: string;
+  "server_streaming"?: boolean | Variable;
+  "timeout_ms"?: number | bigint | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "idle_stream_timeout_ms"?: number | bigint | Variable;
+  "overall_timeout_ms"?: number | bigint | Variable;
+  "compression"?: "none" | "gzip" | Variable;
+  "max_decoding_message_size"?: number | bigint | string | Variable;
+  "max_encoding_message_size"?: number | bigint | string | Variable;
+  "initial_stream_window_size"?: number | bigint | Variable;
+  "initial_connection_window_size"?: number | bigint | Variable;
+  "concurrency_limit_per_connection"?: number | bigint | Variable;
+  "http2_keepalive_interval_ms"?: number | bigint | Variable;
+  "http2_keepalive_timeout_ms"?: number | bigint | Variable;
+  "shared"?: boolean | Variable;
 }
 
 export interface _OutputHttp {
@@ -969,6 +1288,7 @@ export interface _OutputHttp {
   "batch_concurrency"?: number | bigint | Variable;
   "batch_format"?: "none" | "ndjson" | "json_array" | "lines" | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "expect_continue"?: boolean | Variable;
   "metadata_headers"?: boolean | Variable;
   "allow_metadata_override"?: boolean | Variable;
   "forward_method"?: boolean | Variable;
@@ -977,6 +1297,119 @@ export interface _OutputHttp {
   "ignore_response"?: boolean | Variable;
   "stream_response_to"?: null | "null" | OutputConfig;
   "shared"?: boolean | Variable;
+}
+
+export interface _OutputHttpBulkUpsertResultLines {
+  "success": string;
+  "error"?: string;
+  "status"?: string;
+  "accepted_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
+export interface _OutputHttpBulkUpsertResultItemsSuccess {
+  "path": string;
+  "equals": boolean | number | string;
+}
+
+export interface _OutputHttpBulkUpsertResultItems {
+  "path"?: string;
+  "error": string;
+  "index"?: string;
+  "success"?: _OutputHttpBulkUpsertResultItemsSuccess;
+  "status"?: string;
+  "accepted_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
+export interface _OutputHttpBulkUpsertResultJob {
+  "id": string;
+  "poll": string;
+  "status": string;
+  "succeeded": ReadonlyArray<string>;
+  "failed": ReadonlyArray<string>;
+  "error"?: string;
+  "code"?: string;
+  "retry_codes"?: ReadonlyArray<string>;
+  "accepted_codes"?: ReadonlyArray<string>;
+  "timeout_ms"?: number | bigint | Variable;
+}
+
+export interface _OutputHttpBulkUpsertResult {
+  "lines"?: _OutputHttpBulkUpsertResultLines;
+  "items"?: _OutputHttpBulkUpsertResultItems;
+  "job"?: _OutputHttpBulkUpsertResultJob;
+}
+
+export interface _OutputHttpBulkUpsert {
+  "path": string;
+  "method"?: string;
+  "format"?: "ndjson" | "json_array" | Variable;
+  "content_type"?: string;
+  "envelope"?: string;
+  "split_on_reject"?: boolean | Variable;
+  "action"?: string;
+  "document"?: string;
+  "max_documents"?: number | bigint | Variable;
+  "result"?: _OutputHttpBulkUpsertResult;
+}
+
+export interface _OutputHttpBulkDelete {
+  "path": string;
+  "method"?: string;
+  "id_field"?: string;
+  "max_ids"?: number | bigint | Variable;
+  "envelope"?: string;
+  "line"?: string;
+  "result"?: _OutputHttpBulkUpsertResult;
+}
+
+export interface _OutputHttpBulkQuery {
+  "path": string;
+  "method"?: string;
+  "format"?: "ndjson" | "json_array" | Variable;
+  "content_type"?: string;
+  "envelope"?: string;
+  "split_on_reject"?: boolean | Variable;
+  "request": string;
+  "responses"?: string;
+  "value"?: string;
+  "found"?: string;
+  "error"?: string;
+  "parse_value"?: boolean | Variable;
+  "per_message"?: boolean | Variable;
+  "concurrency"?: number | bigint | Variable;
+  "max_messages"?: number | bigint | Variable;
+  "responses_text"?: string;
+  "index"?: string;
+  "stop_reason"?: string;
+}
+
+export interface _OutputHttpBulk {
+  "url": string;
+  "upsert"?: _OutputHttpBulkUpsert;
+  "update"?: _OutputHttpBulkUpsert;
+  "delete"?: _OutputHttpBulkDelete;
+  "query"?: _OutputHttpBulkQuery;
+  "auth"?: _InputHttpBulkAuth;
+  "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
+  "bearer_token"?: string;
+  "format"?: "row" | "debezium" | Variable;
+  "operation"?: string;
+  "delete_values"?: ReadonlyArray<string>;
+  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "max_request_bytes"?: number | bigint | string | Variable;
+  "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _OutputIbmMq {
@@ -1133,6 +1566,31 @@ export interface _OutputMariadb {
   "shared"?: boolean | Variable;
 }
 
+export interface _OutputMeilisearch {
+  "url": string;
+  "api_key"?: string;
+  "index"?: string;
+  "primary_key"?: string;
+  "format"?: "row" | "debezium" | Variable;
+  "operation"?: string;
+  "delete_values"?: ReadonlyArray<string>;
+  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "max_request_bytes"?: number | bigint | string | Variable;
+  "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
 export interface _OutputMemory {
   "url"?: string;
   "topic"?: string;
@@ -1252,6 +1710,31 @@ export interface _OutputNats {
 
 export type _OutputNull = Record<string, never>;
 
+export interface _OutputQdrant {
+  "url": string;
+  "api_key"?: string;
+  "collection": string;
+  "wait"?: boolean | Variable;
+  "format"?: "row" | "debezium" | Variable;
+  "operation"?: string;
+  "delete_values"?: ReadonlyArray<string>;
+  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "max_request_bytes"?: number | bigint | string | Variable;
+  "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
 export interface _OutputRedis {
   "url": string;
   "stream"?: string;
@@ -1288,12 +1771,37 @@ export interface _OutputSwitch {
   "default"?: null | "null" | OutputConfig;
 }
 
+export interface _OutputTypesense {
+  "url": string;
+  "api_key"?: string;
+  "collection": string;
+  "format"?: "row" | "debezium" | Variable;
+  "operation"?: string;
+  "delete_values"?: ReadonlyArray<string>;
+  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "max_request_bytes"?: number | bigint | string | Variable;
+  "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "tls"?: _InputAbfsTls;
+  "headers"?: Record<string, string>;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tcp_keepalive_ms"?: number | bigint | Variable;
+  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+}
+
 export interface _OutputWebsocket {
   "url": string;
   "path"?: string;
   "subprotocol"?: string;
   "custom_headers"?: Record<string, string>;
   "on_connect"?: ReadonlyArray<string>;
+  "heartbeat"?: _InputWebsocketHeartbeat;
   "ping_interval_ms"?: number | bigint | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
@@ -1339,13 +1847,20 @@ export interface OutputConfig {
   "aws_sqs"?: _OutputAws | null;
   "az"?: _OutputAbfs;
   "azure"?: _OutputAbfs;
+  "click_house"?: _OutputClickHouse;
+  "clickhouse"?: _OutputClickHouse;
+  "clickhouses"?: _OutputClickHouse;
   "dir_spool"?: _OutputDirSpool;
   "dirspool"?: _OutputDirSpool;
+  "elasticsearch"?: _OutputElasticsearch;
   "fanout"?: ReadonlyArray<null | "null" | OutputConfig>;
   "file"?: _OutputFile;
   "gcs"?: _OutputAbfs;
+  "grpc"?: _OutputGrpc;
+  "grpcs"?: _OutputGrpc;
   "gs"?: _OutputAbfs;
   "http"?: _OutputHttp;
+  "http_bulk"?: _OutputHttpBulk;
   "https"?: _OutputHttp;
   "ibm_mq"?: _OutputIbmMq;
   "ibmmq"?: _OutputIbmMq;
@@ -1353,6 +1868,7 @@ export interface OutputConfig {
   "kafka"?: _OutputKafka;
   "local_store"?: _OutputAbfs;
   "mariadb"?: _OutputMariadb;
+  "meilisearch"?: _OutputMeilisearch;
   "memory"?: _OutputMemory;
   "messageq"?: _OutputMessageq;
   "mongodb"?: _OutputMongodb;
@@ -1363,8 +1879,10 @@ export interface OutputConfig {
   "null"?: _OutputNull | null;
   "object_store"?: _OutputAbfs;
   "objectstore"?: _OutputAbfs;
+  "opensearch"?: _OutputElasticsearch;
   "postgres"?: _OutputMariadb;
   "postgresql"?: _OutputMariadb;
+  "qdrant"?: _OutputQdrant;
   "rabbitmq"?: _OutputAmqp;
   "rabbitmqs"?: _OutputAmqp;
   "reader"?: InputConfig;
@@ -1382,6 +1900,7 @@ export interface OutputConfig {
   "static"?: string | _InputStatic;
   "stream_buffer"?: _InputStreamBuffer;
   "switch"?: _OutputSwitch | null;
+  "typesense"?: _OutputTypesense;
   "valkey"?: _OutputRedis;
   "valkeys"?: _OutputRedis;
   "websocket"?: _OutputWebsocket;
@@ -1602,6 +2121,7 @@ export interface _InputMiddlewareOtel {
   "headers"?: string;
   "ca_file"?: string;
   "sample_ratio"?: number | Variable;
+  "parent_based"?: boolean | Variable;
 }
 
 export interface _OutputMiddlewarePack {

@@ -195,6 +195,34 @@ _InputAws = TypedDict("_InputAws", {
     "source_metadata": "bool",
 }, total=False)
 
+_InputClickHouse = TypedDict("_InputClickHouse", {
+    "url": Required["_String"],
+    "table": "_String",
+    "database": "_String",
+    "username": "_String",
+    "password": "_String",
+    "settings": "Mapping[str, bool | float | _String]",
+    "cursor_column": "_String",
+    "cursor_id": "_String",
+    "checkpoint_store": "_String | Mapping[str, Any]",
+    "select_columns": "_String",
+    "single_writer": "bool",
+    "min_age_ms": "int",
+    "polling_interval_ms": "int",
+    "max_polling_interval_ms": "int",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
+}, total=False)
+
 _InputDirSpool = TypedDict("_InputDirSpool", {
     "path": Required["_String"],
     "shard_depth": "int",
@@ -232,6 +260,76 @@ _InputFile = TypedDict("_InputFile", {
     "encryption": "_InputAbfsEncryption",
 }, total=False)
 
+_InputGrpc = TypedDict("_InputGrpc", {
+    "url": Required["_String"],
+    "server_mode": "bool",
+    "topic": "_String",
+    "consumer_id": "_String",
+    "tls": "_InputAbfsTls",
+    "bearer_token": "_String",
+    "api_key": "_String",
+    "api_key_name": "_String",
+    "metadata": "Mapping[str, _String]",
+    "binary_metadata": "Mapping[str, Sequence[int]]",
+    "descriptor_set_path": "_String",
+    "descriptor_set_bytes": "Sequence[int]",
+    "reflection": "bool",
+    "service_name": "_String",
+    "method_name": "_String",
+    "request": "Any",
+    "server_streaming": "bool",
+    "timeout_ms": "int",
+    "connect_timeout_ms": "int",
+    "request_timeout_ms": "int",
+    "idle_stream_timeout_ms": "int",
+    "overall_timeout_ms": "int",
+    "compression": "Literal['none'] | Literal['gzip']",
+    "max_decoding_message_size": "int | _String",
+    "max_encoding_message_size": "int | _String",
+    "initial_stream_window_size": "int",
+    "initial_connection_window_size": "int",
+    "concurrency_limit_per_connection": "int",
+    "http2_keepalive_interval_ms": "int",
+    "http2_keepalive_timeout_ms": "int",
+    "shared": "bool",
+}, total=False)
+
+_InputHttpPagesCursor = TypedDict("_InputHttpPagesCursor", {
+    "link": "bool",
+    "next_url": "_String",
+    "response": "_String",
+    "header": "_String",
+    "item": "_String",
+    "add": "int",
+    "page": "bool",
+    "start": "Any",
+    "has_more": "_String",
+    "end_when_missing": "bool",
+    "end_when_empty": "bool",
+}, total=False)
+
+_InputHttpPagesSince = TypedDict("_InputHttpPagesSince", {
+    "item": "_String",
+    "response": "_String",
+    "start": "Any",
+}, total=False)
+
+_InputHttpPages = TypedDict("_InputHttpPages", {
+    "body": "_String",
+    "items": "_String",
+    "empty_when_missing": "bool",
+    "payload": "_String",
+    "payload_encoding": "Literal['base64']",
+    "cursor": "_InputHttpPagesCursor",
+    "since": "_InputHttpPagesSince",
+    "on_end": "Literal['restart'] | Literal['follow'] | Literal['stop']",
+    "page_size": "int",
+    "page_interval_ms": "int",
+    "read_ahead": "bool",
+    "cursor_id": "_String",
+    "checkpoint_store": "_String | Mapping[str, Any]",
+}, total=False)
+
 _InputHttpHmac = TypedDict("_InputHttpHmac", {
     "secret": Required["_String"],
     "scheme": "Literal['body'] | Literal['stripe'] | Literal['slack'] | Literal['standard_webhooks']",
@@ -258,10 +356,13 @@ _InputHttp = TypedDict("_InputHttp", {
     "require_credentials": "bool",
     "mode": "Literal['listen'] | Literal['poll'] | Literal['sse']",
     "interval_ms": "int",
+    "pages": "_InputHttpPages",
+    "follow_redirects": "bool",
     "reconnect_after_204": "bool",
     "receive_streamable": "bool",
     "fire_and_forget": "bool",
     "hmac": "_InputHttpHmac",
+    "answer_head_and_options": "bool",
     "server_protocol": "Literal['auto'] | Literal['http1_only'] | Literal['http2_only']",
     "concurrency_limit": "int",
     "internal_buffer_size": "int",
@@ -272,6 +373,68 @@ _InputHttp = TypedDict("_InputHttp", {
     "workers": "int",
     "inline_response_fast_path": "bool",
     "oauth2": "_InputAmqp1AzureOauth2",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
+}, total=False)
+
+_InputHttpBulkRead = TypedDict("_InputHttpBulkRead", {
+    "path": Required["_String"],
+    "method": "_String",
+    "stream": "Literal['sse'] | Literal['ndjson']",
+    "polling_interval_ms": "int",
+    "max_polling_interval_ms": "int",
+    "body": "_String",
+    "items": "_String",
+    "empty_when_missing": "bool",
+    "payload": "_String",
+    "payload_encoding": "Literal['base64']",
+    "cursor": "_InputHttpPagesCursor",
+    "since": "_InputHttpPagesSince",
+    "on_end": "Literal['restart'] | Literal['follow'] | Literal['stop']",
+    "page_size": "int",
+    "page_interval_ms": "int",
+    "read_ahead": "bool",
+    "cursor_id": "_String",
+    "checkpoint_store": "_String | Mapping[str, Any]",
+}, total=False)
+
+_InputHttpBulkAuthAwsSigv4 = TypedDict("_InputHttpBulkAuthAwsSigv4", {
+    "region": Required["_String"],
+    "service": Required["_String"],
+    "access_key": "_String",
+    "secret_key": "_String",
+    "session_token": "_String",
+}, total=False)
+
+_InputHttpBulkAuthLogin = TypedDict("_InputHttpBulkAuthLogin", {
+    "url": Required["_String"],
+    "body": Required["_String"],
+    "token": Required["_String"],
+    "expires_at": "_String",
+    "expires_in": "_String",
+}, total=False)
+
+_InputHttpBulkAuth = TypedDict("_InputHttpBulkAuth", {
+    "oauth2": "_InputAmqp1AzureOauth2",
+    "aws_sigv4": "_InputHttpBulkAuthAwsSigv4",
+    "login": "_InputHttpBulkAuthLogin",
+}, total=False)
+
+_InputHttpBulk = TypedDict("_InputHttpBulk", {
+    "url": Required["_String"],
+    "read": "_InputHttpBulkRead",
+    "auth": "_InputHttpBulkAuth",
+    "basic_auth": "Sequence[_String] | Mapping[str, _String]",
+    "bearer_token": "_String",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
     "proxy": "_String",
     "no_proxy": "_String",
     "connect_timeout_ms": "int",
@@ -413,6 +576,29 @@ _InputMariadb = TypedDict("_InputMariadb", {
     "max_lifetime_ms": "int",
     "test_before_acquire": "bool",
     "shared": "bool",
+}, total=False)
+
+_InputMeilisearch = TypedDict("_InputMeilisearch", {
+    "url": Required["_String"],
+    "api_key": "_String",
+    "index": "_String",
+    "primary_key": "_String",
+    "fields": "_String",
+    "cursor_id": "_String",
+    "checkpoint_store": "_String | Mapping[str, Any]",
+    "polling_interval_ms": "int",
+    "max_polling_interval_ms": "int",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
 }, total=False)
 
 _InputMemory = TypedDict("_InputMemory", {
@@ -602,6 +788,27 @@ _InputPgcdc = TypedDict("_InputPgcdc", {
     "source_metadata": "bool",
 }, total=False)
 
+_InputQdrant = TypedDict("_InputQdrant", {
+    "url": Required["_String"],
+    "api_key": "_String",
+    "collection": Required["_String"],
+    "cursor_id": "_String",
+    "checkpoint_store": "_String | Mapping[str, Any]",
+    "polling_interval_ms": "int",
+    "max_polling_interval_ms": "int",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
+}, total=False)
+
 _InputRedis = TypedDict("_InputRedis", {
     "url": Required["_String"],
     "stream": "_String",
@@ -663,6 +870,12 @@ _InputTimer = TypedDict("_InputTimer", {
     "checkpoint_store": "_String | Mapping[str, Any]",
 }, total=False)
 
+_InputWebsocketHeartbeat = TypedDict("_InputWebsocketHeartbeat", {
+    "message": Required["_String"],
+    "interval_ms": Required["int"],
+    "reply": "_String",
+}, total=False)
+
 _InputWebsocket = TypedDict("_InputWebsocket", {
     "url": Required["_String"],
     "mode": "Literal['listen'] | Literal['connect']",
@@ -670,6 +883,7 @@ _InputWebsocket = TypedDict("_InputWebsocket", {
     "subprotocol": "_String",
     "custom_headers": "Mapping[str, _String]",
     "on_connect": "Sequence[_String]",
+    "heartbeat": "_InputWebsocketHeartbeat",
     "ping_interval_ms": "int",
     "connect_timeout_ms": "int",
     "max_message_bytes": "int | _String",
@@ -724,18 +938,25 @@ InputConfig = TypedDict("InputConfig", {
     "aws_sqs": "_InputAws | None",
     "az": "_InputAbfs",
     "azure": "_InputAbfs",
+    "click_house": "_InputClickHouse",
+    "clickhouse": "_InputClickHouse",
+    "clickhouses": "_InputClickHouse",
     "dir_spool": "_InputDirSpool",
     "dirspool": "_InputDirSpool",
     "file": "_InputFile",
     "gcs": "_InputAbfs",
+    "grpc": "_InputGrpc",
+    "grpcs": "_InputGrpc",
     "gs": "_InputAbfs",
     "http": "_InputHttp",
+    "http_bulk": "_InputHttpBulk",
     "https": "_InputHttp",
     "ibm_mq": "_InputIbmMq",
     "ibmmq": "_InputIbmMq",
     "kafka": "_InputKafka",
     "local_store": "_InputAbfs",
     "mariadb": "_InputMariadb",
+    "meilisearch": "_InputMeilisearch",
     "memory": "_InputMemory",
     "messageq": "_InputMessageq",
     "mongodb": "_InputMongodb",
@@ -750,6 +971,7 @@ InputConfig = TypedDict("InputConfig", {
     "postgres": "_InputMariadb",
     "postgres_cdc": "_InputPgcdc",
     "postgresql": "_InputMariadb",
+    "qdrant": "_InputQdrant",
     "rabbitmq": "_InputAmqp",
     "rabbitmqs": "_InputAmqp",
     "redis": "_InputRedis",
@@ -909,6 +1131,36 @@ _OutputAws = TypedDict("_OutputAws", {
     "connect_timeout_ms": "int",
 }, total=False)
 
+_OutputClickHouse = TypedDict("_OutputClickHouse", {
+    "url": Required["_String"],
+    "table": "_String",
+    "database": "_String",
+    "username": "_String",
+    "password": "_String",
+    "settings": "Mapping[str, bool | float | _String]",
+    "columns": "Mapping[str, _String]",
+    "skip_unknown_fields": "bool",
+    "null_as_default": "bool",
+    "allow_precision_loss": "bool",
+    "deduplicate_redeliveries": "bool",
+    "async_insert": "bool",
+    "wait_for_async_insert": "bool",
+    "lookup_query": "_String",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "max_request_bytes": "int | _String",
+    "reject_statuses": "Sequence[int]",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
+}, total=False)
+
 _OutputDirSpool = TypedDict("_OutputDirSpool", {
     "path": Required["_String"],
     "naming_pattern": "_String",
@@ -923,6 +1175,41 @@ _OutputDirSpool = TypedDict("_OutputDirSpool", {
     "producer_file": "_String",
     "consumer_file": "_String",
     "claim": "Literal['exclusive'] | Literal['warn'] | Literal['off']",
+}, total=False)
+
+_OutputElasticsearch = TypedDict("_OutputElasticsearch", {
+    "url": Required["_String"],
+    "index": Required["_String"],
+    "mode": "Literal['index'] | Literal['create'] | Literal['update']",
+    "id_field": "_String",
+    "generate_ids": "bool",
+    "version_field": "_String",
+    "version_type": "Literal['external'] | Literal['external_gte']",
+    "routing": "_String",
+    "pipeline": "_String",
+    "mirror": "bool",
+    "format": "Literal['row'] | Literal['debezium']",
+    "operation": "_String",
+    "delete_values": "Sequence[_String]",
+    "on_delete": "Literal['delete'] | Literal['ignore']",
+    "on_truncate": "Literal['reject'] | Literal['delete'] | Literal['ignore']",
+    "api_key": "_String",
+    "auth": "_InputHttpBulkAuth",
+    "basic_auth": "Sequence[_String] | Mapping[str, _String]",
+    "bearer_token": "_String",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "max_request_bytes": "int | _String",
+    "reject_statuses": "Sequence[int]",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
 }, total=False)
 
 _OutputFileRolling = TypedDict("_OutputFileRolling", {
@@ -947,6 +1234,38 @@ _OutputFile = TypedDict("_OutputFile", {
     "encryption": "_InputAbfsEncryption",
     "name_by": "Literal['auto'] | Literal['write_time'] | Literal['source_position']",
     "idempotency": "bool",
+}, total=False)
+
+_OutputGrpc = TypedDict("_OutputGrpc", {
+    "url": Required["_String"],
+    "server_mode": "bool",
+    "topic": "_String",
+    "tls": "_InputAbfsTls",
+    "bearer_token": "_String",
+    "api_key": "_String",
+    "api_key_name": "_String",
+    "metadata": "Mapping[str, _String]",
+    "binary_metadata": "Mapping[str, Sequence[int]]",
+    "descriptor_set_path": "_String",
+    "descriptor_set_bytes": "Sequence[int]",
+    "reflection": "bool",
+    "service_name": "_String",
+    "method_name": "_String",
+    "server_streaming": "bool",
+    "timeout_ms": "int",
+    "connect_timeout_ms": "int",
+    "request_timeout_ms": "int",
+    "idle_stream_timeout_ms": "int",
+    "overall_timeout_ms": "int",
+    "compression": "Literal['none'] | Literal['gzip']",
+    "max_decoding_message_size": "int | _String",
+    "max_encoding_message_size": "int | _String",
+    "initial_stream_window_size": "int",
+    "initial_connection_window_size": "int",
+    "concurrency_limit_per_connection": "int",
+    "http2_keepalive_interval_ms": "int",
+    "http2_keepalive_timeout_ms": "int",
+    "shared": "bool",
 }, total=False)
 
 _OutputHttp = TypedDict("_OutputHttp", {
@@ -974,6 +1293,7 @@ _OutputHttp = TypedDict("_OutputHttp", {
     "batch_concurrency": "int",
     "batch_format": "Literal['none'] | Literal['ndjson'] | Literal['json_array'] | Literal['lines']",
     "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "expect_continue": "bool",
     "metadata_headers": "bool",
     "allow_metadata_override": "bool",
     "forward_method": "bool",
@@ -982,6 +1302,119 @@ _OutputHttp = TypedDict("_OutputHttp", {
     "ignore_response": "bool",
     "stream_response_to": "None | Literal['null'] | OutputConfig",
     "shared": "bool",
+}, total=False)
+
+_OutputHttpBulkUpsertResultLines = TypedDict("_OutputHttpBulkUpsertResultLines", {
+    "success": Required["_String"],
+    "error": "_String",
+    "status": "_String",
+    "accepted_statuses": "Sequence[int]",
+}, total=False)
+
+_OutputHttpBulkUpsertResultItemsSuccess = TypedDict("_OutputHttpBulkUpsertResultItemsSuccess", {
+    "path": Required["_String"],
+    "equals": Required["bool | float | _String"],
+}, total=False)
+
+_OutputHttpBulkUpsertResultItems = TypedDict("_OutputHttpBulkUpsertResultItems", {
+    "path": "_String",
+    "error": Required["_String"],
+    "index": "_String",
+    "success": "_OutputHttpBulkUpsertResultItemsSuccess",
+    "status": "_String",
+    "accepted_statuses": "Sequence[int]",
+}, total=False)
+
+_OutputHttpBulkUpsertResultJob = TypedDict("_OutputHttpBulkUpsertResultJob", {
+    "id": Required["_String"],
+    "poll": Required["_String"],
+    "status": Required["_String"],
+    "succeeded": Required["Sequence[_String]"],
+    "failed": Required["Sequence[_String]"],
+    "error": "_String",
+    "code": "_String",
+    "retry_codes": "Sequence[_String]",
+    "accepted_codes": "Sequence[_String]",
+    "timeout_ms": "int",
+}, total=False)
+
+_OutputHttpBulkUpsertResult = TypedDict("_OutputHttpBulkUpsertResult", {
+    "lines": "_OutputHttpBulkUpsertResultLines",
+    "items": "_OutputHttpBulkUpsertResultItems",
+    "job": "_OutputHttpBulkUpsertResultJob",
+}, total=False)
+
+_OutputHttpBulkUpsert = TypedDict("_OutputHttpBulkUpsert", {
+    "path": Required["_String"],
+    "method": "_String",
+    "format": "Literal['ndjson'] | Literal['json_array']",
+    "content_type": "_String",
+    "envelope": "_String",
+    "split_on_reject": "bool",
+    "action": "_String",
+    "document": "_String",
+    "max_documents": "int",
+    "result": "_OutputHttpBulkUpsertResult",
+}, total=False)
+
+_OutputHttpBulkDelete = TypedDict("_OutputHttpBulkDelete", {
+    "path": Required["_String"],
+    "method": "_String",
+    "id_field": "_String",
+    "max_ids": "int",
+    "envelope": "_String",
+    "line": "_String",
+    "result": "_OutputHttpBulkUpsertResult",
+}, total=False)
+
+_OutputHttpBulkQuery = TypedDict("_OutputHttpBulkQuery", {
+    "path": Required["_String"],
+    "method": "_String",
+    "format": "Literal['ndjson'] | Literal['json_array']",
+    "content_type": "_String",
+    "envelope": "_String",
+    "split_on_reject": "bool",
+    "request": Required["_String"],
+    "responses": "_String",
+    "value": "_String",
+    "found": "_String",
+    "error": "_String",
+    "parse_value": "bool",
+    "per_message": "bool",
+    "concurrency": "int",
+    "max_messages": "int",
+    "responses_text": "_String",
+    "index": "_String",
+    "stop_reason": "_String",
+}, total=False)
+
+_OutputHttpBulk = TypedDict("_OutputHttpBulk", {
+    "url": Required["_String"],
+    "upsert": "_OutputHttpBulkUpsert",
+    "update": "_OutputHttpBulkUpsert",
+    "delete": "_OutputHttpBulkDelete",
+    "query": "_OutputHttpBulkQuery",
+    "auth": "_InputHttpBulkAuth",
+    "basic_auth": "Sequence[_String] | Mapping[str, _String]",
+    "bearer_token": "_String",
+    "format": "Literal['row'] | Literal['debezium']",
+    "operation": "_String",
+    "delete_values": "Sequence[_String]",
+    "on_delete": "Literal['delete'] | Literal['ignore']",
+    "on_truncate": "Literal['reject'] | Literal['delete'] | Literal['ignore']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "max_request_bytes": "int | _String",
+    "reject_statuses": "Sequence[int]",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
 }, total=False)
 
 _OutputIbmMq = TypedDict("_OutputIbmMq", {
@@ -1138,6 +1571,31 @@ _OutputMariadb = TypedDict("_OutputMariadb", {
     "shared": "bool",
 }, total=False)
 
+_OutputMeilisearch = TypedDict("_OutputMeilisearch", {
+    "url": Required["_String"],
+    "api_key": "_String",
+    "index": "_String",
+    "primary_key": "_String",
+    "format": "Literal['row'] | Literal['debezium']",
+    "operation": "_String",
+    "delete_values": "Sequence[_String]",
+    "on_delete": "Literal['delete'] | Literal['ignore']",
+    "on_truncate": "Literal['reject'] | Literal['delete'] | Literal['ignore']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "max_request_bytes": "int | _String",
+    "reject_statuses": "Sequence[int]",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
+}, total=False)
+
 _OutputMemory = TypedDict("_OutputMemory", {
     "url": "_String",
     "topic": "_String",
@@ -1257,6 +1715,31 @@ _OutputNats = TypedDict("_OutputNats", {
 
 _OutputNull = TypedDict("_OutputNull", {})
 
+_OutputQdrant = TypedDict("_OutputQdrant", {
+    "url": Required["_String"],
+    "api_key": "_String",
+    "collection": Required["_String"],
+    "wait": "bool",
+    "format": "Literal['row'] | Literal['debezium']",
+    "operation": "_String",
+    "delete_values": "Sequence[_String]",
+    "on_delete": "Literal['delete'] | Literal['ignore']",
+    "on_truncate": "Literal['reject'] | Literal['delete'] | Literal['ignore']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "max_request_bytes": "int | _String",
+    "reject_statuses": "Sequence[int]",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
+}, total=False)
+
 _OutputRedis = TypedDict("_OutputRedis", {
     "url": Required["_String"],
     "stream": "_String",
@@ -1293,12 +1776,37 @@ _OutputSwitch = TypedDict("_OutputSwitch", {
     "default": "None | Literal['null'] | OutputConfig",
 }, total=False)
 
+_OutputTypesense = TypedDict("_OutputTypesense", {
+    "url": Required["_String"],
+    "api_key": "_String",
+    "collection": Required["_String"],
+    "format": "Literal['row'] | Literal['debezium']",
+    "operation": "_String",
+    "delete_values": "Sequence[_String]",
+    "on_delete": "Literal['delete'] | Literal['ignore']",
+    "on_truncate": "Literal['reject'] | Literal['delete'] | Literal['ignore']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "max_request_bytes": "int | _String",
+    "reject_statuses": "Sequence[int]",
+    "tls": "_InputAbfsTls",
+    "headers": "Mapping[str, _String]",
+    "request_timeout_ms": "int",
+    "proxy": "_String",
+    "no_proxy": "_String",
+    "connect_timeout_ms": "int",
+    "tcp_keepalive_ms": "int",
+    "pool_idle_timeout_ms": "int",
+    "max_response_bytes": "int | _String",
+    "retry_statuses": "Sequence[int]",
+}, total=False)
+
 _OutputWebsocket = TypedDict("_OutputWebsocket", {
     "url": Required["_String"],
     "path": "_String",
     "subprotocol": "_String",
     "custom_headers": "Mapping[str, _String]",
     "on_connect": "Sequence[_String]",
+    "heartbeat": "_InputWebsocketHeartbeat",
     "ping_interval_ms": "int",
     "connect_timeout_ms": "int",
     "max_message_bytes": "int | _String",
@@ -1344,13 +1852,20 @@ OutputConfig = TypedDict("OutputConfig", {
     "aws_sqs": "_OutputAws | None",
     "az": "_OutputAbfs",
     "azure": "_OutputAbfs",
+    "click_house": "_OutputClickHouse",
+    "clickhouse": "_OutputClickHouse",
+    "clickhouses": "_OutputClickHouse",
     "dir_spool": "_OutputDirSpool",
     "dirspool": "_OutputDirSpool",
+    "elasticsearch": "_OutputElasticsearch",
     "fanout": "Sequence[None | Literal['null'] | OutputConfig]",
     "file": "_OutputFile",
     "gcs": "_OutputAbfs",
+    "grpc": "_OutputGrpc",
+    "grpcs": "_OutputGrpc",
     "gs": "_OutputAbfs",
     "http": "_OutputHttp",
+    "http_bulk": "_OutputHttpBulk",
     "https": "_OutputHttp",
     "ibm_mq": "_OutputIbmMq",
     "ibmmq": "_OutputIbmMq",
@@ -1358,6 +1873,7 @@ OutputConfig = TypedDict("OutputConfig", {
     "kafka": "_OutputKafka",
     "local_store": "_OutputAbfs",
     "mariadb": "_OutputMariadb",
+    "meilisearch": "_OutputMeilisearch",
     "memory": "_OutputMemory",
     "messageq": "_OutputMessageq",
     "mongodb": "_OutputMongodb",
@@ -1368,8 +1884,10 @@ OutputConfig = TypedDict("OutputConfig", {
     "null": "_OutputNull | None",
     "object_store": "_OutputAbfs",
     "objectstore": "_OutputAbfs",
+    "opensearch": "_OutputElasticsearch",
     "postgres": "_OutputMariadb",
     "postgresql": "_OutputMariadb",
+    "qdrant": "_OutputQdrant",
     "rabbitmq": "_OutputAmqp",
     "rabbitmqs": "_OutputAmqp",
     "reader": "InputConfig",
@@ -1387,6 +1905,7 @@ OutputConfig = TypedDict("OutputConfig", {
     "static": "_String | _InputStatic",
     "stream_buffer": "_InputStreamBuffer",
     "switch": "_OutputSwitch | None",
+    "typesense": "_OutputTypesense",
     "valkey": "_OutputRedis",
     "valkeys": "_OutputRedis",
     "websocket": "_OutputWebsocket",
@@ -1607,6 +2126,7 @@ _InputMiddlewareOtel = TypedDict("_InputMiddlewareOtel", {
     "headers": "_String",
     "ca_file": "_String",
     "sample_ratio": "float",
+    "parent_based": "bool",
 }, total=False)
 
 _OutputMiddlewarePack = TypedDict("_OutputMiddlewarePack", {
