@@ -108,6 +108,25 @@ TEST_CASE("Protobuf refuses a value that it would change, and keeps accepting le
     CHECK(protobuf_again(schema, "\0"s, R"({"tags":"x"})") == "\0\x12\1x"s);
 }
 
+TEST_CASE("Protobuf checks the values inside and after lenient forms") {
+    const std::string schema = R"(syntax = "proto3"; import "google/protobuf/wrappers.proto"; import "google/protobuf/struct.proto";
+        message M { int64 id = 1; repeated int64 ids = 2; bool flag = 3; repeated M parts = 4; map<string, M> named = 5; string text = 6;
+                    google.protobuf.Int64Value boxed = 7; repeated double rates = 8; repeated google.protobuf.ListValue rows = 9; })";
+    for (const std::string form :
+         {R"({"flag":"true","id":#.0})", R"({"ids":1,"id":#.0})", R"({"ids":#.0})", R"({"ids":[[1],[#.0]]})", R"({"id":1,"id":#.0})",
+          R"({"parts":[{"flag":"true"},{"id":#.0}]})", R"({"parts":{"id":#.0}})", R"({"named":{"a":{"ids":1},"b":{"id":#.0}}})",
+          R"({"boxed":{"value":#.0}})", R"({"rows":[[null,#]]})", R"({flag : true, 'ids':[0,], id:#.,})",
+          R"({"rates":[-.5,01.5,1.e2],"id":#.0})", "{text:'\"\\'\\q\\v\\n\\\\\t',\f'\\u0069d':#.0}"}) {
+        CAPTURE(form);
+        const auto encode_with = [&](const char* number) {
+            const std::string json = std::string(form).replace(form.find('#'), 1, number);
+            return protobuf_again(schema, "\0"s, json.c_str());
+        };
+        CHECK_NOTHROW(encode_with("7"));
+        CHECK_THROWS_AS(encode_with("9007199254740993"), invalid);
+    }
+}
+
 TEST_CASE("W01: JSON Schema keeps the text, and its title names the type") {
     const auto converter = make_json_codec({{"", R"({"title":"Order","type":"object"})"}});
     converter->prepare_encoding();

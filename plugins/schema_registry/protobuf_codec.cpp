@@ -1,6 +1,7 @@
 // Protobuf: the body is the path of the message type in its file, followed by the message.
 #include "json_tree.hpp"
 #include "protobuf_json/encoder.hpp"
+#include "protobuf_json/lenient_syntax.hpp"
 #include "protobuf_json/printer.hpp"
 #include "protobuf_restore.hpp"
 #include "type_hints.hpp"
@@ -49,6 +50,10 @@ struct original_header {
 };
 
 std::size_t hash_of(std::string_view text) noexcept { return std::hash<std::string_view>()(text); }
+
+sdk::json_value read_lenient_json(std::string_view text) try { return read_json_tree(text); } catch (const invalid&) {
+    return read_json_tree(protobuf_json::with_standard_syntax(text));
+}
 
 class protobuf_codec final : public codec {
 public:
@@ -142,12 +147,11 @@ private:
 
     void refuse_changed_values(const pb::Descriptor& type, std::string_view json) const {
         try {
-            std::string unused;
-            protobuf_json::encode(pool_, type, read_json_tree(json), unused);
+            protobuf_json::refuse_changed_values(pool_, type, read_lenient_json(json));
         } catch (const protobuf_json::changed_value& error) {
             throw invalid("the payload is not a valid " + type.full_name() + ": " + error.what());
-        } catch (const std::runtime_error&) {
-            // The library also accepts forms outside the standard mapping, on which routes may rely.
+        } catch (const invalid&) {
+            // The library also accepts payloads beyond the limits of the tree, on which routes may rely.
         }
     }
 

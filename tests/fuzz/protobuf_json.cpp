@@ -1,5 +1,6 @@
 // Encodes any JSON as an Any, which reaches each built-in type. libprotobuf must be able to parse what the encoder accepts.
 #include "protobuf_json/encoder.hpp"
+#include "protobuf_json/lenient_syntax.hpp"
 #include "protobuf_json/printer.hpp"
 
 #include <google/protobuf/any.pb.h>
@@ -10,9 +11,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     namespace pb = google::protobuf;
     const pb::DescriptorPool& pool = *pb::DescriptorPool::generated_pool();
     static mqb::protobuf_json::printer printer(pool);
+    const std::string_view text(reinterpret_cast<const char*>(data), size);
+    try {
+        const std::string json = mqb::protobuf_json::with_standard_syntax(text);
+        mqb::protobuf_json::refuse_changed_values(pool, *pb::Any::descriptor(), mqb::sdk::parse_json(json));
+    } catch (const std::runtime_error&) {
+        // Only a crash is a failure here.
+    }
     std::string bytes;
     try {
-        mqb::protobuf_json::encode(pool, *pb::Any::descriptor(), mqb::sdk::parse_json({reinterpret_cast<const char*>(data), size}), bytes);
+        mqb::protobuf_json::encode(pool, *pb::Any::descriptor(), mqb::sdk::parse_json(text), bytes);
     } catch (const std::runtime_error&) { return 0; }
     pb::Any any;
     if (!any.ParseFromString(bytes)) std::abort();

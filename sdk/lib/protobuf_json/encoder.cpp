@@ -42,6 +42,13 @@ bool has_own_json_form(const Descriptor& type) {
     return type.well_known_type() != Descriptor::WELLKNOWNTYPE_UNSPECIFIED && type.file()->pool() == pb::DescriptorPool::generated_pool();
 }
 
+// Such as {"seconds": 1} for a Duration.
+bool is_spelled_as_fields(const Descriptor& type, const json_value& value) {
+    const bool takes_any_object =
+        &type == pb::Struct::descriptor() || &type == pb::Value::descriptor() || type.well_known_type() == Descriptor::WELLKNOWNTYPE_ANY;
+    return value.is(json_kind::object) && !takes_any_object;
+}
+
 bool takes_null(const FieldDescriptor& field) {
     return field.message_type() == pb::Value::descriptor() || field.enum_type() == pb::NullValue_descriptor();
 }
@@ -108,13 +115,19 @@ std::optional<std::string> pointer_to(const json_value& root, const json_value* 
     return std::nullopt;
 }
 
+// A lenient writer follows the forms that libprotobuf accepts, and continues after each error but changed_value. Its output is unusable.
+enum class strictness { standard, lenient };
+
 class message_writer {
 public:
-    message_writer(const pb::DescriptorPool& pool, std::string& output) : pool_(pool), output_(output) { set_fields_.reserve(32); }
+    message_writer(const pb::DescriptorPool& pool, std::string& output, strictness mode)
+        : pool_(pool), output_(output), is_lenient_(mode == strictness::lenient) {
+        set_fields_.reserve(32);
+    }
 
     void write_message(const Descriptor& type, const json_value& value) {
         current_ = &value;
-        if (!has_own_json_form(type)) return write_fields(type, value, nullptr);
+        if (!has_own_json_form(type) || (is_lenient_ && is_spelled_as_fields(type, value))) return write_fields(type, value, nullptr);
         switch (type.well_known_type()) {
             case Descriptor::WELLKNOWNTYPE_ANY: return write_any(value);
             case Descriptor::WELLKNOWNTYPE_TIMESTAMP: return write_time(read_timestamp(value));
@@ -131,21 +144,47 @@ public:
     }
 
 private:
+    template <class Step>
+    void attempt(const Step& step) {
+        if (!is_lenient_) return step();
+        const int depth = depth_;
+        try {
+            step();
+        } catch (const changed_value&) { throw; } catch (const error&) {
+            depth_ = depth;
+        }
+    }
+
+    // A list may be a single element or nested lists, and a map may be a list of entries.
+    void write_lenient_field(const FieldDescriptor& field, const json_value& value) {
+        if (field.is_map() && value.is(json_kind::object)) return write_map(field, value);
+        if (!field.is_repeated() || !value.is(json_kind::array)) return attempt([&] { write_single(field, value); });
+        const bool holds_lists = field.message_type() == pb::ListValue::descriptor();
+        for (const json_value& item : value.items) {
+            enter_element(field, item);
+            attempt([&] { holds_lists ? write_single(field, item) : write_lenient_field(field, item); });
+        }
+    }
+
+    // The fields that the message already has start at `first` in set_fields_.
+    void write_member(const Descriptor& type, const sdk::json_member& member, std::size_t first) {
+        current_ = &member.value;
+        const FieldDescriptor& field = field_named(type, member.name);
+        if (member.value.is(json_kind::null) && (field.is_repeated() || !takes_null(field))) return;
+        for (const FieldDescriptor* const other : std::span(set_fields_).subspan(first)) {
+            if (other == &field) throw error("the field is set twice");
+            if (field.containing_oneof() && field.containing_oneof() == other->containing_oneof())
+                throw error("it excludes `" + other->name() + "`, which is in the same oneof");
+        }
+        if (!is_lenient_) set_fields_.push_back(&field);
+        write_field(field, member.value);
+    }
+
     void write_fields(const Descriptor& type, const json_value& object, const json_value* skipped) {
         const std::size_t first = set_fields_.size();
-        for (const sdk::json_member& member : expect(object, json_kind::object).members) {
-            if (&member.value == skipped) continue;
-            current_ = &member.value;
-            const FieldDescriptor& field = field_named(type, member.name);
-            if (member.value.is(json_kind::null) && (field.is_repeated() || !takes_null(field))) continue;
-            for (const FieldDescriptor* const other : std::span(set_fields_).subspan(first)) {
-                if (other == &field) throw error("the field is set twice");
-                if (field.containing_oneof() && field.containing_oneof() == other->containing_oneof())
-                    throw error("it excludes `" + other->name() + "`, which is in the same oneof");
-            }
-            set_fields_.push_back(&field);
-            write_field(field, member.value);
-        }
+        for (const sdk::json_member& member : expect(object, json_kind::object).members)
+            if (&member.value != skipped) attempt([&] { write_member(type, member, first); });
+        if (is_lenient_) return;
         current_ = &object;
         for (int i = 0; i < type.field_count(); ++i)
             if (type.field(i)->is_required() && std::ranges::count(std::span(set_fields_).subspan(first), type.field(i)) == 0)
@@ -154,6 +193,7 @@ private:
     }
 
     void write_field(const FieldDescriptor& field, const json_value& value) {
+        if (is_lenient_) return write_lenient_field(field, value);
         if (field.is_map()) return write_map(field, value);
         if (!field.is_repeated()) return write_single(field, value);
         if (expect(value, json_kind::array).items.empty()) return;
@@ -178,8 +218,8 @@ private:
         for (const sdk::json_member& member : expect(object, json_kind::object).members) {
             enter_element(value_field, member.value);
             const std::size_t start = begin_delimited(field.number());
-            write_key(*field.message_type()->map_key(), member.name, numeric_keys);
-            write_single(value_field, member.value);
+            attempt([&] { write_key(*field.message_type()->map_key(), member.name, numeric_keys); });
+            attempt([&] { write_single(value_field, member.value); });
             end_delimited(start);
         }
     }
@@ -280,16 +320,25 @@ private:
     std::vector<const FieldDescriptor*> set_fields_;  // of each open message, outermost first
     const json_value* current_ = nullptr;
     int depth_ = 0;
+    const bool is_lenient_;
 };
 
 }  // namespace
 
 void encode(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, std::string& output) {
-    message_writer writer(pool, output);
+    message_writer writer(pool, output, strictness::standard);
     try {
         writer.write_message(type, value);
-    } catch (const changed_value& cause) { throw changed_value(writer.describe(value, cause)); } catch (const error& cause) {
-        throw error(writer.describe(value, cause));
+    } catch (const error& cause) { throw error(writer.describe(value, cause)); }
+}
+
+void refuse_changed_values(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value) {
+    std::string unused;
+    message_writer writer(pool, unused, strictness::lenient);
+    try {
+        writer.write_message(type, value);
+    } catch (const changed_value& cause) { throw changed_value(writer.describe(value, cause)); } catch (const error&) {
+        // The whole value has a form that only the library knows.
     }
 }
 

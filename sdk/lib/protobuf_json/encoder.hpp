@@ -14,4 +14,8 @@ namespace mqb::protobuf_json {
 void encode(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type, const sdk::json_value& value,
             std::string& output);
 
+// For a value that libprotobuf's parser has accepted, also in forms outside the standard mapping. Throws changed_value.
+void refuse_changed_values(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type,
+                           const sdk::json_value& value);
+
 }  // namespace mqb::protobuf_json
