@@ -15,4 +15,5 @@ mqb_add_plugin(grpc LIBS grpc_transport mqb::conversion mqb::protobuf_json
     SOURCES channel.cpp config.cpp plugin.cpp
     bridge/client_input.cpp bridge/client_output.cpp bridge/listener.cpp bridge/mapping.cpp bridge/publish_stream.cpp
     bridge/server_input.cpp bridge/server_output.cpp bridge/subscriber_set.cpp bridge/topic.cpp bridge/wire.cpp
-    dynamic/method.cpp dynamic/method_input.cpp dynamic/method_output.cpp dynamic/reflection.cpp dynamic/remote_method.cpp)
+    dynamic/method.cpp dynamic/method_input.cpp dynamic/method_output.cpp dynamic/method_probe.cpp
+    dynamic/reflection.cpp dynamic/remote_method.cpp)

@@ -7,6 +7,17 @@ channel::channel(sdk::host_ref host, const config& settings, std::function<void(
       client_(loop_, settings.url, settings.tls, settings.transport()) {}
 
 sdk::status channel::connect(sdk::connect_call& request, std::function<void()> on_connected) {
+    return connect_with(request, [this, on_connected = std::move(on_connected)] {
+        if (on_connected) on_connected();
+        end_handshake(sdk::status::done);
+    });
+}
+
+void channel::end_handshake(sdk::status result, std::string_view reason) {
+    if (connecting_) connecting_.complete(result, reason);
+}
+
+sdk::status channel::connect_with(sdk::connect_call& request, std::function<void()> handshake) {
     if (!loop_.is_running()) warn_of_risks();
     const auto tick = [this](net::clock::time_point now) {
         client_.tick(now);
@@ -14,11 +25,10 @@ sdk::status channel::connect(sdk::connect_call& request, std::function<void()> o
         on_tick_(now);
     };
     loop_.start({tick, [this](std::string_view text) { host_.warning(text); }});
-    auto on_result = [this, id = request.id(), on_connected = std::move(on_connected)](const call_status& status) {
+    auto on_result = [this, id = request.id(), handshake = std::move(handshake)](const call_status& status) {
         if (!connecting_ || connecting_.id() != id) return;
         if (!status.is_ok()) return connecting_.complete(sdk::status::retry, status.message);
-        if (on_connected) on_connected();
-        connecting_.complete(sdk::status::done);
+        handshake();
     };
     post([this, operation = request.later(), on_result = std::move(on_result)]() mutable {
         connecting_ = std::move(operation);

@@ -11,7 +11,7 @@
 namespace mqb::grpc {
 
 // The loop runs from the first connect() until stop(), which the owner calls first in its destructor.
-// Threads: start() on the loop; cancel() and post() on any; the rest in the host's calls.
+// Threads: start() and end_handshake() on the loop; cancel() and post() on any; the rest in the host's calls.
 class channel {
 public:
     // `on_tick` runs on the loop every 100 ms. Throws bad_config.
@@ -20,6 +20,9 @@ public:
 
     // Completes the request when the server has responded in HTTP/2. `on_connected` runs on the loop before that.
     sdk::status connect(sdk::connect_call& request, std::function<void()> on_connected = {});
+    // The same, but the request stays open until `handshake` or its calls use end_handshake().
+    sdk::status connect_with(sdk::connect_call& request, std::function<void()> handshake);
+    void end_handshake(sdk::status result, std::string_view reason = {});
     // Completes `permissions` by a call that moves no message. Without `message`, the request stream is empty.
     sdk::status probe(sdk::control_call& request, std::string_view path, std::optional<std::string> message);
     // Does nothing unless the operation is the pending connect or probe.

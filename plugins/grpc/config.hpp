@@ -46,9 +46,12 @@ struct config {
             option("consumer_id", &config::consumer_id)
                 .not_empty()
                 .consumer_only()
-                .warns(R"([{"with":{"server_mode":true},"text":"has no effect with server_mode"},)"
-                       R"({"unset":true,"loss":true,"without":["server_mode","method_name"]},)"
-                       R"({"with":{"method_name":"*"},"text":"has no effect with method_name"}])")
+                .warns(
+                    R"([{"with":{"server_mode":true},"text":"has no effect with server_mode"},)"
+                    R"({"limit":true,"without":["server_mode","method_name"],"text":"the guarantee holds only if the server is durable, )"
+                    R"(as a grpc output is; mq-bridge and a grpc input are not. The input asks the server when it connects"},)"
+                    R"({"unset":true,"loss":true,"without":["server_mode","method_name"]},)"
+                    R"({"with":{"method_name":"*"},"text":"has no effect with method_name"}])")
                 .doc("The name under which the server keeps this subscriber's unacknowledged messages. The default is a random name for "
                      "each run."),
             option("tls", &config::tls)

@@ -97,6 +97,9 @@ class ServerInput(Case):
         stream.cancel()
         self.assertTrue(running.wait_for("11 unacknowledged messages"))
         self.assertEqual(status_of(client.publish("x")), ACK)
+        self.assertEqual(self.status(running)["counts"]["subscriber_copies_discarded"], 11)
+        self.assertEqual(self.counts(self.drain(self.remote(consumer_id="c"), file("out"))), {"source_gaps": 1})
+        self.assertEqual(self.counts(self.drain(self.remote(consumer_id="c"), file("out"))), {})
 
     def test_trap5_gzip_is_accepted_and_bad_requests_get_a_status(self):
         self.listen(file("out"))
@@ -253,6 +256,30 @@ class ClientOutput(Case):
 
 
 class ClientInput(Case):
+    def test_the_copies_of_an_input_are_not_at_least_once(self):
+        self.listen(file("out"))
+        source = self.remote(consumer_id="c")
+        self.assertIn("only if the server is durable", self.check(source, file("copies")).stdout)
+        self.assert_weakened(source, file("copies"), "durable")
+
+    def test_an_output_is_at_least_once(self):
+        self.until_state(self.host(r=route(self.append(["a"]), self.listener())))
+        running = self.host(r=route(self.remote(consumer_id="c"), file("out"), require=["at_least_once"]))
+        self.until(lambda: self.lines() == ["a"])
+        self.stop(running)
+        self.assertNotIn("not at least once", running.text)
+
+    def test_a_crash_of_an_input_is_a_gap_and_a_resumed_subscription_is_not(self):
+        server = self.listen(file("out"))
+        running = self.host(r=route(self.remote(consumer_id="c"), file("copies")))
+        self.assertTrue(server.wait_for("has connected"))
+        self.assert_fails(Code.ABORTED, next, self.caller().subscribe("c"))
+        self.assertNotIn("source_gaps", self.status(running).get("counts", {}))
+        server.close()
+        self.assertTrue(self.listen(file("out")).wait_for("has connected"))
+        self.stop(running)
+        self.assertEqual(self.counts(running)["source_gaps"], 1)
+
     def test_trap3_trap4_an_ack_follows_delivery_and_a_refusal_is_reported(self):
         subscriptions = []
         acks = []
@@ -263,7 +290,9 @@ class ClientInput(Case):
                 yield message("x", "order-1")
             self.until(lambda: not context.is_active())
 
-        def acknowledge(request, _context):
+        def acknowledge(request, context):
+            if not request.id:
+                context.abort(Code.INVALID_ARGUMENT, "no id")
             acks.append((request.id, request.status, request.metadata[CONSUMER], self.lines()[:1]))
             return proto.AckResponse(error="evicted")
 
@@ -308,6 +337,17 @@ class MqBridge(Case):
             running = self.host(r=route(file(self.write("in", "a\nb\n")), self.remote(**options)))
             self.assertTrue(running.wait_for(text), running.text)
             self.assertEqual((self.status(running)["delivered"], self.dead_letters(running)), (0, []))
+
+    def test_trap4_its_evictions_are_reported(self):
+        self.peer(self.listener(topic="default"), {"null": None})
+        client = self.caller()
+        client.publish("ready")
+        self.assert_weakened(self.remote(consumer_id="other"), file("other"), "durable")
+        slow_output = web.with_middlewares(file("out"), {"delay": {"delay_ms": 1000}})
+        running = self.host(r=route(self.remote(consumer_id="c"), slow_output))
+        self.until(lambda: client.publish("probe") and self.lines())
+        self.send(numbers(3000), self.remote())
+        self.assertTrue(running.wait_for("refused an acknowledgement"), running.text)
 
     def test_we_get_its_replies_and_subscribe_to_it(self):
         self.peer(self.listener(topic="default"), web.ECHO)

@@ -195,6 +195,30 @@ class Descriptors(shop.Case):
                 self.assertIn(text, self.send(orders(1), self.endpoint(**options), code=1).text)
 
 
+class Probe(shop.Case):
+    def assert_check_fails(self, source, target, text):
+        done = self.check(source, target, "--connect")
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn(text, done.stdout + done.stderr)
+
+    def test_it_runs_no_method(self):
+        self.serve(reflection="v1")
+        done = self.check(self.endpoint(reflection=True), self.endpoint("Load"), "--connect")
+        self.assertEqual((done.returncode, self.seen), (0, []), done.stdout + done.stderr)
+
+    def test_it_checks_the_route_against_reflected_descriptors(self):
+        self.serve(reflection="v1")
+        self.assert_check_fails({"static": "x"}, self.endpoint("Watch", reflection=True), "use it as an input")
+        self.assert_check_fails(self.endpoint("put", reflection=True), None, "it has Put, Load, Watch")
+        self.assert_check_fails(self.endpoint(reflection=True, request={"typo": 1}), None, "/typo")
+
+    def test_it_finds_a_wrong_token_and_a_missing_method(self):
+        server = {"grpc": {"url": f"127.0.0.1:{self.port}", "server_mode": True, "bearer_token": "right-token"}}
+        self.until_state(self.host(r=route(server, file("out"))))
+        self.assert_check_fails({"static": "x"}, self.endpoint(bearer_token="wrong-token"), "UNAUTHENTICATED")
+        self.assert_check_fails(self.endpoint("Watch", bearer_token="right-token"), None, "UNIMPLEMENTED")
+
+
 class Input(shop.Case):
     def test_a_stream_is_read_in_order_and_ends_the_route(self):
         self.serve(lambda request, _: (Order(n=n + 1) for n in range(request.n)))

@@ -3,26 +3,28 @@
 #include "bridge/receive_queue.hpp"
 #include "channel.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 namespace mqb::grpc::bridge {
 
 namespace {
 
 // Messages that have arrived stay queued when the stream ends, because the server may no longer have them. A settle completes when the
-// server has responded to each of its acknowledgements.
+// server has responded to each of its acknowledgements. Each subscription follows a query for what the server keeps.
 //
 // Threads: the public functions hand their work to the loop, which owns the private state.
 class client_input final : public input {
 public:
-    client_input(sdk::host_ref host, const config& settings)
-        : host_(host), settings_(settings), consumer_(settings.consumer_id.value_or(sdk::broker::unique_name())), queue_(host),
-          channel_(host, settings, [this](net::clock::time_point now) { tick(now); }) {}
+    client_input(const sdk::context& context, const config& settings)
+        : host_(context.host()), settings_(settings), consumer_(settings.consumer_id.value_or(sdk::broker::unique_name())),
+          guarantee_(context), queue_(host_), channel_(host_, settings, [this](net::clock::time_point now) { tick(now); }) {}
     ~client_input() override { channel_.stop(); }
 
     sdk::status connect(sdk::connect_call& request) override {
-        return channel_.connect(request, [this] { subscribe(); });
+        return channel_.connect_with(request, [this] { query_server(); });
     }
 
-    sdk::status control(sdk::control_call& request) override { return channel_.probe(request, acknowledge_path, ""); }
+    sdk::status control(sdk::control_call& request) override { return channel_.probe(request, acknowledge_path, query()); }
 
     sdk::status receive(sdk::receive_call& request) override {
         channel_.post([this, operation = request.later()]() mutable {
@@ -61,8 +63,52 @@ private:
 
     bool is_full() const noexcept { return queue_.bytes() >= (16U << 20); }
 
-    void subscribe() {
+    std::string query() const { return acknowledgement{.consumer = consumer_, .topic = settings_.topic}.serialize(); }
+
+    void query_server() {
         if (stream_) stream_->cancel();
+        if (query_) query_->cancel();
+        const auto response = std::make_shared<ack_response>();
+        call_handlers handlers;
+        handlers.on_message = [response](std::string_view bytes) {
+            *response = ack_response::parse(bytes);
+            response->error = {};  // it refers to the bytes
+        };
+        handlers.on_close = [this, response](const call_status& status) { on_query_closed(status, *response); };
+        query_ = channel_.start(acknowledge_path, settings_.request_timeout(), std::move(handlers));
+        query_->send(query());
+        query_->close_send();
+    }
+
+    void on_query_closed(const call_status& status, const ack_response& response) try {
+        if (status.is_ok() || is_query_unsupported(status)) {
+            report_losses(response);
+            subscribe();
+        } else {
+            queue_.set_failure("cannot subscribe: " + status.text());
+        }
+        channel_.end_handshake(sdk::status::done);
+    } catch (const sdk::failure& error) { channel_.end_handshake(error.answer, error.what()); }
+
+    static bool is_query_unsupported(const call_status& status) noexcept {
+        const bool has_handler_failed = status.code == status_code::unknown || status.code == status_code::internal;
+        return status.is_rejection() || (status.is_remote && has_handler_failed);
+    }
+
+    // Throws bad_config if the route requires more than the server offers.
+    void report_losses(const ack_response& server) {
+        if (settings_.consumer_id && !server.is_durable)
+            guarantee_.weakened(
+                "the server does not declare its subscriptions durable; mq-bridge and a grpc input keep a limited number of messages, in "
+                "memory. Subscribe to a grpc output, or let the sender publish to an input with server_mode");
+        const bool was_interrupted = stream_ != nullptr;
+        if (server.is_discarded)
+            sdk::broker::report_gap(host_, "the server discarded this subscriber's messages while it was disconnected");
+        else if (was_interrupted && !server.is_durable && !server.resumes)
+            sdk::broker::report_gap(host_, "the subscription was interrupted, and the server may have discarded messages in the meantime");
+    }
+
+    void subscribe() {
         queue_.set_failure(std::nullopt);
         last_activity_ = net::clock::now();
         call_handlers handlers;
@@ -135,9 +181,10 @@ private:
     const sdk::host_ref host_;
     const config settings_;
     const std::string consumer_;
+    sdk::broker::guarantee guarantee_;
     queue queue_;
     channel channel_;
-    call_ptr stream_;
+    call_ptr query_, stream_;
     std::map<std::uint64_t, settlement> settlements_;  // by operation
     net::clock::time_point last_activity_;
     bool has_warned_ = false;
@@ -146,7 +193,7 @@ private:
 }  // namespace
 
 std::unique_ptr<input> make_client_input(const sdk::context& context, const config& settings) {
-    return std::make_unique<client_input>(context.host(), settings);
+    return std::make_unique<client_input>(context, settings);
 }
 
 // A server redelivers by the subscriber's name, and mq-bridge only at the next subscription, so NACK is not offered.

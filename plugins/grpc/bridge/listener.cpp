@@ -6,6 +6,10 @@ namespace {
 
 call_status unauthenticated() { return {status_code::unauthenticated, "the bearer token or API key is missing or wrong"}; }
 
+std::string unknown_topic_text(std::string_view name) {
+    return sdk::join("no route serves the topic \"", printable(topic_name(name)), '"');
+}
+
 // The handlers of a method that takes exactly one message.
 call_handlers single_request(const call_ptr& stream, std::function<void(std::string_view)> on_request) {
     const auto has_request = std::make_shared<bool>(false);
@@ -92,7 +96,9 @@ call_handlers listener::on_call(const call_ptr& stream, std::string_view path, c
     if (path == subscribe_path) return serve_subscriber(stream, headers);
     if (path == acknowledge_path)
         return single_request(stream, [this, stream, headers](std::string_view bytes) {
-            stream->send(acknowledge(acknowledgement::parse(bytes), headers).serialize());
+            const acknowledgement ack = acknowledgement::parse(bytes);
+            if (ack.id.empty() && !ack.consumer.empty()) return describe_subscription(*stream, ack, headers);
+            stream->send(acknowledge(ack, headers).serialize());
             stream->finish({});
         });
     stream->finish({status_code::unimplemented, "this server has only the methods of mqbridge.Bridge"});
@@ -130,9 +136,7 @@ call_handlers listener::serve_subscriber(const call_ptr& stream, const header_li
         const subscribe_request request = subscribe_request::parse(bytes);
         if (request.consumer.size() > 1024) throw malformed_message("consumer_id has more than 1024 bytes");
         topic* const target = find(request.topic);
-        if (target == nullptr)
-            return stream->finish(
-                {status_code::not_found, sdk::join("no route serves the topic \"", printable(topic_name(request.topic)), '"')});
+        if (target == nullptr) return stream->finish({status_code::not_found, unknown_topic_text(request.topic)});
         if (!target->admits(headers)) return stream->finish(unauthenticated());
         target->subscribers.subscribe(stream, request.consumer);
     });
@@ -140,6 +144,17 @@ call_handlers listener::serve_subscriber(const call_ptr& stream, const header_li
         for (topic* const target : topics_) target->subscribers.send_all();
     };
     return handlers;
+}
+
+void listener::describe_subscription(call& stream, const acknowledgement& query, const header_list& headers) const {
+    const topic* const target = find(query.topic);
+    if (target == nullptr) return stream.finish({status_code::unavailable, unknown_topic_text(query.topic)});
+    if (!target->admits(headers)) return stream.finish(unauthenticated());
+    const ack_response response{.is_durable = target->is_durable(),
+                                .resumes = target->subscribers.contains(query.consumer),
+                                .is_discarded = target->subscribers.has_discarded(query.consumer)};
+    stream.send(response.serialize());
+    stream.finish({});
 }
 
 ack_response listener::acknowledge(const acknowledgement& ack, const header_list& headers) {

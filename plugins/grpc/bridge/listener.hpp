@@ -35,6 +35,7 @@ private:
     call_handlers serve_publisher(const call_ptr& stream, const header_list& headers, bool is_unary);
     call_handlers serve_subscriber(const call_ptr& stream, const header_list& headers);
     void publish(publish_stream& publisher, const header_list& headers, std::string_view bytes);
+    void describe_subscription(call& stream, const acknowledgement& query, const header_list& headers) const;
     ack_response acknowledge(const acknowledgement& ack, const header_list& headers);
     topic* find(std::string_view name) const;
     void tick(net::clock::time_point now);

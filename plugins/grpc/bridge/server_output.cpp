@@ -63,6 +63,8 @@ private:
         request->refuse("this topic is the output of a route, and accepts only subscribers");
     }
 
+    bool is_durable() const noexcept override { return true; }
+
     void on_acknowledged() override { complete_if_settled(); }
 
     void on_tick(net::clock::time_point now) override {

@@ -30,6 +30,10 @@ bool subscriber_set::is_settled() const noexcept {
     return unconfirmed_.empty() && std::ranges::all_of(subscribers_, is_done);
 }
 
+bool subscriber_set::contains(std::string_view name) const { return std::ranges::count(subscribers_, name, &subscriber::name) > 0; }
+
+bool subscriber_set::has_discarded(std::string_view name) const { return std::ranges::count(discarded_names_, name) > 0; }
+
 subscriber_set::subscriber* subscriber_set::find(std::string_view name) {
     const auto position = std::ranges::find(subscribers_, name, &subscriber::name);
     return name.empty() || position == subscribers_.end() ? nullptr : &*position;
@@ -45,6 +49,7 @@ void subscriber_set::subscribe(const call_ptr& stream, std::string_view name) {
     } else if (subscribers_.size() < max_subscribers || remove_absent_subscriber()) {
         receiver = &subscribers_.emplace_back();
         receiver->name = name;
+        discarded_names_.remove(receiver->name);
         receiver->unsent = unconfirmed_;
     } else {
         return stream->finish({status_code::resource_exhausted, sdk::join("the topic already has ", max_subscribers, " subscribers")});
@@ -100,7 +105,11 @@ void subscriber_set::send_all() {
 }
 
 void subscriber_set::tick(std::chrono::steady_clock::time_point now) {
-    subscribers_.remove_if([](const subscriber& receiver) { return receiver.name.empty() && receiver.is_absent(); });
+    subscribers_.remove_if([this](const subscriber& receiver) {
+        const bool has_left = receiver.name.empty() && receiver.is_absent();
+        if (has_left) report_loss(receiver, "it has disconnected and has no consumer_id");
+        return has_left;
+    });
     if (is_backlogged()) remove_absent_subscriber();
     if (now >= next_redelivery_) {
         next_redelivery_ = now + std::chrono::seconds(1);
@@ -113,6 +122,8 @@ bool subscriber_set::remove_absent_subscriber() {
     const auto absent = std::ranges::find_if(subscribers_, &subscriber::is_absent);
     if (absent == subscribers_.end()) return false;
     report_loss(*absent, "it is disconnected and the topic needs the room");
+    discarded_names_.push_back(absent->name);
+    if (discarded_names_.size() > max_discarded_names) discarded_names_.pop_front();
     subscribers_.erase(absent);
     return true;
 }
@@ -127,6 +138,7 @@ void subscriber_set::close() {
 
 void subscriber_set::report_loss(const subscriber& receiver, std::string_view cause) const {
     if (receiver.backlog() == 0) return;
+    host_.count("subscriber_copies_discarded", static_cast<std::int64_t>(receiver.backlog()));
     host_.warning(receiver.backlog(), " unacknowledged messages are no longer kept for the subscriber \"", printable(receiver.name),
                   "\", because ", cause);
 }

@@ -29,6 +29,9 @@ public:
     bool is_full() const noexcept { return bytes_ >= 2 * backlog_bytes; }
     // True if every message is confirmed, and no connected subscriber has one.
     bool is_settled() const noexcept;
+    bool contains(std::string_view name) const;
+    // True if the subscriber was removed for room and has not subscribed since.
+    bool has_discarded(std::string_view name) const;
 
     // Replaces an earlier stream of that name. A subscriber without a name does not acknowledge.
     void subscribe(const call_ptr& stream, std::string_view name);
@@ -44,6 +47,7 @@ public:
 private:
     static constexpr std::size_t backlog_bytes = 16 << 20;
     static constexpr std::size_t max_subscribers = 64;
+    static constexpr std::size_t max_discarded_names = 1024;
 
     // Counts itself in `total` for as long as it exists.
     struct held_message {
@@ -79,6 +83,7 @@ private:
     std::size_t bytes_ = 0;
     std::uint64_t last_number_ = 0;
     std::list<subscriber> subscribers_;
+    std::list<std::string> discarded_names_;  // oldest first
     message_sequence unconfirmed_;
     std::chrono::steady_clock::time_point next_redelivery_;
 };

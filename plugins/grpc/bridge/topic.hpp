@@ -27,6 +27,8 @@ public:
     // The publisher no longer waits for the route.
     virtual void on_abandoned(const publication& /*request*/) {}
     virtual void on_acknowledged() {}
+    // True if a message stays at the route's source until a subscriber has acknowledged it.
+    virtual bool is_durable() const noexcept { return false; }
 
     const sdk::host_ref host;
     const std::string name;

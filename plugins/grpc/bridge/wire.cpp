@@ -193,6 +193,9 @@ ack_response ack_response::parse(std::string_view bytes) {
     for (field_reader field(bytes); field.next();) {
         if (field.number() == 1) response.is_success = field.integer() != 0;
         if (field.number() == 2) response.error = field.text();
+        if (field.number() == 100) response.is_durable = field.integer() != 0;
+        if (field.number() == 101) response.resumes = field.integer() != 0;
+        if (field.number() == 102) response.is_discarded = field.integer() != 0;
     }
     return response;
 }
@@ -201,6 +204,9 @@ std::string ack_response::serialize() const {
     std::string bytes;
     if (is_success) append_true(bytes, 1);
     if (!error.empty()) append_field(bytes, 2, error);
+    if (is_durable) append_true(bytes, 100);
+    if (resumes) append_true(bytes, 101);
+    if (is_discarded) append_true(bytes, 102);
     return bytes;
 }
 

@@ -61,7 +61,8 @@ struct subscribe_request {
 
 struct ack_response {
     bool is_success = false;
-    std::string_view error;
+    std::string_view error = {};
+    bool is_durable = false, resumes = false, is_discarded = false;
 
     static ack_response parse(std::string_view bytes);
     std::string serialize() const;

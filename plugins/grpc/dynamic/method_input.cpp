@@ -1,6 +1,6 @@
 // The input: one call, whose responses become messages.
 #include "dynamic/endpoints.hpp"
-#include "dynamic/remote_method.hpp"
+#include "dynamic/method_probe.hpp"
 
 #include <mqb/sdk/batch_pool.hpp>
 
@@ -39,6 +39,7 @@ public:
     }
 
     sdk::status control(sdk::control_call& request) override {
+        if (request.name() == "permissions") return probe_.start(request, [this] { encode_request(); });
         if (request.name() != "input.stopping") return sdk::status::unsupported;
         channel_.post([this] { end_after_buffered_responses(phase::ended); });
         return sdk::status::done;
@@ -47,6 +48,7 @@ public:
     void cancel(std::uint64_t operation) override {
         channel_.cancel(operation);
         channel_.post([this, operation] {
+            probe_.cancel(operation);
             if (receive_ && receive_.id() == operation) receive_.complete(sdk::status::cancelled);
         });
     }
@@ -68,9 +70,13 @@ private:
         method_.resolve([this] { start_call(); }, [this](const sdk::failure& error) { fail(error); });
     }
 
-    void start_call() {
+    std::string_view encode_request() {
         const bool has_request = !settings_.request.is(sdk::json_kind::null);
-        const std::string_view request = has_request ? method_.encode(settings_.request) : std::string_view();
+        return has_request ? method_.encode(settings_.request) : std::string_view();
+    }
+
+    void start_call() {
+        const std::string_view request = encode_request();
         call_handlers handlers;
         handlers.on_message = [this](std::string_view bytes) { on_message(bytes); };
         handlers.on_close = [this](const call_status& status) { on_close(method_.checked(status, responses_)); };
@@ -110,6 +116,7 @@ private:
     }
 
     void tick(net::clock::time_point now) {
+        probe_.tick(now);
         if (!call_) return;
         const auto has_passed = [now](net::clock::time_point start, std::optional<std::uint32_t> limit) {
             return limit && now - start >= std::chrono::milliseconds(*limit);
@@ -184,6 +191,7 @@ private:
     const config settings_;
     channel channel_;
     remote_method method_;
+    method_probe probe_{channel_, method_};
     sdk::batch_pool<> batches_;
     sdk::operation<sdk::receive_call> receive_;
     call_ptr call_;

@@ -1,6 +1,6 @@
 // The output: a call for each message, or for each batch if the method takes a stream.
 #include "dynamic/endpoints.hpp"
-#include "dynamic/remote_method.hpp"
+#include "dynamic/method_probe.hpp"
 
 #include <deque>
 #include <list>
@@ -38,9 +38,15 @@ public:
         return sdk::status::pending;
     }
 
+    sdk::status control(sdk::control_call& request) override {
+        if (request.name() != "permissions") return sdk::status::unsupported;
+        return probe_.start(request, [this] { check_method(); });
+    }
+
     void cancel(std::uint64_t operation) override {
         channel_.cancel(operation);
         channel_.post([this, operation] {
+            probe_.cancel(operation);
             if (send_ && send_.id() == operation) end_send(sdk::status::cancelled, {});
         });
     }
@@ -157,6 +163,7 @@ private:
     }
 
     void tick(net::clock::time_point now) {
+        probe_.tick(now);
         const auto& limit = settings_.overall_timeout_ms;
         if (send_ && limit && now - started_ >= std::chrono::milliseconds(*limit))
             end_send(sdk::status::retry, "the batch was not sent within overall_timeout_ms");
@@ -174,6 +181,7 @@ private:
     const config settings_;
     channel channel_;
     remote_method method_;
+    method_probe probe_{channel_, method_};
     sdk::operation<sdk::send_call> send_;
     net::clock::time_point started_;
     std::deque<index_range> waiting_;

@@ -119,4 +119,4 @@ class Subscriber(Service):
     def acknowledge(self, request, context):
         self.authenticate(context)
         self.acknowledged.add(request.id)
-        return proto.AckResponse(success=True)
+        return proto.AckResponse(success=True, durable=True)
