@@ -1,14 +1,16 @@
 """Calls described by descriptors, with grpcio as the server and Python's protobuf as the reference for values."""
 
+import itertools
 import json
 import threading
+import unittest
 
 import bridge
 import grpc
 import shop
 import web
 from google.protobuf import descriptor_pb2, json_format
-from routes import file, route
+from routes import LONG, file, route
 from shop import Order, orders
 
 TYPE = "type.googleapis.com/"
@@ -22,6 +24,7 @@ VALUES = [
     {"price": {"cents": -(2**63), "parts": [1, 2]}, "choices": {"true": {"cents": 0}}, "boxed": 0, "mask": "orderId,price.cents"},
     {"at": "1969-12-31T23:59:59.123456789+02:00", "took": "-0.000000001s"},
     {"extra": {"a": None, "b": [1.5, None, [], {}, "x", False]}},
+    {"any": {"cents": 2, "@type": "example.com/types/shop.Money"}},
     {"any": {"cents": 1, "@type": TYPE + "shop.Money"}},
     {"any": {"@type": TYPE + "google.protobuf.Duration", "value": "1.5s"}},
 ]
@@ -135,6 +138,18 @@ class Output(shop.Case):
         self.assertEqual([order.n for order in self.seen], [n for n in range(1, 21) if n != 7])
         self.assertEqual((sizes[0], len(self.errors(running))), (20, 2))
 
+    def test_an_early_ok_confirms_no_message_of_a_stream(self):
+        self.serve(lambda requests, context: self.echo(next(requests), context), options=[("grpc.http2.bdp_probe", 0)])
+        running = self.send([json.dumps({"n": n, "text": "x" * 200_000}) for n in range(40)], self.endpoint("Load"))
+        self.assertEqual(set(self.seen_numbers()), set(range(40)))
+        self.assertIn("before the end of a request stream", running.text)
+
+    @unittest.skipUnless(LONG, "runs with MQB_LONG, because the server has to respond within 250 ms")
+    def test_an_early_ok_is_detected_in_a_stream_that_fits_the_window(self):
+        self.serve(lambda requests, _: self.seen.extend(itertools.islice(requests, 5)) or Order())
+        self.send(orders(20), self.endpoint("Load"))
+        self.assertEqual(set(self.seen_numbers()), set(range(1, 21)))
+
     def test_calls_that_are_cancelled_or_cut_off_are_repeated(self):
         attempts = []
 
@@ -238,6 +253,11 @@ class Input(shop.Case):
         self.assertEqual(self.lines(), orders(2))
         self.assertRegex("".join(self.errors(running)), "not a valid shop.Order")
         self.assertIn("update the descriptors", running.text)
+
+    def test_a_response_that_is_too_deep_says_so(self):
+        request = '{"children":[' * 70 + "{}" + "]}" * 70
+        self.serve(lambda *_: parsed(json.loads(request)))
+        self.assertIn("deeper than 64 levels", self.errors(self.drain(self.endpoint(), file("out")))[0])
 
     def test_values_without_an_exact_json_form_are_counted(self):
         responses = [Order(mask={"paths": [path]}) for path in ("order_id", "line_1")]

@@ -5,7 +5,7 @@
 
 namespace mqb::grpc::dynamic {
 
-inline constexpr sdk::promises input_promises = sdk::promises().emptied_at_stop();
+inline constexpr sdk::promises input_promises = sdk::promises().takes(MQB_ACK).emptied_at_stop();
 inline constexpr sdk::promises output_promises = sdk::promises().responds().orders_on_request();
 
 // Both throw bad_config.

@@ -13,11 +13,13 @@ namespace {
 // - One send is open at a time. Each of its messages is in `waiting_`, is in an open call, or has its outcome.
 // - The messages of an open call are marked uncertain, so the send can end at any moment.
 // - Streaming calls run one at a time, in order.
+// - A server that responds before a request stream has ended may have skipped messages. To reveal that, a stream that is longer than any
+//   before it stays open for a moment. After an early response, each call has one message.
 // Threads: the public functions post to the loop, which owns the state.
 class method_output final : public output {
 public:
     method_output(sdk::host_ref host, config settings)
-        : settings_(std::move(settings)), channel_(host, settings_, [this](net::clock::time_point now) { tick(now); }),
+        : host_(host), settings_(std::move(settings)), channel_(host, settings_, [this](net::clock::time_point now) { tick(now); }),
           method_(host, channel_, settings_) {
         if (method_.is_known()) check_method();
         if (settings_.idle_stream_timeout_ms) host.warning("idle_stream_timeout_ms has no effect on an output with method_name");
@@ -25,7 +27,10 @@ public:
     ~method_output() override { channel_.stop(); }
 
     sdk::status connect(sdk::connect_call& request) override {
-        return channel_.connect(request, [this] { method_.forget(); });
+        return channel_.connect(request, [this] {
+            method_.forget();
+            longest_stream_ = 1;
+        });
     }
 
     sdk::status send(sdk::send_call& request) override {
@@ -47,7 +52,9 @@ public:
         channel_.cancel(operation);
         channel_.post([this, operation] {
             probe_.cancel(operation);
-            if (send_ && send_.id() == operation) end_send(sdk::status::cancelled, {});
+            if (!send_ || send_.id() != operation) return;
+            if (!calls_.empty()) note_length(calls_.front());  // or a short timeout would cancel every attempt
+            end_send(sdk::status::cancelled, {});
         });
     }
 
@@ -62,6 +69,10 @@ private:
         std::vector<std::uint32_t> indexes;
         std::string response;
         std::uint64_t responses = 0;
+        std::optional<net::clock::time_point> held_until;  // while the end of the request is held back
+        bool has_early_response = false;
+
+        bool is_sending() const noexcept { return held_until || stream->queued_bytes() > 0; }
     };
     using call_position = std::list<open_call>::iterator;
 
@@ -74,7 +85,7 @@ private:
     void begin_send() {
         if (!send_) return;
         check_method();
-        const std::uint32_t step = method_->streams_requests() ? send_->size() : 1;
+        const std::uint32_t step = method_->streams_requests() && !responds_early_ ? send_->size() : 1;
         for (std::uint32_t index = 0; index < send_->size(); index += step) waiting_.push_back({index, index + step});
         advance();
     }
@@ -102,8 +113,18 @@ private:
                 send_->uncertain(index);
             } catch (const sdk::failure& error) { send_->refused(index, error.what()); }
         }
-        if (current) current->stream->close_send();
+        if (current) end_request(*current);
     }
+
+    void end_request(open_call& current) const {
+        using std::chrono::milliseconds;
+        const milliseconds time_limit =
+            std::min(settings_.request_timeout(), milliseconds(settings_.overall_timeout_ms.value_or(UINT32_MAX)));
+        if (current.indexes.size() <= longest_stream_ || time_limit < milliseconds(1000)) return current.stream->close_send();
+        current.held_until = net::clock::now() + milliseconds(250);
+    }
+
+    void note_length(const open_call& ended) { longest_stream_ = std::max(longest_stream_, ended.indexes.size()); }
 
     open_call& start_call() {
         const auto position = calls_.emplace(calls_.end());
@@ -111,6 +132,7 @@ private:
         handlers.on_message = [position](std::string_view response) {
             position->response = response;
             ++position->responses;
+            position->has_early_response = position->is_sending();
         };
         handlers.on_close = [this, position](const call_status& status) { on_close(position, status); };
         position->stream = channel_.start(method_->path(), settings_.request_timeout(), std::move(handlers));
@@ -119,7 +141,9 @@ private:
 
     void on_close(call_position position, const call_status& reported) try {
         const call_status status = method_.checked(reported, position->responses);
-        if (status.is_ok())
+        if (status.is_ok() && position->has_early_response && method_->streams_requests())
+            repeat_singly(position->indexes);
+        else if (status.is_ok())
             confirm(*position);
         else if (status.is_rejection() || status.code == status_code::out_of_range)  // or the response was too large
             reject(position->indexes, status);
@@ -129,7 +153,18 @@ private:
         advance();
     } catch (const std::exception& error) { end_send(sdk::status::retry, error.what()); }
 
+    void repeat_singly(const std::vector<std::uint32_t>& indexes) {
+        if (indexes.size() == 1) return defer(indexes, {status_code::internal, "the server responded before it had received the request"});
+        if (!std::exchange(responds_early_, true))
+            host_.warn(
+                "the server responded before the end of a request stream, so it may have skipped messages. They are sent again, and each "
+                "call now has one message; to avoid that, set batch_size to what the method accepts");
+        waiting_.clear();
+        for (std::uint32_t index = indexes.front(); index < send_->size(); ++index) waiting_.push_back({index, index + 1});
+    }
+
     void confirm(const open_call& ended) {
+        note_length(ended);
         for (const std::uint32_t index : ended.indexes) send_->done(index);
         if (!send_->raw().answer) return;
         const std::uint32_t first = ended.indexes.front();
@@ -164,6 +199,11 @@ private:
 
     void tick(net::clock::time_point now) {
         probe_.tick(now);
+        for (open_call& current : calls_) {
+            if (now < current.held_until.value_or(net::clock::time_point::max())) continue;
+            current.held_until.reset();
+            current.stream->close_send();
+        }
         const auto& limit = settings_.overall_timeout_ms;
         if (send_ && limit && now - started_ >= std::chrono::milliseconds(*limit))
             end_send(sdk::status::retry, "the batch was not sent within overall_timeout_ms");
@@ -178,6 +218,7 @@ private:
         if (send_) send_.complete(result, text);
     }
 
+    const sdk::host_ref host_;
     const config settings_;
     channel channel_;
     remote_method method_;
@@ -186,7 +227,9 @@ private:
     net::clock::time_point started_;
     std::deque<index_range> waiting_;
     std::list<open_call> calls_;
-    std::string outage_;  // why the connection was lost during this send
+    std::string outage_;              // why the connection was lost during this send
+    std::size_t longest_stream_ = 1;  // in messages
+    bool responds_early_ = false;
 };
 
 }  // namespace

@@ -54,10 +54,25 @@ bool is_any(const pb::Descriptor& type) {
     return true;
 }
 
+// The library's resolver accepts only one prefix, but the URL in an Any may have any.
+class any_prefix_resolver final : public pb::util::TypeResolver {
+public:
+    explicit any_prefix_resolver(const pb::DescriptorPool& pool)
+        : inner_(pb::util::NewTypeResolverForDescriptorPool(type_url_prefix, &pool)) {}
+
+    pb::util::Status ResolveMessageType(const std::string& url, pb::Type* type) override {
+        const std::size_t slash = url.rfind('/');
+        return inner_->ResolveMessageType(slash == std::string::npos ? url : type_url_prefix + url.substr(slash), type);
+    }
+    pb::util::Status ResolveEnumType(const std::string& url, pb::Enum* type) override { return inner_->ResolveEnumType(url, type); }
+
+private:
+    const std::unique_ptr<pb::util::TypeResolver> inner_;
+};
+
 }  // namespace
 
-printer::printer(const pb::DescriptorPool& pool)
-    : pool_(pool), factory_(&pool), resolver_(pb::util::NewTypeResolverForDescriptorPool(type_url_prefix, &pool)) {}
+printer::printer(const pb::DescriptorPool& pool) : pool_(pool), factory_(&pool), resolver_(std::make_unique<any_prefix_resolver>(pool)) {}
 
 std::string printer::url_of(const pb::Descriptor& type) { return type_url_prefix + ('/' + type.full_name()); }
 
@@ -72,8 +87,10 @@ printed_message printer::print(const pb::Message& message, const pb::util::JsonP
     printed_message result;
     fields_left_ = 1'000'000;
     inspect(message, 0, result);
-    if (!pb::util::BinaryToJsonString(resolver(), url_of(*message.GetDescriptor()), message.SerializeAsString(), &result.json, options)
-             .ok())
+    const auto status =
+        pb::util::BinaryToJsonString(resolver(), url_of(*message.GetDescriptor()), message.SerializeAsString(), &result.json, options);
+    if (status.message().starts_with("Message too deep")) throw error("the record is nested deeper than 64 levels");
+    if (!status.ok())
         throw error("the record has a value without a JSON form, such as a timestamp out of range or an Any of an unknown type");
     if (result.json.size() > max_printed_bytes) throw error("the record is larger than 64 MiB as JSON");
     return result;
