@@ -18,7 +18,8 @@ target_link_libraries(mqb_http_bulk_results PUBLIC mqb::changes simdjson::simdjs
 set_target_properties(mqb_http_bulk_results PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(http_bulk LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_pages mqb::http_sink simdjson::simdjson
-    SOURCES config.cpp list_batch.cpp plugin.cpp request_settings.cpp
-    elasticsearch/bulk_request.cpp elasticsearch/config.cpp elasticsearch/mapping_check.cpp elasticsearch/sink.cpp elasticsearch/write_mapper.cpp
+    SOURCES config.cpp late_writes.cpp list_batch.cpp plugin.cpp request_settings.cpp
+    elasticsearch/bulk_request.cpp elasticsearch/config.cpp elasticsearch/journal.cpp elasticsearch/mapping_check.cpp
+    elasticsearch/sink.cpp elasticsearch/write_mapper.cpp
     presets/presets.cpp query/batch.cpp read/consumer.cpp
     write/batch.cpp write/encoder.cpp write/settings.cpp)

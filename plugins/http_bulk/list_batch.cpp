@@ -4,6 +4,16 @@
 
 namespace mqb::http_bulk {
 
+namespace {
+
+// These statuses can concern either the whole index or one document.
+std::string rejection_hint(int status) {
+    if (status != 403 && status != 404) return {};
+    return sdk::join("; it is retried until it succeeds, unless reject_statuses has ", status);
+}
+
+}  // namespace
+
 void list_batch::begin_list(const list_request& list) {
     list_ = &list;
     indexes_.clear();
@@ -42,6 +52,7 @@ http_sink::step list_batch::decode_error() {
     http_sink::step decision = batch::decode_error();
     const bool is_refused = decision.next == http_sink::step::action::split && response.status != 413;
     if (is_refused) return refuse_list(decision.reason);
+    decision.reason += rejection_hint(response.status);
     return decision;
 }
 
@@ -52,11 +63,11 @@ bool list_batch::is_temporary(int status) const {
 
 void list_batch::fail_item(const item_failure& failure) {
     const std::string status = failure.status == 0 ? "" : sdk::join(" with status ", failure.status);
-    std::string reason = sdk::join("the server refused an item", status, ": ", failure.reason);
+    const std::string reason = sdk::join("the server refused an item", status, ": ", failure.reason);
     if (!is_temporary(failure.status))
         reject(indexes_[failure.position], reason);
     else if (retry_reason_.empty())
-        retry_reason_ = std::move(reason);
+        retry_reason_ = reason + rejection_hint(failure.status);
 }
 
 http_sink::step list_batch::finish_items() const {

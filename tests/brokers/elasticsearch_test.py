@@ -41,6 +41,11 @@ def rows(*ids):
     return [{"id": number} for number in ids]
 
 
+def key_change(old, new, position):
+    row, metadata = change("update", {"id": new}, old_key={"id": old}, unchanged=["large"])
+    return row, metadata | {"cdc.position": f"{position}2"}
+
+
 TRUNCATE = change("truncate", {}, key=())
 
 
@@ -164,6 +169,13 @@ class OnBothServers:
         self.assert_stored({"2": {"id": 2, "large": "L", "details": {"b": 2}}, "3": {"id": 3}, '{"a":"x","b":1}': {"a": "x", "b": 1}})
         self.assertEqual(self.counts(running)["rows_with_lost_cells"], 1)
 
+    def test_repeated_key_changes_keep_each_unchanged_value_with_its_row(self):
+        self.deliver([{"id": number, "large": f'"{number}"\n'} for number in range(1, 5)])
+        swap = [key_change(1, 9, 1), key_change(2, 1, 2), key_change(9, 2, 3)]
+        for _ in range(2):
+            self.deliver([*swap, change("delete", {"id": 4}), key_change(3, 4, 4)], mirror=True)
+            self.assert_stored([{"id": new, "large": f'"{old}"\n'} for old, new in ((1, 2), (2, 1), (3, 4))])
+
     def test_conformance(self):
         config = self.server.output(self.name)["elasticsearch"]
         quirks = {"json_payload": True, "payload": '{"id":"message-${N}"}', "patience_ms": 30000}
@@ -224,6 +236,47 @@ class OpenSearch(OnBothServers, Output):
         ]
         self.deliver(messages, format="debezium")
         self.assert_stored([{"id": 2, "large": "L"}])
+
+    def test_a_restart_inside_a_key_change_keeps_an_unchanged_value(self):
+        self.deliver([{"id": 1, "large": "L"}])
+        captured = [
+            change("delete", {"id": 1}, new_key={"id": 2}),
+            change("update", {"id": 2}, old_key={"id": 1}, old_key_deleted=True, unchanged=["large"]),
+        ]
+        for part, (row, metadata) in enumerate(captured):
+            self.deliver([(row, metadata | {"cdc.position": f"7{part}"})], mirror=True)
+        self.assert_stored([{"id": 2, "large": "L"}])
+        events = [
+            event("d", {"id": 2}, **{"__debezium.newkey": '{"id":3}'}),
+            event("c", {"id": 3}, {"id": 3, "large": "__debezium_unavailable_value"}, **{"__debezium.oldkey": '{"id":2}'}),
+        ]
+        for payload, metadata in events:
+            payload["source"]["lsn"] = 8
+            self.deliver([(payload, metadata)], mirror=True, format="debezium")
+        self.assert_stored([{"id": 3, "large": "L"}])
+
+    def test_saved_key_changes_are_hidden_and_expire(self):
+        self.deliver([{"id": 1, "large": "L"}, key_change(1, 2, 1)], mirror=True)
+        self.assertEqual(self.server.documents("mqb_key*"), {})
+        recent = self.server.documents("mqb_key_changes")
+        self.assertTrue(recent)
+        self.server.call("PUT", f"/mqb_key_changes/_doc/{self.name}?refresh=true", {"saved_at": 1})
+        self.deliver([key_change(2, 3, 2)], mirror=True)
+        remaining = self.server.documents("mqb_key_changes")
+        self.assertNotIn(self.name, remaining)
+        self.assertLess(recent.keys(), remaining.keys())
+
+    def test_a_mirror_that_may_not_save_key_changes_warns(self):
+        gateway = self.enterContext(Stub(lambda call: call.reply("", 403) if "mqb_key" in call.path else self.server.relay(call)))
+        running = self.deliver([{"id": 1, "large": "L"}, key_change(1, 2, 1)], mirror=True, url=gateway.url)
+        self.assertIn("cannot use the index mqb_key_changes", running.text)
+        self.assert_stored([{"id": 2, "large": "L"}])
+
+    def test_a_timed_out_write_is_reported_unless_versions_guard_it(self):
+        for options, is_reported in (({}, True), ({"version_field": "id"}, False)):
+            gateway = self.gateway(lambda _: None, *[lambda call: call.reply({"items": [{"index": {"status": 201}}]})] * 20)
+            running = self.deliver(rows(1), url=gateway.url, request_timeout_ms=500, **options)
+            self.assertEqual(("writes_abandoned" in self.counts(running), "applies it late" in running.text), (is_reported,) * 2)
 
     def test_the_id_of_a_mongodb_document_moves_out_of_its_source(self):
         document = {"_id": {"$oid": "65f0" * 6}, "n": 1}

@@ -22,6 +22,10 @@ class Requests(bulk.Case):
         self.assertEqual("".join(stub.bodies()), '{"n":123456789012345678901234567890.10}\n{}\n')
         self.assertEqual(stub.requests[0].headers["content-type"], "application/x-ndjson")
 
+    def test_a_bad_payload_is_rejected_with_its_cause(self):
+        messages = [r'{"a":"\ud800"}', '{"a":' + "[" * 1200 + "]" * 1200 + "}", "7"]
+        self.deliver(messages, output(self.stub()), "unpaired surrogate at byte", "nested too deeply", "it is a number")
+
     def test_a_value_cannot_change_the_structure_of_a_template(self):
         stub = self.stub()
         row = {"id": '"\n{document}', "tags": [1]}
@@ -100,6 +104,17 @@ class Results(bulk.Case):
             self.deliver(rows(2), output(stub, {"result": result}))
             self.assertEqual(stub.bodies(), ['{"id":0}\n{"id":1}\n'] * 3)
 
+    def test_a_retried_404_names_the_option_that_rejects_it(self):
+        responses = {"items": [{"error": "no such document", "status": 404}]}, {"items": [{}]}
+        upsert = {"result": bulk.items("/error")}
+        self.assertIn("reject_statuses has 404", self.deliver(rows(1), output(self.answering(*responses), upsert)).text)
+        self.deliver(rows(1), output(self.answering(*responses), upsert, reject_statuses=[404]), "no such document")
+
+    def test_a_gateway_timeout_is_reported_and_a_refusal_is_not(self):
+        statuses = iter([504, 503, 429, 200])
+        running = self.deliver(rows(1), output(self.stub(lambda request: request.reply(next(statuses)))))
+        self.assertEqual(self.counts(running).get("writes_abandoned"), 1)
+
     def test_a_list_of_failures_and_a_success_state(self):
         stub = self.answering({"items": [{"at": 2, "error": "busy", "http": 429}, {"at": 0, "error": "no good"}]}, {})
         self.deliver(rows(3), output(stub, {"result": bulk.items("/error", index="/at", status="/http")}), "no good")
@@ -122,7 +137,8 @@ class Results(bulk.Case):
 
     def test_a_job_that_does_not_end_is_sent_again(self):
         stub = self.stub(lambda request: reply(request, {"id": len(stub.requests), "state": "new" if request.path == "/jobs/1" else "ok"}))
-        self.deliver(rows(1), output(stub, {"result": {"job": JOB | {"timeout_ms": 20}}}))
+        running = self.deliver(rows(1), output(stub, {"result": {"job": JOB | {"timeout_ms": 20}}}))
+        self.assertEqual(self.counts(running).get("writes_abandoned"), 1)
         self.assertEqual([body for body in stub.bodies() if body], ['{"id":0}\n'] * 2)
 
 

@@ -43,15 +43,16 @@ void bulk_request::add_action(action kind, const document_write& write, std::str
 
 bool bulk_request::add_lookups(const document_write& write) {
     const bool is_delete = write.kind == document_write::effect::remove;
-    std::vector<lookup> wanted{{{}, is_delete}};
+    std::vector<document_lookup> wanted{{.is_moved = is_delete}};
     append_address(write, write.id, wanted.back().address);
     if (!is_delete && !write.old_id.empty()) {
-        wanted.push_back({{}, true});
+        wanted.push_back({.is_moved = true});
         append_address(write, write.old_id, wanted.back().address);
     }
+    if (wanted.back().is_moved) wanted.back().journal_id = write.journal_id;
     if (lookups_.size() + wanted.size() > max_lookups) return false;
     for (const auto& [offset, size] : addresses_)
-        if (std::ranges::count(wanted, std::string_view(body_).substr(offset, size), &lookup::address) != 0) return false;
+        if (std::ranges::count(wanted, std::string_view(body_).substr(offset, size), &document_lookup::address) != 0) return false;
     lookups_.insert(lookups_.end(), wanted.begin(), wanted.end());
     return true;
 }
@@ -90,25 +91,29 @@ bool bulk_request::add(const document_write& write, std::size_t message) {
 
 std::string bulk_request::lookup_body() const {
     std::string json = R"({"docs":[)";
-    for (const lookup& entry : lookups_) {
+    for (const document_lookup& entry : lookups_) {
         changes::begin_element(json);
         json.append(entry.address).append("}");
     }
     return json + "]}";
 }
 
+void bulk_request::read_lookups(std::string_view response) {
+    std::vector<std::string> sources = read_documents(response, lookups_.size());
+    for (std::size_t at = 0; at < sources.size(); ++at) lookups_[at].source = std::move(sources[at]);
+}
+
 // If the new id exists already, this is a replay, and the old id may belong to another row by now.
-std::string_view bulk_request::previous_source(const gap& place, std::span<const std::string> sources, const moved_documents& moved) const {
-    const std::string& stored = sources[place.first_lookup];
+std::string_view bulk_request::previous_source(const gap& place, const moved_documents& moved) const {
+    const std::string& stored = lookups_[place.first_lookup].source;
     if (!stored.empty() || !place.has_old_id) return stored;
     const auto old = std::ranges::find(moved, lookups_[place.first_lookup + 1].address, &moved_document::address);
     return old == moved.end() ? std::string_view() : old->source;
 }
 
-std::int64_t bulk_request::fill_gaps(std::string_view lookup_response, moved_documents& moved) {
-    const std::vector<std::string> sources = read_documents(lookup_response, lookups_.size());
-    for (std::size_t at = 0; at < sources.size(); ++at)
-        if (lookups_[at].is_moved && !sources[at].empty()) moved.push_front({lookups_[at].address, sources[at]});
+std::int64_t bulk_request::fill_gaps(moved_documents& moved) {
+    for (const document_lookup& entry : lookups_)
+        if (entry.is_moved && !entry.source.empty()) moved.push_front({entry.address, entry.source});
 
     changes::json_parser json;
     std::string filled;
@@ -118,7 +123,7 @@ std::int64_t bulk_request::fill_gaps(std::string_view lookup_response, moved_doc
         filled.append(body_, copied, place.offset - copied);
         copied = place.offset;
         std::size_t found = 0;
-        for (const changes::json_node& field : json.children(json.parse(previous_source(place, sources, moved)))) {
+        for (const changes::json_node& field : json.children(json.parse(previous_source(place, moved)))) {
             if (std::ranges::count(place.fields, field.name) == 0) continue;
             changes::begin_member(filled, field.name);
             std::ranges::replace_copy(field.raw, std::back_inserter(filled), '\n', ' ');  // another client may have indented it

@@ -8,11 +8,19 @@
 
 namespace mqb::elasticsearch {
 
-// The documents that recent key changes have deleted, newest first. They hold the only copy of their unchanged values.
+// The documents that recent key changes have deleted, newest first. They supply unchanged values where the journal cannot.
 struct moved_document {
     std::string address, source;
 };
 using moved_documents = std::deque<moved_document>;
+
+struct document_lookup {
+    std::string address = {}, journal_id = {};
+    std::string source = {};  // empty if the document does not exist
+    bool is_moved = false;
+
+    bool is_journaled() const noexcept { return !journal_id.empty(); }
+};
 
 // A write with unchanged fields leaves a gap in the body, which `fill_gaps` closes with values from a request to _mget.
 // That lookup precedes the whole request, so it must not read a document that an earlier action of the request changes.
@@ -25,18 +33,17 @@ public:
 
     bool needs_lookup() const noexcept { return !lookups_.empty(); }
     std::string lookup_body() const;
-    // Returns the number of documents whose unchanged values were not found. Throws retry_later.
-    std::int64_t fill_gaps(std::string_view lookup_response, moved_documents& moved);
+    // Throws retry_later.
+    void read_lookups(std::string_view response);
+    std::span<document_lookup> lookups() noexcept { return lookups_; }
+    // Returns the number of documents whose unchanged values were not found.
+    std::int64_t fill_gaps(moved_documents& moved);
 
     std::string& body() noexcept { return body_; }
     std::span<const action> actions() const noexcept { return actions_; }
     std::span<const std::size_t> messages() const noexcept { return messages_; }  // of each action
 
 private:
-    struct lookup {
-        std::string address;
-        bool is_moved = false;
-    };
     struct gap {
         std::size_t offset = 0;  // behind the document's last member
         std::size_t first_lookup = 0;
@@ -48,14 +55,14 @@ private:
     bool has_room_for(const document_write& write) const noexcept;
     bool add_lookups(const document_write& write);
     void add_action(action kind, const document_write& write, std::string_view id, std::size_t message);
-    std::string_view previous_source(const gap& place, std::span<const std::string> sources, const moved_documents& moved) const;
+    std::string_view previous_source(const gap& place, const moved_documents& moved) const;
 
     const config& config_;
     std::string body_;
     std::vector<action> actions_;
     std::vector<std::size_t> messages_;
     std::vector<std::pair<std::size_t, std::size_t>> addresses_;  // of each action: offset and size in the body
-    std::vector<lookup> lookups_;
+    std::vector<document_lookup> lookups_;
     std::vector<gap> gaps_;
 };
 

@@ -1,5 +1,8 @@
 #include "sink.hpp"
 
+#include "journal.hpp"
+#include "late_writes.hpp"
+
 #include "aws/signature.hpp"
 
 namespace mqb::elasticsearch {
@@ -7,15 +10,27 @@ namespace mqb::elasticsearch {
 using http_sink::step;
 
 // A batch takes one of two paths, and `stage_` names the request in flight:
-//   writes:        [lookup] -> bulk -> [mapping ...]
+//   writes:        [lookup -> [journal]] -> bulk -> [mapping ...]
 //   one truncate:  refresh -> deletion, because a query finds only refreshed documents
-// A failure repeats the path from its start, except in `mapping`, where the outcomes are already known.
+// The part `journal` is journal_read -> [[journal_creation] -> journal_write -> [journal_expiry]]. Creation and expiry are hourly upkeep.
+// Expiry follows a new entry, because the changes that are repeated after a long stop have then been applied.
+// A failure repeats the path from its start, except in `mapping`, where the outcomes are already known, and in `journal_expiry`.
 class sink::index_batch final : public http_sink::batch {
 public:
     explicit index_batch(sink& owner) : owner_(owner), bulk_(owner.config_) {}
 
 private:
-    enum class stage : std::uint8_t { lookup, bulk, mapping, refresh, deletion };
+    enum class stage : std::uint8_t {
+        lookup,
+        journal_read,
+        journal_creation,
+        journal_write,
+        journal_expiry,
+        bulk,
+        mapping,
+        refresh,
+        deletion
+    };
 
     static step stop_mirror(std::string_view reason) {
         return step::stop(sdk::join("the mirror stops at a change that cannot be applied, and keeps its position: ", reason));
@@ -41,23 +56,45 @@ private:
     }
 
     step evaluate() override {
-        if (stage_ != stage::mapping) return batch::evaluate();
-        owner_.mappings_.report(index_, response.body);
-        return check_mappings();
+        switch (stage_) {
+            case stage::mapping: owner_.mappings_.report(index_, response.body); return check_mappings();
+            case stage::journal_expiry: return send_filled_bulk();
+            case stage::journal_creation:
+                if (journal::is_refused(response.status, response.body)) return write_journal();  // the index may exist
+                break;
+            case stage::journal_read:
+            case stage::journal_write:
+                if (journal::is_refused(response.status, response.body)) return skip_journal();
+                break;
+            case stage::bulk:
+            case stage::deletion: report_if_abandoned(); break;
+            default: break;
+        }
+        return batch::evaluate();
+    }
+
+    void report_if_abandoned() const {
+        const bool can_overwrite = !owner_.config_.version_field.is_set() && !owner_.config_.generate_ids;
+        if ((can_overwrite || stage_ == stage::deletion) && http_bulk::is_abandoned(response))
+            http_bulk::report_abandoned_write(owner_.host_, http_sink::describe_failure(*this));
     }
 
     step decode() override {
         switch (stage_) {
-            case stage::lookup: owner_.report_lost_cells(bulk_.fill_gaps(response.body, owner_.moved_)); return send_bulk();
+            case stage::lookup: bulk_.read_lookups(response.body); return read_journal();
+            case stage::journal_read: return decode_journal_read();
+            case stage::journal_creation: return write_journal();
+            case stage::journal_write: return decode_journal_write();
             case stage::refresh: require_refreshed(response.body); return send_deletion();
             case stage::deletion: require_all_deleted(response.body); return step::confirm();
             default: return decode_items();
         }
     }
 
+    bool lacks_index() const noexcept { return response.body.find("index_not_found_exception") != std::string::npos; }
+
     step decode_error() override {
-        const bool lacks_index = response.status == 404 && response.body.find("index_not_found_exception") != std::string::npos;
-        if (stage_ == stage::refresh && lacks_index) return step::confirm();
+        if (stage_ == stage::refresh && response.status == 404 && lacks_index()) return step::confirm();
         const std::string reason = http_sink::describe_failure(*this);
         if (response.status == 429) return step::throttle(reason);
         const bool blames_content = stage_ == stage::bulk && blames_request_body(response.status, response.body);
@@ -103,6 +140,53 @@ private:
         return send("POST", owner_.index_path_ + "/_mget");
     }
 
+    step read_journal() {
+        body = journal::read_body(bulk_.lookups());
+        if (body.empty()) return send_filled_bulk();
+        stage_ = stage::journal_read;
+        return send("POST", sdk::join(journal::index_path, "/_mget"));
+    }
+
+    bool is_upkeep_due() const noexcept { return http_client::clock::now() >= owner_.next_journal_upkeep_; }
+
+    step decode_journal_read() {
+        unsaved_ = journal::restore(response.body, bulk_.lookups());
+        if (unsaved_.empty()) return send_filled_bulk();
+        if (!is_upkeep_due()) return write_journal();
+        stage_ = stage::journal_creation;
+        body = journal::index_definition;
+        return send("PUT", journal::index_path);
+    }
+
+    step write_journal() {
+        stage_ = stage::journal_write;
+        body = journal::write_body(unsaved_);
+        return send("POST", sdk::join(journal::index_path, "/_bulk"), "application/x-ndjson");
+    }
+
+    step decode_journal_write() {
+        if (lacks_index()) return skip_journal();
+        for (const item_result& item : read_items(response.body, std::vector(unsaved_.size(), action::create))) {
+            if (item.outcome == verdict::retryable) return step::throttle("cannot save a key change: " + item.reason);
+            if (item.outcome == verdict::rejected) owner_.report_refused_journal(item.reason);
+        }
+        if (!is_upkeep_due()) return send_filled_bulk();
+        owner_.next_journal_upkeep_ = http_client::clock::now() + std::chrono::hours(1);
+        stage_ = stage::journal_expiry;
+        body = journal::expiry_body();
+        return send("POST", sdk::join(journal::index_path, "/_delete_by_query?conflicts=proceed"));
+    }
+
+    step skip_journal() {
+        owner_.report_refused_journal(response.is_success() ? "it is missing or forbidden" : http_sink::describe_failure(*this));
+        return send_filled_bulk();
+    }
+
+    step send_filled_bulk() {
+        owner_.report_lost_cells(bulk_.fill_gaps(owner_.moved_));
+        return send_bulk();
+    }
+
     step send_bulk() {
         stage_ = stage::bulk;
         body.swap(bulk_.body());
@@ -133,7 +217,8 @@ private:
 
     sink& owner_;
     bulk_request bulk_;
-    std::string index_;  // of the truncate or the mapping
+    std::vector<const document_lookup*> unsaved_;  // owned by `bulk_`
+    std::string index_;                            // of the truncate or the mapping
     stage stage_ = stage::bulk;
 };
 
@@ -159,6 +244,12 @@ void sink::report_lost_cells(std::int64_t documents) {
     host_.warn(
         "an update omits unchanged values that the index lacks, so its document is stored without them; set REPLICA IDENTITY FULL on the "
         "source table. Further ones are counted as rows_with_lost_cells");
+}
+
+void sink::report_refused_journal(std::string_view reason) {
+    if (std::exchange(has_reported_journal_, true)) return;
+    host_.warn(sdk::join("cannot use the index ", journal::index_path.substr(1), " (", reason,
+                         "), so a restart during a key change can lose unchanged values; grant create_index, read and write on it"));
 }
 
 void sink::report_conflicts(std::int64_t items) {

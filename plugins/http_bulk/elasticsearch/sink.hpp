@@ -19,6 +19,7 @@ private:
     class index_batch;
 
     void report_lost_cells(std::int64_t documents);
+    void report_refused_journal(std::string_view reason);
     void report_conflicts(std::int64_t items);
 
     sdk::host_ref host_;
@@ -28,7 +29,8 @@ private:
     mapping_check mappings_;
     write_mapper mapper_;
     moved_documents moved_;
-    bool has_reported_lost_cells_ = false, has_reported_conflicts_ = false;
+    http_client::clock::time_point next_journal_upkeep_;
+    bool has_reported_lost_cells_ = false, has_reported_conflicts_ = false, has_reported_journal_ = false;
 };
 
 using publisher = http_sink::publisher<config, sink>;

@@ -2,6 +2,8 @@
 
 #include "document_id.hpp"
 
+#include "aws/signature.hpp"
+
 #include <mqb/sdk/uuid_text.hpp>
 
 #include <algorithm>
@@ -133,6 +135,8 @@ void write_mapper::map_document(sdk::message_view message) {
     if (config_.routing.is_set() && (write_.routing.empty() || !sdk::is_utf8(write_.routing)))
         throw sdk::rejected("routing: the value is empty or not UTF-8");
     write_.precedes_new_key = change_.is_key_change_delete;
+    write_.journal_id.clear();
+    if (write_.precedes_new_key) write_.journal_id = journal_id_of(message, write_.id);
     if (write_.kind == effect::remove) return;
 
     const bool is_keyed_by_id_member = config_.id_field.is_set() ? id_path_ == "_id" : change_.server == changes::origin::mongodb;
@@ -142,6 +146,19 @@ void write_mapper::map_document(sdk::message_view message) {
     if (write_.old_id == write_.id) write_.old_id.clear();
     check_document_id(write_.old_id);
     write_.deletes_old_id = !write_.old_id.empty() && !change_.is_old_key_deleted && config_.on_delete != "ignore";
+    if (!write_.old_id.empty() && !write_.unchanged.empty()) write_.journal_id = journal_id_of(message, write_.old_id);
+}
+
+// Only PostgreSQL omits unchanged values. The last character of cdc.position numbers the messages of one change.
+std::string write_mapper::journal_id_of(sdk::message_view message, std::string_view old_id) {
+    if (!config_.mirror || change_.server != changes::origin::postgres) return {};
+    std::string position(change_.position);
+    if (!position.empty()) position.pop_back();
+    for (const std::string_view path : {"source.lsn", "payload.source.lsn"})
+        if (position.empty() && config_.format == changes::format::debezium)
+            position = id_at_path(json_, sdk::view(message.raw().payload), path);
+    if (position.empty()) return {};
+    return aws::sha256_hex(sdk::join(write_.index, '\n', change_.source, '\n', position, '\n', old_id));
 }
 
 // A key that is not a change's may only select a partition. It identifies the document where tombstones delete by it.

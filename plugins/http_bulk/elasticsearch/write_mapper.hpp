@@ -20,6 +20,7 @@ struct document_write {
     std::string_view index, document;
     std::string id, routing, version;
     std::string old_id;                      // if the key has changed
+    std::string journal_id;                  // the same for all messages of a key change, and on redelivery
     std::span<const std::string> unchanged;  // fields that `document` lacks, and that keep their stored values
     effect kind = effect::none;
     bool deletes_old_id = false;
@@ -46,6 +47,7 @@ private:
     void assign_id(sdk::message_view message, const changes::row_values& values, const scanned_document& document);
     std::string id_of_message_key(std::string_view key);
     std::string old_id_of(const changes::row_values& values);
+    std::string journal_id_of(sdk::message_view message, std::string_view old_id);
     void assign_version(sdk::message_view message, const scanned_document& document);
     std::string_view without_id_member(std::string_view document);
     void render(std::string_view option, const sdk::name_field& field, sdk::message_view message, std::string& text) const;

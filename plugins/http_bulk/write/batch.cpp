@@ -1,6 +1,7 @@
 #include "write/batch.hpp"
 
 #include "aws/signature.hpp"
+#include "late_writes.hpp"
 
 #include <algorithm>
 
@@ -35,7 +36,7 @@ list_request list_request_of(const truncate_settings& truncation) {
 
 }  // namespace
 
-write_context::write_context(sdk::host_ref host, const config& options) : encoder(host, options, options) {
+write_context::write_context(sdk::host_ref owner, const config& options) : host(owner), encoder(owner, options, options) {
     requests[write_kind::upsert] = list_request_of(options.upsert.value());
     if (options.update) requests[write_kind::update] = list_request_of(options.update.value());
     if (options.remove) requests[write_kind::remove] = list_request_of(options.remove.value());
@@ -67,11 +68,14 @@ bool write_batch::add_message(std::uint32_t index) try {
 }
 
 http_sink::step write_batch::evaluate() {
-    if (job_path_.empty()) return list_batch::evaluate();
+    if (job_path_.empty()) {
+        if (is_abandoned(response)) report_abandoned_write(shared_.host, http_sink::describe_failure(*this));
+        return list_batch::evaluate();
+    }
     if (is_cancelled()) return http_sink::step::uncertain("the job had not ended");
     if (response.failure != http_client::fault::none || config_.is_retryable(response.status))
         return poll_again(http_sink::describe_failure(*this));
-    if (!response.is_success()) return http_sink::step::hold("cannot read the job's state: " + http_sink::describe_failure(*this));
+    if (!response.is_success()) return abandon_job("cannot read the job's state: " + http_sink::describe_failure(*this));
     return evaluate_job(list_->result->job.value());
 }
 
@@ -112,8 +116,13 @@ http_sink::step write_batch::poll_again(std::string_view last_report) {
     using std::chrono::milliseconds;
     const auto elapsed = std::chrono::duration_cast<milliseconds>(http_client::clock::now() - job_start_);
     if (elapsed >= milliseconds(list_->result->job.value().timeout_ms))
-        return http_sink::step::hold(sdk::join("the job has not ended within its time limit; ", last_report));
+        return abandon_job(sdk::join("the job has not ended within its time limit; ", last_report));
     return send("GET", job_path_).after(std::clamp(elapsed / 4, milliseconds(2), milliseconds(1000)));
+}
+
+http_sink::step write_batch::abandon_job(std::string reason) const {
+    report_abandoned_write(shared_.host, reason);
+    return http_sink::step::hold(std::move(reason));
 }
 
 http_sink::step write_batch::complete_list() {

@@ -8,8 +8,9 @@ namespace mqb::http_bulk {
 
 // What the batches of one output share. The configuration must outlive it.
 struct write_context {
-    write_context(sdk::host_ref host, const config& options);
+    write_context(sdk::host_ref owner, const config& options);
 
+    sdk::host_ref host;
     write_encoder encoder;
     std::map<write_kind, list_request> requests;
     json_index parser;
@@ -34,6 +35,7 @@ private:
     http_sink::step begin_job(const job_settings& job);
     http_sink::step evaluate_job(const job_settings& job);
     http_sink::step poll_again(std::string_view last_report);
+    http_sink::step abandon_job(std::string reason) const;
     http_sink::step complete_list();
 
     write_context& shared_;

@@ -8,6 +8,19 @@
 
 namespace mqb::http_bulk {
 
+namespace {
+
+// json_index gives no cause, so a slower parser looks for it among the first values.
+std::string why_not_an_object(std::string_view payload) try {
+    const sdk::json_value value = sdk::parse_json(payload, {.bytes = payload.size(), .values = 4096, .depth = 127});
+    return sdk::join("it is ", sdk::name_of(value.kind));
+} catch (const sdk::json_error& error) {
+    const bool has_given_up = std::string_view(error.what()).starts_with("too many values");
+    return has_given_up ? "check its type, syntax and encoding" : error.what();
+}
+
+}  // namespace
+
 write_encoder::write_encoder(sdk::host_ref host, const write_settings& requests, const change_settings& rules)
     : host_(host), requests_(requests), rules_(rules), id_field_(requests_.remove ? requests_.remove->id_field : "id"),
       reader_(rules_.format, [host](const std::string& text) { host.warn(text); }) {}
@@ -107,7 +120,8 @@ void write_encoder::encode_document(const upsert_settings& request, const mqb_me
 }
 
 std::string_view write_encoder::checked_document(std::string_view payload) {
-    if (!parser_.read(payload) || !parser_.top().json().starts_with('{')) throw sdk::rejected("the payload is not one JSON object");
+    if (!parser_.read(payload) || !parser_.top().json().starts_with('{'))
+        throw sdk::rejected("the payload is not one JSON object: ", why_not_an_object(payload));
     const json_cursor document = parser_.top();
     if (!requests_.stored_fields.empty()) report_ignored_fields(document);
     const std::string_view id = requests_.has_string_ids ? document.child(id_field_).json() : std::string_view();

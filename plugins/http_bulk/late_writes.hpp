@@ -1,0 +1,14 @@
+// Reports writes that the server may still apply after the output has gone on to later changes.
+#pragma once
+
+#include "http_client/transfer.hpp"
+
+#include <mqb/sdk/host.hpp>
+
+namespace mqb::http_bulk {
+
+// The client or a gateway has stopped waiting for the server.
+bool is_abandoned(const http_client::response& response) noexcept;
+void report_abandoned_write(sdk::host_ref host, std::string_view cause);
+
+}  // namespace mqb::http_bulk
