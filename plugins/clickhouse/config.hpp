@@ -28,6 +28,7 @@ struct config : http_sink::settings {
             option("table", &config::table)
                 .not_empty()
                 .address("name")
+                .templated_send_window("64")
                 .doc("The table, as `NAME` or `DATABASE.NAME`. Required unless `lookup_query` is set."),
             option("database", &config::database)
                 .not_empty()

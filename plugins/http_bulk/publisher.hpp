@@ -17,7 +17,7 @@ public:
     }
 
     static http_sink::policy policy(const config& options) {
-        if (!options.query) return {.keeps_order = true};
+        if (!options.query) return {.keeps_order = true, .combines_sends = may_split(options.upsert) && may_split(options.update)};
         const query_settings& query = options.query.value();
         return {.concurrency = query.concurrency.value_or(query.per_message ? 8 : 1), .responds = true, .is_idempotent = true};
     }
@@ -28,6 +28,11 @@ public:
     }
 
 private:
+    // Combined sends are repeated separately after a rejection. An API without a result for each document may have stored some by then.
+    static bool may_split(const std::optional<upsert_settings>& write) {
+        return !write || write->split_on_reject || write->result.items || write->result.lines;
+    }
+
     const config& config_;
     std::optional<query_context> queries_;
     std::optional<write_context> writes_;

@@ -65,7 +65,7 @@ class Endpoint(clickhouse_server.Case):
 
     def test_trap1_equal_batches_are_all_stored_even_with_one_message_id(self):
         self.create("id UInt8", DEDUPLICATING)
-        self.drain(input=self.envelopes(*({"payload": row} for row in ids([1, 2, 1]))), output=self.output(), batch_size=1)
+        self.drain(input=self.envelopes(*({"payload": row} for row in ids([1, 2, 1]))), output=self.output(), batch_size=1, send_window=1)
         self.assertEqual(self.stored(), [1, 1, 2])
 
     def test_trap1_deduplicate_redeliveries_drops_only_equal_ids_with_equal_rows(self):
@@ -83,9 +83,26 @@ class Endpoint(clickhouse_server.Case):
             return responses.pop(0) if responses and "insert_deduplication_token" in parameters else body
 
         self.append(ids([*range(5), 300, *range(5, 50)]))
-        self.drain(output=self.output(url=self.proxy(lose), columns={"id": "${payload:id}", "mark": "${gen:uuid}"}), batch_size=10)
+        output = self.output(url=self.proxy(lose), columns={"id": "${payload:id}", "mark": "${gen:uuid}"})
+        self.drain(output=output, batch_size=10, send_window=1)
         self.assertEqual((self.stored(), responses), (list(range(50)), []))
         self.assert_reasons(self.reasons(), '"300" is out of range')
+
+    def test_trap1_combined_batches_whose_response_is_lost_are_stored_once(self):
+        self.create("id UInt16", DEDUPLICATING)
+        lost = set()
+
+        def lose_once(parameters, request, body):
+            token = parameters.get("insert_deduplication_token")
+            if request.count(b'{"id":') <= 5 or token in lost or len(lost) == 3:
+                return body
+            lost.add(token)
+            return None
+
+        self.append(ids([*range(22), -1, *range(22, 400)]))
+        self.drain(output=self.output(url=self.proxy(lose_once), compression="none"), batch_size=5, send_window=12)
+        self.assertEqual((self.stored(), len(lost)), (list(range(400)), 3))
+        self.assert_reasons(self.reasons(), "-1 is out of range")
 
     def test_trap2_a_value_that_would_change_is_a_dead_letter(self):
         self.create("id UInt8, i Int32, d Decimal(9, 2), t DateTime, ms DateTime64(3), day Date, n UInt8, a Array(Tuple(x UInt8))")

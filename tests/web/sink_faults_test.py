@@ -14,6 +14,7 @@ import web
 from routes import route
 
 IDS = list(range(12))
+BACKLOG = list(range(300))
 
 
 def documents(ids=IDS):
@@ -133,8 +134,44 @@ class BulkFaults(Faults):
 
     def test_later_batches_do_not_overtake_a_retry(self):
         url = self.serve([self.accept, refusal(500), self.accept, refusal(413), refusal(429), self.accept, disconnect])
-        self.deliver(self.output(url), batch_size=2, concurrency=4)
-        self.assertEqual(self.stored, IDS)
+        self.send(documents(BACKLOG), self.output(url), batch_size=2, concurrency=4)
+        self.assertEqual(self.stored, BACKLOG)
+
+    def send_combined(self, faults):
+        """Only requests with several batches meet the faults."""
+
+        def script(request, ids):
+            return faults.pop(0)(request, ids) if faults and len(ids) > 4 else self.accept(request, ids)
+
+        self.send(documents(BACKLOG), self.output(self.serve(itertools.repeat(script))), batch_size=2, send_window=8)
+        self.assertEqual((self.stored, faults), (BACKLOG, []))
+
+    def test_combined_batches_keep_their_order_through_failures(self):
+        self.send_combined([self.accept, refusal(413), refusal(500), disconnect, refusal(429)])
+
+    def test_a_rejection_does_not_spread_to_combined_batches(self):
+        output = self.output(self.serve(itertools.repeat(self.refuse_document(410, 100))), reject_statuses=[410])
+        running = self.host("--drain", r=route(self.append(documents(BACKLOG)), output, batch_size=2))
+        running.end()
+        self.assertEqual((self.stored, len(self.dead_letters(running))), (BACKLOG[:100] + BACKLOG[102:], 2))
+
+    def test_a_shutdown_cancels_combined_batches(self):
+        held = []
+
+        def hold_once(request, ids):
+            if held or len(ids) <= 2:
+                return self.accept(request, ids)
+            held.extend(ids)
+            return request.hang()
+
+        output = self.output(self.serve(itertools.repeat(hold_once)))
+        running = self.host(r=route(self.append(documents(BACKLOG), "sent"), output, batch_size=2, shutdown_timeout_ms=200))
+        self.until(lambda: held)
+        running.process.terminate()
+        self.assertGreaterEqual(running.end(), 0)
+        self.assertNotIn("misuse", running.text)
+        self.send([], output)
+        self.assertEqual(list(dict.fromkeys(self.stored)), BACKLOG)
 
     def test_requests_are_limited_before_they_are_compressed(self):
         self.deliver(self.output(self.serve(), max_request_bytes=250, compression="gzip"))
@@ -164,6 +201,13 @@ class ItemFaults(BulkFaults):
         self.send(documents(), self.output(url), max_deliveries=1)
         self.assertEqual(self.stored, IDS[5:])
 
+    def test_a_throttled_item_is_sent_again_with_the_combined_batches_behind_it(self):
+        def throttle_fourth(request, ids):
+            self.stored += ids[:3]
+            request.reply(200, self.response(ids, throttled=ids[3]))
+
+        self.send_combined([throttle_fourth])
+
     def token_server(self, response_for):
         """Its first response is an error."""
 
@@ -175,7 +219,7 @@ class ItemFaults(BulkFaults):
         return stub
 
     def assert_token_is_renewed_once(self, auth):
-        self.deliver(self.output(self.serve([refusal(401)]), auth=auth), batch_size=6, max_deliveries=1)
+        self.deliver(self.output(self.serve([refusal(401)]), auth=auth), batch_size=6, send_window=1, max_deliveries=1)
         self.assertEqual([write.headers["authorization"] for write in self.writes], ["Bearer token2", "Bearer token3", "Bearer token3"])
 
     def test_oauth2_renews_a_refused_token(self):
@@ -191,7 +235,7 @@ class ItemFaults(BulkFaults):
     def test_login_renews_an_expired_token(self):
         tokens = self.token_server(lambda token: {"token": token, "seconds": "0.000001"})
         login = {"url": tokens.url, "body": "{}", "token": "/token", "expires_in": "/seconds"}
-        self.deliver(self.output(self.serve(), auth={"login": login}), batch_size=6)
+        self.deliver(self.output(self.serve(), auth={"login": login}), batch_size=6, send_window=1)
         self.assertEqual([write.headers["authorization"] for write in self.writes], ["Bearer token2", "Bearer token3"])
 
     def test_signatures_equal_those_of_botocore(self):

@@ -100,7 +100,9 @@ bool insert_batch::is_stored() const { return verdict_of(response) == verdict::s
 // Also runs after a cancellation and a broken connection, which decode() does not see.
 void insert_batch::on_result() {
     const bool was_sent = phase_ == phase::inserting && response.failure != http_client::fault::not_connected;
-    if (was_sent && !is_stored() && !is_refusal(verdict_of(response))) {
+    const bool is_rejected = std::ranges::count(sink_.settings.reject_statuses, response.status) != 0;
+    if (is_rejected && phase_ == phase::repeating) sink_.unconfirmed.remove(repeated_);
+    if (was_sent && !is_rejected && !is_stored() && !is_refusal(verdict_of(response))) {
         open_insert& attempt = sink_.unconfirmed.add();
         attempt.body = body;
         attempt.token = token_;

@@ -45,7 +45,8 @@ sink::sink(const sdk::context& context, http_sink::session_for<config>& session)
       parameters(settings.is_lookup() ? settings.select_parameters() : settings.insert_parameters()), lookup(settings.lookup_query.text) {}
 
 http_sink::policy sink::policy(const config& settings) {
-    if (!settings.is_lookup()) return {.keeps_order = true};
+    // Which sends are combined depends on timing, so a redelivery would get another token.
+    if (!settings.is_lookup()) return {.keeps_order = true, .combines_sends = !settings.deduplicate_redeliveries};
     return {.concurrency = 8, .responds = true};
 }
 

@@ -232,7 +232,7 @@ sink::sink(const sdk::context& context, http_sink::session_for<config>& session)
 
 http_sink::policy sink::policy(const config& settings) {
     if (settings.generate_ids) return {.concurrency = 4};
-    return {.keeps_order = true, .is_idempotent = true};
+    return {.keeps_order = true, .combines_sends = true, .is_idempotent = true};
 }
 
 std::unique_ptr<http_sink::batch> sink::make_batch() { return std::make_unique<index_batch>(*this); }

@@ -23,29 +23,84 @@ std::string compressed(codec::compressor& compressor, std::string_view text) {
 
 void batch::take(std::uint32_t count) {
     if (count == 0) throw std::logic_error("a batch must keep at least one message");
-    if (count >= size()) return;
-    forget_outcomes(count);
-    const std::uint32_t end = messages_.begin + count;
-    dispatcher_->requeue({messages_.send, end, messages_.end});
-    messages_.end = end;
+    requeue_from(count);
+}
+
+void batch::append(detail::slice messages) {
+    const std::uint32_t count = messages.end - messages.begin;
+    parts_.push_back({std::move(messages), size_});
+    size_ += count;
+}
+
+void batch::requeue_from(std::uint32_t first) {
+    forget_outcomes(first);
+    while (size_ > first) {
+        detail::part& last = parts_.back();
+        size_ = std::max(first, last.offset);
+        const std::uint32_t cut = last.begin + (size_ - last.offset);
+        dispatcher_->requeue({last.send, cut, last.end, last.ends_batch});
+        last.end = cut;
+        if (last.begin == last.end) parts_.pop_back();
+    }
+}
+
+batch::location batch::locate(std::uint32_t index) const noexcept {
+    const detail::part& owner = *std::prev(std::ranges::upper_bound(parts_, index, {}, &detail::part::offset));
+    return {*owner.send->call, owner.begin + (index - owner.offset)};
+}
+
+batch::location batch::mark(std::uint32_t index) const noexcept {
+    marked_ = std::max(marked_, index + 1);
+    return locate(index);
+}
+
+sdk::message_view batch::message(std::uint32_t index) const noexcept {
+    const location place = locate(index);
+    return place.call[place.index];
+}
+
+void batch::confirm(std::uint32_t index) const noexcept {
+    const location place = mark(index);
+    place.call.done(place.index);
+}
+
+void batch::reject(std::uint32_t index, std::string_view reason) const noexcept {
+    const location place = mark(index);
+    place.call.refused(place.index, reason);
+}
+
+void batch::retry(std::uint32_t index, std::string_view reason) const noexcept {
+    const location place = mark(index);
+    place.call.again(place.index, reason);
+}
+
+bool batch::has_outcome(std::uint32_t index) const noexcept {
+    const location place = locate(index);
+    return place.call.outcome(place.index).result != MQB_UNSENT;
 }
 
 void batch::forget_outcomes(std::uint32_t first) const noexcept {
-    for (; marked_ > first; --marked_) call_.unsent(messages_.begin + marked_ - 1);
+    for (; marked_ > first; --marked_) {
+        const location place = locate(marked_ - 1);
+        place.call.unsent(place.index);
+    }
 }
 
 void batch::reply(std::uint32_t index, std::string_view payload, const sdk::metadata_block* metadata) const {
+    const location place = locate(index);
     mqb_message answer;
-    mqb_message_copy(&call_.raw().messages, messages_.begin + index, &answer);
+    mqb_message_copy(&place.call.raw().messages, place.index, &answer);
     answer.payload = sdk::borrowed(payload);
     if (metadata != nullptr) answer.metadata = metadata->buffer();
-    call_.answer(messages_.begin + index, answer);
+    place.call.answer(place.index, answer);
     confirm(index);
 }
 
 bool batch::is_overfull() const noexcept { return body.size() > dispatcher_->client().settings().max_request_bytes; }
 
-bool batch::is_cancelled() const noexcept { return messages_.send->is_cancelled; }
+bool batch::is_cancelled() const noexcept {
+    return std::ranges::any_of(parts_, [](const detail::part& messages) { return messages.send->is_cancelled; });
+}
 
 step batch::send(std::string_view method, std::string_view path, std::string_view content_type) {
     const settings& config = dispatcher_->client().settings();

@@ -17,7 +17,7 @@ struct [[nodiscard]] step {
     static step send() { return {action::send}; }
     // The rest are delivered.
     static step confirm() { return {action::confirm}; }
-    // The rest are dead letters.
+    // The rest are dead letters. A batch of combined sends is split instead.
     static step reject(std::string text) { return {action::reject, std::move(text)}; }
     // The server is busy. The output backs off, and the rest are sent again without counting towards max_deliveries.
     static step throttle(std::string text) { return {action::throttle, std::move(text)}; }
@@ -52,6 +52,12 @@ struct pending_send;
 struct slice {
     std::shared_ptr<pending_send> send;
     std::uint32_t begin = 0, end = 0;
+    bool ends_batch = false;  // keeps the halves of a split batch apart
+};
+
+// A slice within a batch.
+struct part : slice {
+    std::uint32_t offset = 0;  // the batch's index of its first message
 };
 
 }  // namespace detail
@@ -60,16 +66,16 @@ struct slice {
 // Indexes count from the batch's first message. Threads: that of the session.
 class batch : public authenticated_call {
 public:
-    std::uint32_t size() const noexcept { return messages_.end - messages_.begin; }
-    sdk::message_view message(std::uint32_t index) const noexcept { return call_[messages_.begin + index]; }
+    std::uint32_t size() const noexcept { return size_; }
+    sdk::message_view message(std::uint32_t index) const noexcept;
     // Keeps the first `count` messages, at least one. The others lose their outcomes and form the next batch.
     void take(std::uint32_t count);
 
-    void confirm(std::uint32_t index) const noexcept { call_.done(mark(index)); }
-    void reject(std::uint32_t index, std::string_view reason) const noexcept { call_.refused(mark(index), reason); }
+    void confirm(std::uint32_t index) const noexcept;
+    void reject(std::uint32_t index, std::string_view reason) const noexcept;
     // Counts towards max_deliveries. For a fault of the server, set no outcome and return step::throttle or step::hold.
-    void retry(std::uint32_t index, std::string_view reason) const noexcept { call_.again(mark(index), reason); }
-    bool has_outcome(std::uint32_t index) const noexcept { return call_.outcome(messages_.begin + index).result != MQB_UNSENT; }
+    void retry(std::uint32_t index, std::string_view reason) const noexcept;
+    bool has_outcome(std::uint32_t index) const noexcept;
 
     bool wants_replies() const noexcept { return wants_replies_; }
     // Confirms a message with a reply, which by default has the message's metadata. A reply cannot be withdrawn, so check the whole
@@ -84,7 +90,8 @@ public:
     step send(std::string_view method, std::string_view path, std::string_view content_type = "application/json");
 
 protected:
-    // At first, the batch has all remaining messages of a send. An exception fails only the first one: permanently if it is sdk::rejected.
+    // At first, the batch has all remaining messages of a send, or of several with policy::combines_sends.
+    // An exception fails only the first one: permanently if it is sdk::rejected.
     virtual step encode() = 0;
     // For a complete response with status 2xx. An exception here or in decode_error means step::uncertain.
     virtual step decode() { return step::confirm(); }
@@ -102,25 +109,32 @@ protected:
     void on_result() override;
     virtual void on_cancel() {}
     bool is_cancelled() const noexcept;
-    const sdk::send_call& whole_send() const noexcept { return call_; }
+    // The send of the first message.
+    sdk::send_call whole_send() const noexcept { return locate(0).call; }
 
 private:
     friend class dispatcher;
 
-    // Notes that the message gets an outcome, and returns its index in the send.
-    std::uint32_t mark(std::uint32_t index) const noexcept {
-        marked_ = std::max(marked_, index + 1);
-        return messages_.begin + index;
-    }
+    struct location {
+        sdk::send_call call;
+        std::uint32_t index = 0;
+    };
+
+    void append(detail::slice messages);
+    // Returns the messages from this index on to the queue, without outcomes.
+    void requeue_from(std::uint32_t first);
+    location locate(std::uint32_t index) const noexcept;
+    // Also notes that the message gets an outcome.
+    location mark(std::uint32_t index) const noexcept;
     void forget_outcomes(std::uint32_t first = 0) const noexcept;
 
     dispatcher* dispatcher_ = nullptr;
-    sdk::send_call call_;
-    detail::slice messages_;
+    std::vector<detail::part> parts_;  // in the order of sending
     std::string compressed_body_;
     std::list<std::unique_ptr<batch>>::iterator place_;
     std::optional<http_client::clock::time_point> send_time_;  // of a delayed request
     std::uint64_t number_ = 0;                                 // for the circuit breaker
+    std::uint32_t size_ = 0;
     std::uint32_t request_count_ = 0;
     mutable std::uint32_t marked_ = 0;  // no message from this index on has an outcome
     bool wants_replies_ = false;

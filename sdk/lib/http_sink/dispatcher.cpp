@@ -7,15 +7,16 @@ namespace mqb::http_sink {
 namespace {
 
 // Messages behind the first one that must be sent again become unsent, so that their effects are repeated in order.
-void unsend_behind_gap(const detail::slice& messages) {
+// Returns whether there is a gap within or before these messages.
+bool unsend_behind_gap(const detail::slice& messages, bool has_gap) {
     detail::pending_send& pending = *messages.send;
-    bool has_gap = false;
     for (std::uint32_t index = messages.begin; index < messages.end; ++index) {
         const std::int32_t result = pending.call->outcome(index).result;
         if (has_gap && result != MQB_UNCERTAIN) pending.call->unsent(index);
         if (result != MQB_DONE && result != MQB_REFUSED) has_gap = true;
     }
     if (has_gap) pending.has_gap = true;
+    return has_gap;
 }
 
 }  // namespace
@@ -97,11 +98,14 @@ bool dispatcher::is_behind_gap(const detail::pending_send& pending) const noexce
     return pending.has_gap || pending.earlier_gaps != gaps_;
 }
 
+std::string dispatcher::blocked_reason() const {
+    return breaker_.is_tripped() ? backoff_reason_ : "an earlier message must be sent again first";
+}
+
 void dispatcher::return_blocked() {
     const detail::slice messages = std::move(waiting_.front());
     waiting_.pop_front();
-    if (!messages.send->has_gap)
-        messages.send->unsent_reason = breaker_.is_tripped() ? backoff_reason_ : "an earlier message must be sent again first";
+    if (!messages.send->has_gap) messages.send->unsent_reason = blocked_reason();
     conclude(messages, {});
 }
 
@@ -116,10 +120,8 @@ void dispatcher::start_batch() {
     batch& current = *running_.emplace_back(make_batch_());
     current.dispatcher_ = this;
     current.place_ = std::prev(running_.end());
-    current.messages_ = std::move(waiting_.front());
-    waiting_.pop_front();
-    current.call_ = *current.messages_.send->call;
-    current.wants_replies_ = policy_.responds && current.call_.raw().answer != nullptr;
+    fill(current);
+    current.wants_replies_ = policy_.responds && current.whole_send().raw().answer != nullptr;
     current.number_ = breaker_.number_request();
     current.body.swap(spare_body_);
     current.body.clear();
@@ -129,6 +131,21 @@ void dispatcher::start_batch() {
     current.request.expects_continue = config.expect_continue;
     current.request.keeps_headers = false;
     follow(current, encode(current));
+}
+
+void dispatcher::fill(batch& current) {
+    constexpr std::size_t max_combined_sends = 256;  // bounds the work for a sink that takes few messages at a time
+    const std::size_t max_parts = may_combine() ? max_combined_sends : 1;
+    while (current.parts_.size() < max_parts && !waiting_.empty() && !is_behind_gap(*waiting_.front().send)) {
+        current.append(std::move(waiting_.front()));
+        waiting_.pop_front();
+        if (current.parts_.back().ends_batch) break;
+    }
+}
+
+// A struggling server gets small requests.
+bool dispatcher::may_combine() const noexcept {
+    return policy_.combines_sends && policy_.keeps_order && !policy_.responds && !breaker_.is_tripped();
 }
 
 step dispatcher::encode(batch& current) {
@@ -166,24 +183,21 @@ void dispatcher::follow(batch& current, const step& next) {
         case step::action::uncertain:
             if (!current.is_cancelled()) note_failure(current, false);
             current.forget_outcomes();
-            conclude(current.messages_, uncertain_outcome(next.reason));
+            conclude(current, uncertain_outcome(next.reason));
             break;
         case step::action::confirm:
             note_success(current);
-            conclude(current.messages_, {MQB_DONE});
+            conclude(current, {MQB_DONE});
             break;
         case step::action::reject:
             note_success(current);
-            conclude(current.messages_, refused_outcome(next.reason));
+            reject(current, next.reason);
             break;
         case step::action::split:
             note_success(current);
             split(current, next.reason);
             break;
-        case step::action::restart:
-            current.forget_outcomes();
-            requeue(current.messages_);
-            break;
+        case step::action::restart: current.requeue_from(0); break;
         case step::action::throttle: throttle(current, next.reason); break;
         case step::action::hold: hold(current, next.reason); break;
         case step::action::stop: stop(current, next.reason); break;
@@ -205,20 +219,36 @@ void dispatcher::start_request(batch& current, std::chrono::milliseconds delay) 
     session_.start(current);
 }
 
-// Halving a rejected batch isolates the messages that are at fault.
-void dispatcher::split(const batch& failed, const std::string& reason) {
-    const detail::slice& messages = failed.messages_;
+// A rejection must not spread to the sends that happened to share its request.
+void dispatcher::reject(batch& failed, const std::string& reason) {
+    if (failed.parts_.size() > 1) return split(failed, reason);
+    conclude(failed, refused_outcome(reason));
+}
+
+// Halving a rejected batch isolates the messages that are at fault. Combined sends are separated first.
+void dispatcher::split(batch& failed, const std::string& reason) {
     failed.forget_outcomes();
-    if (failed.size() == 1) return conclude(messages, refused_outcome(reason));
-    const std::uint32_t middle = messages.begin + failed.size() / 2;
-    requeue({messages.send, middle, messages.end});
-    requeue({messages.send, messages.begin, middle});
+    if (failed.size() == 1) return conclude(failed, refused_outcome(reason));
+    const std::size_t part_count = failed.parts_.size();
+    const std::uint32_t middle = part_count > 1 ? failed.parts_[part_count / 2].offset : failed.size() / 2;
+    for (const std::uint32_t first : {middle, 0U}) {
+        failed.parts_.back().ends_batch = true;
+        failed.requeue_from(first);
+    }
 }
 
 void dispatcher::stop(const batch& failed, const std::string& reason) {
-    failed.messages_.send->stop_reason = reason;
-    withdraw(*failed.messages_.send, {});
-    conclude(failed.messages_, {});
+    first_undecided_send(failed).stop_reason = reason;
+    withdraw(*failed.parts_.back().send, {});
+    conclude(failed, {});
+}
+
+// The send that reports the failure of a batch. It is the last one if every message has an outcome.
+detail::pending_send& dispatcher::first_undecided_send(const batch& failed) noexcept {
+    for (const detail::part& messages : failed.parts_)
+        for (std::uint32_t index = messages.begin; index < messages.end; ++index)
+            if (messages.send->call->outcome(index).result == MQB_UNSENT) return *messages.send;
+    return *failed.parts_.back().send;
 }
 
 void dispatcher::requeue(const detail::slice& messages) {
@@ -230,12 +260,16 @@ void dispatcher::requeue(const detail::slice& messages) {
 
 void dispatcher::cancel_send(std::uint64_t operation) {
     const auto is_named = [operation](const detail::slice& messages) { return messages.send->id == operation; };
-    std::vector<batch*> affected;
-    for (const std::unique_ptr<batch>& current : running_)
-        if (is_named(current->messages_)) affected.push_back(current.get());
     const auto queued = std::ranges::find_if(waiting_, is_named);
-    if (affected.empty() && queued == waiting_.end()) return;
-    const std::shared_ptr<detail::pending_send> pending = affected.empty() ? queued->send : affected.front()->messages_.send;
+    std::shared_ptr<detail::pending_send> pending = queued == waiting_.end() ? nullptr : queued->send;
+    std::vector<batch*> affected;
+    for (const std::unique_ptr<batch>& current : running_) {
+        const auto named = std::ranges::find_if(current->parts_, is_named);
+        if (named == current->parts_.end()) continue;
+        pending = named->send;
+        affected.push_back(current.get());
+    }
+    if (!pending) return;
     pending->is_cancelled = true;
     withdraw(*pending, {});
     for (batch* current : affected) {
@@ -257,8 +291,17 @@ void dispatcher::withdraw(const detail::pending_send& pending, const outcome& ve
     for (const detail::slice& messages : withdrawn) conclude(messages, verdict);
 }
 
-// The verdict applies to the messages that have no outcome.
-void dispatcher::conclude(const detail::slice& messages, const outcome& verdict) {
+void dispatcher::conclude(const batch& finished, const outcome& verdict) {
+    bool has_gap = false;
+    for (const detail::part& messages : finished.parts_) {
+        const bool is_blocked = has_gap && verdict.result != MQB_UNCERTAIN && !messages.send->has_gap;
+        if (is_blocked) messages.send->unsent_reason = blocked_reason();
+        has_gap = conclude(messages, verdict, has_gap);
+    }
+}
+
+// The verdict applies to the messages that have no outcome. Returns whether later messages are behind a gap.
+bool dispatcher::conclude(const detail::slice& messages, const outcome& verdict, bool follows_gap) {
     detail::pending_send& pending = *messages.send;
     for (std::uint32_t index = messages.begin; index < messages.end; ++index) {
         mqb_outcome& entry = pending.call->outcome(index);
@@ -267,9 +310,10 @@ void dispatcher::conclude(const detail::slice& messages, const outcome& verdict)
         entry.number = static_cast<std::uint64_t>(verdict.delay.count());
         if (!verdict.reason.empty()) pending.call->explain(index, verdict.reason);
     }
-    if (policy_.keeps_order) unsend_behind_gap(messages);
+    const bool has_gap = policy_.keeps_order && unsend_behind_gap(messages, follows_gap);
     pending.undecided -= messages.end - messages.begin;
     if (pending.undecided == 0) complete(pending);
+    return has_gap;
 }
 
 void dispatcher::complete(detail::pending_send& pending) {

@@ -1,4 +1,4 @@
-// Divides sends into batches, runs their steps, and completes the sends. It is private to the library.
+// Divides or combines sends into batches, runs their steps, and completes the sends. It is private to the library.
 #pragma once
 
 #include "codec/compressor.hpp"
@@ -35,6 +35,7 @@ inline outcome uncertain_outcome(std::string reason) { return {MQB_UNCERTAIN, st
 //   - A waiting message has no outcome. A send completes when its last message is concluded.
 //   - With keeps_order, at most one batch runs, and `waiting_` is in the order of sending. Nothing is sent behind a gap: neither the rest
 //     of its send, nor a send that started before the completion of that send had returned.
+//   - Only with keeps_order can a batch span several sends. Only the last of them can also have waiting messages.
 //
 // Threads: send and cancel hand their work to the session's thread, which owns everything but `gaps_`.
 class dispatcher final : public detail::send_queue {
@@ -54,29 +55,35 @@ public:
 private:
     void start_batches();
     void start_batch();
+    void fill(batch& current);
+    bool may_combine() const noexcept;
     static step encode(batch& current);
     step evaluate(batch& current);
     void follow(batch& current, const step& next);
     void start_request(batch& current, std::chrono::milliseconds delay);
-    void split(const batch& failed, const std::string& reason);
+    void reject(batch& failed, const std::string& reason);
+    void split(batch& failed, const std::string& reason);
     void stop(const batch& failed, const std::string& reason);
     bool is_behind_gap(const detail::pending_send& pending) const noexcept;
     void return_blocked();
     void release_callers();
     void cancel_send(std::uint64_t operation);
     void withdraw(const detail::pending_send& pending, const outcome& verdict);
-    void conclude(const detail::slice& messages, const outcome& verdict);
+    static detail::pending_send& first_undecided_send(const batch& failed) noexcept;
+    std::string blocked_reason() const;
+    void conclude(const batch& finished, const outcome& verdict);
+    bool conclude(const detail::slice& messages, const outcome& verdict, bool follows_gap = false);
     void complete(detail::pending_send& pending);
 
     // In failures.cpp.
-    void decide_by_status(const batch& failed);
+    void decide_by_status(batch& failed);
     void decide_unsent(const batch& failed);
     void decide_incomplete(const batch& failed);
     void decide_refused_login(const batch& failed);
     void decide_refused_own_login(const batch& failed);
     void decide_denied(const batch& failed);
     void decide_unavailable(const batch& failed);
-    void decide_rejected(const batch& failed);
+    void decide_rejected(batch& failed);
     void throttle(const batch& failed, const std::string& reason);
     void hold(const batch& failed, const std::string& reason);
     void return_unsent(const batch& failed, std::string reason);

@@ -21,7 +21,7 @@ sdk::message_id first_id_of(const batch& messages) noexcept {
 
 }  // namespace
 
-void dispatcher::decide_by_status(const batch& failed) {
+void dispatcher::decide_by_status(batch& failed) {
     const settings& config = session_.settings();
     const int status = failed.response.status;
     if (std::ranges::count(config.reject_statuses, status) != 0) return decide_rejected(failed);
@@ -49,16 +49,15 @@ void dispatcher::hold(const batch& failed, const std::string& reason) {
 // The host is the same for every message, so the rest of the batch would fail in the same way.
 void dispatcher::decide_unsent(const batch& failed) {
     if (failed.lacks_token()) return decide_refused_login(failed);
-    withdraw(*failed.messages_.send, retry_outcome_of(failed));
-    conclude(failed.messages_, retry_outcome_of(failed));
+    withdraw(*failed.parts_.back().send, retry_outcome_of(failed));
+    conclude(failed, retry_outcome_of(failed));
 }
 
 void dispatcher::decide_incomplete(const batch& failed) {
     if (failed.response.failure == http_client::fault::not_connected) return decide_unsent(failed);
-    if (failed.response.failure == http_client::fault::too_large)
-        return conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+    if (failed.response.failure == http_client::fault::too_large) return conclude(failed, refused_outcome(describe_failure(failed)));
     if (failed.response.failure == http_client::fault::interrupted) note_failure(failed, false);
-    conclude(failed.messages_, uncertain_outcome(describe_failure(failed)));
+    conclude(failed, uncertain_outcome(describe_failure(failed)));
 }
 
 void dispatcher::decide_refused_login(const batch& failed) {
@@ -73,7 +72,7 @@ void dispatcher::decide_refused_login(const batch& failed) {
 // The credentials came from the message, so other messages may succeed. A caller that waits is told that its request was refused.
 void dispatcher::decide_refused_own_login(const batch& failed) {
     const bool blames_message = has_callers_ || breaker_.is_singled_out(first_id_of(failed));
-    if (blames_message) return conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+    if (blames_message) return conclude(failed, refused_outcome(describe_failure(failed)));
     const std::string reason = describe_with_remedy(failed);
     note_failure(failed, false);
     report_disconnected(failed.response.status, reason);
@@ -82,24 +81,23 @@ void dispatcher::decide_refused_own_login(const batch& failed) {
 
 // An unsent message does not count towards max_deliveries. A component that waits for the response needs the failure instead.
 void dispatcher::return_unsent(const batch& failed, std::string reason) {
-    if (has_callers_ || failed.wants_replies())
-        return conclude(failed.messages_, retry_outcome(std::move(reason), failed.response.retry_after));
-    failed.messages_.send->unsent_reason = std::move(reason);
-    conclude(failed.messages_, {});
+    if (has_callers_ || failed.wants_replies()) return conclude(failed, retry_outcome(std::move(reason), failed.response.retry_after));
+    first_undecided_send(failed).unsent_reason = std::move(reason);
+    conclude(failed, {});
 }
 
 // The server may forbid, or have moved, either everything or only what this message asks for.
 void dispatcher::decide_denied(const batch& failed) {
     const bool blames_message = is_proxied(failed) || failed.selects_credentials() || breaker_.is_singled_out(first_id_of(failed));
-    if (blames_message) return conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+    if (blames_message) return conclude(failed, refused_outcome(describe_failure(failed)));
     const bool has_own_target = failed.selects_target();
     // A retry waits behind the backlog, whose responses show by then whether the server refuses every target.
     if (has_own_target && !breaker_.is_tripped() && breaker_.has_failed_before(first_id_of(failed)))
-        return conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+        return conclude(failed, refused_outcome(describe_failure(failed)));
     note_failure(failed, !has_own_target && !has_callers_);
     const std::string reason = describe_with_remedy(failed);
     report_disconnected(failed.response.status, reason);
-    conclude(failed.messages_, retry_outcome(reason, failed.response.retry_after));
+    conclude(failed, retry_outcome(reason, failed.response.retry_after));
 }
 
 void dispatcher::decide_unavailable(const batch& failed) {
@@ -112,15 +110,15 @@ void dispatcher::decide_unavailable(const batch& failed) {
     else if (suggests_overload)
         note_failure(failed, false);
     if (status == 429) return return_unsent(failed, describe_failure(failed));
-    conclude(failed.messages_, retry_outcome_of(failed));
+    conclude(failed, retry_outcome_of(failed));
 }
 
-void dispatcher::decide_rejected(const batch& failed) {
+void dispatcher::decide_rejected(batch& failed) {
     note_success(failed);
     const int status = failed.response.status;
     const bool blames_content = status == 400 || status == 413 || status == 422;
     if (blames_content) return split(failed, describe_failure(failed));
-    conclude(failed.messages_, refused_outcome(describe_failure(failed)));
+    reject(failed, describe_failure(failed));
 }
 
 void dispatcher::note_success(const batch& finished) {

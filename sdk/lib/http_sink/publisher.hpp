@@ -12,6 +12,8 @@ struct policy {
     std::uint32_t concurrency = 1;  // batches in flight
     // One batch at a time. All messages behind one that must be retried are sent again, even if the same response has confirmed them.
     bool keeps_order = false;
+    // With keeps_order and without responds: the sends that have waited for a request form one batch, which may exceed batch_size.
+    bool combines_sends = false;
     bool responds = false;
     bool is_idempotent = false;
 

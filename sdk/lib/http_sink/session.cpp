@@ -74,6 +74,8 @@ session::session(const sdk::context& context, std::unique_ptr<configuration> con
 }
 
 void session::warn_of_risks() const {
+    if (authenticator_ && fixed_headers_.view().get("authorization"))
+        host_.warning("headers: Authorization has no effect, because auth or oauth2 replaces it; remove one of them");
     const auto url = boost::urls::parse_uri(url_);
     if (!url) return settings().warn_of_risks(host_, "the server", false);
     const bool has_credentials = authenticator_ || url->has_password() || fixed_headers_.view().get("authorization") ||
