@@ -232,6 +232,30 @@ class Presets(bulk.Case):
         done = self.bridge("copy", "file:in.jsonl?format=raw", f"meilisearch://127.0.0.1:{stub.server_port}/i?primary_key=k", "--drain")
         self.assertEqual(calls(stub), [("POST", "/indexes/i/documents?primaryKey=k", '{"k":1}\n'), ("GET", "/tasks/7", "")], done.stderr)
 
+    def test_a_uri_takes_options_from_a_document(self):
+        stub = self.stub(lambda handler: handler.reply())
+        self.write("in.jsonl", '{"k":1}\n')
+        self.write("bulk.yaml", "url: http://127.0.0.1:1\nupsert: {path: /file, method: PUT}\n")
+        base = f"http-bulk://?url=http://127.0.0.1:{stub.server_port}&"
+        for parameters, request in (
+            ("config_file=bulk.yaml", ("PUT", "/file")),
+            ("config_file=bulk.yaml&upsert.path=/own", ("PUT", "/own")),
+            ('config={"upsert":{"path":"/json"}}', ("POST", "/json")),
+            ("config=upsert:%0A%20path:%20/yaml", ("POST", "/yaml")),
+        ):
+            done = self.bridge("copy", "file:in.jsonl?format=raw", base + parameters, "--drain")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(calls(stub)[-1][:2], request)
+        for parameters, text in (
+            ("config_file=absent.yaml", "absent.yaml.*cannot be read"),
+            ("config=", "expected a map"),
+            ("config={typo: 1}", "config:1:2.*typo"),
+            ("config={}&config_file=bulk.yaml", "only one"),
+        ):
+            done = self.bridge("copy", "file:in.jsonl?format=raw", base + parameters, "--drain")
+            self.assertEqual(done.returncode, 2, done.stderr)
+            self.assertRegex(done.stderr, text)
+
 
 if __name__ == "__main__":
     bridge.main()

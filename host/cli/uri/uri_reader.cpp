@@ -46,6 +46,25 @@ bool has_destination(const uri_parameters& parameters, const schema& in) {
     });
 }
 
+// Whether the parameter holds a map of options. It does not if the endpoint or its connection URL can take it.
+bool is_options_document(const std::string& name, const uri_endpoint& uri, const schema& options) {
+    if ((name != "config" && name != "config_file") || options.find(name)) return false;
+    return field_of(options, "driver") ? uri.authority.empty() && uri.path.empty() : !options.takes_others;
+}
+
+void add_missing_entries(const node& defaults, node& map) {
+    for (const config::entry& fallback : defaults.entries) {
+        const auto given = std::ranges::find(map.entries, fallback.key, &config::entry::key);
+        if (given == map.entries.end()) {
+            map.entries.push_back(fallback);
+        } else if (given->value->what == shape::map) {
+            auto merged = std::make_shared<node>(*given->value);
+            add_missing_entries(*fallback.value, *merged);
+            given->value = std::move(merged);
+        }
+    }
+}
+
 bool is_socket(const std::string& scheme) { return scheme == "ipc" || scheme == "unix"; }
 
 // "dir-spool:" is the endpoint dir_spool. What follows a "+" is for its driver.
@@ -121,12 +140,21 @@ node_ptr uri_reader::configuration(const uri_endpoint& from, const std::string& 
     auto out = std::make_shared<node>();
     out->what = shape::map;
     out->at = at_;
-    uri_parameters own, passed_on;
+    uri_parameters own, passed_on, documents;
     const bool has_driver = field_of(against, "driver") != nullptr;
-    for (const auto& p : from.parameters)
-        (has_driver && !against.find(p.first) && !block_of(against, p.first) ? passed_on : own).push_back(p);
+    for (const auto& p : from.parameters) {
+        if (is_options_document(p.first, from, against))
+            documents.push_back(p);
+        else
+            (has_driver && !against.find(p.first) && !block_of(against, p.first) ? passed_on : own).push_back(p);
+    }
+    if (documents.size() > 1) {
+        complain("set only one config or config_file");
+        return nullptr;
+    }
     if (!put_roles(from, against, type, std::move(passed_on), *out)) return nullptr;
     if (!add_parameters(own, against, type, depth, *out)) return nullptr;
+    if (!documents.empty() && !add_document(documents.front(), *out)) return nullptr;
     for (const config::property& field : against.properties) {
         const auto is_there = [&](const config::entry& e) { return e.key == field.name; };
         const bool is_ours = field.what.uri_standard && (field.what.sides & side_) != 0;
@@ -199,6 +227,21 @@ bool uri_reader::add_parameters(const uri_parameters& from, const schema& agains
         node_ptr made = value(raw, is_list ? *what.items : what, name, depth);
         if (!made || !put(into, field ? field->name : name, std::move(made), is_list)) return false;
     }
+    return true;
+}
+
+bool uri_reader::add_document(const uri_parameters::value_type& parameter, node& into) {
+    const std::string& name = parameter.first;
+    const node_ptr given = value(parameter.second, {}, name, 0);
+    if (!given) return false;
+    const node_ptr document =
+        name == "config" ? config::read_document(name, given->text, to_) : config::read_document_file(given->text, to_);
+    if (!document) return false;
+    if (document->what != shape::map) {
+        complain("parameter \"" + name + "\": expected a map of the endpoint's options, in YAML or JSON");
+        return false;
+    }
+    add_missing_entries(*document, into);
     return true;
 }
 

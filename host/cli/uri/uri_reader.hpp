@@ -35,6 +35,8 @@ private:
     [[nodiscard]] config::node_ptr map_of(std::vector<config::entry> entries) const;
     bool add_parameters(const uri_parameters& from, const config::schema& against, const std::string& type, std::size_t depth,
                         config::node& into);
+    // Adds the options in `config` or `config_file` that `into` does not have.
+    bool add_document(const uri_parameters::value_type& parameter, config::node& into);
     bool add_dotted(const config::property& block, const uri_parameters::value_type& parameter, const std::string& type, std::size_t depth,
                     config::node& into);
     bool put_roles(const uri_endpoint& from, const config::schema& against, const std::string& type, uri_parameters passed_on,
