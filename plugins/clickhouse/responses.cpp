@@ -8,6 +8,7 @@ namespace mqb::clickhouse {
 namespace {
 
 constexpr int readonly_code = 164;
+constexpr int syntax_error_code = 62;
 
 int exception_code(const http_client::response& response) {
     return sdk::broker::number_in<int>(header_of(response, "x-clickhouse-exception-code")).value_or(0);
@@ -93,6 +94,8 @@ verdict verdict_of(const http_client::response& response) {
     if (response.status == 413 || response.status == 414) return verdict::bad_data;
     return response.status == 429 ? verdict::busy : verdict::unavailable;
 }
+
+bool is_syntax_error(const http_client::response& response) { return exception_code(response) == syntax_error_code; }
 
 std::string error_text(const http_client::response& response) {
     constexpr std::size_t max_shown = 1024;

@@ -16,6 +16,7 @@ enum class verdict {
 };
 
 verdict verdict_of(const http_client::response& response);
+bool is_syntax_error(const http_client::response& response);
 std::string error_text(const http_client::response& response);
 // Empty if it is absent.
 std::string_view header_of(const http_client::response& response, std::string_view name);

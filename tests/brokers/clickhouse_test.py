@@ -111,6 +111,14 @@ class Endpoint(clickhouse_server.Case):
         self.assert_reasons(reasons, *(f'column "{name}"' for name in [*misfits, "a[1].x"]))
         self.assertEqual(self.stored(), [])
 
+    def test_trap2_an_integer_that_a_json_array_would_round_is_a_dead_letter(self):
+        self.create("id UInt8, v JSON")
+        misfits = [[2**53 + 1, 0.5], [-1, 2**64 - 1], [[2**53 + 1], [0.5]]]
+        arrays = [[2**53 + 1, -1], [1, 2**64 - 1], [1, 0.5], [{"n": 2**53 + 1}, {"n": 0.5}]]
+        reasons = self.insert([{"id": number, "v": {"a": array}} for number, array in enumerate(misfits + arrays)])
+        self.assert_reasons(reasons, *['column "v"'] * len(misfits))
+        self.assertEqual(self.sql("SELECT v FROM $T ORDER BY id"), [[{"a": array}] for array in arrays])
+
     def test_trap3_unknown_fields_and_second_rows_are_dead_letters(self):
         self.create("id UInt8, m UInt8 MATERIALIZED 1")
         reasons = self.insert([{"di": 1}, '{"id":1}{"id":2}', '{"id":1},{"id":2}', '{"id":1,"id":2}', [1], {"m": 1}, {"id": 7}])
@@ -264,6 +272,15 @@ class Endpoint(clickhouse_server.Case):
         self.assertNotIn("rows of the table", self.read().text)
         self.assertEqual(self.lines(), ids([1, 5, 6, 2, 3, 5, 6]))
 
+    def test_a_table_that_is_reloaded_below_the_cursor_is_reported_once(self):
+        self.create("id UInt8")
+        self.sql("INSERT INTO $T SELECT number FROM numbers(10)")
+        self.read()
+        self.sql("TRUNCATE TABLE $T")
+        self.sql("INSERT INTO $T VALUES (1), (2)")
+        self.assertIn("ends below the cursor value 9", self.read().text)
+        self.assertNotIn("below", self.read().text)
+
     def test_min_age_leaves_recent_rows(self):
         self.create("id DateTime, n UInt8")
         self.sql("INSERT INTO $T VALUES (now() - 7200, 1), (now(), 2)")
@@ -292,6 +309,25 @@ class Endpoint(clickhouse_server.Case):
         self.drain(output={"file": {"path": "out.jsonl", "format": "raw"}, "middlewares": [{"lookup": {"from": source, "into": "row"}}]})
         self.assertEqual([line["row"] for line in self.lines()], [{"id": 2}, {"id": 2**64 - 1}, None, None])
         self.assert_reasons(self.reasons(), "TYPE_MISMATCH")
+
+    def lookup_output(self, condition):
+        source = self.output(lookup_query=f"SELECT id FROM {self.table} WHERE {condition}")
+        return {"file": {"path": "out.jsonl", "format": "raw"}, "middlewares": [{"lookup": {"from": source, "into": "row"}}]}
+
+    def test_a_lookup_binds_long_decimals_and_arrays(self):
+        self.create("id UInt8, d Decimal(30, 2)")
+        self.sql("INSERT INTO $T VALUES (1, '12345678901234567.89'), (2, '12345678901234567.88'), (3, '1.5')")
+        self.append(['{"d":12345678901234567.88}', {"d": 1.5}, {"ids": [9, None, 2]}, {"ids": [9, "3"]}, {"ids": []}])
+        self.drain(output=self.lookup_output("d = ${payload:d} OR id IN (${payload:ids})"))
+        self.assertEqual(self.reasons(), [])
+        self.assertEqual([line["row"] for line in self.lines()], [*ids([2, 3, 2, 3]), None])
+
+    def test_a_lookup_with_a_syntax_error_fails_the_route(self):
+        self.append([{}])
+        host = self.launch("--drain", output=self.lookup_output("1 FORMAT CSV"))
+        self.assertNotEqual(host.end(), 0)
+        self.assertIn("Syntax error", host.text)
+        self.assertEqual(self.reasons(), [])
 
 
 if __name__ == "__main__":

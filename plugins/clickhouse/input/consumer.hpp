@@ -6,6 +6,7 @@
 #include "table_reader.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/promises.hpp>
 
 namespace mqb::clickhouse {
 

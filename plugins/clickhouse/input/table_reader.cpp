@@ -53,7 +53,10 @@ table_reader::group_state table_reader::inspect_group() const {
     if (mark().rows == 0) return {};
     const auto [rows, lower_hash_sum, copies] = query_numbers(queries_.group(mark()));
     const std::uint64_t hash_sum = lower_hash_sum + mark().hash * std::min(copies, mark().copies);
-    return {.has_changed = hash_sum != mark().hash_sum, .has_last_row = copies > 0, .is_rewritten = copies == 0 && rows >= mark().rows};
+    return {.has_changed = hash_sum != mark().hash_sum,
+            .has_last_row = copies > 0,
+            .is_rewritten = copies == 0 && rows >= mark().rows,
+            .is_gone = rows == 0};
 }
 
 // False if the position has moved back.
@@ -83,6 +86,9 @@ bool table_reader::verify_position() {
             sdk::join(missed, " rows of the table ", table_, " are not read, because their cursor value is null or they appeared below ",
                       value, "; for a timestamp, set min_age_ms"),
             missed);
+    } else if (group.is_gone && page_.empty() && rows_below > 0 && rows_below != next.rows_below) {
+        sdk::broker::report_gap(host_, sdk::join("the table ", table_, " now ends below the cursor value ", value,
+                                                 "; if it was reloaded or restored, reset the checkpoint to read its rows"));
     }
     if (group.has_changed) next.rewind_group();
     next.table = table;

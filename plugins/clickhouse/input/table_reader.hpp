@@ -30,7 +30,7 @@ public:
 
 private:
     struct group_state {
-        bool has_changed = false, has_last_row = false, is_rewritten = false;
+        bool has_changed = false, has_last_row = false, is_rewritten = false, is_gone = false;
     };
 
     std::array<std::uint64_t, 3> query_numbers(const statement& query) const;

@@ -1,5 +1,6 @@
 #include "lookup_query.hpp"
 
+#include "types/numbers.hpp"
 #include "types/value_writer.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
@@ -40,13 +41,45 @@ sdk::json_value field_at(const sdk::json_value& document, std::string_view path)
     return *value;
 }
 
-std::string_view parameter_type(const sdk::json_value& value) {
+bool ends_with_equality(std::string_view sql) {
+    sql = sql.substr(0, sql.find_last_not_of(" \t\r\n(") + 1);
+    if (sql.ends_with(" IN") || sql.ends_with(" in")) return true;
+    return sql.ends_with('=') && !sql.ends_with("<=") && !sql.ends_with(">=");
+}
+
+// The server converts a string to the type that it is compared with, which keeps all digits of a long number.
+std::string_view parameter_type(const sdk::json_value& value, bool is_key) {
     if (value.is(sdk::json_kind::boolean)) return "Bool";
     if (value.as_integer<std::int64_t>()) return "Int64";
     if (value.as_integer<std::uint64_t>()) return "UInt64";
-    // The server converts a string to the type that it is compared with, which keeps all digits of a longer integer.
     const bool is_fraction = value.is(sdk::json_kind::number) && value.text.find_first_of(".eE") != std::string::npos;
-    return is_fraction ? "Float64" : "String";
+    if (!is_fraction) return "String";
+    using limits = std::numeric_limits<double>;
+    const exact_number number(value.text);
+    const std::int64_t digits = std::ssize(number.digits);
+    const bool is_long = is_key ? std::max(digits, number.whole_digits()) > limits::digits10 : digits > limits::max_digits10;
+    return is_long ? "String" : "Float64";
+}
+
+std::string parameter_text(const sdk::json_value& value) {
+    if (value.is(sdk::json_kind::text)) return value.text;
+    std::string text;
+    append_compact(text, value);
+    return text;
+}
+
+// Returns the common type of the elements. If they have none, they become strings.
+std::string_view unify_elements(sdk::json_value& array, bool is_key) {
+    std::string_view common;
+    for (const sdk::json_value& item : array.items) {
+        if (item.is(sdk::json_kind::null)) continue;
+        const std::string_view type = parameter_type(item, is_key);
+        common = common.empty() || common == type ? type : "String";
+    }
+    if (!common.empty() && common != "String") return common;
+    for (sdk::json_value& item : array.items)
+        if (!item.is(sdk::json_kind::null)) item = string_value(parameter_text(item));
+    return "String";
 }
 
 }  // namespace
@@ -101,19 +134,19 @@ statement lookup_query::bind(sdk::host_ref host, sdk::message_view message) {
     statement query{"SELECT * FROM (" + fragments_.front()};
     std::size_t value_bytes = 0;
     for (std::size_t index = 0; index < tokens_.size(); ++index) {
-        const sdk::json_value value = evaluate(tokens_[index], host, message);
+        sdk::json_value value = evaluate(tokens_[index], host, message);
         if (value.is(sdk::json_kind::null)) {
             query.sql += " NULL ";
         } else {
-            std::string text;
-            if (value.is(sdk::json_kind::text))
-                text = value.text;
+            const bool is_key = ends_with_equality(query.sql);
+            if (value.is(sdk::json_kind::array))
+                query.sql += sdk::join(" JSONExtract({p", index, ":String}, 'Array(Nullable(", unify_elements(value, is_key), "))')");
             else
-                append_compact(text, value);
+                query.sql += sdk::join("{p", index, ':', parameter_type(value, is_key), '}');
+            const std::string text = parameter_text(value);
             value_bytes += text.size();
             if (value_bytes > max_value_bytes) throw sdk::rejected("lookup_query: the values of its tokens are longer than 64 KiB");
             query.bind(sdk::join('p', index), text);
-            query.sql += sdk::join("{p", index, ':', parameter_type(value), '}');
         }
         query.sql += fragments_[index + 1];
     }

@@ -109,7 +109,7 @@ void row_encoder::append_mapped_field(std::string& body, const column& target, s
     const auto refusal = [&target](const auto&... reason) { return sdk::rejected("column \"", target.name, "\": ", reason...); };
     const sdk::template_field tokens{target.source->number};
     if (!tokens) {
-        rendered_.text = *target.source;
+        rendered_.text = std::string_view(*target.source);
     } else if (!host_.render(tokens, message.raw(), rendered_.text)) {
         const std::string reason = host_.why_not_rendered(tokens, message.raw());
         const bool is_missing = reason.ends_with("} has no value") || message.is_null();

@@ -24,6 +24,7 @@ private:
 
     step decode() override {
         const verdict result = verdict_of(response);
+        if (is_syntax_error(response)) return step::stop("lookup_query: " + error_text(response));
         if (result == verdict::bad_data) return step::reject(error_text(response));
         if (result != verdict::success) return wait_for_server();
         std::string_view rows = response.body;

@@ -60,6 +60,13 @@ struct value_place {
     }
 };
 
+// The server gives the numbers of an untyped array, including its inner arrays, one type.
+template <class Integer>
+bool has_only_numbers_of(const json_value& value) {
+    if (value.is(json_kind::number)) return value.as_integer<Integer>().has_value();
+    return std::ranges::all_of(value.items, [](const json_value& item) { return has_only_numbers_of<Integer>(item); });
+}
+
 class value_writer {
 public:
     value_writer(std::string& json, excess_digits policy) : json_(json), policy_(policy) {}
@@ -212,9 +219,14 @@ private:
     }
 
     void check_untyped_numbers(const json_value& value) const {
-        for (const json_value& item : value.items) check_untyped_numbers(item);
+        const bool has_integer_type = has_only_numbers_of<std::int64_t>(value) || has_only_numbers_of<std::uint64_t>(value);
+        check_elements(value, has_integer_type);
+    }
+
+    void check_elements(const json_value& value, bool has_integer_type) const {
+        for (const json_value& item : value.items) check_elements(item, has_integer_type);
         for (const sdk::json_member& member : value.members) check_untyped_numbers(member.value);
-        if (!value.is(json_kind::number) || value.as_integer<std::int64_t>() || value.as_integer<std::uint64_t>()) return;
+        if (!value.is(json_kind::number) || has_integer_type) return;
         std::string unused;
         append_floating(unused, 64, value.text, policy_);
     }
