@@ -5,6 +5,7 @@ mqb_add_python_test(e2e.http_bulk web/http_bulk_test.py PLUGINS http_bulk COST 1
 mqb_add_python_test(e2e.http_bulk_servers web/http_bulk_servers_test.py PLUGINS http_bulk SHARED opensearch)
 mqb_add_python_test(conformance.http_bulk web/http_bulk_kit_test.py PLUGINS http_bulk SHARED opensearch)
 mqb_add_python_test(e2e.http_bulk_read web/http_bulk_read_test.py PLUGINS http_bulk http sqlite)
+mqb_add_python_test(e2e.meilisearch_input web/meilisearch_input_test.py PLUGINS http_bulk CONFIGURATIONS long)
 mqb_add_python_test(e2e.http_search_after web/http_search_after_test.py PLUGINS http_bulk http SHARED opensearch)
 mqb_add_python_test(e2e.http_bulk_sink_faults web/sink_faults_test.py HttpBulk PLUGINS http_bulk COST 10)
 mqb_add_python_test(e2e.elasticsearch_sink_faults web/sink_faults_test.py Elasticsearch PLUGINS http_bulk CONFIGURATIONS long)

@@ -36,6 +36,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     read_as_page(plan, text);
 
     plan.items = "/items";
+    read_as_page(plan, text);
+    plan.cursor = {};
+    plan.url = "http://example.com/a?offset={cursor}";
+    read_as_page(plan, text);
+
     plan.since.emplace().item = "/id";
     for (const auto source : {&pages::cursor_settings::next_url, &pages::cursor_settings::response, &pages::cursor_settings::item}) {
         plan.cursor = {};

@@ -18,7 +18,7 @@ class Read(listings.Case):
         stub = self.stub(lambda handler: handler.reply(*page(rows(3)[int(listings.query(handler.seen)["o"]) :][:2])))
         for options, expected in (({}, rows(3)), ({}, rows(3)), ({"cursor_id": "c"}, rows(3)), ({"cursor_id": "c"}, [])):
             self.assertEqual(self.read(source(stub, "/d?o={cursor}&n={limit}", **options), batch_size=2), expected)
-        self.assertEqual(self.targets(stub)[:3], ["/d?o=0&n=2", "/d?o=2&n=2", "/d?o=3&n=2"])
+        self.assertEqual(self.targets(stub)[:3], ["/d?o=0&n=2", "/d?o=1&n=2", "/d?o=2&n=2"])
 
     def test_a_finished_scan_stays_finished_and_headers_stay_in_their_origin(self):
         other = self.script(page([2]))
@@ -31,7 +31,8 @@ class Read(listings.Case):
 
     def test_an_item_without_a_payload_is_a_dead_letter(self):
         stub = self.script(page([{"p": "MQ=="}, {"p": "?"}, {}, {"p": "Mg=="}]), page([]))
-        running = self.host(r=route(source(stub, "/{cursor}", payload="/p", payload_encoding="base64"), file("out")))
+        encoded = source(stub, "/{cursor}", payload="/p", payload_encoding="base64", cursor={"stable": True})
+        running = self.host(r=route(encoded, file("out")))
         self.until(lambda: self.messages() == [1, 2])
         self.stop(running)
         self.assertRegex(running.text, "2 messages were dead-lettered.*read.payload")

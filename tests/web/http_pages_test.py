@@ -30,7 +30,7 @@ class Styles(listings.Case):
     def respond(self, handler):
         parameters = query(handler.seen)
         offset = int(parameters.get("after", 2 * int(parameters.get("page", 1)) - 2))
-        if offset == self.refused_offset:
+        if self.refused_offset in (offset, offset + 1):
             return handler.reply(403)
         token = offset + 2 if offset + 2 < len(self.rows) else None
         target = token and f"?after={token}"
@@ -164,6 +164,9 @@ class Failures(listings.Case):
     def test_an_unusable_page_is_never_taken_for_the_last(self):
         for text, cursor, body in (
             ("no array at", {}, b'{"errors": []}'),
+            ("set empty_when_missing", {}, b'{"i": null, "errors": ["failed"]}'),
+            ("not valid Unicode", {"response": "/n"}, b'{"i": [1], "n": "\xe9"}'),
+            ("not valid Unicode", {"item": "/id"}, b'{"i": [{"id": "\xe9"}]}'),
             ("not complete JSON", {}, b'{"i": [1], "n": "a'),
             ("the same page for two values", {"page": True}, b'{"i": [1]}'),
             ("set cursor.end_when_missing", {"response": "/n"}, b'{"i": [1]}'),
@@ -173,6 +176,16 @@ class Failures(listings.Case):
         ):
             source = poll(self.script((200, body)).url + "/?c={cursor}", {"items": "/i", "cursor": cursor})
             self.assertIn(text, self.drain(source, None, 1).text)
+
+    def test_invalid_text_affects_only_its_item(self):
+        texts = ["\ud83d", "\ude00\U0001f600", "\\ud83d"]
+        items = [{"id": number, "t": text} for number, text in enumerate(texts)]
+        body = json.dumps(items).encode()[:-1] + b',{"id":3,"t":"\xe9"}]'
+        stub = self.script((200, body), page([]))
+        running = self.host(r=route(poll(stub.url + "/{cursor}", {"items": "", "cursor": {"item": "/id"}}), file("out")))
+        self.until(lambda: self.messages() == items and "/3" in self.targets(stub))
+        self.stop(running)
+        self.assertRegex(running.text, "dead-lettered.*not valid UTF-8")
 
     def test_an_expired_link_starts_the_listing_again_once(self):
         stub = self.script(page([1], link("/old")), (410,), (410,), page([1], link("/new")), page([2]))

@@ -19,6 +19,11 @@ std::string pop_pointer_token(std::string_view& pointer) {
     return token;
 }
 
+// Whether the text starts with the escape of a surrogate whose second digit is one of these.
+bool starts_with_surrogate(std::string_view text, std::string_view digits) noexcept {
+    return text.size() >= 6 && (text.starts_with("\\ud") || text.starts_with("\\uD")) && digits.find(text[3]) != std::string_view::npos;
+}
+
 }  // namespace
 
 changes::json_node value_at(changes::json_parser& parser, changes::json_node root, std::string_view pointer) {
@@ -33,6 +38,31 @@ changes::json_node value_at(changes::json_parser& parser, changes::json_node roo
         }
     }
     return root;
+}
+
+std::string mask_invalid_text(std::string_view json) {
+    std::string masked;
+    const auto replace = [&](std::size_t offset, std::string_view text) {
+        if (masked.empty()) masked = json;
+        masked.replace(offset, text.size(), text);
+    };
+    for (std::size_t offset = json.find('\\'); offset != std::string_view::npos; offset = json.find('\\', offset + 2)) {
+        const std::string_view escape = json.substr(offset);
+        if (starts_with_surrogate(escape, "89abAB") && starts_with_surrogate(escape.substr(6), "cdefCDEF"))
+            offset += 6;
+        else if (starts_with_surrogate(escape, "89abcdefABCDEF"))
+            replace(offset, "\\uf");
+    }
+    if (sdk::is_utf8(json)) return masked;
+    for (std::size_t offset = 0; offset < json.size(); ++offset)
+        if (static_cast<unsigned char>(json[offset]) >= 0x80) {
+            const int length = sdk::utf8_character(json.substr(offset));
+            if (length > 0)
+                offset += static_cast<std::size_t>(length) - 1;
+            else
+                replace(offset, "?");
+        }
+    return masked;
 }
 
 std::string compact_json(std::string_view json) {

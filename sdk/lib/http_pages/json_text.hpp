@@ -8,6 +8,9 @@ namespace mqb::http_pages {
 // The value at a JSON pointer (RFC 6901), which may be absent. Throws rejected for malformed JSON.
 changes::json_node value_at(changes::json_parser& parser, changes::json_node root, std::string_view pointer);
 
+// A copy of equal length in which invalid UTF-8 and unpaired surrogates are replaced. Empty if there are none.
+std::string mask_invalid_text(std::string_view json);
+
 // Without the white space between tokens.
 std::string compact_json(std::string_view json);
 std::string json_string(std::string_view text);

@@ -27,6 +27,7 @@ void check_pointers(const listing& plan) {
     check("cursor.response", plan.cursor.response);
     check("cursor.item", plan.cursor.item);
     check("cursor.has_more", plan.cursor.has_more);
+    check("cursor.key", plan.cursor.key);
     if (!plan.since) return;
     check("since.item", plan.since->item);
     check("since.response", plan.since->response);
@@ -41,6 +42,9 @@ void check_cursor(const listing& plan) {
     require_option(plan, !cursor.add || cursor.item, "cursor.add: needs cursor.item");
     require_option(plan, !cursor.end_when_missing || cursor.response || cursor.has_more,
                    "cursor.end_when_missing: needs cursor.response or cursor.has_more");
+    const bool may_count = !cursor.item && plan.style() != cursor_style::none;
+    require_option(plan, may_count || (!cursor.key && !cursor.stable), "cursor: key and stable need offsets or page numbers");
+    require_option(plan, !cursor.key || !cursor.stable, "cursor.key: has no effect with cursor.stable");
     const bool has_start = !cursor.start.is(sdk::json_kind::null);
     if (plan.follows_urls())
         require_option(plan, !plan.uses("{cursor}") && !has_start,
@@ -67,7 +71,7 @@ void check_since(const listing& plan) {
 void check_items(const listing& plan) {
     const cursor_settings& cursor = plan.cursor;
     const bool counts_items = plan.style() == cursor_style::offset || (cursor.page && !cursor.has_more) || cursor.end_when_empty;
-    const bool reads_items = cursor.item || plan.payload || plan.empty_when_missing || (plan.since && plan.since->item);
+    const bool reads_items = cursor.item || cursor.key || plan.payload || plan.empty_when_missing || (plan.since && plan.since->item);
     require_option(plan, plan.items || (!counts_items && !reads_items),
                    R"(items: is required with these options; use "" if the response is an array)");
     require_option(plan, !plan.payload_encoding || plan.payload, "payload_encoding: needs payload");

@@ -18,6 +18,7 @@ struct listing : settings {
     std::string block = {};                         // the name of the option that holds the settings
     std::string url = {};                           // with placeholders
     std::string masked_url = {}, masked_body = {};  // from masked_option; they identify the listing in its checkpoint
+    std::string follow_warning = {};                // given at the last page, if a later poll or run will continue from there
     std::optional<std::string> method = {};
     std::optional<item_format> stream = {};
     std::chrono::milliseconds interval{}, max_interval{};

@@ -13,8 +13,8 @@ namespace {
 
 bool is_blank(const changes::json_node& value) noexcept { return value.is_null() || value.text.empty(); }
 
-record broken_record(const changes::json_node& element, std::string_view reason) {
-    record result{compact_json(element.raw)};
+record broken_record(std::string_view json, std::string_view reason) {
+    record result{compact_json(json)};
     result.metadata.text(MQB_META_BROKEN_KEY, reason);
     return result;
 }
@@ -35,18 +35,19 @@ page::page(const listing& plan, const http_client::response& response) : plan_(p
         return;
     }
     const changes::json_node list = find(plan.items.value());
-    const bool is_empty = list.exists() ? list.is_null() : plan.empty_when_missing;
+    const bool is_empty = list.is_null() && plan.empty_when_missing;
     if (!list.is_array() && !is_empty)
         throw sdk::rejected(plan.block, ".items: the response has no array at \"", plan.items.value(),
                             "\": ", sdk::broker::quoted(response.body),
-                            "; correct the pointer, or set empty_when_missing if the API omits an empty array");
+                            "; correct the pointer, or set empty_when_missing if the API omits an empty array or sends null");
     items_ = parser_.children(list);
 }
 
 changes::json_node page::find(std::string_view pointer) {
     if (!root_.exists() && response_.status != 204) {
         constexpr std::ptrdiff_t max_values = 4'000'000;  // bounds the memory for the nodes
-        std::string_view body = response_.body;
+        masked_body_ = mask_invalid_text(response_.body);
+        std::string_view body = masked_body_.empty() ? response_.body : masked_body_;
         if (body.starts_with("\xEF\xBB\xBF")) body.remove_prefix(3);
         if (std::ranges::count(body, ',') > max_values)
             throw sdk::rejected("a page has more than ", max_values, " values; request smaller pages");
@@ -56,6 +57,32 @@ changes::json_node page::find(std::string_view pointer) {
     return value_at(parser_, root_, pointer);
 }
 
+std::string_view page::as_received(const changes::json_node& value) const noexcept {
+    if (masked_body_.empty() || !value.exists()) return value.raw;
+    return {response_.body.data() + (value.raw.data() - masked_body_.data()), value.raw.size()};
+}
+
+void page::require_unmasked(const changes::json_node& value) const {
+    if (as_received(value) != value.raw)
+        throw sdk::rejected("the response has a cursor that is not valid Unicode: ", sdk::broker::quoted(as_received(value)));
+}
+
+page_prefix page::prefix(std::size_t max_count) const noexcept {
+    page_prefix result;
+    while (result.count < std::min(max_count, items_.size())) result.add(fingerprint(items_[result.count].raw));
+    return result;
+}
+
+std::uint64_t page::key_of(const changes::json_node& element) try {
+    const std::string pointer = plan_.cursor.key.value_or("/id");
+    const changes::json_node key = value_at(parser_, element, pointer);
+    if (!key.exists() && plan_.cursor.key) throw sdk::rejected(plan_.block, ".cursor.key: an item has no value at \"", pointer, '"');
+    return fingerprint(key.is_null() ? element.raw : key.raw);
+} catch (const sdk::failure&) {
+    if (plan_.cursor.key) throw;
+    return fingerprint(element.raw);
+}
+
 record page::record_of(const changes::json_node& element) {
     if (!plan_.items) {
         record whole{response_.body};
@@ -63,15 +90,19 @@ record page::record_of(const changes::json_node& element) {
         if (!type.empty()) net::add_value(whole.metadata, "content-type", type);
         return whole;
     }
-    if (!plan_.payload) return {compact_json(element.raw)};
+    const std::string_view json = as_received(element);
+    if (!masked_body_.empty() && !sdk::is_utf8(json)) return broken_record(json, "the item is not valid UTF-8");
+    if (!plan_.payload) return {compact_json(json)};
     const std::string& pointer = plan_.payload.value();
     const changes::json_node value = value_at(parser_, element, pointer);
-    if (!value.exists()) return broken_record(element, sdk::join(plan_.block, ".payload: the item has no value at \"", pointer, '"'));
-    if (!plan_.payload_encoding) return {value.is_string() ? std::string(value.text) : compact_json(value.raw)};
+    if (!value.exists()) return broken_record(json, sdk::join(plan_.block, ".payload: the item has no value at \"", pointer, '"'));
+    if (value.is_string() && as_received(value) != value.raw)
+        return broken_record(json, sdk::join(plan_.block, ".payload: the string has an unpaired surrogate"));
+    if (!plan_.payload_encoding) return {value.is_string() ? std::string(value.text) : compact_json(as_received(value))};
     std::string bytes(value.text.size(), '\0');
     const std::optional<std::size_t> size = sdk::read_base64(bytes.data(), value.text);
     if (!value.is_string() || !size)
-        return broken_record(element, sdk::join(plan_.block, ".payload: the value at \"", pointer, "\" is not base64"));
+        return broken_record(json, sdk::join(plan_.block, ".payload: the value at \"", pointer, "\" is not base64"));
     bytes.resize(size.value());
     return {std::move(bytes)};
 }
@@ -112,10 +143,14 @@ std::optional<std::string> page::next_cursor(const std::string& cursor, const re
         case cursor_style::next_url: return next_url(target);
         case cursor_style::page: return add_to_integer(cursor, 1);
         case cursor_style::offset: return add_to_integer(cursor, std::ssize(items_));
-        case cursor_style::item: return items_.empty() ? cursor : item_cursor(plan_, parser_, items_.back());
+        case cursor_style::item:
+            if (items_.empty()) return cursor;
+            require_unmasked(value_at(parser_, items_.back(), rules.item.value()));
+            return item_cursor(plan_, parser_, items_.back());
         case cursor_style::response: {
             if (response_.status == 204) return cursor;
             const changes::json_node value = find_end_marker("response", rules.response.value(), !rules.has_more);
+            require_unmasked(value);
             if (!is_blank(value)) return storable_json(value.raw);
             if (rules.has_more && items_.empty()) return cursor;  // a GraphQL connection has no end cursor without items
             break;
@@ -138,6 +173,7 @@ std::optional<std::string> page::next_url(const request_target& target) {
     } else if (const changes::json_node value = find(plan_.cursor.next_url.value()); !is_blank(value)) {
         if (!value.is_string())
             throw sdk::rejected(plan_.block, ".cursor.next_url: expected a URL, but the response has ", sdk::name_of(value.kind));
+        require_unmasked(value);
         reference = value.text;
     }
     if (!reference) return std::nullopt;
@@ -153,11 +189,13 @@ std::string page::time_of(const changes::json_node& element) {
     const std::string& pointer = plan_.since.value().item.value();
     const changes::json_node value = value_at(parser_, element, pointer);
     if (!value.exists()) throw sdk::rejected(plan_.block, ".since.item: an item has no value at \"", pointer, '"');
+    require_unmasked(value);
     return storable_json(value.raw);
 }
 
 std::string page::since_of_response() {
     const changes::json_node value = find(plan_.since.value().response.value());
+    require_unmasked(value);
     return is_blank(value) ? "null" : storable_json(value.raw);
 }
 

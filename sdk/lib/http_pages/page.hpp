@@ -23,6 +23,10 @@ public:
 
     // Without the option `items`, the body is the only item.
     const changes::json_nodes& items() const noexcept { return items_; }
+    void remove_first_item() { items_.erase(items_.begin()); }
+    page_prefix prefix(std::size_t max_count) const noexcept;
+    bool starts_with(const page_prefix& expected) const noexcept { return prefix(expected.count) == expected; }
+    std::uint64_t key_of(const changes::json_node& element);  // a fingerprint
     record record_of(const changes::json_node& element);
     continuation next(const std::string& cursor, const request_target& target);
     bool ends_with_equal_cursors();
@@ -34,12 +38,15 @@ public:
 
 private:
     changes::json_node find(std::string_view pointer);
+    std::string_view as_received(const changes::json_node& value) const noexcept;
+    void require_unmasked(const changes::json_node& value) const;
     changes::json_node find_end_marker(std::string_view option, const std::string& pointer, bool is_required);
     std::optional<std::string> next_cursor(const std::string& cursor, const request_target& target);
     std::optional<std::string> next_url(const request_target& target);
 
     const listing& plan_;
     const http_client::response& response_;
+    std::string masked_body_;  // parsed instead of a body with invalid text, so that only the items with that text fail
     changes::json_parser parser_;
     changes::json_node root_;  // parsed on first use
     changes::json_nodes items_;

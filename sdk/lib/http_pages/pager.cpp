@@ -7,20 +7,23 @@ namespace mqb::http_pages {
 
 namespace {
 
-bool starts_with_prefix(const changes::json_nodes& items, const page_prefix& expected) noexcept {
-    if (expected.count > items.size()) return false;
-    page_prefix actual;
-    while (actual.count < expected.count) actual.add(fingerprint(items[actual.count].raw));
-    return actual == expected;
+void require_new_page(const page_prefix& items, const page_prefix& previous) {
+    if (items.count != 0 && items == previous)
+        throw sdk::rejected(
+            "the server has sent the same page for two values of {cursor}; check the parameter's name, or set cursor.has_more");
 }
 
 }  // namespace
 
-pager::pager(const listing& plan, std::function<void(std::string_view)> warn) : plan_(plan), warn_(std::move(warn)) {
+pager::pager(const listing& plan, std::function<void(std::string_view)> warn) : plan_(plan), warn_(std::move(warn)), guard_(plan) {
     move_to(plan.start());
 }
 
-void pager::move_to(position place) { current_ = std::make_shared<const position>(std::move(place)); }
+void pager::move_to(position place) {
+    current_ = std::make_shared<const position>(std::move(place));
+    guard_.begin(current_, false);
+    held_.reset();
+}
 
 bool pager::restart_pass() {
     position first = plan_.start();
@@ -32,29 +35,71 @@ bool pager::restart_pass() {
     return true;
 }
 
-page_result pager::read_page(const http_client::response& response, const request_target& target) {
+std::optional<page_result> pager::read_page(const http_client::response& response, const request_target& target) try {
+    using verdict = shift_guard::verdict;
     page content(plan_, response);
+    switch (guard_.inspect(content)) {
+        case verdict::accept: break;
+        case verdict::hold:
+            if (plan_.counts()) require_new_page(content.prefix(content.items().size()), previous_page_);
+            held_.emplace(held_page{response, target});
+            return std::nullopt;
+        case verdict::accept_held: return accept_held_page();
+        case verdict::discard: return std::nullopt;
+        case verdict::found: return_to(content, true); break;
+        case verdict::lost: return_to(content, false); break;
+    }
+    return accept_page(content, target);
+} catch (const sdk::failure&) {
+    guard_.begin(current_, false);
+    throw;
+}
+
+page_result pager::accept_held_page() {
+    const held_page held = std::move(held_.value());
+    page content(plan_, held.response);
+    return accept_page(content, held.target);
+}
+
+void pager::return_to(const page& content, bool has_anchor) {
+    constexpr std::uint32_t max_attempts = 3;
+    if (std::exchange(pass_.anchor, guard_.anchor()) != guard_.anchor()) pass_.returns_to_anchor = 0;
+    std::uint32_t& attempts = has_anchor ? pass_.returns_to_anchor : pass_.restarts;
+    if (++attempts > max_attempts) {
+        attempts = 0;
+        throw sdk::rejected(plan_.block,
+                            ".cursor: the items keep changing between requests, so the next page could skip some; "
+                            "sort the listing by a fixed value, and set cursor.key to an item's id");
+    }
+    if (!has_anchor) warn_("the items that were read last have been removed or changed, so the listing is read from its first page");
+    pass_.cursors.clear();
+    pass_.times = {};
+    previous_page_ = {};
+    move_to(guard_.position_in(content));
+}
+
+page_result pager::accept_page(page& content, const request_target& target) {
     const continuation next = content.next(current_->cursor, target);
     position after = *current_;
     page_result result{unread_records(content, after), {}, next.is_last};
-    if (plan_.counts() && !content.items().empty() && after.read == previous_page_)
-        throw sdk::rejected(
-            "the server has sent the same page for two values of {cursor}; check the parameter's name, or set cursor.has_more");
+    if (plan_.counts()) require_new_page(after.read, previous_page_);
     warn_of_risks(content, next.is_last);
     pass_.empty_pages = content.items().empty() ? pass_.empty_pages + 1 : 0;
 
     if (!next.is_last) result.error = find_loop(next.cursor.value(), target);
     if (result.error.empty() && next.cursor && next.cursor != after.cursor) {
         after.cursor = next.cursor.value();
+        after.trail = trail_after(plan_, *current_, content, after.cursor);
         previous_page_ = std::exchange(after.read, {});
     }
     move_to(next.is_last ? after_last_page(std::move(after), next.cursor) : std::move(after));
+    if (!next.is_last && result.error.empty()) guard_.begin(current_, true);
     return result;
 }
 
 // Adds all items of the page to `after`.
 std::vector<record> pager::unread_records(page& content, position& after) {
-    const std::uint64_t skipped = starts_with_prefix(content.items(), after.read) ? after.read.count : 0;
+    const std::uint64_t skipped = content.starts_with(after.read) ? after.read.count : 0;
     after.read = {};
     if (plan_.since && plan_.since->response && after.newest.value == "null") after.newest.value = content.since_of_response();
     std::vector<record> records;
@@ -105,6 +150,8 @@ void pager::warn_of_risks(page& content, bool is_last) {
         warn_once("cursor.item: two items have the same value, so items can be missed between pages; use a unique field, or since");
     if (!is_first && !content.items().empty() && !pass_.times.is_sorted())
         warn_once("since.item: the listing is not sorted by this value, so a change during a poll can be missed; sort it, newest first");
+    if (!is_first && !plan_.items && !plan_.cursor.stable && counter::find(plan_, current_->cursor))
+        warn_once("items: without this option, delivery is not at least once if an item is removed between two pages");
     if (is_first && is_last && content.lacks_next_url())
         warn_once("cursor.next_url: the first page has no such member; if the listing has more pages, correct the pointer");
 }

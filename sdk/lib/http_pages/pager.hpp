@@ -2,7 +2,7 @@
 #pragma once
 
 #include "http_pages/change_tracker.hpp"
-#include "http_pages/page.hpp"
+#include "http_pages/shift_guard.hpp"
 
 #include <functional>
 #include <unordered_set>
@@ -25,13 +25,16 @@ public:
     pager(const listing& plan, std::function<void(std::string_view)> warn);
 
     const std::shared_ptr<const position>& current() const noexcept { return current_; }
+    std::string cursor_to_request() const { return guard_.cursor(); }
     void move_to(position place);
+    // The server has refused the cursor. True if the listing may have shrunk, which the next request checks.
+    bool check_refusal() { return guard_.inspect_refusal(); }
     // Returns to the first page after the server has refused a cursor. False if polls do not begin there.
     bool restart_pass();
     std::uint32_t empty_pages() const noexcept { return pass_.empty_pages; }  // in a row
 
-    // Both throw rejected.
-    page_result read_page(const http_client::response& response, const request_target& target);
+    // Both throw rejected. A page has no result if another request must confirm the position first.
+    std::optional<page_result> read_page(const http_client::response& response, const request_target& target);
     record read_stream_item(item streamed);
 
 private:
@@ -39,8 +42,17 @@ private:
         std::unordered_set<std::uint64_t> cursors;  // fingerprints
         change_tracker times;
         std::uint32_t empty_pages = 0;
+        std::uint32_t restarts = 0, returns_to_anchor = 0;
+        std::uint64_t anchor = 0;  // of the latest step back
+    };
+    struct held_page {
+        http_client::response response;
+        request_target target;
     };
 
+    page_result accept_page(page& content, const request_target& target);
+    page_result accept_held_page();
+    void return_to(const page& content, bool has_anchor);
     std::vector<record> unread_records(page& content, position& after);
     std::string find_loop(const std::string& next_cursor, const request_target& target);
     position after_last_page(position after, const std::optional<std::string>& cursor);
@@ -51,6 +63,8 @@ private:
     std::function<void(std::string_view)> warn_;
     std::set<std::string, std::less<>> warnings_;
     std::shared_ptr<const position> current_;
+    shift_guard guard_;
+    std::optional<held_page> held_;
     pass pass_;
     page_prefix previous_page_;  // all items of the page that led to the current cursor
     changes::json_parser stream_parser_;

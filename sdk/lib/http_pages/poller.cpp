@@ -68,9 +68,10 @@ void poller::start(const request_pattern& pattern) {
 
 void poller::aim(const request_pattern& pattern) {
     const position& place = *pager_.current();
-    const placeholder_values values{place.cursor, place.since.value, std::to_string(plan_.page_size.value())};
+    const std::string cursor = pager_.cursor_to_request();
+    const placeholder_values values{cursor, place.since.value, std::to_string(plan_.page_size.value())};
     target_.begin(fill_url(pattern.url, values), plan_.request_method(), fill_body(pattern.body, values));
-    if (plan_.follows_urls() && place.cursor != "null") target_.follow_link(plain_text(place.cursor));
+    if (plan_.follows_urls() && cursor != "null") target_.follow_link(plain_text(cursor));
 }
 
 void poller::set_headers(const request_pattern& pattern) {
@@ -177,6 +178,7 @@ void poller::take_refusal() {
     const bool has_cursor = pager_.current()->cursor != plan_.start().cursor;
     const bool may_refuse_cursor = has_cursor && (status == 400 || status == 404 || status == 410 || status == 422);
     if (!may_refuse_cursor) throw sdk::rejected(reason, is_anonymous ? anonymous_note : "");
+    if (pager_.check_refusal()) return wait(state::waiting, milliseconds(plan_.page_interval_ms));
     // A cursor that the previous response gave has not expired, so a new pass would end here too.
     const bool may_have_expired = !has_succeeded_ || (is_failing_ && !drains_);
     if (may_have_expired && pager_.restart_pass())
@@ -188,8 +190,10 @@ void poller::take_refusal() {
 void poller::take_page() {
     constexpr std::uint32_t max_undelayed_empty_pages = 3;
     constexpr std::uint32_t max_drained_empty_pages = 1000;
-    page_result result = pager_.read_page(response, target_);
+    std::optional<page_result> accepted = pager_.read_page(response, target_);
     std::string().swap(response.body);
+    if (!accepted) return wait(state::waiting, milliseconds(plan_.page_interval_ms));
+    page_result& result = accepted.value();
     if (!result.records.empty()) idle_delay_ = {};
     for (record& added : result.records) queue_.push(std::move(added));
     queue_.mark(pager_.current());
@@ -204,6 +208,9 @@ void poller::take_page() {
 }
 
 void poller::end_poll() {
+    const bool is_first = !std::exchange(has_ended_poll_, true);
+    const bool follows = plan_.action_at_end(true) == end_action::follow && (!drains_ || plan_.cursor_id || plan_.checkpoint_store);
+    if (is_first && follows && !plan_.follow_warning.empty()) host_.warn(plan_.follow_warning);
     idle_delay_ = std::max({std::min(idle_delay_ * 2, plan_.max_interval), plan_.interval, 10ms});
     wait(state::exhausted, idle_delay_);
 }

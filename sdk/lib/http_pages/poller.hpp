@@ -67,7 +67,7 @@ private:
     std::chrono::milliseconds idle_delay_{}, retry_delay_{};
     state state_ = state::waiting;
     const bool drains_;
-    bool has_succeeded_ = false, is_failing_ = false, is_paused_ = false;
+    bool has_succeeded_ = false, is_failing_ = false, is_paused_ = false, has_ended_poll_ = false;
 };
 
 }  // namespace mqb::http_pages

@@ -24,6 +24,24 @@ std::set<std::uint64_t> stored_fingerprints(const sdk::json_value& list) {
     return fingerprints;
 }
 
+item_trail stored_trail(const sdk::json_value& list) {
+    if (list.items.size() < 4) throw_invalid_position();
+    item_trail trail;
+    trail.first_number = list.items[0].as_integer<std::int64_t>().value_or(-1);
+    trail.page_size = list.items[1].as_integer<std::int64_t>().value_or(-1);
+    if (trail.first_number < 0 || trail.page_size < 0) throw_invalid_position();
+    trail.last_key = stored_number(list.items[2]);
+    for (std::size_t index = 3; index < list.items.size(); ++index) trail.items.push_back(stored_number(list.items[index]));
+    return trail;
+}
+
+void append_trail(std::string& json, const item_trail& trail) {
+    if (trail.items.empty()) return;
+    json += sdk::join(R"(,"trail":[)", trail.first_number, ',', trail.page_size, ',', trail.last_key);
+    for (const std::uint64_t item_fingerprint : trail.items) json += sdk::join(',', item_fingerprint);
+    json += ']';
+}
+
 void append_watermark(std::string& json, std::string_view name, const watermark& mark) {
     if (mark.value != "null") json += sdk::join(",\"", name, "\":", mark.value);
     if (mark.items.empty()) return;
@@ -59,6 +77,8 @@ position position::parse(std::string_view text, position start) {
             start.cursor = to_json(value);
         else if (name == "read" && value.items.size() == 2)
             start.read = {stored_number(value.items[0]), stored_number(value.items[1])};
+        else if (name == "trail")
+            start.trail = stored_trail(value);
         else if (name == "since")
             start.since.value = to_json(value);
         else if (name == "since_items")
@@ -79,6 +99,7 @@ std::string position::text() const {
     if (read.count != 0) json += sdk::join(R"(,"read":[)", read.count, ',', read.digest, ']');
     append_watermark(json, "since", since);
     append_watermark(json, "newest", newest);
+    append_trail(json, trail);
     return json + '}';
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace mqb::http_pages {
 
@@ -25,13 +26,23 @@ struct page_prefix {
     bool operator==(const page_prefix&) const = default;
 };
 
-// Stored as "end", or as {"at":CURSOR,"read":[COUNT,DIGEST],"since":VALUE,"since_items":[…],"newest":VALUE,"newest_items":[…]}.
-// Every member is optional.
+// The items before an offset or a numbered page, by which the position is found again after they have moved.
+struct item_trail {
+    std::int64_t first_number = 0;          // the offset or number of the first page
+    std::int64_t page_size = 0;             // the greatest so far
+    std::uint64_t last_key = 0;             // a fingerprint
+    std::vector<std::uint64_t> items = {};  // fingerprints, oldest first
+    bool operator==(const item_trail&) const = default;
+};
+
+// Stored as "end", or as {"at":CURSOR,"read":[COUNT,DIGEST],"since":VALUE,"since_items":[…],"newest":VALUE,"newest_items":[…],
+// "trail":[FIRST_NUMBER,PAGE_SIZE,LAST_KEY,ITEM…]}. Every member is optional.
 struct position {
     std::string cursor = "null";  // JSON; selects the page to request
     page_prefix read = {};        // of that page
     watermark since = {};         // of this pass
     watermark newest = {};        // of the earlier pages of this pass
+    item_trail trail = {};
     bool is_end = false;
 
     // `start` supplies the members that the text lacks. Throws std::runtime_error.

@@ -10,10 +10,10 @@ enum class cursor_style { none, link, next_url, response, header, item, page, of
 enum class end_action { restart, follow, stop };
 
 struct cursor_settings {
-    std::optional<std::string> next_url, response, header, item, has_more;
+    std::optional<std::string> next_url, response, header, item, has_more, key;
     std::optional<std::int64_t> add;
     sdk::json_value start = {};
-    bool link = false, page = false, end_when_missing = false, end_when_empty = false;
+    bool link = false, page = false, end_when_missing = false, end_when_empty = false, stable = false;
 
     static constexpr auto options() {
         using sdk::option;
@@ -35,7 +35,13 @@ struct cursor_settings {
                 .doc("Takes a response without the value at `response` or `has_more` for the last page, instead of failing."),
             option("end_when_empty", &self::end_when_empty)
                 .by_default(false)
-                .doc("Takes a page without items for the last page, even if it names another."));
+                .doc("Takes a page without items for the last page, even if it names another."),
+            option("key", &self::key)
+                .doc("The JSON pointer that identifies an item when an offset or a page number is checked. The default is `/id`, or else "
+                     "the whole item."),
+            option("stable", &self::stable)
+                .by_default(false)
+                .doc("Declares that no item ever moves to a lower offset or page, which saves the requests that check this."));
     }
 };
 
