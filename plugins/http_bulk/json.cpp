@@ -48,6 +48,13 @@ json_cursor optional_value_at(json_cursor root, const optional_text& pointer) {
 
 bool has_value(json_cursor value) { return value.exists() && value.json() != "null"; }
 
+bool is_error(json_cursor value) {
+    if (!has_value(value)) return false;
+    const std::string_view json = value.json();
+    if (json.starts_with('[') || json.starts_with('{')) return value.first_child().exists();
+    return json != "false" && json != R"("")";
+}
+
 std::string unquoted(std::string_view json) try {
     return json.starts_with('"') ? sdk::parse_json(json, {.bytes = json.size()}).text : std::string(json);
 } catch (const sdk::json_error&) { return std::string(json); }

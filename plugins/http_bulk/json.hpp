@@ -18,6 +18,8 @@ json_cursor value_at(json_cursor root, std::string_view pointer);
 json_cursor optional_value_at(json_cursor root, const optional_text& pointer);
 // Neither absent nor null.
 bool has_value(json_cursor value);
+// Has a value that is neither false nor empty.
+bool is_error(json_cursor value);
 // The content of a string, and any other valid JSON as it is.
 std::string unquoted(std::string_view json);
 // The start of a text, on one line, for an error.

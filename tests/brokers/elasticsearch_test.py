@@ -278,6 +278,23 @@ class OpenSearch(OnBothServers, Output):
             running = self.deliver(rows(1), url=gateway.url, request_timeout_ms=500, **options)
             self.assertEqual(("writes_abandoned" in self.counts(running), "applies it late" in running.text), (is_reported,) * 2)
 
+    def test_objects_with_different_fields_are_different_ids(self):
+        self.deliver(rows({"user": 1}, {"order": 1}))
+        self.assertCountEqual(self.server.documents(self.name), ['{"user":1}', '{"order":1}'])
+
+    def test_a_mirror_warns_of_an_address_that_is_not_the_key(self):
+        row = {"id": 1, "k": "b"}
+        for message, options, warning in (
+            (change("update", row), {"index": self.name + "${payload:k}"}, "index: an update can change"),
+            (change("update", row), {"id_field": "k"}, "set old_row"),
+            (change("insert", row, key=row), {"id_field": "k"}, "only a part of"),
+            ((row, {"postgres.operation": "insert"}), {}, "has no key"),
+        ):
+            with self.subTest(warning):
+                self.assertIn(warning, self.deliver([message], mirror=True, **options).text)
+        running = self.deliver([change("update", row)], mirror=True, id_field="id", index=self.name + "${payload:id}")
+        self.assertNotIn("document", running.text)
+
     def test_the_id_of_a_mongodb_document_moves_out_of_its_source(self):
         document = {"_id": {"$oid": "65f0" * 6}, "n": 1}
         self.deliver([(document, {"mongodb.operation": "insert", "mongodb.document_id": json.dumps(document["_id"])})], mirror=True)

@@ -104,6 +104,27 @@ class Results(bulk.Case):
             self.deliver(rows(2), output(stub, {"result": result}))
             self.assertEqual(stub.bodies(), ['{"id":0}\n{"id":1}\n'] * 3)
 
+    def test_signs_of_failure_outside_the_error_pointer_confirm_nothing(self):
+        by_position, listed = bulk.items("/e"), bulk.items("/e", index="/n")
+        for result, response, reasons in (
+            (by_position, {"items": [{"status": 400}, {"error": "no good"}]}, ["status 400", "no good"]),
+            (by_position, {"errors": True, "items": [{}, {}]}, ["set result.items"] * 2),
+            (by_position, {"items": [{"e": False}, {"e": []}]}, []),
+            (listed, {"items": [{"n": 1}]}, ["refused an item"]),
+        ):
+            with self.subTest(response):
+                self.deliver(rows(2), output(self.answering(response), {"result": result}), *reasons)
+        for result, responses in (
+            (by_position, [{"items": [{"status": 429}]}, {"items": ["failed"]}, {"items": [{}]}]),
+            (listed, [{"error": "quota"}, {}]),
+            ({}, [b'{"took":1,"err', b"{}\n{}\n"]),
+        ):
+            with self.subTest(responses):
+                stub = self.answering(*responses)
+                self.deliver(rows(1), output(stub, {"result": result}))
+                self.assertEqual(len(stub.requests), len(responses))
+        self.deliver(rows(1), output(self.stub(lambda request: request.reply(207))), "status 207")
+
     def test_a_retried_404_names_the_option_that_rejects_it(self):
         responses = {"items": [{"error": "no such document", "status": 404}]}, {"items": [{}]}
         upsert = {"result": bulk.items("/error")}
@@ -156,6 +177,11 @@ class Changes(bulk.Case):
         self.deliver(messages, output(stub, on_delete="ignore", on_truncate="ignore", update={"path": "/merge"}))
         self.assertEqual(calls(stub), [("POST", "/merge", '{"id":1}\n')])
 
+    def test_an_id_that_is_part_of_the_key_is_reported(self):
+        for key, is_reported in (({"t": 1, "id": 1}, True), ({"id": "a,b"}, False)):
+            running = self.deliver([change("insert", key, key=key)], output(self.stub(), delete=DELETE))
+            self.assertEqual("only a part of" in running.text, is_reported)
+
     def test_debezium_events_and_tombstones(self):
         stub = self.stub()
         messages = [{"op": "c", "after": {"id": 1}}, {"ts_ms": 1}, {"op": "d", "before": {"id": 1}}, ("", TOMBSTONE | {"key": "k"})]
@@ -175,6 +201,11 @@ class Queries(bulk.Case):
         stub = self.stub(lambda request: reply(request, {"stop": "length", "all": [n for n in json.loads(request.seen.body) if n != 1]}))
         query = {"path": "/q", "request": "${payload:id}", "format": "json_array", "responses": "/all", "stop_reason": "/stop"}
         self.assertEqual(self.look_up(rows(4), stub.url, query | {"split_on_reject": True}, "ended with"), {0: 0, 2: 2, 3: 3})
+
+    def test_a_missing_index_is_waited_for(self):
+        stub = self.answering([{"error": {"type": "index_not_found_exception", "reason": "no such index"}}], [7])
+        query = {"path": "/q", "request": "{}", "responses": "", "error": "/error/reason"}
+        self.assertEqual(self.look_up(rows(1), stub.url, query), {0: 7})
 
     def test_requests_per_message_run_concurrently(self):
         def echo(request):
@@ -202,6 +233,9 @@ class Presets(bulk.Case):
         self.assertEqual(calls(stub), expected)
         headers = [stub.requests[0].headers[name] for name in ("x-typesense-api-key", "content-type", "authorization")]
         self.assertEqual(headers, ["test-key", "text/plain", None])
+
+    def test_meilisearch_refuses_a_compression_that_it_cannot_read(self):
+        self.assert_check_refuses("meilisearch", [("output", {"url": "http://127.0.0.1:1", "compression": "zstd"}, "none or gzip")])
 
     def test_qdrant(self):
         stub = self.stub()

@@ -39,7 +39,8 @@ std::string id_of_value(changes::json_parser& json, const changes::json_node& va
     if (!value.is_object() && !value.is_array()) return std::string(value.text);
     const changes::json_nodes children = json.children(value);
     if (children.empty()) return {};
-    if (value.is_object() && children.size() == 1) return id_of_value(json, children.front(), depth + 1);
+    if (value.is_object() && children.size() == 1 && children.front().name.starts_with('$'))
+        return id_of_value(json, children.front(), depth + 1);
     std::string id;
     append_canonical(json, value, depth, id);
     return id;
@@ -47,7 +48,11 @@ std::string id_of_value(changes::json_parser& json, const changes::json_node& va
 
 }  // namespace
 
-std::string id_of_key(changes::json_parser& json, std::string_view key) { return id_of_value(json, json.parse(key), 0); }
+std::string id_of_key(changes::json_parser& json, std::string_view key) {
+    const changes::json_node value = json.parse(key);
+    const changes::json_nodes fields = json.children(value);
+    return id_of_value(json, value.is_object() && fields.size() == 1 ? fields.front() : value, 0);
+}
 
 std::string id_at_path(changes::json_parser& json, std::string_view object, std::string_view path) {
     for (const changes::json_node& field : json.children(json.parse(object))) {

@@ -243,7 +243,8 @@ void sink::report_lost_cells(std::int64_t documents) {
     if (std::exchange(has_reported_lost_cells_, true)) return;
     host_.warn(
         "an update omits unchanged values that the index lacks, so its document is stored without them; set REPLICA IDENTITY FULL on the "
-        "source table. Further ones are counted as rows_with_lost_cells");
+        "source table. This is harmless if the update was redelivered and its row has since been deleted or given another key. Further "
+        "ones are counted as rows_with_lost_cells");
 }
 
 void sink::report_refused_journal(std::string_view reason) {

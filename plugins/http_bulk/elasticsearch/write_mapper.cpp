@@ -139,6 +139,10 @@ void write_mapper::map_document(sdk::message_view message) {
     if (write_.precedes_new_key) write_.journal_id = journal_id_of(message, write_.id);
     if (write_.kind == effect::remove) return;
 
+    if (change_.server != changes::origin::unknown && !config_.generate_ids && !config_.id_field.has_tokens()) check_id_source(values);
+    check_template("index", config_.index, write_.index, message, values);
+    check_template("id_field", config_.id_field, write_.id, message, values);
+    check_template("routing", config_.routing, write_.routing, message, values);
     const bool is_keyed_by_id_member = config_.id_field.is_set() ? id_path_ == "_id" : change_.server == changes::origin::mongodb;
     write_.document = is_keyed_by_id_member ? without_id_member(document.line) : document.line;
     write_.unchanged = values.unchanged;
@@ -147,6 +151,37 @@ void write_mapper::map_document(sdk::message_view message) {
     check_document_id(write_.old_id);
     write_.deletes_old_id = !write_.old_id.empty() && !change_.is_old_key_deleted && config_.on_delete != "ignore";
     if (!write_.old_id.empty() && !write_.unchanged.empty()) write_.journal_id = journal_id_of(message, write_.old_id);
+}
+
+// Only the source's whole key is known to be unique, and to have its old value in an update.
+void write_mapper::check_id_source(const changes::row_values& values) {
+    if (config_.id_field.empty()) {
+        if (values.key.empty() && config_.mirror && change_.server != changes::origin::mongodb)
+            warn_once(
+                "a change has no key, so rows with the same `id` overwrite and delete each other's document; add a primary key, or set "
+                "id_field to a unique column");
+        return;
+    }
+    const std::string id_in_key = id_at_path(json_, values.key, id_path_);
+    if (id_in_key == write_.id && json_.children(json_.parse(values.key)).size() > 1)
+        warn_once("id_field: it is only a part of the source's key, so rows that share it overwrite and delete each other's document");
+    if (id_in_key.empty() && values.before.empty() && change_.action == changes::operation::update)
+        warn_once(
+            "id_field: it is not in the source's key, so an update that changes it leaves the old document; set old_row: true on the "
+            "capture");
+}
+
+// Renders the template for what is known of the row before an update.
+void write_mapper::check_template(std::string_view option, const sdk::name_field& field, std::string_view current,
+                                  sdk::message_view message, const changes::row_values& values) {
+    const bool is_row_update = change_.action == changes::operation::update && config_.format == changes::format::row;
+    if (!field.has_tokens() || !is_row_update || change_.is_old_key_deleted) return;
+    const std::string_view old_key = values.old_key.empty() ? values.key : values.old_key;
+    mqb_message old_row = message.raw();
+    old_row.payload = sdk::borrowed(values.before.empty() ? old_key : values.before);
+    if (host_.render({field.number}, old_row, old_name_) && old_name_ == current) return;
+    warn_once(sdk::join(option,
+                        ": an update can change the template's value, which leaves the old document; use only columns that never change"));
 }
 
 // Only PostgreSQL omits unchanged values. The last character of cdc.position numbers the messages of one change.

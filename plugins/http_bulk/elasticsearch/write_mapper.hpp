@@ -44,6 +44,9 @@ private:
     bool admits_truncate() const;
     void check_source_table(sdk::message_view message);
     void map_document(sdk::message_view message);
+    void check_id_source(const changes::row_values& values);
+    void check_template(std::string_view option, const sdk::name_field& field, std::string_view current, sdk::message_view message,
+                        const changes::row_values& values);
     void assign_id(sdk::message_view message, const changes::row_values& values, const scanned_document& document);
     std::string id_of_message_key(std::string_view key);
     std::string old_id_of(const changes::row_values& values);
@@ -64,7 +67,7 @@ private:
     std::map<std::string, std::pair<std::string, std::string>, std::less<>> source_tables_;  // schema and table, by index
     changes::change change_;
     document_write write_;
-    std::string operation_, stripped_;
+    std::string operation_, stripped_, old_name_;
     bool has_seen_delete_ = false;
 };
 

@@ -37,6 +37,8 @@ job_settings meilisearch_task() {
                         "no_space_left_on_device",
                         "too_many_open_files",
                         "vector_embedding_error"};
+    task.hints["index_primary_key_multiple_candidates_found"] = "Set the option primary_key.";
+    task.hints["index_primary_key_no_candidate_found"] = "Set the option primary_key.";
     return task;
 }
 
@@ -68,7 +70,11 @@ read_settings preset_config::listing(std::string path, std::string items) const 
 
 config meilisearch_config::expand(std::string_view route) const {
     config result = connection("meilisearch", "");
-    const std::string documents = meilisearch_index_path(index.value_or(std::string(route))) + "/documents";
+    if (compression != codec::compression::none && compression != codec::compression::gzip)
+        throw sdk::bad_config("compression: must be none or gzip");
+    const std::string index_resource = meilisearch_index_path(index.value_or(std::string(route)));
+    const std::string documents = index_resource + "/documents";
+    if (!primary_key) result.index_path = index_resource;
 
     upsert_settings& writing = result.upsert.emplace();
     writing.path = primary_key ? documents + "?primaryKey=" + aws::uri_encode(primary_key.value()) : documents;

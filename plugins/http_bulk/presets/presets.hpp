@@ -60,7 +60,8 @@ struct meilisearch_config : preset_config {
                    option("index", &self::index).not_empty().uri_path().doc("The name of the index. The default is the name of the route."),
                    option("primary_key", &self::primary_key)
                        .not_empty()
-                       .doc("The field that identifies a document. By default, the server infers it, and deletes use `id`."),
+                       .doc("The field that identifies a document. The default is the index's primary key, which the server infers for a "
+                            "new index."),
                    option("fields", &self::fields).not_empty().consumer_only().doc("The fields to read, separated by commas.")) +
                input_options() + shared_options();
     }

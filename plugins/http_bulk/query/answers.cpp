@@ -9,7 +9,7 @@ namespace mqb::http_bulk {
 namespace {
 
 query_answer answer_of_entry(json_index& value_parser, const query_settings& query, json_cursor entry) {
-    if (const json_cursor error = optional_value_at(entry, query.error); has_value(error))
+    if (const json_cursor error = optional_value_at(entry, query.error); is_error(error))
         return {excerpt(unquoted(error.json())), status_near(entry, query.error.value()), true};
     json_cursor value = query.value ? value_at(entry, query.value.value()) : entry;
     const bool is_found = !query.found || value_at(entry, query.found.value()).json() == "true";

@@ -44,6 +44,26 @@ write_context::write_context(sdk::host_ref owner, const config& options) : host(
 }
 
 http_sink::step write_batch::encode() {
+    if (shared_.encoder.knows_id_field()) return encode_list();
+    std::uint32_t count = 0;
+    while (count < size() && !shared_.encoder.needs_id_field(message(count))) ++count;
+    take(std::max(count, 1U));
+    asks_for_id_field_ = count == 0;
+    return asks_for_id_field_ ? send("GET", config_.index_path) : encode_list();
+}
+
+// An index that is missing, or has no primary key yet, is empty.
+http_sink::step write_batch::evaluate_index() {
+    const json_cursor root = shared_.parser.read(response.body) ? shared_.parser.top() : json_cursor();
+    const json_cursor key = value_at(root, "/primaryKey");
+    if (!key.exists() && value_at(root, "/code").json() != R"("index_not_found")")
+        return http_sink::step::hold("cannot read the index's primary key, which primary_key can supply: " +
+                                     http_sink::describe_failure(*this));
+    if (has_value(key)) shared_.encoder.set_id_field(unquoted(key.json()));
+    return encode_list();
+}
+
+http_sink::step write_batch::encode_list() {
     std::uint32_t count = 0;
     while (count < size() && moved_document_.empty() && add_message(count)) ++count;
     take(count);
@@ -68,6 +88,7 @@ bool write_batch::add_message(std::uint32_t index) try {
 }
 
 http_sink::step write_batch::evaluate() {
+    if (std::exchange(asks_for_id_field_, false)) return evaluate_index();
     if (job_path_.empty()) {
         if (is_abandoned(response)) report_abandoned_write(shared_.host, http_sink::describe_failure(*this));
         return list_batch::evaluate();
@@ -82,6 +103,8 @@ http_sink::step write_batch::evaluate() {
 http_sink::step write_batch::decode() { return list_->result->job ? begin_job(list_->result->job.value()) : settle_items(); }
 
 http_sink::step write_batch::settle_items() {
+    if (response.status == 207 && !list_->result->items && !list_->result->lines)
+        return http_sink::step::reject("status 207 reports a result for each document; set result.items to tell which documents failed");
     std::vector<item_failure> failures = read_failures(shared_.parser, *list_->result, response.body, indexes_.size());
     if (kind_ == write_kind::remove) std::erase_if(failures, [](const item_failure& failure) { return failure.status == 404; });
     if (failures.empty()) return complete_list();

@@ -17,6 +17,7 @@ struct write_context {
 };
 
 // A batch ends before the first message that needs another kind of request. Its states are:
+//   asking    `asks_for_id_field_` is set, and the response describes the index.
 //   writing   `job_path_` is empty, and the response is that of the list.
 //   polling   `job_path_` is set, and the response describes the job. No item has an outcome until the job has ended.
 // A key change is the only item of its batch. Its old id is deleted first, while `moved_document_` holds the new document.
@@ -29,6 +30,8 @@ private:
     http_sink::step decode() override;
     http_sink::step evaluate() override;
 
+    http_sink::step encode_list();
+    http_sink::step evaluate_index();
     // Returns false if the message belongs to the next batch.
     bool add_message(std::uint32_t index);
     http_sink::step settle_items();
@@ -42,6 +45,7 @@ private:
     std::string moved_document_, job_path_;
     http_client::clock::time_point job_start_;
     write_kind kind_ = write_kind::skip;
+    bool asks_for_id_field_ = false;
 };
 
 }  // namespace mqb::http_bulk

@@ -40,6 +40,16 @@ const write_item& write_encoder::encode(sdk::message_view message) {
     return item_;
 }
 
+bool write_encoder::needs_id_field(sdk::message_view message) try {
+    const changes::operation captured = reader_.read(message).action;
+    return captured != changes::operation::record || operation_of(message, captured) == changes::operation::remove;
+} catch (const sdk::failure&) { return false; }
+
+void write_encoder::set_id_field(std::string name) {
+    id_field_ = std::move(name);
+    knows_id_field_ = true;
+}
+
 changes::operation write_encoder::operation_of(sdk::message_view message, changes::operation captured) {
     using changes::operation;
     if (!rules_.operation || captured == operation::none || captured == operation::truncate) return captured;
@@ -66,6 +76,7 @@ void write_encoder::encode_delete(bool is_tombstone) {
         throw sdk::rejected("the message is a tombstone; set on_delete to delete or ignore");
     }
     if (!requests_.remove) throw sdk::rejected("the message is a deletion; configure the delete request, or set on_delete: ignore");
+    if (!knows_id_field_) return;
     const std::string_view id = id_in(reader_.values({.key_column = id_field_}).row);
     if (id.empty()) throw sdk::rejected("the deletion has no string or number in its id field \"", id_field_, '"');
     item_.text = id_item(id);
@@ -79,7 +90,8 @@ void write_encoder::encode_row(sdk::message_view message, const changes::change&
     if (is_partial && (has_new_key || !requests_.update))
         throw sdk::rejected("the update omits the unchanged column \"", excerpt(values.unchanged.front()),
                             "\", which the document would lose; set REPLICA IDENTITY FULL on the source table");
-    if (has_new_key && !change.is_old_key_deleted && rules_.on_delete != "ignore") encode_old_id(values);
+    if (knows_id_field_ && requests_.remove) report_partial_key(values);
+    if (knows_id_field_ && has_new_key && !change.is_old_key_deleted && rules_.on_delete != "ignore") encode_old_id(values);
     mqb_message row = message.raw();
     row.payload = sdk::borrowed(values.row);
     encode_document(is_partial ? requests_.update.value() : requests_.upsert.value(), row);
@@ -137,6 +149,16 @@ void write_encoder::report_ignored_fields(json_cursor document) {
         host_.warn(sdk::join("the server does not store the top-level field \"", excerpt(field.name()),
                              "\"; move it with a transform. Further such fields are not reported"));
     }
+}
+
+void write_encoder::report_partial_key(const changes::row_values& values) {
+    if (has_reported_partial_key_ || values.key.find(',') == std::string_view::npos) return;
+    const std::string id(id_in(values.key));
+    if (id.empty() || !parser_.top().first_child().next_sibling().exists() || id != id_in(values.row)) return;
+    has_reported_partial_key_ = true;
+    host_.warn(sdk::join("the id field \"", id_field_,
+                         "\" is only a part of the source's key, so rows that share it overwrite and delete "
+                         "each other's document; build the id from the whole key with a transform"));
 }
 
 std::string_view write_encoder::id_in(std::string_view object) {

@@ -22,6 +22,11 @@ public:
     // The result is valid until the next call. Throws rejected.
     const write_item& encode(sdk::message_view message);
 
+    // Until the id field is known, `encode` assumes that the index is empty.
+    bool knows_id_field() const noexcept { return knows_id_field_; }
+    bool needs_id_field(sdk::message_view message);
+    void set_id_field(std::string name);
+
 private:
     changes::operation operation_of(sdk::message_view message, changes::operation captured);
     void encode_truncate(const changes::change& change);
@@ -31,6 +36,7 @@ private:
     void encode_document(const upsert_settings& request, const mqb_message& message);
     std::string_view checked_document(std::string_view payload);
     void report_ignored_fields(json_cursor document);
+    void report_partial_key(const changes::row_values& values);
     // As JSON, and valid until the parser is used again. Empty unless it is a string or a number.
     std::string_view id_in(std::string_view object);
     std::string id_item(std::string_view id) const;
@@ -43,6 +49,8 @@ private:
     json_index parser_;
     write_item item_;
     std::string rendered_, rewritten_;
+    bool knows_id_field_ = requests_.index_path.empty();
+    bool has_reported_partial_key_ = false;
     bool has_reported_key_change_ = false;
     bool has_reported_field_ = false;
 };

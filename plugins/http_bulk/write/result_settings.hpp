@@ -3,6 +3,8 @@
 
 #include "request_settings.hpp"
 
+#include <map>
+
 namespace mqb::http_bulk {
 
 struct status_settings {
@@ -59,7 +61,7 @@ struct items_settings : status_settings {
                    option("path", &self::path).doc("The pointer to the array of items. The default is the whole response."),
                    option("error", &self::error)
                        .required()
-                       .doc("The pointer to an item's error. An item has failed if this is present and not null."),
+                       .doc("The pointer to an item's error. An item has failed if this is present and not null, false or empty."),
                    option("index", &self::index)
                        .doc("For an API that lists only failures: the pointer to the document's position in the request, from 0."),
                    option("success", &self::success).doc("An item has also failed unless its value at the pointer `path` is `equals`.")) +
@@ -71,6 +73,7 @@ struct job_settings {
     std::string id, poll, status;
     std::vector<std::string> succeeded, failed, retry_codes, accepted_codes;
     optional_text error, code;
+    std::map<std::string, std::string> hints;  // by error code; only presets set them
     std::uint32_t timeout_ms = 300'000;
 
     static constexpr auto options() {

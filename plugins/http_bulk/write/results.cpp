@@ -34,7 +34,7 @@ void add_item_failure(std::vector<item_failure>& failures, const status_settings
     if (status == 0) status = status_near(item, error_pointer);
     if (is_listed(settings.accepted_statuses, status)) return;
     const json_cursor error = value_at(item, error_pointer);
-    failures.push_back({excerpt(unquoted(has_value(error) ? error.json() : item.json())), position, status});
+    failures.push_back({excerpt(unquoted(is_error(error) ? error.json() : item.json())), position, status});
 }
 
 std::vector<item_failure> failed_lines(json_index& parser, const lines_settings& lines, std::string_view body, std::size_t count) {
@@ -58,10 +58,20 @@ bool has_success_state(json_cursor item, const success_settings& success) {
     return state == (success.equals.is(sdk::json_kind::boolean) ? sdk::join(success.equals.boolean) : success.equals.text);
 }
 
+// For an API whose items have no configured state or status.
+bool shows_failure(json_cursor item, const items_settings& items) {
+    const bool is_scalar = has_value(item) && !item.json().starts_with('{') && !item.json().starts_with('[');
+    if (is_scalar && !items.error.empty())
+        throw sdk::retry_later("an item of the response is not an object; set result.items.success: ", excerpt(item.json()));
+    const int status = status_in(item.child("status"));
+    return items.index || (status >= 400 && status <= 599) || is_error(item.child("error"));
+}
+
 bool has_item_failed(json_cursor item, const items_settings& items) {
-    if (has_value(value_at(item, items.error))) return true;
+    if (is_error(value_at(item, items.error))) return true;
     if (items.success && !has_success_state(item, items.success.value())) return true;
     if (items.status && status_in(value_at(item, items.status.value())) >= 300) return true;
+    if (!items.success && !items.status && shows_failure(item, items)) return true;
     // An item such as {"create": {"status": 400, "error": …}} has failed even if the pointer names another action.
     const json_cursor action = item.first_child();
     return !action.next_sibling().exists() && has_value(action.child("error")) && status_in(action.child("status")) >= 400;
@@ -75,35 +85,51 @@ std::size_t listed_position(json_cursor item, std::string_view pointer, std::siz
     return position;
 }
 
+// A response that admits to errors, and attributes none, cannot confirm any document.
+std::vector<item_failure> admitted_failures(json_cursor root, std::size_t count) {
+    if (root.child("errors").json() != "true") return {};
+    std::vector<item_failure> failures;
+    failures.reserve(count);
+    for (std::size_t position = 0; position < count; ++position)
+        failures.push_back({R"(the response has "errors": true; set result.items to tell which documents failed)", position, 0});
+    return failures;
+}
+
 std::vector<item_failure> failed_items(json_index& parser, const items_settings& items, std::string_view body, std::size_t count) {
-    const json_cursor array = value_at(parse_result(parser, body), items.path);
-    if (items.index && !has_value(array)) return {};
+    const json_cursor root = parse_result(parser, body);
+    const json_cursor array = value_at(root, items.path);
+    if (items.index && !has_value(array) && !is_error(root.child("error"))) return admitted_failures(root, count);
     if (!array.json().starts_with('['))
         throw sdk::retry_later("the response has no array at \"", items.path, "\" (result.items.path): ", excerpt(body));
     std::vector<item_failure> failures;
     std::size_t seen = 0;
+    bool has_failed_item = false;  // also with an accepted status
     for (json_cursor item = array.first_child(); item.exists(); item = item.next_sibling()) {
-        if (seen < count && has_item_failed(item, items))
+        if (seen < count && has_item_failed(item, items)) {
+            has_failed_item = true;
             add_item_failure(failures, items, item, items.error, items.index ? listed_position(item, items.index.value(), count) : seen);
+        }
         ++seen;
     }
     if (!items.index || seen > count) check_result_count(seen, count);
+    if (!has_failed_item) return admitted_failures(root, count);
     return failures;
 }
 
-// Without `result`, a response that admits to errors cannot confirm any document.
+// Without `result`, the response can have any format, including lines of JSON.
 std::vector<item_failure> unattributed_failures(json_index& parser, std::string_view body, std::size_t count) {
-    const bool has_errors = body.find("\"errors\"") != body.npos && parser.read(body) && parser.top().child("errors").json() == "true";
-    std::vector<item_failure> failures;
-    for (std::size_t position = 0; has_errors && position < count; ++position)
-        failures.push_back({R"(the response has "errors": true; set result.items to tell which documents failed)", position, 0});
-    return failures;
+    body.remove_prefix(std::min(body.size(), body.find_first_not_of(" \t\r\n")));
+    if (!body.starts_with('{')) return {};
+    return admitted_failures(parse_result(parser, take_json_line(body)), count);
 }
 
 int own_error_status(json_cursor object) {
     for (const std::string_view name : {"status", "statusCode", "code"})
         if (const int status = status_in(object.child(name)); status >= 400 && status <= 599) return status;
-    return 0;
+    // The errors of Elasticsearch's _mget have no status.
+    const std::string_view type = object.child("type").json();
+    if (type == R"("index_not_found_exception")") return 404;
+    return type == R"("no_shard_available_action_exception")" || type == R"("index_closed_exception")" ? 503 : 0;
 }
 
 }  // namespace
@@ -138,6 +164,7 @@ job_report read_job(json_index& parser, const job_settings& job, std::string_vie
     const std::string code = unquoted(optional_value_at(root, job.code).json());
     if (is_listed(job.accepted_codes, code)) return {{}, job_state::succeeded};
     if (const json_cursor error = optional_value_at(root, job.error); has_value(error)) reason += ": " + excerpt(unquoted(error.json()));
+    if (const auto hint = job.hints.find(code); hint != job.hints.end()) reason += " " + hint->second;
     return {reason, is_listed(job.retry_codes, code) ? job_state::retryable : job_state::rejected};
 }
 

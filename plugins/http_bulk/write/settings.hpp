@@ -106,6 +106,7 @@ struct write_settings {
     // Only presets set these.
     std::optional<truncate_settings> truncate;
     std::vector<std::string> stored_fields;  // if not empty, the server ignores all other fields
+    std::string index_path;                  // if not empty, the resource whose `primaryKey` names the id field
     bool has_string_ids = false;             // a numeric id is written as a string
     bool has_backtick_quotes = false;        // for ids in a path
 
