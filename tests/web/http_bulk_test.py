@@ -55,8 +55,9 @@ class Requests(bulk.Case):
     def test_auth_replaces_a_configured_header(self):
         stub = self.answering({"token": "fresh"})
         login = {"url": stub.url, "body": "{}", "token": "/token"}
-        self.deliver(rows(1), output(stub, auth={"login": login}, headers={"Authorization": "stale"}))
+        running = self.deliver(rows(1), output(stub, auth={"login": login}, headers={"Authorization": "stale"}))
         self.assertEqual(stub.requests[-1].headers.get_all("authorization"), ["Bearer fresh"])
+        self.assertIn("Authorization has no effect", running.text)
 
     def test_bad_options_are_named(self):
         write = {"path": "/w"}
