@@ -276,6 +276,7 @@ class Presets(bulk.Case):
             ("config_file=bulk.yaml", ("PUT", "/file")),
             ("config_file=bulk.yaml&upsert.path=/own", ("PUT", "/own")),
             ('config={"upsert":{"path":"/json"}}', ("POST", "/json")),
+            ("config=http_bulk: {upsert: {path: /typed}}", ("POST", "/typed")),
             ("config=upsert:%0A%20path:%20/yaml", ("POST", "/yaml")),
         ):
             done = self.bridge("copy", "file:in.jsonl?format=raw", base + parameters, "--drain")

@@ -76,6 +76,14 @@ std::string type_of(const std::string& scheme) {
     return out;
 }
 
+// A document may have its options below the endpoint's type, as a route file does.
+node without_type_key(const node& document, const std::string& type, const schema& options) {
+    if (document.entries.size() != 1) return document;
+    const config::entry& only = document.entries.front();
+    const bool is_type_key = type_of(only.key) == type && !options.find(only.key) && only.value->what == shape::map;
+    return is_type_key ? *only.value : document;
+}
+
 }  // namespace
 
 node_ptr uri_reader::read(std::string_view text, const std::string& name, core::side side) {
@@ -154,7 +162,9 @@ node_ptr uri_reader::configuration(const uri_endpoint& from, const std::string& 
     }
     if (!put_roles(from, against, type, std::move(passed_on), *out)) return nullptr;
     if (!add_parameters(own, against, type, depth, *out)) return nullptr;
-    if (!documents.empty() && !add_document(documents.front(), *out)) return nullptr;
+    node document;
+    if (!documents.empty() && !add_document(documents.front(), document)) return nullptr;
+    add_missing_entries(without_type_key(document, type, against), *out);
     for (const config::property& field : against.properties) {
         const auto is_there = [&](const config::entry& e) { return e.key == field.name; };
         const bool is_ours = field.what.uri_standard && (field.what.sides & side_) != 0;
