@@ -168,6 +168,12 @@ class ServerOutput(Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assert_outcomes(running, 1, 1)
 
+    def test_a_subscribers_drain_ends_with_that_of_the_server(self):
+        server = self.host("--drain", r=route(self.append(numbers(50)), self.listener()))
+        self.until(lambda: self.status(server).get("in_flight"))
+        self.drain(self.remote(consumer_id="c"), file("out"))
+        self.assertEqual((server.end(), self.lines()), (0, numbers(50)))
+
     def test_two_hosts_copy_in_order_over_mutual_tls(self):
         trust = {"ca_file": "ca.pem"}
         server = self.listener(tls=self.certificates("server") | trust)

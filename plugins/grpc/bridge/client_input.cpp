@@ -118,7 +118,8 @@ private:
             last_activity_ = net::clock::now();
         };
         handlers.on_close = [this](const call_status& status) {
-            if (!status.is_ok()) return queue_.set_failure("the subscription has ended: " + status.text());
+            if (!status.is_ok())
+                return queue_.set_failure("the subscription has ended: " + status.text(), status.message == topic_ended_text);
             queue_.set_failure("the server has ended the subscription; mq-bridge does that after discarding messages of a slow subscriber");
         };
         stream_ = channel_.start(subscribe_path, std::chrono::milliseconds(settings_.overall_timeout_ms.value_or(0)), std::move(handlers));

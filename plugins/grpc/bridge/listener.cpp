@@ -81,7 +81,7 @@ void listener::remove(topic& target) {
     run([&] {
         std::erase(topics_, &target);
         for (auto& [stream, publisher] : publishers_) publisher.on_topic_removed(target);
-        target.subscribers.close();
+        target.subscribers.close("the route has stopped");
     });
     run([] {});  // follows the work that the topic has posted in the meantime
 }

@@ -39,11 +39,13 @@ public:
     void flush() {
         if (!waiting_) return;
         if (!entries_.empty()) return waiting_.complete(fill(*waiting_));
+        if (ends_drain_ && waiting_->drains()) return waiting_.complete(sdk::status::end);
         if (failure_) waiting_.complete(sdk::status::disconnected, failure_.value());
     }
 
-    // While a failure is set, it ends each receive that finds the queue empty.
-    void set_failure(std::optional<std::string> reason) {
+    // While a failure is set, it ends each receive that finds the queue empty. With `ends_drain`, a drain gets END instead.
+    void set_failure(std::optional<std::string> reason, bool ends_drain = false) {
+        ends_drain_ = ends_drain;
         failure_ = std::move(reason);
         flush();
     }
@@ -101,6 +103,7 @@ private:
     std::size_t bytes_ = 0, quiet_ticks_ = 0;
     sdk::operation<sdk::receive_call> waiting_;
     std::optional<std::string> failure_;
+    bool ends_drain_ = false;
 };
 
 }  // namespace mqb::grpc::bridge

@@ -34,6 +34,12 @@ public:
         return sdk::status::pending;
     }
 
+    sdk::status control(sdk::control_call& request) override {
+        if (request.name() != "input.ended") return sdk::status::unsupported;
+        listener_->post([this] { subscribers.close(topic_ended_text); });
+        return sdk::status::done;
+    }
+
     void cancel(std::uint64_t operation) override {
         listener_->post([this, operation] {
             if (!sending_ || sending_.id() != operation) return;

@@ -128,10 +128,10 @@ bool subscriber_set::remove_absent_subscriber() {
     return true;
 }
 
-void subscriber_set::close() {
+void subscriber_set::close(std::string_view reason) {
     for (const subscriber& receiver : subscribers_) {
         report_loss(receiver, "the route stops");
-        receiver.stream->finish({status_code::unavailable, "the route has stopped"});
+        receiver.stream->finish({status_code::unavailable, std::string(reason)});
     }
     subscribers_.clear();
 }
@@ -140,7 +140,7 @@ void subscriber_set::report_loss(const subscriber& receiver, std::string_view ca
     if (receiver.backlog() == 0) return;
     host_.count("subscriber_copies_discarded", static_cast<std::int64_t>(receiver.backlog()));
     host_.warning(receiver.backlog(), " unacknowledged messages are no longer kept for the subscriber \"", printable(receiver.name),
-                  "\", because ", cause);
+                  "\", because ", cause, "; only this subscriber's copies are affected");
 }
 
 }  // namespace mqb::grpc::bridge

@@ -42,7 +42,7 @@ public:
     void withdraw_unconfirmed();
     void send_all();
     void tick(std::chrono::steady_clock::time_point now);
-    void close();
+    void close(std::string_view reason);
 
 private:
     static constexpr std::size_t backlog_bytes = 16 << 20;

@@ -15,6 +15,8 @@ inline constexpr std::string_view subscribe_path = "/mqbridge.Bridge/Subscribe";
 inline constexpr std::string_view acknowledge_path = "/mqbridge.Bridge/Acknowledge";
 inline constexpr std::string_view topic_key = "mq_bridge.topic";
 inline constexpr std::string_view consumer_key = "mq_bridge.consumer_id";
+// The message of the status UNAVAILABLE with which a server ends a subscription after its last message.
+inline constexpr std::string_view topic_ended_text = "the topic has no more messages";
 
 // Thrown by each parse function.
 struct malformed_message : std::runtime_error {

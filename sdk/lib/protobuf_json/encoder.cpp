@@ -198,18 +198,23 @@ private:
         if (!field.is_repeated()) return write_single(field, value);
         if (expect(value, json_kind::array).items.empty()) return;
         if (!field.is_packed()) {
-            for (const json_value& item : value.items) write_single(field, enter_element(field, item));
+            for (const json_value& item : value.items) {
+                enter_element(field, item);
+                write_single(field, item);
+            }
             return;
         }
         const std::size_t start = begin_delimited(field.number());
-        for (const json_value& item : value.items) write_bits(read_wire_number(field, enter_element(field, item)));
+        for (const json_value& item : value.items) {
+            enter_element(field, item);
+            write_bits(read_wire_number(field, item));
+        }
         end_delimited(start);
     }
 
-    const json_value& enter_element(const FieldDescriptor& field, const json_value& element) {
+    void enter_element(const FieldDescriptor& field, const json_value& element) {
         current_ = &element;
         if (element.is(json_kind::null) && !takes_null(field)) throw changed_value("a list or map cannot hold null");
-        return element;
     }
 
     void write_map(const FieldDescriptor& field, const json_value& object) {

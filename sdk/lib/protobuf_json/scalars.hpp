@@ -13,6 +13,7 @@ struct seconds_and_nanos {
 };
 
 const sdk::json_value& expect(const sdk::json_value& value, sdk::json_kind kind);
+const sdk::json_value& expect(sdk::json_value&& value, sdk::json_kind kind) = delete;
 
 // For integers of 32 and 64 bits.
 template <class Integer>
