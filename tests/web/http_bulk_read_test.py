@@ -57,6 +57,14 @@ class Read(listings.Case):
         self.assertIn("not an event stream", self.log)
         self.assertEqual([seen.headers["last-event-id"] for seen in stub.requests], [None, "b"])
 
+    def test_a_line_that_a_closed_connection_cuts_is_not_delivered(self):
+        def respond(handler):
+            handler.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + (b'{"id":1}\n{"id":' if len(stub.requests) == 1 else b'{"id":2}'))
+            handler.close_connection = True
+
+        stub = self.stub(respond)
+        self.assertEqual(self.read(source(stub, "/", stream="ndjson")), rows(2))
+
     def test_W06_compressed_lines_resume_after_the_last_item(self):
         body = b"\n".join(b'{"id":%d,"x":"%s"}' % (number, b"x" * 4000) for number in range(3000))
         stub = self.script((200, gzip.compress(body), ("content-encoding", "gzip")), (200,))

@@ -171,6 +171,7 @@ class Failures(listings.Case):
             ("the same page for two values", {"page": True}, b'{"i": [1]}'),
             ("set cursor.end_when_missing", {"response": "/n"}, b'{"i": [1]}'),
             ("names no next page", {"response": "/n", "has_more": "/m"}, b'{"i": [1], "m": true}'),
+            ("announces more items", {"item": "/id", "has_more": "/m"}, b'{"i": [], "m": true}'),
             ("an item has no value", {"item": "/id"}, b'{"i": [{}]}'),
             ("ends with the item", {"item": "/id"}, b'{"i": [{"id": 1}]}'),
         ):
@@ -187,6 +188,21 @@ class Failures(listings.Case):
         self.stop(running)
         self.assertRegex(running.text, "dead-lettered.*not valid UTF-8")
 
+    def test_an_error_page_does_not_advance_since(self):
+        stub = self.script(page({"i": [9], "n": "?p=2"}), page({"i": None, "errors": ["timeout"]}), page({"i": [8], "n": False}))
+        source = poll(stub.url + "/?s={since}", {"items": "/i", "cursor": {"next_url": "/n"}, "since": {"item": ""}})
+        self.assertEqual([self.read(source, 1), self.read(source)], [[9], [8]])
+        self.assertEqual(self.targets(stub), ["/", "/?p=2", "/?p=2"])
+
+    def test_times_that_cannot_be_compared_are_reported(self):
+        for times, is_reported in (
+            (["12/31/2025"], True),
+            (["2026-01-01T00:00:00Z", "2026-01-01T01:00:00+02:00"], True),
+            (["2026-01-01T00:00:00+02:00", "2026-01-02T00:00:00.5+02:00"], False),
+        ):
+            source = poll(self.script(page(times)).url + "/?s={since}", {"items": "", "since": {"item": ""}})
+            self.assertEqual("in one zone" in self.drain(source, None).text, is_reported)
+
     def test_an_expired_link_starts_the_listing_again_once(self):
         stub = self.script(page([1], link("/old")), (410,), (410,), page([1], link("/new")), page([2]))
         self.assertEqual(self.read(poll(stub.url, BY_LINK), 1), [1])
@@ -195,10 +211,10 @@ class Failures(listings.Case):
 
     def test_rate_limits_delay_the_same_page(self):
         exhausted = (403, b"", ("x-ratelimit-remaining", "0"), ("x-ratelimit-reset", int(time.time())))
-        stub = self.script(exhausted, page([1], link("/2")), (429, b"", ("retry-after", "1")), page([2]))
+        stub = self.script(exhausted, page([1], link("/2")), (429, b"", ("retry-after", "1.5")), page([2]))
         self.assertEqual(self.read(poll(stub.url, BY_LINK | {"page_interval_ms": 200})), [1, 2])
         self.assertEqual(self.targets(stub), ["/", "/", "/2", "/2"])
-        for index, delay in enumerate((1, 0.2, 1)):
+        for index, delay in enumerate((1, 0.2, 1.5)):
             self.assertGreaterEqual(stub.requests[index + 1].at - stub.requests[index].at, delay)
 
     def test_check_names_the_option(self):

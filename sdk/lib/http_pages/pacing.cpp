@@ -26,8 +26,9 @@ std::int64_t seconds_until_reset(std::string_view text, sdk::metadata_view heade
     const char* const end = text.data() + text.size();
     const char* const rest = std::from_chars(text.data(), end, reset).ptr;
     if (rest != end && *rest != '.') return 0;
+    if (rest != end && reset < min_unix_time * 1000) ++reset;  // rounds a fraction up
     if (reset < min_unix_time) return reset;
-    if (reset >= min_unix_time * 1000) reset /= 1000;
+    if (reset >= min_unix_time * 1000) reset = (reset - 1) / 1000 + 1;
     const std::time_t server_time = curl_getdate(std::string(net::value_of(headers, "date")).c_str(), nullptr);
     return reset - (server_time > 0 ? server_time : std::time(nullptr));
 }
@@ -35,8 +36,11 @@ std::int64_t seconds_until_reset(std::string_view text, sdk::metadata_view heade
 }  // namespace
 
 std::chrono::seconds requested_delay(const http_client::response& response) {
-    if (response.retry_after.count() > 0) return response.retry_after;
     const sdk::metadata_view headers = response.headers.view();
+    const std::string_view retry_after = net::value_of(headers, "retry-after");
+    if (retry_after.find('.') != std::string_view::npos)
+        return std::chrono::seconds(std::clamp<std::int64_t>(seconds_until_reset(retry_after, headers), 1, 3600));
+    if (response.retry_after.count() > 0) return response.retry_after;
     for (const std::string_view prefix : {"x-ratelimit-", "x-rate-limit-", "ratelimit-"}) {
         if (net::value_of(headers, sdk::join(prefix, "remaining")) != "0") continue;
         const std::int64_t seconds = seconds_until_reset(net::value_of(headers, sdk::join(prefix, "reset")), headers);

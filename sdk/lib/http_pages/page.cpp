@@ -11,7 +11,7 @@ namespace mqb::http_pages {
 
 namespace {
 
-bool is_blank(const changes::json_node& value) noexcept { return value.is_null() || value.text.empty(); }
+bool is_blank(const changes::json_node& value) noexcept { return value.is_null() || value.text.empty() || value.raw == "false"; }
 
 record broken_record(std::string_view json, std::string_view reason) {
     record result{compact_json(json)};
@@ -115,7 +115,7 @@ continuation page::next(const std::string& cursor, const request_target& target)
     } else if (rules.has_more) {
         const changes::json_node flag = find_end_marker("has_more", rules.has_more.value(), true);
         result.is_last = is_blank(flag) || flag.text == "false" || flag.text == "0";
-        if (!result.is_last && !result.cursor)
+        if (!result.is_last && (!result.cursor || (rules.item && items_.empty())))
             throw sdk::rejected(plan_.block, ".cursor: the response announces more items, but names no next page");
     } else {
         // A feed that has nothing new returns the cursor that it was given.

@@ -13,6 +13,20 @@ void require_new_page(const page_prefix& items, const page_prefix& previous) {
             "the server has sent the same page for two values of {cursor}; check the parameter's name, or set cursor.has_more");
 }
 
+// Empty for UTC, and for a value without a zone.
+std::string_view zone_of(std::string_view time) noexcept {
+    const std::size_t sign = time.find_first_of("+-", time.find(':'));
+    return sign == std::string_view::npos || time.ends_with("+00:00\"") ? std::string_view() : time.substr(sign);
+}
+
+// Both are JSON.
+bool is_comparable_time(std::string_view time, std::string_view newest) noexcept {
+    constexpr std::size_t year_end = 5;
+    const std::size_t number_end = time.find_first_not_of("\"0123456789.");
+    if (number_end == std::string_view::npos) return std::ranges::count(time, '.') <= 1;
+    return number_end == year_end && (newest == "null" || zone_of(time) == zone_of(newest));
+}
+
 }  // namespace
 
 pager::pager(const listing& plan, std::function<void(std::string_view)> warn) : plan_(plan), warn_(std::move(warn)), guard_(plan) {
@@ -107,6 +121,8 @@ std::vector<record> pager::unread_records(page& content, position& after) {
         const std::uint64_t item_fingerprint = fingerprint(element.raw);
         after.read.add(item_fingerprint);
         const std::string time = plan_.since && plan_.since->item ? content.time_of(element) : "null";
+        if (time != "null" && !is_comparable_time(time, after.newest.value))
+            warn_once("since.item: the values are not numbers or RFC 3339 times in one zone, so changes can be missed or repeated");
         if (time != "null") pass_.times.add(after.newest, time, item_fingerprint);
         if (after.read.count <= skipped || after.since.items.contains(item_fingerprint)) continue;
         record& added = records.emplace_back(content.record_of(element));

@@ -14,6 +14,16 @@ namespace {
 
 constexpr std::size_t max_waiting_bytes = 4 << 20;
 
+// Takes the line without a terminator. If only the connection's end marks that of the body, the line must be complete JSON.
+std::optional<item> take_last_line(item_splitter& splitter, sdk::metadata_view headers) {
+    splitter.finish();
+    std::optional<item> line = splitter.next();
+    const bool is_framed = headers.get("content-length") || headers.get("transfer-encoding");
+    if (line && !is_framed && !changes::json_parser().parse(line->payload).exists())
+        throw sdk::retry_later("the response ended within a line");
+    return line;
+}
+
 }  // namespace
 
 poller::poller(const sdk::context& context, const listing& plan, http_sink::session& session, record_queue& queue,
@@ -160,7 +170,10 @@ void poller::take_response() {
     if (!plan_.stream) return take_page();
     if (stream_) {
         stream_->decoder.check_end();
-        if (plan_.stream == item_format::ndjson) stream_->splitter.finish();  // an event without its terminator is incomplete
+        if (plan_.stream == item_format::ndjson) {  // an event without its terminator is incomplete
+            std::optional<item> line = take_last_line(stream_->splitter, response.headers.view());
+            if (line) queue_.push(pager_.read_stream_item(std::move(line.value())));
+        }
         queue_stream_items();
     }
     report_success();
@@ -172,7 +185,8 @@ void poller::take_refusal() {
     const int status = response.status;
     const std::string reason = http_sink::describe_failure(*this);
     const bool is_throttled = status == 403 && requested_delay(response) > 0s;
-    if (is_throttled || session_.settings().is_retryable(status)) throw sdk::retry_later(reason);
+    if (is_throttled) throw sdk::retry_later(reason, "; waiting ", requested_delay(response).count(), " s for the rate limit");
+    if (session_.settings().is_retryable(status)) throw sdk::retry_later(reason);
     if (plan_.follows_redirects && target_.follow_redirect(response)) return wait(state::redirected, 0ms);
 
     const bool has_cursor = pager_.current()->cursor != plan_.start().cursor;
