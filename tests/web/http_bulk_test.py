@@ -183,6 +183,12 @@ class Changes(bulk.Case):
             running = self.deliver([change("insert", key, key=key)], output(self.stub(), delete=DELETE))
             self.assertEqual("only a part of" in running.text, is_reported)
 
+    def test_a_debezium_update_of_the_id_deletes_the_old_document(self):
+        stub = self.stub()
+        messages = [{"op": "u", "before": {"id": 1}, "after": {"id": key}} for key in (1, 3)]
+        self.deliver(messages, output(stub, delete=DELETE, format="debezium"))
+        self.assertEqual(stub.bodies(), ['{"id":1}\n', "[1]", '{"id":3}\n'])
+
     def test_debezium_events_and_tombstones(self):
         stub = self.stub()
         messages = [{"op": "c", "after": {"id": 1}}, {"ts_ms": 1}, {"op": "d", "before": {"id": 1}}, ("", TOMBSTONE | {"key": "k"})]

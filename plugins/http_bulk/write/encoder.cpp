@@ -86,7 +86,7 @@ void write_encoder::encode_delete(bool is_tombstone) {
 void write_encoder::encode_row(sdk::message_view message, const changes::change& change) {
     const changes::row_values& values = reader_.values();
     const bool is_partial = !values.unchanged.empty();
-    const bool has_new_key = !values.old_key.empty() || change.is_old_key_deleted;
+    const bool has_new_key = !values.old_key.empty() || change.is_old_key_deleted || has_other_id_before(values);
     if (is_partial && (has_new_key || !requests_.update))
         throw sdk::rejected("the update omits the unchanged column \"", excerpt(values.unchanged.front()),
                             "\", which the document would lose; set REPLICA IDENTITY FULL on the source table");
@@ -98,11 +98,17 @@ void write_encoder::encode_row(sdk::message_view message, const changes::change&
     item_.kind = is_partial ? write_kind::update : write_kind::upsert;
 }
 
+bool write_encoder::has_other_id_before(const changes::row_values& values) {
+    if (rules_.format != changes::format::debezium || values.before.empty()) return false;
+    const std::string old_id(id_in(values.before));
+    return !old_id.empty() && old_id != id_in(values.row);
+}
+
 // The old key gives the old id only if the new key gives the new id, which a transform may have replaced.
 void write_encoder::encode_old_id(const changes::row_values& values) {
     const std::string new_id = unquoted(id_in(values.row));
     const bool is_id_in_key = values.key.empty() || unquoted(id_in(values.key)) == new_id;
-    const std::string_view old_id = id_in(values.old_key);
+    const std::string_view old_id = id_in(values.old_key.empty() ? values.before : values.old_key);
     if (requests_.remove && is_id_in_key && !old_id.empty()) {
         if (unquoted(old_id) != new_id) item_.old_id = id_item(old_id);
     } else if (!std::exchange(has_reported_key_change_, true)) {

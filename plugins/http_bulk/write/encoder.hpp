@@ -32,6 +32,7 @@ private:
     void encode_truncate(const changes::change& change);
     void encode_delete(bool is_tombstone);
     void encode_row(sdk::message_view message, const changes::change& change);
+    bool has_other_id_before(const changes::row_values& values);
     void encode_old_id(const changes::row_values& values);
     void encode_document(const upsert_settings& request, const mqb_message& message);
     std::string_view checked_document(std::string_view payload);
