@@ -121,7 +121,7 @@ struct config : http_sink::settings {
     }
 
     static constexpr auto options() {
-        return server_options() + cursor_options() + insert_options() + output_options("zstd") + client_options();
+        return server_options() + cursor_options() + insert_options() + output_options("zstd", "4 MiB") + client_options();
     }
 
     void check(std::uint32_t side) const;

@@ -119,6 +119,24 @@ class Endpoint(clickhouse_server.Case):
         self.assert_reasons(reasons, *['column "v"'] * len(misfits))
         self.assertEqual(self.sql("SELECT v FROM $T ORDER BY id"), [[{"a": array}] for array in arrays])
 
+    def test_an_empty_cell_is_null_where_the_type_has_no_empty_value(self):
+        self.create("id UInt8, n Nullable(Int32), day Nullable(Date), s Nullable(String)")
+        self.assert_reasons(self.insert([{"id": 1, "n": "", "day": "", "s": ""}, {"id": ""}]), 'column "id"')
+        self.assertEqual(self.sql("SELECT * FROM $T"), [[1, None, None, ""]])
+
+    def test_halving_continues_after_a_lost_response(self):
+        self.create("id UInt8, CONSTRAINT positive CHECK id > 0", DEDUPLICATING)
+        sizes = []
+
+        def lose_third(parameters, request, body):
+            if "insert_deduplication_token" not in parameters:
+                return body
+            sizes.append(request.count(b'{"id":'))
+            return None if len(sizes) == 3 else body
+
+        self.assert_reasons(self.insert(ids(range(16)), url=self.proxy(lose_third), compression="none"), "positive")
+        self.assertEqual((sizes[:7], self.stored()), ([16, 8, 4, 4, 4, 2, 1], list(range(1, 16))))
+
     def test_trap3_unknown_fields_and_second_rows_are_dead_letters(self):
         self.create("id UInt8, m UInt8 MATERIALIZED 1")
         reasons = self.insert([{"di": 1}, '{"id":1}{"id":2}', '{"id":1},{"id":2}', '{"id":1,"id":2}', [1], {"m": 1}, {"id": 7}])

@@ -61,6 +61,7 @@ bool insert_batch::append_row(std::uint32_t index) {
 }
 
 step insert_batch::insert() {
+    take(sink_.max_rows);
     body = sink_.encoder->insert_start();
     for (std::uint32_t index = 0; index < size(); ++index) {
         if (index > 0 && (is_overfull() || sink_.unconfirmed.find(message(index)))) {
@@ -114,14 +115,20 @@ void insert_batch::on_result() {
 
 step insert_batch::decode() {
     if (phase_ == phase::describing) return read_description();
-    if (is_stored()) return phase_ == phase::repeating ? confirm_repeated() : step::confirm();
+    if (is_stored()) {
+        sink_.max_rows = UINT32_MAX;
+        return phase_ == phase::repeating ? confirm_repeated() : step::confirm();
+    }
     const verdict result = verdict_of(response);
     if (!is_refusal(result)) return wait_for_server();
     if (phase_ == phase::repeating) {
         sink_.unconfirmed.remove(repeated_);
         return step::restart();
     }
-    if (result == verdict::bad_data) return step::split(error_text(response));
+    if (result == verdict::bad_data) {
+        sink_.max_rows = (size() + 1) / 2;
+        return step::split(error_text(response));
+    }
     return has_described_ ? wait_for_server() : describe();
 }
 

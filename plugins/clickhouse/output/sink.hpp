@@ -22,6 +22,7 @@ struct sink {
     std::string description;  // from which the encoder was created
     std::unique_ptr<row_encoder> encoder;
     open_inserts unconfirmed;
+    std::uint32_t max_rows = UINT32_MAX;  // lowered while halving, so that a lost response does not restart it
 };
 
 // Leaves every complete response to decode(), whatever its status.

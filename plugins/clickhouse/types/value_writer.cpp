@@ -60,6 +60,12 @@ struct value_place {
     }
 };
 
+// CSV has no other way to write a null.
+bool is_empty_cell(const column_type& type, const json_value& value) {
+    if (!type.is_nullable || !value.is(json_kind::text) || !value.text.empty()) return false;
+    return type.kind != type_kind::string && type.kind != type_kind::enumeration && type.kind != type_kind::unchecked;
+}
+
 // The server gives the numbers of an untyped array, including its inner arrays, one type.
 template <class Integer>
 bool has_only_numbers_of(const json_value& value) {
@@ -95,6 +101,7 @@ private:
             if (type.is_nullable) return append_compact(json_, value);
             throw misfit(place.parent == nullptr ? "needs a Nullable column, or null_as_default" : "needs a Nullable type");
         }
+        if (place.parent == nullptr && is_empty_cell(type, value)) return append_compact(json_, json_value());
         switch (type.kind) {
             case type_kind::unchecked: return append_compact(json_, value);
             case type_kind::boolean: return write_boolean(number_text(value));
