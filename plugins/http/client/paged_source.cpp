@@ -24,7 +24,7 @@ public:
 private:
     http_pages::request_pattern current_pattern() const {
         const config& current = session_.current();
-        http_pages::request_pattern pattern{current.url, current.pages.value().body.value_or("")};
+        http_pages::request_pattern pattern{current.url.substr(), current.pages.value().body.value_or("")};
         std::string name;
         for (const auto& [key, value] : current.custom_headers) {
             net::assign_lower_case(name, key);
@@ -40,7 +40,7 @@ private:
 }  // namespace
 
 http_pages::listing listing_of(const config& settings) {
-    http_pages::listing plan{settings.pages.value(), "pages", settings.url};
+    http_pages::listing plan{settings.pages.value(), "pages", settings.url.substr()};
     plan.masked_url = http_pages::masked_option(settings.secret_files, "/url", plan.url);
     plan.masked_body = http_pages::masked_option(settings.secret_files, "/pages/body", plan.body.value_or(""));
     plan.method = settings.method;
