@@ -147,7 +147,7 @@ def main() -> None:
     upsert = {"path": "/orders/_bulk", "format": "ndjson", "action": '{"index":{"_id":"${payload:id}"}}', "result": result}
     works = {
         "elasticsearch": search_work("elasticsearch", index="orders"),
-        "http_bulk": search_work("http-bulk", upsert=upsert),
+        "http_bulk": search_work("http-bulk", config={"upsert": upsert}),
         "clickhouse": clickhouse_work(),
         "grpc": grpc_work(is_dynamic=False),
         "grpc_call": grpc_work(is_dynamic=True),
