@@ -301,6 +301,8 @@ export interface _InputHttpPagesCursor {
   "has_more"?: string;
   "end_when_missing"?: boolean | Variable;
   "end_when_empty"?: boolean | Variable;
+  "key"?: string;
+  "stable"?: boolean | Variable;
 }
 
 export interface _InputHttpPagesSince {

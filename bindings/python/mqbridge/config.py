@@ -306,6 +306,8 @@ _InputHttpPagesCursor = TypedDict("_InputHttpPagesCursor", {
     "has_more": "_String",
     "end_when_missing": "bool",
     "end_when_empty": "bool",
+    "key": "_String",
+    "stable": "bool",
 }, total=False)
 
 _InputHttpPagesSince = TypedDict("_InputHttpPagesSince", {
