@@ -21,7 +21,13 @@ struct config : http_sink::settings, write_settings, change_settings {
 
     static constexpr auto url_option() {
         return sdk::options(
-            sdk::option("url", &config::url).required().uri_driver().doc("The server's URL, which may end with a base path."));
+            sdk::option("url", &config::url)
+                .required()
+                .uri_driver()
+                .warns(
+                    R"([{"limit":true,"sides":["publisher"],"without":["query"],"text":"order holds unless the server applies a request )"
+                    R"(late, after a timeout or a crash; only a server that checks document versions prevents that"}])")
+                .doc("The server's URL, which may end with a base path."));
     }
     static constexpr auto shared_options() { return change_settings::options() + output_options() + client_options(); }
 

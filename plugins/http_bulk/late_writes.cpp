@@ -9,6 +9,10 @@ bool is_abandoned(const http_client::response& response) noexcept {
     return is_cut_off && (response.status == 0 || response.is_success());
 }
 
+void log_order_limit(sdk::host_ref host, std::string_view remedy) {
+    host.info("order holds unless the server applies a request late, after a timeout or a crash; ", remedy);
+}
+
 void report_abandoned_write(sdk::host_ref host, std::string_view cause) {
     host.count("writes_abandoned", 1);
     host.warning("a write has no result (", cause,

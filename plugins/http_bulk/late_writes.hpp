@@ -9,6 +9,8 @@ namespace mqb::http_bulk {
 
 // The client or a gateway has stopped waiting for the server.
 bool is_abandoned(const http_client::response& response) noexcept;
+// A killed host cannot report its last request, so each start names the risk.
+void log_order_limit(sdk::host_ref host, std::string_view remedy);
 void report_abandoned_write(sdk::host_ref host, std::string_view cause);
 
 }  // namespace mqb::http_bulk

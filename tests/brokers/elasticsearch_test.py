@@ -255,6 +255,47 @@ class OpenSearch(OnBothServers, Output):
             self.deliver([(payload, metadata)], mirror=True, format="debezium")
         self.assert_stored([{"id": 3, "large": "L"}])
 
+    def test_repeated_key_changes_keep_unchanged_values_without_mirror(self):
+        for mode in ("index", "update"):
+            options = {"mode": mode, "index": self.name + mode}
+            self.deliver([{"id": 1, "large": "A"}, {"id": 2, "large": "B"}], **options)
+            for _ in range(2):
+                self.deliver([key_change(1, 9, 1), key_change(2, 1, 2), key_change(9, 2, 3)], **options)
+                self.assert_stored([{"id": 1, "large": "B"}, {"id": 2, "large": "A"}], mode)
+
+    def test_a_key_change_takes_no_value_from_a_row_whose_deletion_was_ignored(self):
+        for option, deletion in (("on_delete", change("delete", {"id": 2})), ("on_truncate", TRUNCATE)):
+            self.deliver([{"id": 2, "large": "stale"}, deletion, {"id": 1, "large": "L"}, key_change(1, 2, option)], **{option: "ignore"})
+            self.assertEqual(self.server.documents(self.name)["2"], {"id": 2, "large": "L"})
+
+    def test_a_key_change_without_a_position_is_reported(self):
+        running = self.deliver([{"id": 1, "large": "L"}, change("update", {"id": 2}, old_key={"id": 1}, unchanged=["large"])])
+        self.assertIn("has no position", running.text)
+
+    def test_a_merge_into_a_missing_document_counts_its_lost_values(self):
+        updates = [change("update", row, unchanged=["large"]) for row in rows(1, 2)]
+        running = self.deliver([{"id": 1, "large": "L"}, *updates], mode="update")
+        self.assertEqual(self.counts(running).get("rows_with_lost_cells"), 1)
+        self.assert_stored([{"id": 1, "large": "L"}, {"id": 2}])
+
+    def test_a_debezium_update_that_can_change_its_index_is_reported(self):
+        payload, metadata = event("u", {"id": 1}, {"id": 1, "k": "b"})
+        for prefix, body in (("", payload), ("payload.", {"schema": None, "payload": payload})):
+            for path, is_reported in (("after.k", True), ("after.id", False), ("source.table", False)):
+                running = self.deliver([(body, metadata)], format="debezium", index=f"{self.name}${{payload:{prefix}{path}}}")
+                self.assertEqual("an update can change" in running.text, is_reported, prefix + path)
+
+    def test_a_version_guards_against_the_late_request_of_a_killed_host(self):
+        gateway = self.gateway(lambda _: None)
+        versions = [{"id": 1, "v": 1}, {"id": 1, "v": 2}]
+        running = self.launch(versions[:1], url=gateway.url, version_field="v")
+        self.until(lambda: gateway.seen)
+        running.close()
+        self.deliver(versions, version_field="v")
+        late = self.server.call("POST", gateway.seen[0].path, gateway.seen[0].body)
+        self.assertEqual(late["items"][0]["index"]["status"], 409)
+        self.assert_stored(versions[1:])
+
     def test_saved_key_changes_are_hidden_and_expire(self):
         self.deliver([{"id": 1, "large": "L"}, key_change(1, 2, 1)], mirror=True)
         self.assertEqual(self.server.documents("mqb_key*"), {})

@@ -126,6 +126,38 @@ class Results(bulk.Case):
                 self.assertEqual(len(stub.requests), len(responses))
         self.deliver(rows(1), output(self.stub(lambda request: request.reply(207))), "status 207")
 
+    def test_an_item_without_a_result_confirms_nothing(self):
+        for result, item in (
+            (bulk.items("/error"), None),
+            (bulk.items("/error"), []),
+            (bulk.items("/error", status="/status"), None),
+            (bulk.items("/error", status="/status"), "failed"),
+            (bulk.items("/index/error"), {}),
+            (bulk.items("/index/error"), {"index": None}),
+        ):
+            with self.subTest(result=result, item=item):
+                stub = self.answering({"items": [item]}, {"items": [{"index": {"status": 201}}]})
+                self.assertIn("has no result", self.deliver(rows(1), output(stub, {"result": result})).text)
+                self.assertEqual(len(stub.requests), 2)
+        for pointer, items in (("", [None, "no good"]), ("/1", [[0, None], [1, "no good"]])):
+            self.deliver(rows(2), output(self.answering({"items": items}), {"result": bulk.items(pointer)}), "no good")
+
+    def test_the_guarantee_of_a_write_names_late_requests(self):
+        stub = self.stub()
+        for kind, options, is_named in (
+            ("http_bulk", {"upsert": {"path": "/w"}}, True),
+            ("http_bulk", {"query": {"path": "/q", "request": "{}"}}, False),
+            ("meilisearch", {}, True),
+            ("elasticsearch", {"index": "i", "mirror": True}, True),
+            ("elasticsearch", {"index": "i", "generate_ids": False}, True),
+            ("elasticsearch", {"index": "i", "version_field": "v"}, False),
+            ("elasticsearch", {"index": "i", "generate_ids": True}, False),
+        ):
+            with self.subTest(kind=kind, options=options):
+                target = {kind: {"url": stub.url} | options}
+                for text in (self.check({"static": "x"}, target).stdout, self.deliver([], target).text):
+                    self.assertEqual("applies a request late" in text, is_named, text)
+
     def test_a_retried_404_names_the_option_that_rejects_it(self):
         responses = {"items": [{"error": "no such document", "status": 404}]}, {"items": [{}]}
         upsert = {"result": bulk.items("/error")}

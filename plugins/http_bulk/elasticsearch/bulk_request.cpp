@@ -73,7 +73,7 @@ bool bulk_request::add(const document_write& write, std::size_t message) {
         return true;
     }
     const bool is_update = config_.mode == action::update;
-    const bool has_gap = !write.unchanged.empty() && !(is_update && write.old_id.empty());
+    const bool has_gap = !write.unchanged.empty();
     const std::size_t first_lookup = lookups_.size();
     if (has_gap && !add_lookups(write)) return false;
 
@@ -104,11 +104,13 @@ void bulk_request::read_lookups(std::string_view response) {
 }
 
 // If the new id exists already, this is a replay, and the old id may belong to another row by now.
+// Where deletions are ignored, the new id can instead hold the document of an earlier row.
 std::string_view bulk_request::previous_source(const gap& place, const moved_documents& moved) const {
     const std::string& stored = lookups_[place.first_lookup].source;
-    if (!stored.empty() || !place.has_old_id) return stored;
+    const bool may_be_stale = config_.on_delete == "ignore" || config_.on_truncate == "ignore";
+    if (!place.has_old_id || (!stored.empty() && !may_be_stale)) return stored;
     const auto old = std::ranges::find(moved, lookups_[place.first_lookup + 1].address, &moved_document::address);
-    return old == moved.end() ? std::string_view() : old->source;
+    return old == moved.end() ? stored : old->source;
 }
 
 std::int64_t bulk_request::fill_gaps(moved_documents& moved) {

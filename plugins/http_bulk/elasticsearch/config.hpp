@@ -37,6 +37,8 @@ struct config : http_sink::settings {
                 .value("index", action::index)
                 .value("create", action::create)
                 .value("update", action::update)
+                .warns(R"([{"limit":true,"is":"create","text":"a data stream detects a duplicate only until its next rollover"},)"
+                       R"({"limit":true,"is":"update","text":"the server rounds fractions to double precision; mode: index keeps them"}])")
                 .doc(
                     "What happens if the document exists: `index` replaces it, `create` keeps it, and `update` merges the fields into it."),
             option("id_field", &config::id_field)
@@ -44,8 +46,12 @@ struct config : http_sink::settings {
                      "the field `id`, else the message's id."),
             option("generate_ids", &config::generate_ids)
                 .by_default(false)
+                .warns(R"([{"limit":true,"is":"false","without":["version_field"],"text":"the guarantee holds unless the server applies )"
+                       R"(a request late, after a timeout or a crash; set version_field to prevent that"}])")
                 .doc("Lets the server choose each `_id`. A redelivered message is then stored twice, and order is not kept."),
             option("version_field", &config::version_field)
+                .warns(
+                    R"([{"limit":true,"text":"a write that is later than the server's index.gc_deletes can restore a deleted document"}])")
                 .doc("The payload field or a template that gives an external version. The server ignores a write with an older version."),
             option("version_type", &config::version_type)
                 .value("external")
@@ -97,6 +103,7 @@ struct config : http_sink::settings {
 
     http_sink::server server() const;
     void check(std::uint32_t side) const;
+    bool can_overwrite_newer() const noexcept { return !version_field.is_set() && !generate_ids; }
     // Whether later messages address a document, so that the message's id cannot be its `_id`.
     bool needs_document_ids() const noexcept {
         return mirror || mode == action::update || id_field.is_set() || version_field.is_set() || operation.is_set() ||

@@ -74,8 +74,7 @@ private:
     }
 
     void report_if_abandoned() const {
-        const bool can_overwrite = !owner_.config_.version_field.is_set() && !owner_.config_.generate_ids;
-        if ((can_overwrite || stage_ == stage::deletion) && http_bulk::is_abandoned(response))
+        if ((owner_.config_.can_overwrite_newer() || stage_ == stage::deletion) && http_bulk::is_abandoned(response))
             http_bulk::report_abandoned_write(owner_.host_, http_sink::describe_failure(*this));
     }
 
@@ -228,6 +227,7 @@ sink::sink(const sdk::context& context, http_sink::session_for<config>& session)
       bulk_path_(sdk::join(index_path_, "/_bulk?filter_path=", aws::uri_encode(item_filter))), mappings_(host_),
       mapper_(host_, config_, [this](std::string_view index, std::string_view path) { mappings_.note_fraction(index, path); }) {
     if (config_.pipeline) bulk_path_ += "&pipeline=" + aws::uri_encode(config_.pipeline.value());
+    if (config_.can_overwrite_newer()) http_bulk::log_order_limit(host_, "set version_field to prevent that");
 }
 
 http_sink::policy sink::policy(const config& settings) {

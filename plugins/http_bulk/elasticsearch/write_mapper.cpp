@@ -27,6 +27,22 @@ bool is_same_word(std::string_view left, std::string_view right) {
     return std::ranges::equal(left, right, {}, lower, lower);
 }
 
+// A Debezium event, with or without its schema, whose `after` is `row`.
+std::string event_with_row(changes::json_parser& json, std::string_view event, std::string_view row) {
+    const changes::json_nodes top = json.children(json.parse(event));
+    const changes::json_node wrapped = member(top, "payload");
+    std::string result = "{";
+    for (const changes::json_node& field : wrapped.is_object() ? json.children(wrapped) : top) {
+        changes::begin_member(result, field.name);
+        if (field.name == "after")
+            result += row.empty() ? "null" : row;
+        else
+            result += field.raw;
+    }
+    result += '}';
+    return wrapped.is_object() ? sdk::join(R"({"payload":)", result, '}') : result;
+}
+
 }  // namespace
 
 write_mapper::write_mapper(sdk::host_ref host, const config& settings, fraction_handler on_fraction)
@@ -150,7 +166,15 @@ void write_mapper::map_document(sdk::message_view message) {
     if (write_.old_id == write_.id) write_.old_id.clear();
     check_document_id(write_.old_id);
     write_.deletes_old_id = !write_.old_id.empty() && !change_.is_old_key_deleted && config_.on_delete != "ignore";
-    if (!write_.old_id.empty() && !write_.unchanged.empty()) write_.journal_id = journal_id_of(message, write_.old_id);
+    if (!write_.old_id.empty() && !write_.unchanged.empty()) assign_journal_id(message);
+}
+
+void write_mapper::assign_journal_id(sdk::message_view message) {
+    write_.journal_id = journal_id_of(message, write_.old_id);
+    if (!write_.journal_id.empty()) return;
+    warn_once(
+        "a key change omits unchanged values and has no position, so a repeat can lose them or take those of another row; keep the "
+        "metadata cdc.position or Debezium's source.lsn, or set REPLICA IDENTITY FULL on the source table");
 }
 
 // Only the source's whole key is known to be unique, and to have its old value in an update.
@@ -174,19 +198,21 @@ void write_mapper::check_id_source(const changes::row_values& values) {
 // Renders the template for what is known of the row before an update.
 void write_mapper::check_template(std::string_view option, const sdk::name_field& field, std::string_view current,
                                   sdk::message_view message, const changes::row_values& values) {
-    const bool is_row_update = change_.action == changes::operation::update && config_.format == changes::format::row;
-    if (!field.has_tokens() || !is_row_update || change_.is_old_key_deleted) return;
+    if (!field.has_tokens() || change_.action != changes::operation::update || change_.is_old_key_deleted) return;
     const std::string_view old_key = values.old_key.empty() ? values.key : values.old_key;
-    mqb_message old_row = message.raw();
-    old_row.payload = sdk::borrowed(values.before.empty() ? old_key : values.before);
-    if (host_.render({field.number}, old_row, old_name_) && old_name_ == current) return;
+    const std::string_view old_row = values.before.empty() ? old_key : values.before;
+    mqb_message old_message = message.raw();
+    const bool is_event = config_.format == changes::format::debezium;
+    const std::string old_event = is_event ? event_with_row(json_, sdk::view(old_message.payload), old_row) : "";
+    old_message.payload = sdk::borrowed(is_event ? std::string_view(old_event) : old_row);
+    if (host_.render({field.number}, old_message, old_name_) && old_name_ == current) return;
     warn_once(sdk::join(option,
                         ": an update can change the template's value, which leaves the old document; use only columns that never change"));
 }
 
 // Only PostgreSQL omits unchanged values. The last character of cdc.position numbers the messages of one change.
 std::string write_mapper::journal_id_of(sdk::message_view message, std::string_view old_id) {
-    if (!config_.mirror || change_.server != changes::origin::postgres) return {};
+    if (change_.server != changes::origin::postgres) return {};
     std::string position(change_.position);
     if (!position.empty()) position.pop_back();
     for (const std::string_view path : {"source.lsn", "payload.source.lsn"})

@@ -51,6 +51,7 @@ private:
     std::string id_of_message_key(std::string_view key);
     std::string old_id_of(const changes::row_values& values);
     std::string journal_id_of(sdk::message_view message, std::string_view old_id);
+    void assign_journal_id(sdk::message_view message);
     void assign_version(sdk::message_view message, const scanned_document& document);
     std::string_view without_id_member(std::string_view document);
     void render(std::string_view option, const sdk::name_field& field, sdk::message_view message, std::string& text) const;

@@ -58,11 +58,23 @@ bool has_success_state(json_cursor item, const success_settings& success) {
     return state == (success.equals.is(sdk::json_kind::boolean) ? sdk::join(success.equals.boolean) : success.equals.text);
 }
 
-// For an API whose items have no configured state or status.
+// The absence of an error confirms a document only if the item has a place for one.
+bool can_hold_error(json_cursor item, std::string_view pointer) {
+    if (pointer.empty()) return true;
+    if (item.json().starts_with('[')) return pointer.find_first_of("0123456789") == 1 && item.first_child().exists();
+    if (!item.json().starts_with('{')) return false;
+    const std::size_t wrapper_end = pointer.find("/error");  // as in /index/error/reason
+    if (wrapper_end == 0 || wrapper_end == pointer.npos) return true;
+    for (json_cursor field = item.first_child(); field.exists(); field = field.next_sibling())
+        if (has_value(field)) return true;
+    return false;
+}
+
+// For an item without a configured state or status.
 bool shows_failure(json_cursor item, const items_settings& items) {
-    const bool is_scalar = has_value(item) && !item.json().starts_with('{') && !item.json().starts_with('[');
-    if (is_scalar && !items.error.empty())
-        throw sdk::retry_later("an item of the response is not an object; set result.items.success: ", excerpt(item.json()));
+    if (!can_hold_error(item, items.error))
+        throw sdk::retry_later("an item of the response has no result: ", excerpt(item.json()),
+                               "; if that means success, set result.items.success");
     const int status = status_in(item.child("status"));
     return items.index || (status >= 400 && status <= 599) || is_error(item.child("error"));
 }
@@ -70,8 +82,9 @@ bool shows_failure(json_cursor item, const items_settings& items) {
 bool has_item_failed(json_cursor item, const items_settings& items) {
     if (is_error(value_at(item, items.error))) return true;
     if (items.success && !has_success_state(item, items.success.value())) return true;
-    if (items.status && status_in(value_at(item, items.status.value())) >= 300) return true;
-    if (!items.success && !items.status && shows_failure(item, items)) return true;
+    const json_cursor status = optional_value_at(item, items.status);
+    if (status_in(status) >= 300) return true;
+    if (!items.success && !has_value(status) && shows_failure(item, items)) return true;
     // An item such as {"create": {"status": 400, "error": …}} has failed even if the pointer names another action.
     const json_cursor action = item.first_child();
     return !action.next_sibling().exists() && has_value(action.child("error")) && status_in(action.child("status")) >= 400;
