@@ -127,6 +127,35 @@ TEST_CASE("Protobuf checks the values inside and after lenient forms") {
     }
 }
 
+TEST_CASE("Protobuf checks the values of very large and very deep payloads") {
+    const std::string schema = R"(syntax = "proto3"; import "google/protobuf/struct.proto";
+        message M { repeated int64 ids = 1; repeated M parts = 2; google.protobuf.Value extra = 3; })";
+    const auto encode = [&](const std::string& json) {
+        std::string record;
+        make_protobuf_codec({{"", schema}}, "")->encode(json, record, {});
+        return record;
+    };
+    const auto repeat = [](std::string_view text, int count) {
+        std::string result;
+        for (int i = 0; i < count; ++i) result += text;
+        return result;
+    };
+    const std::string large = R"({"parts":[{"extra":"]\"["},{"ids":[)" + repeat("1,", 1'000'000);
+    CHECK(encode(large + "7]}]}").ends_with('\7'));
+    CHECK_THROWS_WITH(encode(large + "null]}]}"), "the payload is not a valid M: /parts/1/ids/1000000: a list or map cannot hold null");
+
+    const auto in_parts = [&](const char* json) { return repeat(R"({"parts":[)", 70) + json + repeat("]}", 70); };
+    CHECK(encode(in_parts(R"({"ids":[7]})")).ends_with('\7'));
+    CHECK_THROWS_AS(encode(in_parts(R"({"ids":[9007199254740993.0]})")), invalid);
+
+    const auto in_lists = [&](const char* json, int depth) {
+        return R"({"extra":)" + repeat("[", depth) + json + repeat("]", depth) + '}';
+    };
+    CHECK_NOTHROW(encode(in_lists("7", 60)));
+    CHECK_THROWS_AS(encode(in_lists("9007199254740993", 60)), invalid);
+    CHECK_THROWS_AS(encode(in_lists("9007199254740993", 300)), invalid);
+}
+
 TEST_CASE("W01: JSON Schema keeps the text, and its title names the type") {
     const auto converter = make_json_codec({{"", R"({"title":"Order","type":"object"})"}});
     converter->prepare_encoding();

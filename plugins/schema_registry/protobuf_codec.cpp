@@ -1,7 +1,6 @@
 // Protobuf: the body is the path of the message type in its file, followed by the message.
 #include "json_tree.hpp"
 #include "protobuf_json/encoder.hpp"
-#include "protobuf_json/lenient_syntax.hpp"
 #include "protobuf_json/printer.hpp"
 #include "protobuf_restore.hpp"
 #include "type_hints.hpp"
@@ -51,9 +50,12 @@ struct original_header {
 
 std::size_t hash_of(std::string_view text) noexcept { return std::hash<std::string_view>()(text); }
 
-sdk::json_value read_lenient_json(std::string_view text) try { return read_json_tree(text); } catch (const invalid&) {
-    return read_json_tree(protobuf_json::with_standard_syntax(text));
-}
+// Empty for a large text, and for one that is not standard JSON.
+std::optional<sdk::json_value> read_small_tree(std::string_view text) try {
+    constexpr std::size_t max_bytes = 1 << 20;
+    if (text.size() > max_bytes) return std::nullopt;
+    return read_json_tree(text);
+} catch (const invalid&) { return std::nullopt; }
 
 class protobuf_codec final : public codec {
 public:
@@ -147,12 +149,11 @@ private:
 
     void refuse_changed_values(const pb::Descriptor& type, std::string_view json) const {
         try {
-            protobuf_json::refuse_changed_values(pool_, type, read_lenient_json(json));
+            if (const auto tree = read_small_tree(json)) return protobuf_json::refuse_changed_values(pool_, type, *tree);
+            protobuf_json::refuse_changed_values_in_text(pool_, type, json);
         } catch (const protobuf_json::changed_value& error) {
             throw invalid("the payload is not a valid " + type.full_name() + ": " + error.what());
-        } catch (const invalid&) {
-            // The library also accepts payloads beyond the limits of the tree, on which routes may rely.
-        }
+        } catch (const protobuf_json::unreadable_json& error) { throw invalid(error.what()); }
     }
 
     [[nodiscard]] std::vector<const pb::Descriptor*> declared_types(const pb::Descriptor* parent) const {

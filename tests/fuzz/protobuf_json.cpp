@@ -18,6 +18,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     } catch (const std::runtime_error&) {
         // Only a crash is a failure here.
     }
+    try {
+        mqb::protobuf_json::refuse_changed_values_in_text(pool, *pb::Any::descriptor(), text);
+    } catch (const std::runtime_error&) {
+        // As above.
+    }
     std::string bytes;
     try {
         mqb::protobuf_json::encode(pool, *pb::Any::descriptor(), mqb::sdk::parse_json(text), bytes);

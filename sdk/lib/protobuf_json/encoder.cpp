@@ -1,5 +1,6 @@
 #include "protobuf_json/encoder.hpp"
 
+#include "protobuf_json/json_outline.hpp"
 #include "protobuf_json/scalars.hpp"
 
 #include <google/protobuf/struct.pb.h>
@@ -120,8 +121,8 @@ enum class strictness { standard, lenient };
 
 class message_writer {
 public:
-    message_writer(const pb::DescriptorPool& pool, std::string& output, strictness mode)
-        : pool_(pool), output_(output), is_lenient_(mode == strictness::lenient) {
+    message_writer(const pb::DescriptorPool& pool, std::string& output, strictness mode, const json_outline* outline = nullptr)
+        : pool_(pool), output_(output), outline_(outline), is_lenient_(mode == strictness::lenient) {
         set_fields_.reserve(32);
     }
 
@@ -139,7 +140,7 @@ public:
     }
 
     std::string describe(const json_value& root, const error& cause) const {
-        const std::string pointer = pointer_to(root, current_).value_or("");
+        const std::string pointer = pointer_to(root, current_).value_or("") + item_pointer_;
         return pointer.empty() ? cause.what() : pointer + ": " + cause.what();
     }
 
@@ -147,12 +148,31 @@ private:
     template <class Step>
     void attempt(const Step& step) {
         if (!is_lenient_) return step();
-        const int depth = depth_;
         try {
             step();
         } catch (const changed_value&) { throw; } catch (const error&) {
-            depth_ = depth;
+            // The value has a form that only the library knows.
         }
+    }
+
+    template <class Visitor>
+    void for_each_item(const json_value& array, const Visitor& visit) {
+        if (!outline_) {
+            for (const json_value& item : array.items) visit(item);
+            return;
+        }
+        std::size_t index = 0;
+        outline_->for_each_item(array, [&](const json_value& item) {
+            try {
+                visit(item);
+            } catch (const changed_value&) {
+                item_pointer_.insert(0, '/' + std::to_string(index) + pointer_to(item, current_).value_or(""));
+                current_ = &array;
+                throw;
+            }
+            current_ = &array;
+            ++index;
+        });
     }
 
     // A list may be a single element or nested lists, and a map may be a list of entries.
@@ -160,10 +180,10 @@ private:
         if (field.is_map() && value.is(json_kind::object)) return write_map(field, value);
         if (!field.is_repeated() || !value.is(json_kind::array)) return attempt([&] { write_single(field, value); });
         const bool holds_lists = field.message_type() == pb::ListValue::descriptor();
-        for (const json_value& item : value.items) {
+        for_each_item(value, [&](const json_value& item) {
             enter_element(field, item);
             attempt([&] { holds_lists ? write_single(field, item) : write_lenient_field(field, item); });
-        }
+        });
     }
 
     // The fields that the message already has start at `first` in set_fields_.
@@ -307,7 +327,7 @@ private:
     // Reserves one byte for the length, and returns where the content starts.
     std::size_t begin_delimited(int field) {
         ++depth_;
-        if (depth_ > 100) throw error("the message is nested deeper than 100 levels");
+        if (depth_ > 100 && !is_lenient_) throw error("the message is nested deeper than 100 levels");
         write_string(field, {});
         return output_.size();
     }
@@ -322,11 +342,23 @@ private:
 
     const pb::DescriptorPool& pool_;
     std::string& output_;
+    const json_outline* const outline_;               // has the items of arrays, if set
+    std::string item_pointer_;                        // from current_ to the changed value, whose item no longer exists
     std::vector<const FieldDescriptor*> set_fields_;  // of each open message, outermost first
     const json_value* current_ = nullptr;
     int depth_ = 0;
     const bool is_lenient_;
 };
+
+void check_values(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, const json_outline* outline) {
+    std::string unused;
+    message_writer writer(pool, unused, strictness::lenient, outline);
+    try {
+        writer.write_message(type, value);
+    } catch (const changed_value& cause) { throw changed_value(writer.describe(value, cause)); } catch (const error&) {
+        // The whole value has a form that only the library knows.
+    }
+}
 
 }  // namespace
 
@@ -338,13 +370,12 @@ void encode(const pb::DescriptorPool& pool, const Descriptor& type, const json_v
 }
 
 void refuse_changed_values(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value) {
-    std::string unused;
-    message_writer writer(pool, unused, strictness::lenient);
-    try {
-        writer.write_message(type, value);
-    } catch (const changed_value& cause) { throw changed_value(writer.describe(value, cause)); } catch (const error&) {
-        // The whole value has a form that only the library knows.
-    }
+    check_values(pool, type, value, nullptr);
+}
+
+void refuse_changed_values_in_text(const pb::DescriptorPool& pool, const Descriptor& type, std::string_view json) {
+    const json_outline outline(json);
+    check_values(pool, type, outline.root(), &outline);
 }
 
 }  // namespace mqb::protobuf_json

@@ -17,5 +17,8 @@ void encode(const google::protobuf::DescriptorPool& pool, const google::protobuf
 // For a value that libprotobuf's parser has accepted, also in forms outside the standard mapping. Throws changed_value.
 void refuse_changed_values(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type,
                            const sdk::json_value& value);
+// The same for a text of any size, in any syntax that libprotobuf accepts. Also throws unreadable_json.
+void refuse_changed_values_in_text(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type,
+                                   std::string_view json);
 
 }  // namespace mqb::protobuf_json

@@ -14,4 +14,9 @@ struct changed_value : error {
     using error::error;
 };
 
+// The values of a text cannot be checked. It is not an `error`, after which the check would continue.
+struct unreadable_json : std::runtime_error {
+    using runtime_error::runtime_error;
+};
+
 }  // namespace mqb::protobuf_json
