@@ -165,6 +165,10 @@ private:
 
     void confirm(const open_call& ended) {
         note_length(ended);
+        if (ended.indexes.size() > 1 && !std::exchange(has_explained_ok_, true))
+            host_.info(method_->path(),
+                       " takes a stream, and its OK is taken to confirm every message of the call; set batch_size: 1 if the server may "
+                       "respond OK without reading them all");
         for (const std::uint32_t index : ended.indexes) send_->done(index);
         if (!send_->raw().answer) return;
         const std::uint32_t first = ended.indexes.front();
@@ -230,6 +234,7 @@ private:
     std::string outage_;              // why the connection was lost during this send
     std::size_t longest_stream_ = 1;  // in messages
     bool responds_early_ = false;
+    bool has_explained_ok_ = false;
 };
 
 }  // namespace
