@@ -30,6 +30,13 @@ void add_text_header(header_list& headers, std::string_view option, std::string_
     headers.emplace_back(checked_header_name(option, name, false), net::trim_spaces(value));
 }
 
+void check_subscribers(const std::vector<std::string>& names) {
+    if (names.empty() || names.size() > config::max_subscribers)
+        throw sdk::bad_config("subscribers: list at least one name and at most ", config::max_subscribers);
+    for (const std::string& name : names)
+        if (name.empty() || name.size() > 1024) throw sdk::bad_config("subscribers: each name must be a consumer_id of 1 to 1024 bytes");
+}
+
 }  // namespace
 
 std::chrono::milliseconds config::request_timeout() const noexcept {
@@ -50,6 +57,7 @@ transport_options config::transport() const {
 
 void config::check(std::uint32_t /*side*/) const {
     headers();
+    if (subscribers) check_subscribers(subscribers.value());
     const bool names_method = service_name || method_name;
     if (server_mode) {
         if (names_method) throw sdk::bad_config("server_mode serves only mqbridge.Bridge; remove service_name and method_name");

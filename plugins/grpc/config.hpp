@@ -13,6 +13,7 @@ struct config {
     std::optional<std::vector<std::uint8_t>> descriptor_set_bytes;
     std::map<std::string, std::string> metadata;
     std::map<std::string, std::vector<std::uint8_t>> binary_metadata;
+    std::optional<std::vector<std::string>> subscribers;
     net::tls_settings tls;
     sdk::json_value request;
     sdk::json_value secret_files = {};  // for net::secret_watch
@@ -23,6 +24,7 @@ struct config {
     std::uint32_t http2_keepalive_interval_ms = 0, http2_keepalive_timeout_ms = 0;
     bool server_mode = false, reflection = false, server_streaming = false, shared = false;
 
+    static constexpr std::size_t max_subscribers = 64;
     static constexpr std::string_view client_only = R"([{"with":{"server_mode":true},"text":"has no effect with server_mode"}])";
 
     static constexpr auto address_options() {
@@ -49,11 +51,19 @@ struct config {
                 .warns(
                     R"([{"with":{"server_mode":true},"text":"has no effect with server_mode"},)"
                     R"({"limit":true,"without":["server_mode","method_name"],"text":"the guarantee holds only if the server is durable, )"
-                    R"(as a grpc output is; mq-bridge and a grpc input are not. The input asks the server when it connects"},)"
+                    R"(as a grpc output is for the names in its `subscribers`; mq-bridge and a grpc input are not. )"
+                    R"(The input asks the server when it connects"},)"
                     R"({"unset":true,"loss":true,"without":["server_mode","method_name"]},)"
                     R"({"with":{"method_name":"*"},"text":"has no effect with method_name"}])")
                 .doc("The name under which the server keeps this subscriber's unacknowledged messages. The default is a random name for "
                      "each run."),
+            option("subscribers", &config::subscribers)
+                .publisher_only()
+                .warns(R"([{"without":["server_mode"],"text":"has no effect without server_mode"},)"
+                       R"({"unset":true,"limit":true,"sides":["publisher"],"with":{"server_mode":true},"text":"each message reaches )"
+                       R"(at least one subscriber; to keep it for a disconnected one across a restart, list its consumer_id here"}])")
+                .doc("With `server_mode`, the `consumer_id` of each subscriber that must acknowledge every message. The route waits while "
+                     "one is disconnected."),
             option("tls", &config::tls)
                 .doc("TLS settings: `required`, `ca_file`, `cert_file`, `key_file`, `cert_password` and `accept_invalid_certs`."),
             option("bearer_token", &config::bearer_token)
@@ -84,7 +94,11 @@ struct config {
                 .by_default(false)
                 .doc("Asks the server to describe the service to call."),
             option("service_name", &config::service_name).not_empty().doc("The full name of the service to call, such as `shop.Orders`."),
-            option("method_name", &config::method_name).not_empty().doc("The method of `service_name` to call."),
+            option("method_name", &config::method_name)
+                .not_empty()
+                .warns(R"([{"limit":true,"sides":["publisher"],"text":"if the method takes a stream, OK is taken to confirm every message )"
+                       R"(of the call; set batch_size: 1 if the server may respond OK without reading them all"}])")
+                .doc("The method of `service_name` to call."),
             option("request", &config::request)
                 .consumer_only()
                 .warns(R"([{"without":["method_name"],"text":"has no effect without method_name"}])")

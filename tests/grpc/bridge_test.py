@@ -168,6 +168,39 @@ class ServerOutput(Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assert_outcomes(running, 1, 1)
 
+    def test_a_listed_subscriber_gets_what_it_missed_before_a_crash_or_a_cancelled_send(self):
+        output = self.listener(subscribers=["present", "absent"], request_timeout_ms=100)
+        source = self.append(["a"])
+        client = self.caller()
+        running = self.host(r=route(source, web.with_middlewares(output, {"timeout": {"timeout_ms": 500}})))
+        stream = client.subscribe("present")
+        for _attempt in range(2):
+            client.acknowledge(next(stream), "present")
+        self.assertTrue(running.wait_for('waits for acknowledgements from .*"absent"'), running.text)
+        self.assertEqual(self.status(running)["delivered"], 0)
+        running.close()
+        running = self.host("--drain", r=route(source, output))
+        client = self.caller()
+        for name, status in (("unlisted", NACK), ("unlisted", ACK), ("present", ACK), ("absent", ACK)):
+            stream = client.subscribe(name)
+            received = next(stream)
+            self.assertEqual((received.payload, self.status(running)["delivered"]), (b"a", 0))
+            self.assertTrue(client.acknowledge(received, name, status).success)
+        self.assertEqual(running.end(), 0, running.text)
+        self.assert_outcomes(running, 1)
+
+    def test_an_unlisted_subscriber_is_not_durable_and_its_absence_is_reported(self):
+        source = self.append(["a"])
+        self.assertIn("at least one subscriber", self.check(source, self.listener()).stdout)
+        self.assertNotIn("at least one subscriber", self.check(source, self.listener(subscribers=["c"])).stdout)
+        running = self.host(r=route(source, self.listener()))
+        client = self.caller()
+        self.subscribe(running, client, "absent").cancel()
+        stream = client.subscribe("present")
+        client.acknowledge(next(stream), "present")
+        self.assertTrue(running.wait_for('without the disconnected subscriber "absent"'), running.text)
+        self.assert_weakened(self.remote(consumer_id="c"), file("copies"), "subscribers")
+
     def test_a_subscribers_drain_ends_with_that_of_the_server(self):
         server = self.host("--drain", r=route(self.append(numbers(50)), self.listener()))
         self.until(lambda: self.status(server).get("in_flight"))
@@ -256,6 +289,8 @@ class ClientOutput(Case):
             ({"binary_metadata": {"k": [1]}}, "-bin"),
             ({"method_name": "M"}, "descriptor_set_path"),
             ({"reflection": True}, "service_name"),
+            ({"server_mode": True, "subscribers": [""]}, "must be a consumer_id"),
+            ({"server_mode": True, "subscribers": numbers(65)}, "at most 64"),
             ({"server_mode": True, "method_name": "M"}, "only mqbridge.Bridge"),
         ]
         self.assert_check_refuses("grpc", [("output", {"url": "127.0.0.1:1"} | options, text) for options, text in rows])
@@ -269,7 +304,7 @@ class ClientInput(Case):
         self.assert_weakened(source, file("copies"), "durable")
 
     def test_an_output_is_at_least_once(self):
-        self.until_state(self.host(r=route(self.append(["a"]), self.listener())))
+        self.until_state(self.host(r=route(self.append(["a"]), self.listener(subscribers=["c"]))))
         running = self.host(r=route(self.remote(consumer_id="c"), file("out"), require=["at_least_once"]))
         self.until(lambda: self.lines() == ["a"])
         self.stop(running)

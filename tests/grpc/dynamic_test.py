@@ -150,6 +150,19 @@ class Output(shop.Case):
         self.send(orders(20), self.endpoint("Load"))
         self.assertEqual(set(self.seen_numbers()), set(range(1, 21)))
 
+    def test_check_and_the_log_say_what_the_ok_of_a_stream_confirms(self):
+        meaning = "OK is taken to confirm every message"
+        self.serve(lambda requests, context: self.echo(list(requests).pop(), context))
+        self.assertIn(meaning, self.check(file("in"), self.endpoint("Load")).stdout)
+        self.assertNotIn(meaning, self.check(self.endpoint("Watch"), file("out")).stdout)
+        running = self.send(orders(6), self.endpoint("Load"), batch_size=2)
+        self.assertEqual(running.text.count("takes a stream, and its " + meaning), 1, running.text)
+
+    def test_a_batch_size_of_one_loses_nothing_to_a_server_that_reads_one_message(self):
+        self.serve(lambda requests, context: self.echo(next(requests), context))
+        self.send(orders(6), self.endpoint("Load"), batch_size=1)
+        self.assertEqual(self.seen_numbers(), [1, 2, 3, 4, 5, 6])
+
     def test_calls_that_are_cancelled_or_cut_off_are_repeated(self):
         attempts = []
 

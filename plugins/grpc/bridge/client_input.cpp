@@ -99,8 +99,9 @@ private:
     void report_losses(const ack_response& server) {
         if (settings_.consumer_id && !server.is_durable)
             guarantee_.weakened(
-                "the server does not declare its subscriptions durable; mq-bridge and a grpc input keep a limited number of messages, in "
-                "memory. Subscribe to a grpc output, or let the sender publish to an input with server_mode");
+                "the server does not declare this subscription durable, so it may lose messages while this input is disconnected. "
+                "Subscribe to a grpc output that lists this consumer_id in `subscribers`, or let the sender publish to an input with "
+                "server_mode");
         const bool was_interrupted = stream_ != nullptr;
         if (server.is_discarded)
             sdk::broker::report_gap(host_, "the server discarded this subscriber's messages while it was disconnected");

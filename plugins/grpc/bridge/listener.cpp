@@ -150,7 +150,7 @@ void listener::describe_subscription(call& stream, const acknowledgement& query,
     const topic* const target = find(query.topic);
     if (target == nullptr) return stream.finish({status_code::unavailable, unknown_topic_text(query.topic)});
     if (!target->admits(headers)) return stream.finish(unauthenticated());
-    const ack_response response{.is_durable = target->is_durable(),
+    const ack_response response{.is_durable = target->subscribers.is_durable(query.consumer),
                                 .resumes = target->subscribers.contains(query.consumer),
                                 .is_discarded = target->subscribers.has_discarded(query.consumer)};
     stream.send(response.serialize());

@@ -14,8 +14,8 @@ namespace {
 class server_output final : public output, public topic {
 public:
     server_output(sdk::host_ref log, const config& settings)
-        : topic(log, settings), max_bytes_(settings.max_encoding_message_size.value_or(4 << 20)), writer_(log, name),
-          listener_(listener::shared(settings)) {}
+        : topic(log, settings, settings.subscribers.value_or(std::vector<std::string>())),
+          max_bytes_(settings.max_encoding_message_size.value_or(4 << 20)), writer_(log, name), listener_(listener::shared(settings)) {}
     ~server_output() override { listener_->remove(*this); }
 
     sdk::status connect(sdk::connect_call& /*request*/) override {
@@ -69,14 +69,15 @@ private:
         request->refuse("this topic is the output of a route, and accepts only subscribers");
     }
 
-    bool is_durable() const noexcept override { return true; }
-
     void on_acknowledged() override { complete_if_settled(); }
 
     void on_tick(net::clock::time_point now) override {
         complete_if_settled();
         if (!sending_ || now < warning_time_) return;
         warning_time_ = net::clock::time_point::max();
+        if (const std::string awaited = subscribers.awaited_names(); !awaited.empty())
+            return host.warning("the route waits for acknowledgements from ", awaited, ", listed in `subscribers` of the topic \"", name,
+                                '"');
         host.warning("the route waits until the subscribers of the topic \"", name,
                      "\" acknowledge its messages; at least one must subscribe with a consumer_id and call Acknowledge");
     }

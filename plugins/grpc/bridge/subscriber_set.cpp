@@ -34,6 +34,24 @@ bool subscriber_set::contains(std::string_view name) const { return std::ranges:
 
 bool subscriber_set::has_discarded(std::string_view name) const { return std::ranges::count(discarded_names_, name) > 0; }
 
+subscriber_set::durable_set subscriber_set::durable_bits(std::string_view name) const {
+    durable_set bits;
+    for (std::size_t i = 0; i < durable_names_.size(); ++i) bits.set(i, durable_names_[i] == name);
+    return bits;
+}
+
+std::string subscriber_set::awaited_names() const {
+    std::string names;
+    if (unconfirmed_.empty()) return names;
+    const held_message& oldest = *unconfirmed_.begin()->second;
+    for (std::size_t i = 0; i < durable_names_.size(); ++i) {
+        if (oldest.acknowledged_by.test(i)) continue;
+        if (!names.empty()) names += ", ";
+        names += sdk::join('"', printable(durable_names_[i]), '"');
+    }
+    return names;
+}
+
 subscriber_set::subscriber* subscriber_set::find(std::string_view name) {
     const auto position = std::ranges::find(subscribers_, name, &subscriber::name);
     return name.empty() || position == subscribers_.end() ? nullptr : &*position;
@@ -46,7 +64,7 @@ void subscriber_set::subscribe(const call_ptr& stream, std::string_view name) {
         receiver->unsent.merge(receiver->deferred);
         for (const auto& [id, message] : receiver->sent) receiver->unsent.emplace(message->number, message);
         receiver->sent.clear();
-    } else if (subscribers_.size() < max_subscribers || remove_absent_subscriber()) {
+    } else if (subscribers_.size() < max_subscribers || is_durable(name) || remove_absent_subscriber()) {
         receiver = &subscribers_.emplace_back();
         receiver->name = name;
         discarded_names_.remove(receiver->name);
@@ -56,6 +74,7 @@ void subscriber_set::subscribe(const call_ptr& stream, std::string_view name) {
     }
     host_.info("the subscriber \"", printable(name), "\" has connected");
     receiver->stream = stream;
+    receiver->is_absence_reported = false;
     receiver->send();
 }
 
@@ -77,8 +96,13 @@ bool subscriber_set::acknowledge(const acknowledgement& ack) {
     const auto node = receiver->sent.extract(ack.id);
     if (!node) return false;
     const message_ptr& message = node.mapped();
-    if (unconfirmed_.erase(message->number) > 0) {
-        if (!ack.is_positive) withdraw(*message);
+    if (ack.is_positive) message->acknowledged_by |= durable_bits(ack.consumer);
+    if (decides(*message, ack)) {
+        unconfirmed_.erase(message->number);
+        if (ack.is_positive)
+            report_absences();
+        else
+            withdraw(*message);
         message->on_response(ack);
     } else if (!ack.is_positive) {
         receiver->deferred.emplace(message->number, message);
@@ -87,9 +111,26 @@ bool subscriber_set::acknowledge(const acknowledgement& ack) {
     return true;
 }
 
+bool subscriber_set::decides(const held_message& message, const acknowledgement& ack) const {
+    if (!unconfirmed_.contains(message.number)) return false;
+    if (ack.is_positive) return message.acknowledged_by.count() == durable_names_.size();
+    return durable_names_.empty() || is_durable(ack.consumer);
+}
+
+void subscriber_set::report_absences() {
+    for (subscriber& receiver : subscribers_) {
+        const bool is_missing_messages = receiver.is_absent() && receiver.backlog() > 0;
+        if (!is_missing_messages || receiver.name.empty() || is_durable(receiver.name)) continue;
+        if (std::exchange(receiver.is_absence_reported, true)) continue;
+        host_.warning("the route continues without the disconnected subscriber \"", printable(receiver.name),
+                      "\", whose copies are kept only in memory and are lost in a restart; to wait for it, list it in `subscribers`");
+    }
+}
+
 void subscriber_set::withdraw(const held_message& message) {
     for (subscriber& receiver : subscribers_) {
         receiver.unsent.erase(message.number);
+        receiver.deferred.erase(message.number);
         const auto entry = receiver.sent.find(message.id);
         if (entry != receiver.sent.end() && entry->second->number == message.number) receiver.sent.erase(entry);
     }
@@ -119,7 +160,8 @@ void subscriber_set::tick(std::chrono::steady_clock::time_point now) {
 }
 
 bool subscriber_set::remove_absent_subscriber() {
-    const auto absent = std::ranges::find_if(subscribers_, &subscriber::is_absent);
+    const auto is_removable = [this](const subscriber& receiver) { return receiver.is_absent() && !is_durable(receiver.name); };
+    const auto absent = std::ranges::find_if(subscribers_, is_removable);
     if (absent == subscribers_.end()) return false;
     report_loss(*absent, "it is disconnected and the topic needs the room");
     discarded_names_.push_back(absent->name);
@@ -137,7 +179,7 @@ void subscriber_set::close(std::string_view reason) {
 }
 
 void subscriber_set::report_loss(const subscriber& receiver, std::string_view cause) const {
-    if (receiver.backlog() == 0) return;
+    if (receiver.backlog() == 0 || is_durable(receiver.name)) return;
     host_.count("subscriber_copies_discarded", static_cast<std::int64_t>(receiver.backlog()));
     host_.warning(receiver.backlog(), " unacknowledged messages are no longer kept for the subscriber \"", printable(receiver.name),
                   "\", because ", cause, "; only this subscriber's copies are affected");

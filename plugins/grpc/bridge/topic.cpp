@@ -9,9 +9,9 @@ std::string_view topic_name(std::string_view given) noexcept {
     return trimmed.empty() ? "default" : trimmed;
 }
 
-topic::topic(sdk::host_ref log, const config& settings)
-    : host(log), name(topic_name(settings.topic)), timeout(settings.request_timeout()), subscribers(log), settings_(settings),
-      secrets_(settings.secret_files) {}
+topic::topic(sdk::host_ref log, const config& settings, std::vector<std::string> durable_names)
+    : host(log), name(topic_name(settings.topic)), timeout(settings.request_timeout()), subscribers(log, std::move(durable_names)),
+      settings_(settings), secrets_(settings.secret_files) {}
 
 bool topic::admits(const header_list& headers) const {
     const auto value_of = [&](std::string_view wanted) -> std::string_view {

@@ -15,7 +15,7 @@ std::string_view topic_name(std::string_view given) noexcept;
 // Threads: that of the listener's loop.
 class topic {
 public:
-    topic(sdk::host_ref log, const config& settings);
+    topic(sdk::host_ref log, const config& settings, std::vector<std::string> durable_names = {});
     virtual ~topic() = default;
 
     // True if the headers of a call have every configured credential.
@@ -27,8 +27,6 @@ public:
     // The publisher no longer waits for the route.
     virtual void on_abandoned(const publication& /*request*/) {}
     virtual void on_acknowledged() {}
-    // True if a message stays at the route's source until a subscriber has acknowledged it.
-    virtual bool is_durable() const noexcept { return false; }
 
     const sdk::host_ref host;
     const std::string name;
