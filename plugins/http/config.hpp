@@ -160,6 +160,7 @@ struct config : http_sink::settings {
                 .doc("The time between two polls, or before an event stream is reopened."),
             option("pages", &config::pages)
                 .consumer_only()
+                .warns(http_pages::paging_limit)
                 .doc("Makes each poll read a listing to its last page, and saves the position. `url` can then contain `{cursor}`, "
                      "`{limit}` and `{since}`."),
             option("follow_redirects", &config::follow_redirects)

@@ -8,7 +8,7 @@ mqb_add_python_test(e2e.http_pages web/http_pages_test.py PLUGINS http split sql
 mqb_add_python_test(e2e.http_django web/http_django_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_responses web/http_responses_test.py PLUGINS http)
 mqb_add_python_test(chaos.exclusive_poll operations/exclusive_poll_test.py PLUGINS http etcd admin)
-mqb_add_python_test(e2e.http_page_shifts web/http_page_shifts_test.py PLUGINS http)
+mqb_add_python_test(e2e.http_page_shifts web/http_page_shifts_test.py PLUGINS http http_bulk)
 mqb_add_python_test(conformance.http_pages web/http_pages_kit_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_faults web/http_faults_test.py PLUGINS http nats COST 50)
 mqb_add_python_test(e2e.http_trust web/http_trust_test.py PLUGINS http sqlx COST 20)

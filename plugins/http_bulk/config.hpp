@@ -35,7 +35,10 @@ struct config : http_sink::settings, write_settings, change_settings {
         using sdk::option;
         return url_option() + write_settings::options() +
                sdk::options(option("query", &config::query).publisher_only().doc("The request that looks up a value for each message."),
-                            option("read", &config::read).consumer_only().doc("The request that lists documents. An input needs it."),
+                            option("read", &config::read)
+                                .consumer_only()
+                                .warns(http_pages::paging_limit)
+                                .doc("The request that lists documents. An input needs it."),
                             option("auth", &config::auth)
                                 .doc("One of `oauth2`, `aws_sigv4` and `login`. It replaces an `Authorization` in `headers`.")) +
                credential_options() + shared_options();

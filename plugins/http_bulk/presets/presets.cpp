@@ -135,6 +135,7 @@ config qdrant_config::expand(std::string_view /*route*/) const {
     read_settings& scrolling = result.read.emplace(listing(points + "/scroll", "/result/points"));
     scrolling.body = R"({"limit":{limit},"offset":{cursor},"with_payload":true,"with_vector":true})";
     scrolling.cursor.response = "/result/next_page_offset";
+    scrolling.cursor.stable = true;  // this offset is the id of a point
     return result;
 }
 

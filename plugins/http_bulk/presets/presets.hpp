@@ -23,7 +23,7 @@ struct preset_config : config {
     static constexpr auto collection_option() {
         return sdk::option("collection", &preset_config::collection).required().not_empty().uri_path().doc("The name of the collection.");
     }
-    static constexpr auto input_options() {
+    static constexpr auto input_options(std::string_view limit_rule) {
         using sdk::option;
         using self = preset_config;
         return sdk::options(
@@ -37,6 +37,7 @@ struct preset_config : config {
             option("polling_interval_ms", &self::polling_interval_ms)
                 .by_default(1000)
                 .consumer_only()
+                .warns(limit_rule)  // an option with a default, so that the rule always applies
                 .doc("The time between the last page and the next poll."),
             option("max_polling_interval_ms", &self::max_polling_interval_ms)
                 .consumer_only()
@@ -63,7 +64,7 @@ struct meilisearch_config : preset_config {
                        .doc("The field that identifies a document. The default is the index's primary key, which the server infers for a "
                             "new index."),
                    option("fields", &self::fields).not_empty().consumer_only().doc("The fields to read, separated by commas.")) +
-               input_options() + shared_options();
+               input_options(meilisearch_limit) + shared_options();
     }
     config expand(std::string_view route) const;
     void check(std::uint32_t side) const { expand("route").check(side); }
@@ -87,7 +88,7 @@ struct qdrant_config : preset_config {
                        .publisher_only()
                        .warns(R"([{"is":"false","loss":true,"text":"a point that the server fails to apply counts as delivered"}])")
                        .doc("Whether a message is delivered only when the server has applied it.")) +
-               input_options() + shared_options();
+               input_options(http_pages::paging_limit) + shared_options();
     }
     config expand(std::string_view route) const;
     void check(std::uint32_t side) const { expand({}).check(side); }

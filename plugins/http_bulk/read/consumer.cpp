@@ -14,11 +14,12 @@ http_pages::listing checked_listing(const std::string& url, const read_settings&
     plan.interval = std::chrono::milliseconds(read.polling_interval_ms);
     plan.max_interval = std::chrono::milliseconds(read.max_polling_interval_ms.value_or(0));
     plan.default_end = http_pages::end_action::stop;
-    // Meilisearch lists documents by an internal number, which it reuses.
-    if (read.path.starts_with("/indexes/") && plan.uses("/documents?offset={cursor}"))
+    if (read.path.starts_with("/indexes/") && plan.uses("/documents?offset={cursor}")) {
+        plan.limit_rule = meilisearch_limit;
         plan.follow_warning =
             "delivery is not at least once for documents that are added from now on: Meilisearch can list one in the place of a deleted "
             "one, which only a new export reads";
+    }
     plan.check();
     return plan;
 }

@@ -5,6 +5,11 @@
 
 namespace mqb::http_bulk {
 
+// Replaces http_pages::paging_limit. Meilisearch lists documents by an internal number, which it reuses.
+inline constexpr std::string_view meilisearch_limit =
+    R"([{"limit":true,"text":"the guarantee covers the documents that exist when the export begins, if the fields that are read )"
+    R"(include the primary key. It does not cover updates, or a new document that takes the place of a deleted one"}])";
+
 struct read_settings : http_pages::settings {
     std::string path;
     std::optional<std::string> method, stream;

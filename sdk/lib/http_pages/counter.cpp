@@ -2,6 +2,8 @@
 
 #include <mqb/sdk/broker/values.hpp>
 
+#include <algorithm>
+
 namespace mqb::http_pages {
 
 namespace {
@@ -33,6 +35,23 @@ std::optional<counter> counter::find(const listing& plan, const std::string& cur
     for (const char* const name : {"offset", "page[offset]", "page%5Boffset%5D", "skip", "$skip", "%24skip", "start", "startAt"})
         if (auto found = named_counter(plan, cursor, name, false)) return found;
     return std::nullopt;
+}
+
+bool counts_up(std::string_view cursor, std::string_view next, std::int64_t page_size) {
+    constexpr std::string_view digits = "0123456789";
+    const std::string_view common(cursor.begin(), std::ranges::mismatch(cursor, next).in1);
+    const std::size_t begin = common.find_last_not_of(digits) + 1;  // npos becomes 0
+    const auto take_number = [&](std::string_view& text) {
+        const std::size_t end = std::min(text.find_first_not_of(digits, begin), text.size());
+        const auto number = sdk::broker::number_in<std::int64_t>(text.substr(begin, end - begin));
+        text.remove_prefix(end);
+        return number;
+    };
+    const auto before = take_number(cursor);
+    const auto after = take_number(next);
+    if (!before || !after || cursor != next) return false;
+    const std::int64_t step = after.value() - before.value();
+    return step == 1 || step == page_size;
 }
 
 }  // namespace mqb::http_pages

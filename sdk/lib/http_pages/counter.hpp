@@ -15,4 +15,7 @@ struct counter {
     std::string cursor_at(std::int64_t other) const { return prefix + std::to_string(other) + suffix; }
 };
 
+// True if the cursors differ only in one number, which has grown by 1 or by `page_size`.
+bool counts_up(std::string_view cursor, std::string_view next, std::int64_t page_size);
+
 }  // namespace mqb::http_pages

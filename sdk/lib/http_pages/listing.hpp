@@ -19,6 +19,7 @@ struct listing : settings {
     std::string url = {};                           // with placeholders
     std::string masked_url = {}, masked_body = {};  // from masked_option; they identify the listing in its checkpoint
     std::string follow_warning = {};                // given at the last page, if a later poll or run will continue from there
+    std::string_view limit_rule = paging_limit;
     std::optional<std::string> method = {};
     std::optional<item_format> stream = {};
     std::chrono::milliseconds interval{}, max_interval{};

@@ -7,6 +7,8 @@
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 
+#include <span>
+
 namespace mqb::http_pages {
 
 namespace {
@@ -55,6 +57,30 @@ changes::json_node page::find(std::string_view pointer) {
         if (!root_.exists()) throw sdk::rejected("the response is not complete JSON: ", sdk::broker::quoted(body));
     }
     return value_at(parser_, root_, pointer);
+}
+
+const changes::json_nodes& page::entries() {
+    if (plan_.items) return items_;
+    if (!inferred_entries_) inferred_entries_ = only_array();
+    return inferred_entries_.value();
+}
+
+changes::json_nodes page::only_array() try {
+    const changes::json_node root = find("");
+    changes::json_nodes children = parser_.children(root);
+    if (root.is_array()) return children;
+    std::erase_if(children, [](const changes::json_node& child) { return !child.is_array(); });
+    return children.size() == 1 ? parser_.children(children.front()) : changes::json_nodes();
+} catch (const sdk::failure&) {
+    return {};  // a whole page need not be JSON
+}
+
+bool page::has_equal_keys() {
+    const std::span all(entries());
+    const std::span last = all.last(std::min(all.size(), item_trail::max_items));
+    std::set<std::uint64_t> keys;
+    for (const changes::json_node& element : last) keys.insert(key_of(element));
+    return keys.size() < last.size();
 }
 
 std::string_view page::as_received(const changes::json_node& value) const noexcept {

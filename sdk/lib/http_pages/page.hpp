@@ -23,6 +23,9 @@ public:
 
     // Without the option `items`, the body is the only item.
     const changes::json_nodes& items() const noexcept { return items_; }
+    // What an offset counts: the items or, without that option, the elements of the body's only array. None if that is unknown.
+    const changes::json_nodes& entries();
+    bool has_equal_keys();  // among the last entries
     void remove_first_item() { items_.erase(items_.begin()); }
     page_prefix prefix(std::size_t max_count) const noexcept;
     bool starts_with(const page_prefix& expected) const noexcept { return prefix(expected.count) == expected; }
@@ -38,6 +41,7 @@ public:
 
 private:
     changes::json_node find(std::string_view pointer);
+    changes::json_nodes only_array();
     std::string_view as_received(const changes::json_node& value) const noexcept;
     void require_unmasked(const changes::json_node& value) const;
     changes::json_node find_end_marker(std::string_view option, const std::string& pointer, bool is_required);
@@ -50,6 +54,7 @@ private:
     changes::json_parser parser_;
     changes::json_node root_;  // parsed on first use
     changes::json_nodes items_;
+    std::optional<changes::json_nodes> inferred_entries_;
 };
 
 }  // namespace mqb::http_pages

@@ -72,6 +72,11 @@ std::optional<page_result> pager::read_page(const http_client::response& respons
 page_result pager::accept_held_page() {
     const held_page held = std::move(held_.value());
     page content(plan_, held.response);
+    const bool may_end_with_cursor = !plan_.follows_urls() && !plan_.cursor.page;
+    if (guard_.has_moved_forward() && plan_.action_at_end(may_end_with_cursor) != end_action::restart)
+        warn_(
+            "items have moved to later pages, so an item that was added or moved before the read position may have been missed; "
+            "run `mqbridge checkpoint reset` to read it, and list the oldest item first or set on_end: restart");
     return accept_page(content, held.target);
 }
 
@@ -104,6 +109,7 @@ page_result pager::accept_page(page& content, const request_target& target) {
     if (result.error.empty() && next.cursor && next.cursor != after.cursor) {
         after.cursor = next.cursor.value();
         after.trail = trail_after(plan_, *current_, content, after.cursor);
+        warn_if_unguarded(content, after);
         previous_page_ = std::exchange(after.read, {});
     }
     move_to(next.is_last ? after_last_page(std::move(after), next.cursor) : std::move(after));
@@ -166,10 +172,26 @@ void pager::warn_of_risks(page& content, bool is_last) {
         warn_once("cursor.item: two items have the same value, so items can be missed between pages; use a unique field, or since");
     if (!is_first && !content.items().empty() && !pass_.times.is_sorted())
         warn_once("since.item: the listing is not sorted by this value, so a change during a poll can be missed; sort it, newest first");
-    if (!is_first && !plan_.items && !plan_.cursor.stable && counter::find(plan_, current_->cursor))
-        warn_once("items: without this option, delivery is not at least once if an item is removed between two pages");
     if (is_first && is_last && content.lacks_next_url())
         warn_once("cursor.next_url: the first page has no such member; if the listing has more pages, correct the pointer");
+}
+
+void pager::warn_if_unguarded(page& content, const position& after) {
+    if (plan_.cursor.stable || plan_.cursor.item || content.items().empty()) return;
+    if (!after.trail.items.empty()) {
+        if (content.has_equal_keys())
+            warn_once(
+                "cursor.key: two items have the same key, so delivery is not at least once if an item is removed; "
+                "include a unique field in the items, and use it as the key");
+        return;
+    }
+    if (!counter::find(plan_, after.cursor) && !counts_up(current_->cursor, after.cursor, std::ssize(content.entries()))) return;
+    if (content.entries().empty())
+        warn_once("items: without this option, delivery is not at least once if an item is removed between two pages");
+    else
+        warn_once(
+            "cursor: the server seems to count items or pages in a way that cannot be checked, so delivery is not at least once if "
+            "an item is removed; configure an offset or a page number, or set cursor.stable if the number is an id");
 }
 
 void pager::warn_once(std::string_view text) {

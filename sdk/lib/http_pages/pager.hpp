@@ -57,6 +57,7 @@ private:
     std::string find_loop(const std::string& next_cursor, const request_target& target);
     position after_last_page(position after, const std::optional<std::string>& cursor);
     void warn_of_risks(page& content, bool is_last);
+    void warn_if_unguarded(page& content, const position& after);
     void warn_once(std::string_view text);
 
     const listing& plan_;

@@ -36,6 +36,12 @@ poller::poller(const sdk::context& context, const listing& plan, http_sink::sess
     request.is_stream = plan.stream.has_value();
 }
 
+void poller::log_limit() const {
+    if (plan_.stream) return;
+    const sdk::json_value rules = sdk::parse_json(plan_.limit_rule);
+    host_.info("limit: ", rules.items.front().find("text")->text);
+}
+
 void poller::move_to(position place) {
     if (place.is_end) {
         host_.info("the listing has been read to its end; `mqbridge checkpoint reset` starts it again");

@@ -22,6 +22,7 @@ public:
     poller(const sdk::context& context, const listing& plan, http_sink::session& session, record_queue& queue,
            std::function<void()> on_progress);
 
+    void log_limit() const;
     void move_to(position place);
     bool is_due() const noexcept;
     void start(const request_pattern& pattern);

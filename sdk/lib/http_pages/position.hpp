@@ -28,6 +28,8 @@ struct page_prefix {
 
 // The items before an offset or a numbered page, by which the position is found again after they have moved.
 struct item_trail {
+    static constexpr std::size_t max_items = 32;
+
     std::int64_t first_number = 0;          // the offset or number of the first page
     std::int64_t page_size = 0;             // the greatest so far
     std::uint64_t last_key = 0;             // a fingerprint

@@ -1,6 +1,8 @@
 // The options that describe a listing: where a page has its items, and how the next page is requested.
 #pragma once
 
+#include "http_pages/limit.hpp"
+
 #include <mqb/sdk/option.hpp>
 
 namespace mqb::http_pages {

@@ -6,10 +6,9 @@
 namespace mqb::http_pages {
 
 item_trail trail_after(const listing& plan, const position& place, page& content, const std::string& next_cursor) {
-    constexpr std::size_t max_items = 32;
-    const std::span items(content.items());
     const std::optional<counter> next = counter::find(plan, next_cursor);
-    if (plan.cursor.stable || !plan.items || items.empty() || !next) return {};
+    if (plan.cursor.stable || !next || content.entries().empty()) return {};
+    const std::span items(content.entries());
     const std::int64_t own_number = next->number - (next->is_page ? 1 : std::ssize(items));
     const std::string first_cursor = plan.start().cursor;
     const bool is_first = place.cursor == first_cursor;
@@ -27,11 +26,11 @@ item_trail trail_after(const listing& plan, const position& place, page& content
     }
     trail.page_size = std::max<std::int64_t>(trail.page_size, std::ssize(items));
     trail.last_key = content.key_of(items.back());
-    for (const changes::json_node& element : items.last(std::min(items.size(), max_items))) {
+    for (const changes::json_node& element : items.last(std::min(items.size(), item_trail::max_items))) {
         const std::uint64_t item_fingerprint = fingerprint(element.raw);
         std::erase(trail.items, item_fingerprint);
         trail.items.push_back(item_fingerprint);
-        if (trail.items.size() > max_items) trail.items.erase(trail.items.begin());
+        if (trail.items.size() > item_trail::max_items) trail.items.erase(trail.items.begin());
     }
     return trail;
 }
@@ -44,7 +43,7 @@ void shift_guard::begin(std::shared_ptr<const position> place, bool may_overlap)
     counter_.reset();
     if (!plan_.cursor.stable && !place_->trail.items.empty()) counter_ = counter::find(plan_, place_->cursor);
     if (counter_ && counter_->number <= place_->trail.first_number) counter_.reset();
-    if (counter_ && !counter_->is_page && may_overlap && width_ > 1) look_before(state::overlapping);
+    if (counter_ && !counter_->is_page && may_overlap && plan_.items && width_ > 1) look_before(state::overlapping);
 }
 
 std::string shift_guard::cursor() const {
@@ -54,7 +53,7 @@ std::string shift_guard::cursor() const {
 
 shift_guard::verdict shift_guard::inspect(page& content) {
     if (!counter_) return verdict::accept;
-    const changes::json_nodes& items = content.items();
+    const changes::json_nodes& items = content.entries();
     width_ = std::max<std::int64_t>(width_, std::ssize(items));
     if (state_ == state::checking) return check(content);
     if (state_ == state::searching) return search(content);
@@ -67,7 +66,7 @@ shift_guard::verdict shift_guard::inspect(page& content) {
     }
     if (place_->read.count != 0 && content.starts_with(place_->read)) return verdict::accept;
     was_refused_ = false;
-    holds_trail_ = std::ranges::count_if(items, [this](const auto& element) { return is_in_trail(element); }) > 1;
+    held_trail_items_ = std::ranges::count_if(items, [this](const auto& element) { return is_in_trail(element); });
     look_before(state::checking);
     return verdict::hold;
 }
@@ -79,7 +78,7 @@ bool shift_guard::inspect_refusal() {
     } else if (state_ == state::reading) {
         if (std::exchange(was_refused_, false)) return false;
         was_refused_ = true;
-        holds_trail_ = false;
+        held_trail_items_ = 0;
         look_before(state::checking);
     } else {
         if (requested_ == place_->trail.first_number) return false;
@@ -89,7 +88,7 @@ bool shift_guard::inspect_refusal() {
 }
 
 shift_guard::verdict shift_guard::check(page& content) {
-    const changes::json_nodes& items = content.items();
+    const changes::json_nodes& items = content.entries();
     const bool is_page = counter_.value().is_page;
     if (items.empty()) return search(content);
     const changes::json_node& previous = is_page ? items.back() : items.front();
@@ -104,19 +103,20 @@ shift_guard::verdict shift_guard::check(page& content) {
     return search(content);
 }
 
-shift_guard::verdict shift_guard::search(const page& content) {
-    const changes::json_nodes& items = content.items();
+shift_guard::verdict shift_guard::search(page& content) {
+    const changes::json_nodes& items = content.entries();
     const auto is_known = [this](const changes::json_node& element) { return is_in_trail(element); };
     const auto known = std::ranges::find_if(items, is_known);
     read_items_ = 0;
     if (known != items.end()) {
         const auto unread = std::find_if_not(known, items.end(), is_known);
         anchor_ = fingerprint(std::prev(unread)->raw);
-        // An unknown item can advance `since`, so it must be delivered.
-        if (!plan_.since || known == items.begin()) read_items_ = static_cast<std::size_t>(unread - items.begin());
+        // An unknown item can advance `since`, so it must be delivered. A whole page is delivered again.
+        const bool may_skip = plan_.items && (!plan_.since || known == items.begin());
+        if (may_skip) read_items_ = static_cast<std::size_t>(unread - items.begin());
         return verdict::found;
     }
-    if (holds_trail_) return verdict::accept_held;  // insertions have moved the whole trail forward
+    if (held_trail_items_ > 1) return verdict::accept_held;  // insertions have moved the whole trail forward
     if (requested_ == place_->trail.first_number) return verdict::lost;
     step_back();
     return verdict::discard;

@@ -31,12 +31,14 @@ public:
     position position_in(const page& content) const;
     // After `found`: the fingerprint of the item after which reading continues.
     std::uint64_t anchor() const noexcept { return anchor_; }
+    // After `accept_held`: that page has an item that used to be before the position.
+    bool has_moved_forward() const noexcept { return held_trail_items_ != 0; }
 
 private:
     enum class state { overlapping, reading, checking, searching };
 
     verdict check(page& content);
-    verdict search(const page& content);
+    verdict search(page& content);
     void look_before(state next) noexcept;
     void step_back() noexcept;
     bool is_in_trail(const changes::json_node& element) const noexcept;
@@ -44,11 +46,11 @@ private:
     const listing& plan_;
     std::shared_ptr<const position> place_;
     std::optional<counter> counter_;  // absent if there is nothing to check
-    std::int64_t requested_ = 0, steps_ = 0, width_ = 0;
+    std::int64_t requested_ = 0, steps_ = 0, width_ = 0, held_trail_items_ = 0;
     std::size_t read_items_ = 0;  // of the page that the search has found
     std::uint64_t anchor_ = 0;
     state state_ = state::reading;
-    bool was_refused_ = false, holds_trail_ = false;
+    bool was_refused_ = false;
 };
 
 }  // namespace mqb::http_pages

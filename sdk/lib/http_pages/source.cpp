@@ -62,6 +62,7 @@ void source::load_position(sdk::operation<sdk::connect_call>& call) {
     if (!saved_) {
         const std::optional<std::string> text = checkpoint_ ? checkpoint_->load() : std::nullopt;
         saved_ = text ? plan_.parse_position(text.value()) : plan_.start();
+        poller_.log_limit();
         poller_.move_to(saved_.value());
     }
     call.complete(sdk::status::done);
