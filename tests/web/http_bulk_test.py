@@ -210,6 +210,11 @@ class Changes(bulk.Case):
         self.deliver(messages, output(stub, on_delete="ignore", on_truncate="ignore", update={"path": "/merge"}))
         self.assertEqual(calls(stub), [("POST", "/merge", '{"id":1}\n')])
 
+    def test_a_merge_that_may_create_an_incomplete_document_is_reported_once(self):
+        messages = [change("update", {"id": key}, unchanged=["text"]) for key in (1, 2)]
+        running = self.deliver(messages, output(self.stub(), update={"path": "/merge"}))
+        self.assertEqual(running.text.count("create one without that value"), 1)
+
     def test_an_id_that_is_part_of_the_key_is_reported(self):
         for key, is_reported in (({"t": 1, "id": 1}, True), ({"id": "a,b"}, False)):
             running = self.deliver([change("insert", key, key=key)], output(self.stub(), delete=DELETE))

@@ -90,6 +90,7 @@ void write_encoder::encode_row(sdk::message_view message, const changes::change&
     if (is_partial && (has_new_key || !requests_.update))
         throw sdk::rejected("the update omits the unchanged column \"", excerpt(values.unchanged.front()),
                             "\", which the document would lose; set REPLICA IDENTITY FULL on the source table");
+    if (is_partial) report_merge(values.unchanged.front());
     if (knows_id_field_ && requests_.remove) report_partial_key(values);
     if (knows_id_field_ && has_new_key && !change.is_old_key_deleted && rules_.on_delete != "ignore") encode_old_id(values);
     mqb_message row = message.raw();
@@ -155,6 +156,15 @@ void write_encoder::report_ignored_fields(json_cursor document) {
         host_.warn(sdk::join("the server does not store the top-level field \"", excerpt(field.name()),
                              "\"; move it with a transform. Further such fields are not reported"));
     }
+}
+
+// These APIs do not say whether a merge found its document.
+void write_encoder::report_merge(std::string_view column) {
+    if (has_reported_merge_) return;
+    has_reported_merge_ = true;
+    host_.warn(sdk::join("an update omits the unchanged column \"", excerpt(column),
+                         "\"; if its document is missing, the server may create one without that value. Start the capture with a "
+                         "snapshot, or set REPLICA IDENTITY FULL on the source table"));
 }
 
 void write_encoder::report_partial_key(const changes::row_values& values) {
