@@ -23,11 +23,18 @@ void require_storable(const document& content) {
     });
 }
 
+bool has_any_field(const document& content, std::span<const std::string> names) {
+    bool is_found = false;
+    value(content).each([&](std::string_view name, value) { is_found = is_found || std::ranges::find(names, name) != names.end(); });
+    return is_found;
+}
+
 }  // namespace
 
-change_mapper::change_mapper(sdk::host_ref host, const config& settings)
-    : host_(host), config_(settings), reader_(settings.format == form::debezium ? changes::format::debezium : changes::format::row,
-                                              [this](const std::string& text) { warn_once(text); }) {}
+change_mapper::change_mapper(sdk::host_ref host, const config& settings, key_change_journal& journal)
+    : host_(host), config_(settings), journal_(journal),
+      reader_(settings.format == form::debezium ? changes::format::debezium : changes::format::row,
+              [this](const std::string& text) { warn_once(text); }) {}
 
 void change_mapper::warn_once(const std::string& text) {
     if (warnings_.insert(text).second) host_.warn(text);
@@ -163,6 +170,30 @@ document change_mapper::previous_version(const document& id, const document& old
     return find(filter_by_id(old_id));
 }
 
+// Empty unless the event is from Debezium for PostgreSQL. Our own capture reads the omitted values of a key change from its table.
+document change_mapper::journal_id_of(sdk::message_view message, value old_id) {
+    const bool is_from_debezium = config_.format == form::debezium && change_.source.empty();
+    if (!is_from_debezium || change_.server != changes::origin::postgres || !old_id.exists() || message.is_null()) return {};
+    changes::json_nodes fields = json_.children(json_.parse(message.text()));
+    if (const changes::json_node payload = changes::member(fields, "payload"); payload.is_object()) fields = json_.children(payload);
+    const changes::json_nodes source = json_.children(changes::member(fields, "source"));
+    const changes::json_node position = changes::member(source, "lsn");
+    if (position.is_null()) return {};
+    return {{"collection", collection_}, {"source", changes::member(source, "name").string()}, {"lsn", position.text}, {"old_id", old_id}};
+}
+
+// The document that has the values which a change omits. The new row of a key change saves it too, because it can overtake the delete.
+document change_mapper::unchanged_source(sdk::message_view message, const document& id, const document& old_id,
+                                         std::span<const std::string> unchanged, const finder& find) {
+    const document entry_id = change_.is_old_key_deleted ? journal_id_of(message, old_id["_id"]) : document();
+    if (entry_id.is_empty()) return previous_version(id, old_id, find);
+    document saved = journal_.load(entry_id);
+    if (has_any_field(saved, unchanged)) return saved;
+    document previous = previous_version(id, old_id, find);
+    if (!previous.is_empty()) journal_.save(entry_id, previous);
+    return previous;
+}
+
 std::vector<change_write> change_mapper::replacement_writes(sdk::message_view message, const changes::row_values& values,
                                                             const finder& find) {
     const document row = parse(values.row);
@@ -174,7 +205,7 @@ std::vector<change_write> change_mapper::replacement_writes(sdk::message_view me
         if (name != "_id") replacement.add(name, field);
     });
     if (!values.unchanged.empty()) {
-        const document previous = previous_version(id, old_id, find);
+        const document previous = unchanged_source(message, id, old_id, values.unchanged, find);
         value(previous).each([&](std::string_view name, value field) {
             if (std::ranges::find(values.unchanged, name) != values.unchanged.end()) replacement.add(name, field);
         });
@@ -195,7 +226,8 @@ std::vector<change_write> change_mapper::replacement_writes(sdk::message_view me
     return result;
 }
 
-std::vector<change_write> change_mapper::writes(sdk::message_view message, const finder& find) {
+std::vector<change_write> change_mapper::writes(sdk::message_view message, const std::string& collection, const finder& find) {
+    collection_ = collection;
     std::vector<change_write> result;
     if (change_.action == changes::operation::truncate) {
         result.push_back({document()});
@@ -208,6 +240,8 @@ std::vector<change_write> change_mapper::writes(sdk::message_view message, const
     result.push_back({deletion_filter(message, values)});
     if (!change_.is_key_change_delete) return result;
     if (document stored = find(result.front().filter); !stored.is_empty()) {
+        const document entry_id = journal_id_of(message, stored["_id"]);
+        if (!entry_id.is_empty()) journal_.save(entry_id, stored);
         moved_ = std::move(stored);
         moved_table_ = source_table();
     }

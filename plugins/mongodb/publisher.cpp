@@ -145,7 +145,7 @@ void publisher::add_change(broker::ticket number, sdk::message_view message) try
         write_changes();
         return document::copy_of(server().find(collection, filter, {{"limit", 1}}).next());
     };
-    for (change_write& write : mapper_.writes(message, find)) {
+    for (change_write& write : mapper_.writes(message, collection, find)) {
         write.ticket = number;
         bytes_ += write.replacement ? write.replacement->get()->len : write.filter.get()->len;
         changes_.push_back(std::move(write));

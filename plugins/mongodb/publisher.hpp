@@ -64,7 +64,8 @@ private:
     std::optional<client> client_;       // for one turn
     std::map<std::string, bulk> bulks_;  // by collection
     std::size_t bytes_ = 0;
-    change_mapper mapper_{host(), config_};
+    key_change_journal journal_{host(), [this]() -> const client& { return server(); }};
+    change_mapper mapper_{host(), config_, journal_};
     std::string changed_collection_;
     std::vector<change_write> changes_;  // not yet written, and all for that collection
     joint_query questions_;

@@ -29,9 +29,13 @@ def change(operation, key, row=None, **more):
     return message({"id": key} | (row or {}), **{f"postgres.{name}": value for name, value in entries.items()})
 
 
-def event(code, key, row=None, **headers):
-    payload = {"op": code, "after": row and {"id": key} | row, "source": {"connector": "postgresql", "table": "t"}}
+def event(code, key, row=None, lsn=None, **headers):
+    payload = {"op": code, "after": row and {"id": key} | row, "source": {"connector": "postgresql", "table": "t", "lsn": lsn}}
     return message(payload, key={"id": key}, **{f"__debezium.{name}": value for name, value in headers.items()})
+
+
+def key_change(old, new, lsn):
+    return [event("d", old, lsn=lsn, newkey={"id": new}), event("c", new, {"large": UNAVAILABLE}, lsn, oldkey={"id": old})]
 
 
 class Changes(Case):
@@ -110,6 +114,34 @@ class Changes(Case):
                 self.assertEqual(self.documents(), [{"_id": 1, "large": "y"}, {"_id": 2, "large": "x", "v": 2}])
         self.collection.drop()
         self.assertEqual(self.counts(self.apply(rows[1:2], mirror=True))["rows_with_lost_cells"], 1)
+
+    def test_a_restart_inside_a_key_change_keeps_an_unchanged_value(self):
+        self.collection.insert_one({"_id": 1, "large": "x"})
+        for line in key_change(1, 2, 7):
+            self.apply([line], format="debezium")
+        self.assertEqual(self.documents(), [{"_id": 2, "large": "x"}])
+        self.assertEqual(self.database.mqb_key_changes.index_information()["saved_at_1"]["expireAfterSeconds"], 7 * 86400)
+
+    def test_repeated_key_changes_keep_each_unchanged_value_with_its_row(self):
+        self.collection.insert_many({"_id": key, "large": key} for key in (1, 2))
+        swap = key_change(1, 9, 1) + key_change(2, 1, 2) + key_change(9, 2, 3)
+        for first in (0, *range(len(swap))):
+            self.apply(swap[first:], format="debezium", mirror=True)
+            self.assertEqual(self.documents(), [{"_id": 1, "large": 2}, {"_id": 2, "large": 1}], first)
+
+    def test_the_halves_of_key_changes_may_arrive_in_any_order(self):
+        self.collection.insert_many({"_id": key, "large": key} for key in range(3))
+        deletes, creates = zip(*(key_change(key, key + 10, key) for key in range(3)), strict=True)
+        self.apply([creates[0], *deletes, *creates[1:]], format="debezium", mirror=True)
+        self.assertEqual(self.documents(), [{"_id": key + 10, "large": key} for key in range(3)])
+
+    def test_an_output_that_may_not_save_key_changes_warns(self):
+        self.collection.insert_one({"_id": 1, "large": "x"})
+        failure = {"failCommands": ["insert"], "appName": "mqbridge", "errorCode": 13}
+        self.database.client.admin.command("configureFailPoint", "failCommand", mode="alwaysOn", data=failure)
+        self.addCleanup(self.database.client.admin.command, "configureFailPoint", "failCommand", mode="off")
+        self.assertIn("cannot use the collection mqb_key_changes", self.apply(key_change(1, 2, 7), format="debezium", mirror=True).text)
+        self.assertEqual(self.documents(), [{"_id": 2, "large": "x"}])
 
     def test_a_refused_change_stops_a_mirror_and_otherwise_fails_alone(self):
         self.database.create_collection(self.name, validator={"v": {"$ne": 0}})
