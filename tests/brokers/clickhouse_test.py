@@ -214,6 +214,16 @@ class Endpoint(clickhouse_server.Case):
         self.assertEqual(self.sql("SELECT * FROM $T ORDER BY id"), [[1, ["a"], "delete", "shop"], [2, [], None, "shop"]])
         self.assert_reasons(self.reasons(), "a captured delete", 'column "id": ${payload:id} has no value')
 
+    def test_a_row_without_its_unchanged_value_is_reported(self):
+        self.create("id UInt8, large Nullable(String)")
+        changes = [{"payload": {"id": 1}, "metadata": {"postgres.unchanged": f'["{name}"]'}} for name in ("large", "other")]
+        changes += [{"payload": {"id": 2, "large": value}} for value in ("__debezium_unavailable_value", "x")]
+        for options in ({}, {"columns": {"id": "${payload:id}", "large": "${payload:large}"}}):
+            host = self.drain(input=self.envelopes(*changes), output=self.output(**options))
+            self.assertIn("REPLICA IDENTITY FULL", host.text)
+            self.assertEqual(host.ledgers()["r"]["counts"]["rows_with_lost_cells"], 2)
+        self.assertEqual(len(self.stored()), 8)
+
     def test_check_tests_the_login_the_table_and_the_permission(self):
         self.create("id UInt8")
         cases = {

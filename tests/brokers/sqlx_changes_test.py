@@ -119,6 +119,20 @@ class Changes:
         self.assertEqual([(key, str(day), body) for key, day, body in self.rows()], [(1, "1970-01-03", "long")])
         self.assertEqual(["REPLICA IDENTITY FULL" in error for error in self.errors(running)], [True])
 
+    def test_a_key_change_whose_unchanged_value_is_gone_is_dead_lettered(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, body TEXT)", "INSERT INTO {t} VALUES (1, 'long')")
+        self.apply([event("d", 1, before={"id": 1}, newkey=2)], self.table(format="debezium"))
+        creation = event("c", 2, after={"id": 2, "body": "__debezium_unavailable_value"}, oldkey=1)
+        running = self.send_envelopes([creation], self.table(format="debezium"))
+        self.assertEqual((self.rows(), ["REPLICA IDENTITY FULL" in error for error in self.errors(running)]), ([], [True]))
+
+    def test_a_moved_row_keeps_its_unchanged_value_and_the_output_warns_of_redeliveries(self):
+        self.create_family()
+        self.apply([event("d", 1, before={"id": 1}, newkey=2)], self.table(format="debezium"))
+        creation = event("c", 2, after={"id": 2, "note": "__debezium_unavailable_value"}, oldkey=1)
+        self.assertIn("another row's value", self.apply([creation], self.table(format="debezium")).text)
+        self.assertEqual(self.rows(), [(2, "own")])
+
     def test_N15_a_partial_row_updates_its_columns(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, customer TEXT NOT NULL, total INT)", "INSERT INTO {t} VALUES (1, 'ada', 1)")
         for key, total in (("id", 98), (["id"], 99)):

@@ -52,6 +52,7 @@ bool insert_batch::append_row(std::uint32_t index) {
     try {
         if (body.back() != '[') body += ',';
         const bool is_complete = sink_.encoder->append_row(body, message(index));
+        if (sink_.encoder->has_lost_cell()) ++lossy_rows_;
         return is_complete || has_described_;
     } catch (const sdk::failure& refusal) {
         body.resize(start);
@@ -62,6 +63,7 @@ bool insert_batch::append_row(std::uint32_t index) {
 
 step insert_batch::insert() {
     take(sink_.max_rows);
+    lossy_rows_ = 0;
     body = sink_.encoder->insert_start();
     for (std::uint32_t index = 0; index < size(); ++index) {
         if (index > 0 && (is_overfull() || sink_.unconfirmed.find(message(index)))) {
@@ -107,6 +109,7 @@ void insert_batch::on_result() {
         open_insert& attempt = sink_.unconfirmed.add();
         attempt.body = body;
         attempt.token = token_;
+        attempt.lossy_rows = lossy_rows_;
         for (std::uint32_t index = 0; index < size(); ++index)
             if (!has_outcome(index)) attempt.add(message(index));
     }
@@ -117,6 +120,7 @@ step insert_batch::decode() {
     if (phase_ == phase::describing) return read_description();
     if (is_stored()) {
         sink_.max_rows = UINT32_MAX;
+        sink_.report_lost_cells(phase_ == phase::repeating ? std::exchange(repeated_->lossy_rows, 0) : lossy_rows_);
         return phase_ == phase::repeating ? confirm_repeated() : step::confirm();
     }
     const verdict result = verdict_of(response);

@@ -32,6 +32,7 @@ private:
     sink& sink_;
     std::shared_ptr<open_insert> repeated_;
     std::string token_;
+    std::int64_t lossy_rows_ = 0;  // in the body of a new insert
     phase phase_ = phase::describing;
     bool has_described_ = false;
 };

@@ -14,6 +14,7 @@ namespace mqb::clickhouse {
 class open_insert {
 public:
     std::string body, token;
+    std::int64_t lossy_rows = 0;  // not yet reported
     bool is_stored = false;
 
     void add(sdk::message_view message) { unconfirmed_.insert(fingerprint_of(message)); }

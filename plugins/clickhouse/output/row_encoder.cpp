@@ -8,6 +8,8 @@ namespace mqb::clickhouse {
 
 namespace {
 
+constexpr std::string_view debezium_placeholder = "__debezium_unavailable_value";
+
 // Such a message has only a key, so its row would consist of defaults.
 void refuse_deletion(sdk::message_view message) {
     constexpr std::string_view advice = " cannot be inserted; filter it out, or record it with the option columns";
@@ -22,6 +24,12 @@ void refuse_deletion(sdk::message_view message) {
 
 bool is_container(type_kind kind) {
     return kind == type_kind::array || kind == type_kind::map || kind == type_kind::tuple || kind == type_kind::json;
+}
+
+// Whether a text quotes a token that reads this field or a part of it.
+bool names_payload_field(std::string_view text, std::string_view field) {
+    const auto has_token = [&](char next) { return text.find(sdk::join("${payload:", field, next)) != std::string_view::npos; };
+    return std::ranges::any_of(std::string_view("}. |"), has_token);
 }
 
 // Name, type and kind of default.
@@ -72,6 +80,7 @@ row_encoder::row_encoder(sdk::host_ref host, const config& settings, std::string
 
 bool row_encoder::append_row(std::string& body, sdk::message_view message) {
     bool is_complete = true;
+    has_lost_cell_ = false;
     body += '{';
     if (settings_.columns.empty())
         is_complete = append_payload_fields(body, message);
@@ -85,6 +94,16 @@ const row_encoder::column* row_encoder::find_column(std::string_view name, std::
     if (likely_index < columns_.size() && columns_[likely_index].name == name) return &columns_[likely_index];
     const auto found = indexes_.find(name);
     return found == indexes_.end() ? nullptr : &columns_[found->second];
+}
+
+std::vector<std::string> row_encoder::unchanged_fields(sdk::message_view message) {
+    std::vector<std::string> names;
+    const auto entry = message.metadata().get("postgres.unchanged");
+    if (!entry) return names;
+    try {
+        for (const sdk::json_value& name : names_reader_.read(entry.value().value()).items) names.push_back(name.text);
+    } catch (const sdk::failure&) { throw sdk::rejected("the metadata postgres.unchanged is not a JSON array"); }
+    return names;
 }
 
 bool row_encoder::append_payload_fields(std::string& body, sdk::message_view message) {
@@ -102,6 +121,8 @@ bool row_encoder::append_payload_fields(std::string& body, sdk::message_view mes
         }
     }
     if (matches == 0) throw sdk::rejected("no field of the payload is a column of the table ", settings_.table);
+    for (const std::string& name : unchanged_fields(message))
+        if (indexes_.contains(name) && payload.find(name) == nullptr) has_lost_cell_ = true;
     return matches == payload.members.size();
 }
 
@@ -114,6 +135,8 @@ void row_encoder::append_mapped_field(std::string& body, const column& target, s
         const std::string reason = host_.why_not_rendered(tokens, message.raw());
         const bool is_missing = reason.ends_with("} has no value") || message.is_null();
         if (!is_missing) throw refusal(reason);
+        for (const std::string& name : unchanged_fields(message))
+            if (names_payload_field(reason, name)) has_lost_cell_ = true;
         if (target.type.is_nullable) return append_field(body, target, {});
         if (target.has_default || settings_.null_as_default) return;
         throw refusal(reason, "; make the column Nullable, give it a DEFAULT, or set null_as_default");
@@ -125,7 +148,8 @@ void row_encoder::append_mapped_field(std::string& body, const column& target, s
     append_field(body, target, *value);
 }
 
-void row_encoder::append_field(std::string& body, const column& target, const sdk::json_value& value) const {
+void row_encoder::append_field(std::string& body, const column& target, const sdk::json_value& value) {
+    if (value.text == debezium_placeholder) has_lost_cell_ = true;
     if (value.is(sdk::json_kind::null) && !target.type.is_nullable && settings_.null_as_default) return;
     if (body.back() != '{') body += ',';
     body += target.json_key;

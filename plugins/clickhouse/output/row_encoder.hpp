@@ -24,6 +24,8 @@ public:
 
     // Returns false if it has skipped an unknown field. Throws rejected; `body` may then end with a part of the row.
     bool append_row(std::string& body, sdk::message_view message);
+    // Whether a column of the last row lacks a large value that PostgreSQL did not send.
+    bool has_lost_cell() const noexcept { return has_lost_cell_; }
 
 private:
     struct column {
@@ -36,15 +38,17 @@ private:
     const column* find_column(std::string_view name, std::size_t likely_index) const;
     bool append_payload_fields(std::string& body, sdk::message_view message);
     void append_mapped_field(std::string& body, const column& target, sdk::message_view message);
-    void append_field(std::string& body, const column& target, const sdk::json_value& value) const;
+    void append_field(std::string& body, const column& target, const sdk::json_value& value);
+    std::vector<std::string> unchanged_fields(sdk::message_view message);
 
     sdk::host_ref host_;
     const config& settings_;
     std::vector<column> columns_;
     std::map<std::string, std::size_t, std::less<>> indexes_;
     std::string insert_clause_, insert_start_;
-    conversion::json_reader reader_;
+    conversion::json_reader reader_, names_reader_;
     sdk::json_value rendered_;
+    bool has_lost_cell_ = false;
 };
 
 }  // namespace mqb::clickhouse

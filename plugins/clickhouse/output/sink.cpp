@@ -56,6 +56,15 @@ std::unique_ptr<http_sink::batch> sink::make_batch() {
     return std::make_unique<lookup_batch>(*this);
 }
 
+void sink::report_lost_cells(std::int64_t rows) {
+    if (rows == 0) return;
+    host.count("rows_with_lost_cells", rows);
+    if (std::exchange(has_reported_lost_cells, true)) return;
+    host.warn(
+        "a captured change omits an unchanged large value, so its row is stored without it; set REPLICA IDENTITY FULL on the source "
+        "table. Such rows are counted as rows_with_lost_cells");
+}
+
 step statement_batch::post(const url_parameters& parameters) {
     step next = send("POST", query_string(parameters), "text/plain");
     request.keeps_headers = true;

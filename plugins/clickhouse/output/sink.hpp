@@ -14,6 +14,7 @@ struct sink {
 
     static http_sink::policy policy(const config& settings);
     std::unique_ptr<http_sink::batch> make_batch();
+    void report_lost_cells(std::int64_t rows);
 
     sdk::host_ref host;
     const config& settings;
@@ -23,6 +24,7 @@ struct sink {
     std::unique_ptr<row_encoder> encoder;
     open_inserts unconfirmed;
     std::uint32_t max_rows = UINT32_MAX;  // lowered while halving, so that a lost response does not restart it
+    bool has_reported_lost_cells = false;
 };
 
 // Leaves every complete response to decode(), whatever its status.

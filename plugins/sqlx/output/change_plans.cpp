@@ -75,6 +75,11 @@ void table_mapper::plan_new_row(const outgoing& item) {
     if (is_from_debezium && item.change.action == changes::operation::insert && !has_stored_row(row_action::find))
         throw sdk::rejected("the event creates a row without the value of ", broker::quoted(decoded.unchanged.front()),
                             "; set REPLICA IDENTITY FULL on the source table");
+    const bool is_first_delivery = output_.positions != nullptr && output_.positions->excludes_repeats();
+    if (is_from_debezium && item.change.is_old_key_deleted && !is_first_delivery)
+        warn_once(
+            "a key change omits an unchanged large value, so a redelivery after its key was reused gives the row another row's value; set "
+            "REPLICA IDENTITY FULL on the source table");
     actions_.push_back(row_action::update);
 }
 
