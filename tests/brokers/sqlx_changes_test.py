@@ -126,6 +126,13 @@ class Changes:
         running = self.send_envelopes([creation], self.table(format="debezium"))
         self.assertEqual((self.rows(), ["REPLICA IDENTITY FULL" in error for error in self.errors(running)]), ([], [True]))
 
+    def test_an_incomplete_update_of_a_missing_row_is_reported(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, body TEXT)", "INSERT INTO {t} VALUES (1, 'long')")
+        for key, is_reported in ((1, False), (2, True)):
+            update = event("u", key, after={"id": key, "body": "__debezium_unavailable_value"})
+            self.assertEqual("lacks its row" in self.apply([update], self.table(format="debezium")).text, is_reported)
+        self.assertEqual(self.rows(), [(1, "long")])
+
     def test_a_moved_row_keeps_its_unchanged_value_and_the_output_warns_of_redeliveries(self):
         self.create_family()
         self.apply([event("d", 1, before={"id": 1}, newkey=2)], self.table(format="debezium"))

@@ -1237,6 +1237,7 @@ export interface _OutputGrpc {
   "url": string;
   "server_mode"?: boolean | Variable;
   "topic"?: string;
+  "subscribers"?: ReadonlyArray<string>;
   "tls"?: _InputAbfsTls;
   "bearer_token"?: string;
   "api_key"?: string;

@@ -1242,6 +1242,7 @@ _OutputGrpc = TypedDict("_OutputGrpc", {
     "url": Required["_String"],
     "server_mode": "bool",
     "topic": "_String",
+    "subscribers": "Sequence[_String]",
     "tls": "_InputAbfsTls",
     "bearer_token": "_String",
     "api_key": "_String",

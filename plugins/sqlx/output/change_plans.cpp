@@ -80,6 +80,12 @@ void table_mapper::plan_new_row(const outgoing& item) {
         warn_once(
             "a key change omits an unchanged large value, so a redelivery after its key was reused gives the row another row's value; set "
             "REPLICA IDENTITY FULL on the source table");
+    const bool may_lack_row = actions_.empty() && (is_from_debezium || !config_.mirror);
+    if (may_lack_row && !has_stored_row(row_action::find)) {
+        output_.host.count("changes_without_row", 1);
+        warn_once(sdk::join("an update that omits a large value is skipped because ", table_->sql_name,
+                            " lacks its row; unless a later change removes that row, take a snapshot or set REPLICA IDENTITY FULL"));
+    }
     actions_.push_back(row_action::update);
 }
 
