@@ -124,7 +124,9 @@ install_packages() {
   fi
   for name in "$@"; do
     [[ -f plugins/$name/manifest ]] || continue
-    for library in $(manifest_field "$name" Static-Libraries); do packages/library.sh "plugins/$name/$library.sh" || exit; done
+    for library in $(manifest_field "$name" Static-Libraries) $(manifest_field "$name" Shared-Libraries); do
+      packages/library.sh "plugins/$name/$library.sh" || exit
+    done
   done
 }
 

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# library.sh RECIPE: builds a static library once into the user's cache, and links build/libraries/NAME to the result.
+# library.sh RECIPE: builds a library once into the user's cache, and links build/libraries/NAME to the result.
 #
-# A plugin lists its recipes in the manifest field Static-Libraries. A recipe is a shell file NAME.sh that defines:
+# A plugin lists its recipes in the manifest field Static-Libraries or Shared-Libraries. A recipe is a shell file NAME.sh that defines:
 #   version           the library's version
-#   sha256, sources   the arguments of download.sh for a tar archive
-#   build PREFIX      runs in the unpacked archive, without its top directory; it installs lib/, include/ and licenses/ in PREFIX
+#   sha256, sources   the arguments of download.sh for an archive
+#   unpack ARCHIVE    optional; the default unpacks a tar archive without its top directory
+#   build PREFIX      runs in the unpacked archive; it installs lib/, include/ and licenses/ in PREFIX
 # A file NAME.patch beside the recipe is the standard input of `build`.
 # PREFIX/version is written last, and marks a complete build.
 set -euo pipefail
@@ -20,6 +21,7 @@ name=$(basename "$1" .sh)
 patch=${1%.sh}.patch
 [[ -f $patch ]] || patch=/dev/null
 version='' sha256='' sources=()
+unpack() { tar --extract --no-same-owner --strip-components 1 --file "$1"; }
 # shellcheck source=/dev/null
 . "$1"
 
@@ -40,7 +42,7 @@ build_once() {
   (
     set -e
     cd "$scratch"
-    tar --extract --no-same-owner --strip-components 1 --file "$archive"
+    unpack "$archive"
     build "$prefix"
   ) <"$patch" >"$prefix.log" 2>&1
   local status=$?
