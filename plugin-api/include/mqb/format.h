@@ -28,6 +28,7 @@ typedef struct mqb_format_settings {
     uint32_t side;        /* MQB_SIDE_CONSUMER to read, MQB_SIDE_PUBLISHER to write */
     mqb_text options;     /* JSON: the endpoint's `format_options`, possibly without defaults; empty: none */
     mqb_text compression; /* with COMPRESSES: "none", "gzip", "zstd", "lz4" or another name; empty: the format's default */
+    mqb_text_sink warn;   /* [any] Logs a warning. Valid until free; `put` may be null */
 } mqb_format_settings;
 
 /* The bytes of one file. */

@@ -28,6 +28,12 @@ struct format_traits {
 struct format_settings {
     std::uint32_t side = 0;
     std::string compression;
+    mqb_text_sink warnings{};
+
+    // A copy of the settings may log until its Format is destroyed.
+    void warn(std::string_view text) const {
+        if (warnings.put) warnings.put(warnings.self, text_of(text));
+    }
 };
 
 class byte_source {
@@ -143,7 +149,7 @@ struct format_edge {
         return guard_format_call(explain, MQB_BAD_CONFIG, [&] {
             if (raw->side == MQB_SIDE_CONSUMER && !reads) throw bad_config("this format can only be written");
             if (raw->side == MQB_SIDE_PUBLISHER && !writes) throw bad_config("this format can only be read");
-            const format_settings settings{raw->side, std::string(view(raw->compression))};
+            const format_settings settings{raw->side, std::string(view(raw->compression)), raw->warn};
             *instance = std::make_unique<Format>(parse_config<Config>(view(raw->options), raw->side), settings).release();
         });
     }
