@@ -1,31 +1,19 @@
 #include "config.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 
 #include <mqb/plugin.h>
 
-#include "formats/json/json_delimiter.hpp"
+#include "formats/naming/rolling_period.hpp"
 #include "input/path_pattern.hpp"
-#include "output/rolling_period.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file {
 namespace {
 
-std::optional<char> byte_of(std::string_view text) noexcept {
-    if (text.size() == 1) return text.front();
-    unsigned byte = 0;
-    if (text.size() != 4 || !text.starts_with("0x")) return std::nullopt;
-    const auto [end, error] = std::from_chars(text.data() + 2, text.data() + 4, byte, 16);
-    if (error != std::errc{} || end != text.data() + 4) return std::nullopt;
-    return static_cast<char>(byte);
-}
-
 // The positions of a packed file's text are none in the file.
 void check_packing(const config& c, std::uint32_t side) {
-    if (c.encryption) c.encryption->check();
     if (side != MQB_SIDE_CONSUMER || c.packed().is_plain() || (c.mode == read_mode::consume && !c.remove)) return;
     throw sdk::bad_config(c.encryption ? "encryption" : "compression",
                           ": a compressed or encrypted input requires `mode: consume` without `delete`");
@@ -37,18 +25,6 @@ void check_group(const config& c) {
     if (c.group_id->find_first_of(std::string_view("/\0", 2)) != std::string::npos || c.group_id->size() > 128)
         throw sdk::bad_config("group_id: a name of at most 128 bytes without \"/\" was expected, not \"", *c.group_id, '"');
     if (c.path == standard_input) throw sdk::bad_config("path: /dev/stdin has no position that could be saved; `mode: consume` reads it");
-}
-
-void check_csv(const config& c, std::uint32_t side) {
-    const bool is_input = side == MQB_SIDE_CONSUMER;
-    if (c.csv.separator && c.csv.separator != "auto" && !csv_byte(*c.csv.separator))
-        throw sdk::bad_config("csv.separator: one ASCII character, a name, 0xNN or auto was expected, not \"", *c.csv.separator, '"');
-    if (c.csv.quote != "none" && !csv_byte(c.csv.quote))
-        throw sdk::bad_config("csv.quote: one ASCII character, 0xNN or none was expected, not \"", c.csv.quote, '"');
-    for (const auto& [name, type] : c.csv.types)
-        if (!c.csv.columns.empty() && std::find(c.csv.columns.begin(), c.csv.columns.end(), name) == c.csv.columns.end())
-            throw sdk::bad_config("csv.types: '", name, "' is not among the `columns`");
-    if (const auto why = is_input ? why_unreadable(c.dialect()) : why_unwritable(c.dialect())) throw sdk::bad_config("csv: ", *why);
 }
 
 void check_rolling(const config& c) {
@@ -81,7 +57,6 @@ void check_array(const config& c, std::uint32_t side) {
     const auto refuse = [](bool is_set, std::string_view option) {
         if (is_set) throw sdk::bad_config(option, ": cannot be combined with `format: json_array`; use `format: jsonl`");
     };
-    refuse(c.delimiter_byte() != '\n', "delimiter");
     if (side == MQB_SIDE_CONSUMER) {
         refuse(c.mode == read_mode::subscribe, "mode: subscribe");
         refuse(c.read_from_tail, "read_from_tail");
@@ -91,19 +66,6 @@ void check_array(const config& c, std::uint32_t side) {
         refuse(c.is_parts(), "name_by");
         refuse(!c.packed().is_plain(), c.encryption ? "encryption" : "compression");
     }
-}
-
-void check_framing(const config& settings, std::uint32_t side) {
-    const bool is_fixed = settings.format == record_format::fixed;
-    if (is_fixed && !settings.record_bytes) throw sdk::bad_config("format: fixed needs `record_bytes`, the length of a record");
-    if (!is_fixed && settings.record_bytes) throw sdk::bad_config("record_bytes: needs `format: fixed`");
-    if (settings.format != record_format::rdw && !settings.length_includes_rdw)
-        throw sdk::bad_config("length_includes_rdw: needs `format: rdw`");
-    if (!is_binary(settings.format)) return;
-    if (settings.delimiter) throw sdk::bad_config("delimiter: binary records have none; use `format: raw` for lines");
-    if (settings.encoding) throw sdk::bad_config("encoding: binary records are not converted; decode them with a `copybook` step");
-    if (side == MQB_SIDE_CONSUMER && settings.record_bytes > settings.max_record_bytes)
-        throw sdk::bad_config("record_bytes: is greater than `max_record_bytes`");
 }
 
 void check_tokens(const config& c, std::uint32_t side) {
@@ -121,13 +83,7 @@ config with_stream(config chosen, std::uint32_t side) {
 void config::check(std::uint32_t side) const {
     if (path == "-") return with_stream(*this, side).check(side);
     if (path.has_tokens()) check_tokens(*this, side);
-    check_framing(*this, side);
-    if (encoding) (void)decoder(encoding_of(*encoding));
-    const auto byte = byte_of(delimiter.value_or("\n"));
-    if (!byte) throw sdk::bad_config("delimiter: one byte, or 0xNN, was expected, not \"", *delimiter, '"');
-    if (format != record_format::raw && !is_table(format) && is_json_syntax(*byte))
-        throw sdk::bad_config("delimiter: \"", *delimiter, "\" may be part of a JSON record itself");
-    if (is_table(format)) check_csv(*this, side);
+    check_format(side);
     if (format == record_format::json_array) check_array(*this, side);
     check_packing(*this, side);
     if (side == MQB_SIDE_CONSUMER && is_group()) check_group(*this);
@@ -145,58 +101,6 @@ void config::check(std::uint32_t side) const {
     if (path == standard_output && side == MQB_SIDE_CONSUMER) throw sdk::bad_config("path: /dev/stdout cannot be read");
 }
 
-char config::delimiter_byte() const { return delimiter ? byte_of(*delimiter).value_or('\n') : '\n'; }
-
-std::string config::stored_bytes_of(char letter) const {
-    return encoding_kind() == text_encoding::iconv ? iconv_decoder(*encoding).bytes_of(letter) : std::string(1, letter);
-}
-
-std::optional<text_encoding> config::encoding_kind() const {
-    if (!encoding) return std::nullopt;
-    return encoding_of(*encoding);
-}
-
-text_decoder config::decoder(text_encoding detected) const {
-    return detected == text_encoding::iconv ? text_decoder(*encoding) : text_decoder(detected);
-}
-
-std::optional<record_frame> config::frame() const {
-    if (!is_binary(format)) return std::nullopt;
-    return record_frame{record_bytes.value_or(0), length_includes_rdw};
-}
-
-packing config::packed() const {
-    packing how{codec::compression::none, encryption.has_value()};
-    for (const codec::compression kind : {codec::compression::gzip, codec::compression::lz4, codec::compression::zstd})
-        if (compression == codec::name_of(kind)) how.compression = kind;
-    if (compression == "auto") how.compression = codec::compression_of_name(path);
-    return how;
-}
-
-csv_dialect config::dialect() const {
-    csv_dialect chosen;
-    chosen.separator = csv_byte(csv.separator.value_or(format == record_format::tsv ? "tab" : ","));  // none for `auto`
-    chosen.quote = csv.quote == "none" ? std::nullopt : csv_byte(csv.quote);
-    chosen.delimiter = delimiter_byte();
-    chosen.header = csv.header;
-    chosen.columns = csv.columns;
-    chosen.types = csv.types;
-    chosen.trim = csv.trim;
-    chosen.drop_empty = csv.drop_empty;
-    chosen.refuse_mismatch = csv.on_mismatch == "fail";
-    chosen.assume_windows = !encoding;
-    chosen.decimal_mark = csv.decimal_mark == "," ? ',' : '.';
-    chosen.null_values = csv.null_values;
-    chosen.escape_formulas = csv.escape_formulas;
-    return chosen;
-}
-
-bool config::has_csv_settings() const {
-    return csv.separator.value_or(",") != "," || csv.trim || csv.drop_empty || csv.skip_rows || !csv.null_values.empty() ||
-           csv.decimal_mark == "," || csv.quote != "\"" || !csv.header || !csv.columns.empty() || !csv.types.empty() ||
-           csv.nested != "flatten" || csv.on_mismatch != "warn";
-}
-
 // Runs of `copy` share one instance directory, so the name there includes the path.
 std::string config::position_file(bool of_pattern) const {
     const std::string name = sdk::join('.', *group_id, of_pattern ? ".offsets" : ".offset");
@@ -205,10 +109,7 @@ std::string config::position_file(bool of_pattern) const {
 }
 
 std::vector<std::string> config::warnings(std::uint32_t side) const {
-    std::vector<std::string> all;
-    if (has_csv_settings() && !is_table(format)) all.emplace_back("the block `csv` is ignored without `format: csv` or `format: tsv`");
-    if (is_table(format) && csv.types.empty() && (csv.decimal_mark == "," || !csv.null_values.empty()))
-        all.emplace_back("`csv.decimal_mark` and `csv.null_values` are ignored without `csv.types`");
+    std::vector<std::string> all = format_warnings();
     if (!is_group() && (group_id || read_from_tail || checkpoints_in_state))
         all.emplace_back("`group_id`, `read_from_tail` and `position_in_state_dir` are ignored without `mode: group_subscribe`");
     std::string extension = path.substr(path.size() - std::min<std::size_t>(path.size(), 4));

@@ -3,92 +3,13 @@
 
 #include <mqb/sdk/option.hpp>
 
-#include "encryption_config.hpp"
-#include "formats/csv/csv_dialect.hpp"
-#include "formats/packing.hpp"
-#include "formats/record_format.hpp"
-#include "formats/record_frame.hpp"
-#include "formats/text_decoder.hpp"
+#include "format_layer.hpp"
+#include "formats/format_options.hpp"
 
 namespace mqb::file {
 
 enum class read_mode { consume, subscribe, group_subscribe };
 enum class fsync_mode { by_input, off, batch, periodic };
-
-// The block `csv`.
-struct csv_config {
-    std::optional<std::string> separator;
-    std::string quote, nested, on_mismatch, decimal_mark;
-    bool header = true, trim = false, drop_empty = false;
-    std::optional<bool> escape_formulas;
-    std::optional<std::uint64_t> skip_rows;
-    std::vector<std::string> columns, null_values;
-    std::map<std::string, csv_type> types;
-
-    static constexpr auto options() {
-        return sdk::options(
-            sdk::option("separator", &csv_config::separator)
-                .doc("The field separator: one ASCII character, `tab`, `space`, `comma`, `semicolon`, `pipe` or `0xNN`. If unset, it is a "
-                     "comma (a tab for `tsv`), "
-                     "unless an input detects another one. On an input, `auto` takes the most frequent candidate in the header."),
-            sdk::option("quote", &csv_config::quote)
-                .by_default("\"")
-                .doc("The quote character, or `none`. It is doubled inside a quoted field."),
-            sdk::option("header", &csv_config::header)
-                .by_default(true)
-                .doc("Whether the first row names the columns. An input without a header needs `columns`."),
-            sdk::option("columns", &csv_config::columns)
-                .by_default_json("[]")
-                .doc("On an input, names that replace those in the header. On an output, the columns of a new file; the default is the "
-                     "keys of the first record."),
-            sdk::option("types", &csv_config::types)
-                .by_default_json("{}")
-                .value("string", csv_type::text)
-                .value("integer", csv_type::integer)
-                .value("number", csv_type::number)
-                .value("boolean", csv_type::boolean)
-                .consumer_only()
-                .doc("The type of each named column: `string` (the default), `integer`, `number` or `boolean`. An empty typed cell is "
-                     "null, and an invalid one rejects its row."),
-            sdk::option("decimal_mark", &csv_config::decimal_mark)
-                .by_default(".")
-                .value(".")
-                .value(",")
-                .consumer_only()
-                .doc("The decimal mark in `integer` and `number` columns."),
-            sdk::option("null_values", &csv_config::null_values)
-                .by_default_json("[]")
-                .consumer_only()
-                .doc("Cell values that mean null in `integer`, `number` and `boolean` columns, such as `n/a`."),
-            sdk::option("skip_rows", &csv_config::skip_rows)
-                .consumer_only()
-                .doc("The number of lines above the header. If unset, title lines and Excel's `sep=` line are detected and skipped."),
-            sdk::option("trim", &csv_config::trim)
-                .by_default(false)
-                .consumer_only()
-                .doc("Removes spaces and tabs around column names and cells, outside quotes."),
-            sdk::option("drop_empty", &csv_config::drop_empty)
-                .by_default(false)
-                .consumer_only()
-                .doc("Drops rows that contain only separators, and columns that have no name."),
-            sdk::option("nested", &csv_config::nested)
-                .by_default("flatten")
-                .value("flatten")
-                .value("json")
-                .publisher_only()
-                .doc("How a nested object is written: `flatten` makes columns named `parent.child`, and `json` puts it in one cell."),
-            sdk::option("escape_formulas", &csv_config::escape_formulas)
-                .publisher_only()
-                .doc("Puts `'` before strings and column names that a spreadsheet would evaluate as formulas. If unset, the first one "
-                     "gives a warning."),
-            sdk::option("on_mismatch", &csv_config::on_mismatch)
-                .by_default("warn")
-                .value("warn")
-                .value("fail")
-                .doc("What happens to a row whose fields or keys do not match the columns: `warn` delivers it without the extra cells, and "
-                     "`fail` rejects it."));
-    }
-};
 
 // The block `rolling`.
 struct rolling_config {
@@ -118,25 +39,18 @@ struct record_boundaries {
     bool may_be_cr = false;
 };
 
-struct config {
+struct config : format_options {
     sdk::path_template path;  // with tokens: of the file that each message names
-    std::string compression, name_by;
-    std::optional<std::string> delimiter;
-    std::optional<std::string> encoding;
-    std::optional<std::uint64_t> record_bytes;
-    bool length_includes_rdw = true;
-    record_format format = record_format::normal;
+    std::string name_by;
     read_mode mode = read_mode::consume;
     fsync_mode fsync = fsync_mode::off;
-    csv_config csv;
     rolling_config rolling;
     std::optional<std::string> group_id;
-    std::optional<encryption_config> encryption;
     std::optional<bool> idempotency;
     std::optional<std::uint64_t> max_message_bytes;
     bool remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false;
     std::string checkpoint_directory;  // not an option: the consumer sets it
-    std::uint64_t fsync_interval_ms = 1000, max_record_bytes = 0, max_open_files = 64;
+    std::uint64_t fsync_interval_ms = 1000, max_open_files = 64;
 
     static constexpr auto options() {
         using enum record_format;
@@ -296,23 +210,14 @@ struct config {
     void check(std::uint32_t side) const;
 
     // Of a configuration that was checked.
-    char delimiter_byte() const;
-    // The bytes that each stand for this character in the file's encoding.
-    std::string stored_bytes_of(char letter) const;
-    std::optional<text_encoding> encoding_kind() const;
-    text_decoder decoder(text_encoding detected) const;
-    // Of a binary format.
-    std::optional<record_frame> frame() const;
     record_boundaries boundaries() const { return {frame(), stored_bytes_of(delimiter_byte()), detects_line_ends()}; }
-    csv_dialect dialect() const;
-    bool has_csv_settings() const;
-    bool detects_line_ends() const noexcept { return !delimiter && format != record_format::raw; }
     // The file that holds the position of a group, or its journal for a pattern.
     std::string position_file(bool of_pattern = false) const;
     // Options that have no effect, and likely mistakes.
     std::vector<std::string> warnings(std::uint32_t side) const;
     bool rolls() const { return rolling.max_bytes || rolling.every; }
-    packing packed() const;
+    packing packed() const { return packing_of(path); }
+    intake_source source() const { return {path, is_group(), remove}; }
     bool is_parts() const { return name_by == "source_position" || idempotency.value_or(false); }
     bool syncs() const noexcept { return fsync == fsync_mode::batch || fsync == fsync_mode::periodic; }
     bool is_array() const noexcept { return format == record_format::json_array; }

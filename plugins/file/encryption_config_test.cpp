@@ -1,11 +1,11 @@
-#include "encryption_config.hpp"
+#include "formats/encryption_config.hpp"
 
 #include <mqb/plugin.h>
 #include <mqb/sdk/option_parse.hpp>
 #include <mqb/sdk/option_schema.hpp>
 
 #include "config.hpp"
-#include "formats/packed_test.hpp"
+#include "packed/packed_test.hpp"
 
 using namespace mqb::file;
 using namespace mqb::file::testing;

@@ -87,12 +87,6 @@ int sync_directory_of(const std::string& path) {
     return error == EINVAL ? 0 : error;  // a file system that has nothing to synchronise there
 }
 
-std::uint64_t checksum(std::string_view bytes) noexcept {
-    std::uint64_t sum = 0xcbf29ce484222325ULL;
-    for (const char byte : bytes) sum = (sum ^ static_cast<unsigned char>(byte)) * 0x100000001b3ULL;
-    return sum;
-}
-
 std::string position_text(std::uint64_t position) {
     std::array<char, 21> text{};
     std::snprintf(text.data(), text.size(), "%020llu", static_cast<unsigned long long>(position));

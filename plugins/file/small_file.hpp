@@ -8,6 +8,9 @@
 
 #include <mqb/sdk/status.hpp>
 
+#include "format_layer.hpp"
+#include "formats/naming/checksum.hpp"
+
 namespace mqb::file {
 
 // Whether what failed with this errno may work later, without somebody who changes the configuration.
@@ -30,9 +33,6 @@ int write_whole(int to, std::string_view text);
 
 // A file that was made or renamed is there after a power cut only when its directory was synchronised. 0, or errno.
 int sync_directory_of(const std::string& path);
-
-// FNV-1a, 64 bits: finds damage and replacement, not malice.
-std::uint64_t checksum(std::string_view bytes) noexcept;
 
 // Twenty decimal digits; the other way any number of digits, with white space behind them.
 std::string position_text(std::uint64_t position);

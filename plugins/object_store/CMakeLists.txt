@@ -1,16 +1,12 @@
-# object_store: objects in S3 or in a local directory, in the formats of the file plugin.
+# object_store: objects in S3 or in a local directory.
 find_package(CURL 7.87 QUIET)
 mqb_plugin_needs(object_store CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
 find_package(pugixml QUIET)
 mqb_plugin_needs(object_store pugixml_FOUND "pugixml (Debian: libpugixml-dev)")
 find_package(ZLIB REQUIRED)
 mqb_add_room(sdk/lib/aws)
-mqb_add_room(plugins/file)
+mqb_add_room(sdk/lib/formats)
 
-# As an archive, so that only the objects that are needed get linked.
-add_library(file_formats STATIC)
-target_link_libraries(file_formats PUBLIC file_parts)
-
-mqb_add_plugin(object_store LIBS file_formats mqb::aws ZLIB::ZLIB CONFORMANCE conformance.json SOURCES
+mqb_add_plugin(object_store LIBS mqb::formats mqb::aws ZLIB::ZLIB CONFORMANCE conformance.json SOURCES
     bucket.cpp config.cpp consumer.cpp local_bucket.cpp object_feed.cpp object_reader.cpp object_writer.cpp plugin.cpp progress.cpp
     publisher.cpp s3_bucket.cpp saved_position.cpp written_ranges.cpp)

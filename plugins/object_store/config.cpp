@@ -1,7 +1,7 @@
 #include "config.hpp"
 
-#include "../file/output/rolling_period.hpp"
 #include "bucket.hpp"
+#include "formats/naming/rolling_period.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
@@ -27,7 +27,7 @@ void check_checkpoint(const config& with) {
 
 void check_output(const config& with) {
     if (with.format_name == "json_array") throw sdk::bad_config("format: json_array can only be read; use jsonl");
-    if (with.rolling && !file::duration_of(with.rolling->every))
+    if (with.rolling && !formats::duration_of(with.rolling->every))
         throw sdk::bad_config("rolling.every: must be a number and one of s, m, h and d, such as 30s");
     if (with.idempotency && with.name_by != "auto" && *with.idempotency != (with.name_by == "source_position"))
         throw sdk::bad_config("idempotency: is a deprecated form of name_by and contradicts it; remove it");
@@ -65,22 +65,21 @@ void config::check(std::uint32_t side) const {
     if (location("url", url).bucket.empty() && (region || endpoint_url || access_key || profile || tls.is_on()))
         throw sdk::bad_config("url: is a local directory, to which region, endpoint_url, credentials and tls do not apply");
     side == MQB_SIDE_CONSUMER ? check_checkpoint(*this) : check_output(*this);
-    as_file().check(side);
+    as_file().check_format(side);
 }
 
-file::config config::as_file() const {
-    using enum file::record_format;
-    constexpr std::pair<std::string_view, file::record_format> formats[] = {{"normal", normal}, {"envelope", normal},
-                                                                            {"json", json},     {"envelope_json", json},
-                                                                            {"text", text},     {"envelope_text", text},
-                                                                            {"raw", raw},       {"payload", raw},
-                                                                            {"csv", csv},       {"tsv", tsv},
-                                                                            {"jsonl", jsonl},   {"json_array", json_array},
-                                                                            {"fixed", fixed},   {"rdw", rdw}};
+formats::format_options config::as_file() const {
+    using enum formats::record_format;
+    constexpr std::pair<std::string_view, formats::record_format> formats[] = {{"normal", normal}, {"envelope", normal},
+                                                                               {"json", json},     {"envelope_json", json},
+                                                                               {"text", text},     {"envelope_text", text},
+                                                                               {"raw", raw},       {"payload", raw},
+                                                                               {"csv", csv},       {"tsv", tsv},
+                                                                               {"jsonl", jsonl},   {"json_array", json_array},
+                                                                               {"fixed", fixed},   {"rdw", rdw}};
     const auto* const found = std::ranges::find_if(formats, [&](const auto& one) { return one.first == format_name; });
     if (found == std::end(formats)) throw sdk::bad_config("format: ", format_name, " is not supported yet; use jsonl or csv");
-    file::config out;
-    out.path = "object";
+    formats::format_options out;
     out.format = found->second;
     out.csv = this->csv;
     out.delimiter = delimiter;

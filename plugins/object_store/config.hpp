@@ -1,8 +1,8 @@
 // The options of the object_store endpoint.
 #pragma once
 
-#include "../file/config.hpp"
 #include "aws/settings.hpp"
+#include "formats/format_options.hpp"
 #include "support/checkpoint.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
@@ -40,11 +40,11 @@ struct config : aws::settings {
     std::string url, compression, name_by, date_partition_style, on_decode_error, fsync;
     sdk::name_field key_prefix;
     std::string format_name;
-    file::csv_config csv;
+    formats::csv_config csv;
     std::optional<std::string> encoding;
     std::optional<std::uint64_t> record_bytes;
     bool length_includes_rdw = true;
-    std::optional<file::encryption_config> encryption;
+    std::optional<formats::encryption_config> encryption;
     std::optional<rolling_config> rolling;
     std::optional<std::string> delimiter, extension, cursor_id;
     support::checkpoint_option checkpoint_store;
@@ -54,7 +54,7 @@ struct config : aws::settings {
     int polling_interval_ms, rescan_interval_ms;
     bool date_partition;
 
-    static constexpr auto format_options() {
+    static constexpr auto record_options() {
         using sdk::option;
         return sdk::options(
             option("format", &config::format_name)
@@ -201,13 +201,13 @@ struct config : aws::settings {
                                 .templated_send_window("32")
                                 .address("path")
                                 .doc("`s3://BUCKET/PREFIX`, or a directory as `file:///PATH` or `local-store:///PATH`.")) +
-               format_options() + input_options() + output_options() + service_options() + source_options();
+               record_options() + input_options() + output_options() + service_options() + source_options();
     }
 
     // These throw bad_config.
     void check(std::uint32_t side) const;
     // The same formats as a configuration of the file plugin.
-    file::config as_file() const;
+    formats::format_options as_file() const;
 
     bool names_by_position() const { return name_by == "source_position" || idempotency.value_or(false); }
 };

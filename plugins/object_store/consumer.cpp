@@ -13,7 +13,7 @@ consumer::consumer(const sdk::context& made, const config& with)
     state_.drains = made.drains();
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the object store", false);
-    for (const std::string& text : formats_.warnings(MQB_SIDE_CONSUMER)) host().warning(text);
+    for (const std::string& text : formats_.format_warnings()) host().warning(text);
 }
 
 sdk::promises consumer::promise(const config& with) {

@@ -49,7 +49,7 @@ private:
     void save_if_due();
 
     config config_;
-    const file::config formats_;
+    const formats::format_options formats_;
     const support::checkpoint_context context_;
     aws::endpoint_state state_;
     std::unique_ptr<bucket> bucket_;

@@ -1,14 +1,16 @@
 #include "object_reader.hpp"
 
-#include "../file/input/file_start.hpp"
-#include "../file/input/time_slice.hpp"
 #include "codec/broken.hpp"
+#include "formats/intake/file_start.hpp"
+#include "formats/intake/time_slice.hpp"
 
 namespace mqb::object_store {
 
-object_reader::object_reader(sdk::host_ref host, const file::config& formats, std::string url, std::function<std::string()> next_chunk)
-    : host_(host), formats_(formats), url_(std::move(url)), next_chunk_(std::move(next_chunk)), intake_(file::make_intake(formats)) {
-    const codec::compression kind = formats.compression == "auto" ? codec::compression_of_name(url_) : formats.packed().compression;
+object_reader::object_reader(sdk::host_ref host, const formats::format_options& formats, std::string url,
+                             std::function<std::string()> next_chunk)
+    : host_(host), formats_(formats), url_(std::move(url)), next_chunk_(std::move(next_chunk)),
+      intake_(formats::make_intake(formats, {"object"})) {
+    const codec::compression kind = formats.compression == "auto" ? codec::compression_of_name(url_) : formats.packing_of({}).compression;
     if (kind != codec::compression::none) members_.emplace(kind);
 }
 
@@ -65,7 +67,7 @@ void object_reader::read_text() {
 
 bool object_reader::knows_start() {
     if (is_start_known_) return true;
-    const file::file_start start = file::look_at_start(text_.unread(), is_at_end_, formats_.format, formats_.encoding_kind());
+    const formats::file_start start = formats::look_at_start(text_.unread(), is_at_end_, formats_.format, formats_.encoding_kind());
     if (!start.problem.empty()) throw undecodable("it " + start.problem);
     if (!start.known) return false;
     text_.drop(start.skip);
@@ -79,44 +81,45 @@ bool object_reader::knows_start() {
     return is_start_known_ = true;
 }
 
-void object_reader::keep_broken(const file::look& record) {
+void object_reader::keep_broken(const formats::look& record) {
     broken_.append(text_.unread().substr(record.begin,
                                          std::min<std::size_t>(formats_.max_record_bytes - broken_.size(), record.size - record.earlier)));
-    if (!file::is_broken(record.what)) return;
-    const std::string problem = record.what == file::found::open_quote ? "the object ends inside it, so it looks truncated"
-                                : record.what == file::found::wrong_type
+    if (!formats::is_broken(record.what)) return;
+    const std::string problem = record.what == formats::found::open_quote ? "the object ends inside it, so it looks truncated"
+                                : record.what == formats::found::wrong_type
                                     ? intake_->why_wrong()
                                     : sdk::join("it has ", record.size, " bytes, more than max_record_bytes");
     if (intake_->has_lost_boundaries()) throw undecodable(sdk::join("record ", records_ + 1, ": ", problem));
     if (!intake_->knows_columns()) throw undecodable("its header cannot be read: " + problem);
-    if (record.what == file::found::wrong_type && !file::is_binary(formats_.format)) broken_.erase(broken_.find_last_not_of("\r\n") + 1);
+    if (record.what == formats::found::wrong_type && !formats::is_binary(formats_.format))
+        broken_.erase(broken_.find_last_not_of("\r\n") + 1);
     sdk::append_as_utf8(sdk::join(url_, ", record ", ++records_, ": ", problem), broken_reason_);
     host_.count("records_refused", 1);
 }
 
 void object_reader::report_notices() {
-    if (decoder_.take_first_invalid()) host_.warning(url_, ": ", file::invalid_bytes_warning);
-    for (const file::intake::notice& one : intake_->take_notices())
+    if (decoder_.take_first_invalid()) host_.warning(url_, ": ", formats::invalid_bytes_warning);
+    for (const formats::intake::notice& one : intake_->take_notices())
         one.is_warning ? host_.warning(url_, ": ", one.text) : host_.debug(url_, ": ", one.text);
-    if (const std::int64_t rows = intake_->take_lossy_rows(); rows > 0) host_.count(file::lossy_rows_counter, rows);
+    if (const std::int64_t rows = intake_->take_lossy_rows(); rows > 0) host_.count(formats::lossy_rows_counter, rows);
 }
 
 bool object_reader::read(sdk::batch& to, const sdk::receive_call& call) {
     intake_->begin(to, 0, nullptr);
-    for (file::time_slice slice(host_);;) {
+    for (formats::time_slice slice(host_);;) {
         if (!broken_reason_.empty()) {
             if (!to.takes(call, broken_.size())) return false;
             to.add_broken(std::exchange(broken_, {}), std::exchange(broken_reason_, {}));
         }
         const std::uint32_t before = to.size();
-        const file::look seen = knows_start() ? intake_->take(text_.unread(), is_at_end_, to, call) : file::look{};
+        const formats::look seen = knows_start() ? intake_->take(text_.unread(), is_at_end_, to, call) : formats::look{};
         records_ += to.size() - before;
         report_notices();
-        if (seen.what == file::found::too_much || file::is_broken(seen.what)) keep_broken(seen);
+        if (seen.what == formats::found::too_much || formats::is_broken(seen.what)) keep_broken(seen);
         decoder_.drop(seen.taken);
         text_.drop(seen.taken);
         if (!broken_reason_.empty()) continue;
-        if (seen.what == file::found::record || is_at_end_) return seen.what != file::found::record;
+        if (seen.what == formats::found::record || is_at_end_) return seen.what != formats::found::record;
         if (!slice.allows_read()) return false;
         read_text();
     }

@@ -14,14 +14,14 @@ struct string_sink final : codec::sink {
     std::string bytes;
 };
 
-std::string default_extension(const file::config& formats) {
+std::string default_extension(const formats::format_options& formats) {
     using codec::compression;
-    const compression kind = formats.packed().compression;
-    const file::record_format format = formats.format;
-    return sdk::join(format == file::record_format::raw || file::is_binary(format) ? "bin"
-                     : format == file::record_format::csv                          ? "csv"
-                     : format == file::record_format::tsv                          ? "tsv"
-                                                                                   : "jsonl",
+    const compression kind = formats.packing_of({}).compression;
+    const formats::record_format format = formats.format;
+    return sdk::join(format == formats::record_format::raw || formats::is_binary(format) ? "bin"
+                     : format == formats::record_format::csv                             ? "csv"
+                     : format == formats::record_format::tsv                             ? "tsv"
+                                                                                         : "jsonl",
                      kind == compression::gzip   ? ".gz"
                      : kind == compression::lz4  ? ".lz4"
                      : kind == compression::zstd ? ".zst"
@@ -37,20 +37,21 @@ object_writer::object_writer(sdk::host_ref host, const config& with)
                                                                                                 : "%Y/%m/%d/"),
       extension_(with.extension.value_or(default_extension(formats_))) {
     if (!extension_.starts_with('.')) extension_.insert(0, 1, '.');
-    if (formats_.packed().compression != codec::compression::none) compressor_ = codec::make_compressor(formats_.packed().compression);
+    if (formats_.packing_of({}).compression != codec::compression::none)
+        compressor_ = codec::make_compressor(formats_.packing_of({}).compression);
     if (formats_.encryption) sealer_.emplace(formats_.encryption->sealer());
-    for (const std::string& text : formats_.warnings(MQB_SIDE_PUBLISHER)) host.warning(text);
+    for (const std::string& text : formats_.format_warnings()) host.warning(text);
 }
 
 void object_writer::append(sdk::message_view message, object_text& to) {
     constexpr std::size_t usual_record = 256 << 10, max_warnings = 32;
-    file::record_writer& records = to.records ? *to.records : to.records.emplace(formats_);
+    formats::record_writer& records = to.records ? *to.records : to.records.emplace(formats_);
     record_.clear(usual_record);
     if (const std::string_view refusal = records.append(message, to.bytes.empty(), record_); !refusal.empty()) throw sdk::rejected(refusal);
     to.bytes += record_.text();
     for (const std::string& warning : records.take_warnings())
         if (warnings_.size() < max_warnings && warnings_.insert(warning).second) host_.warn(warning);
-    if (const std::int64_t rows = records.take_lossy_rows(); rows > 0) host_.count(file::lossy_rows_counter, rows);
+    if (const std::int64_t rows = records.take_lossy_rows(); rows > 0) host_.count(formats::lossy_rows_counter, rows);
 }
 
 std::string object_writer::pack(std::string text) {

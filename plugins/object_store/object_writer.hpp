@@ -1,9 +1,9 @@
 // Turns messages into the content of objects, with the file plugin's writers, and names the objects.
 #pragma once
 
-#include "../file/formats/record_writer.hpp"
 #include "codec/compressor.hpp"
 #include "config.hpp"
+#include "formats/record_writer.hpp"
 
 #include <set>
 
@@ -12,7 +12,7 @@ namespace mqb::object_store {
 // The text of one object. It has a writer of its own, because a CSV object takes its columns from its first record.
 struct object_text {
     std::string bytes;
-    std::optional<file::record_writer> records;
+    std::optional<formats::record_writer> records;
 };
 
 // Threads: one.
@@ -32,11 +32,11 @@ public:
 
 private:
     sdk::host_ref host_;
-    const file::config formats_;
+    const formats::format_options formats_;
     const std::string date_format_;
     std::string extension_;
     std::set<std::string> warnings_;
-    file::text_buffer record_;
+    formats::text_buffer record_;
     std::unique_ptr<codec::compressor> compressor_;
     std::optional<codec::sealer> sealer_;
 };

@@ -1,7 +1,7 @@
 #include "publisher.hpp"
 
-#include "../file/output/rolling_period.hpp"
 #include "aws/service.hpp"
+#include "formats/naming/rolling_period.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 
@@ -11,7 +11,7 @@ namespace mqb::object_store {
 publisher::publisher(const sdk::context& made, const config& with)
     : ordered_publisher(made, with), config_(with), keeps_order_(made.requires_ordered_retry()),
       route_tag_(aws::sha256_hex(made.route()).substr(0, 8)),
-      max_age_(file::duration_of(with.rolling ? with.rolling->every : "").value_or(std::chrono::milliseconds{})),
+      max_age_(formats::duration_of(with.rolling ? with.rolling->every : "").value_or(std::chrono::milliseconds{})),
       max_bytes_(with.rolling ? with.rolling->max_bytes : 16 << 20),
       max_held_bytes_(made.byte_budget() == 0 ? UINT64_MAX : made.byte_budget() / 2), writer_(made.host(), with),
       uses_positions_(with.names_by_position() || (with.name_by == "auto" && !with.idempotency)) {
@@ -66,16 +66,16 @@ void publisher::set_prefix(sdk::message_view message) {
 }
 
 // A file can be replaced under the same name, and its records have no time that would show it, so `auto` does not trust their positions.
-std::optional<file::source_position> publisher::position_of(sdk::message_view message) {
+std::optional<formats::source_position> publisher::position_of(sdk::message_view message) {
     if (!uses_positions_) return {};
-    const std::optional<file::source_position> at = positions_.look(message.metadata());
+    const std::optional<formats::source_position> at = positions_.look(message.metadata());
     if (!config_.names_by_position()) return at && at->source.starts_with("kafka-") && !prefix_.is_templated() ? at : std::nullopt;
     if (!at) throw sdk::bad_config("name_by: source_position needs a file or Kafka input with source_metadata: true, and no `split`");
     return at;
 }
 
 // Extends `stem_` to that of the partition, unless `auto` gives up naming by position.
-bool publisher::is_stored(const file::source_position& at, sdk::message_view message) {
+bool publisher::is_stored(const formats::source_position& at, sdk::message_view message) {
     constexpr std::size_t max_partitions = 10'000, partition_digits = 10;
     const std::size_t prefix_size = stem_.size();
     const std::string partition = std::to_string(at.partition);
@@ -119,7 +119,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     constexpr std::size_t max_open_objects = 256, bytes_per_message = 128;
     if (keeps_order_) require_no_gap();
     set_prefix(message);
-    const std::optional<file::source_position> at = position_of(message);
+    const std::optional<formats::source_position> at = position_of(message);
     if (at && is_stored(*at, message)) {
         if (!std::exchange(has_reported_duplicate_, true))
             host().warn(sdk::join("messages whose positions are already in ", bucket_->url_of(stem_),

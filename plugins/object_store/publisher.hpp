@@ -1,7 +1,7 @@
 // Collects messages into objects, and confirms them when their object is stored.
 #pragma once
 
-#include "../file/output/source_position.hpp"
+#include "formats/naming/source_position.hpp"
 #include "object_writer.hpp"
 #include "support/ordered_publisher.hpp"
 #include "written_ranges.hpp"
@@ -38,8 +38,8 @@ private:
     using object_map = std::map<std::string, open_object, std::less<>>;  // by the start of their keys
 
     void set_prefix(sdk::message_view message);
-    std::optional<file::source_position> position_of(sdk::message_view message);
-    bool is_stored(const file::source_position& at, sdk::message_view message);
+    std::optional<formats::source_position> position_of(sdk::message_view message);
+    bool is_stored(const formats::source_position& at, sdk::message_view message);
     void write(object_map::iterator object);
     void write_all();
     void complete_flushes() noexcept;
@@ -53,7 +53,7 @@ private:
     std::unique_ptr<bucket> bucket_;
     object_writer writer_;
     broker::destination prefix_{host(), "key_prefix", config_.key_prefix};
-    file::position_reader positions_;
+    formats::position_reader positions_;
     std::map<std::string, written_ranges, std::less<>> partitions_;  // by the start of their keys
     object_map objects_;
     std::vector<sdk::operation<sdk::send_call>> flushes_;

@@ -1,8 +1,8 @@
 // Reads the bytes behind the first four, which choose a dialect, as CSV: rows are the same in one piece and in many, and in rooms of any size;
 // each is a JSON object with the columns of the file; and rows of texts, written again, are read back equal.
 #include "core/expressions/json_document.hpp"
-#include "file/formats/csv/csv_reader.hpp"
-#include "file/formats/csv/csv_writer.hpp"
+#include "formats/csv/csv_reader.hpp"
+#include "formats/csv/csv_writer.hpp"
 #include "tests/fuzz/check.hpp"
 #include "tests/fuzz/padded.hpp"
 
@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-using namespace mqb::file;
+using namespace mqb::formats;
 
 namespace {
 

@@ -1,11 +1,11 @@
 // Checks the parsers that see a file before its records are known. After the first two bytes, which choose the options:
 // a settled CSV layout does not change when the text grows; array elements and decoded text do not depend on how the input is divided;
 // and decoded text is UTF-8 that maps back to the size of its source.
-#include "file/formats/csv/csv_layout.hpp"
-#include "file/formats/json/json_array_splitter.hpp"
-#include "file/formats/json/json_check.hpp"
-#include "file/formats/text_decoder.hpp"
-#include "file/utf8.hpp"
+#include "formats/csv/csv_layout.hpp"
+#include "formats/json/json_array_splitter.hpp"
+#include "formats/json/json_check.hpp"
+#include "formats/text_decoder.hpp"
+#include "formats/utf8.hpp"
 #include "tests/fuzz/check.hpp"
 
 #include <algorithm>
@@ -14,7 +14,7 @@
 #include <tuple>
 #include <vector>
 
-using namespace mqb::file;
+using namespace mqb::formats;
 
 namespace {
 

@@ -1,8 +1,8 @@
 // Reads the bytes behind the first two as a file of lines, each an envelope or none: lines are the same in one piece and in many; the short way
 // for plain envelopes says what the long one says; nothing is written beyond the promised room, and metadata are a block.
-#include "file/chunk16.hpp"
-#include "file/formats/envelope_reader.hpp"
-#include "file/formats/line_splitter.hpp"
+#include "formats/chunk16.hpp"
+#include "formats/envelope_reader.hpp"
+#include "formats/line_splitter.hpp"
 #include "tests/fuzz/check.hpp"
 #include "tests/fuzz/padded.hpp"
 
@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-using namespace mqb::file;
+using namespace mqb::formats;
 
 namespace {
 

@@ -1,16 +1,16 @@
 // padded: a text as the file plugin reads it, in memory of just the size that it and its padding have, so that a sanitizer sees a step too far.
 #pragma once
 
-#include "file/chunk16.hpp"
+#include "formats/chunk16.hpp"
 
 #include <cstring>
 #include <memory>
 #include <string_view>
 
 struct padded {
-    explicit padded(std::string_view text) : bytes(new char[text.size() + mqb::file::chunk_padding]), size(text.size()) {
+    explicit padded(std::string_view text) : bytes(new char[text.size() + mqb::formats::chunk_padding]), size(text.size()) {
         if (size != 0) std::memcpy(bytes.get(), text.data(), size);
-        std::memset(bytes.get() + size, '"', mqb::file::chunk_padding);
+        std::memset(bytes.get() + size, '"', mqb::formats::chunk_padding);
     }
     std::string_view text() const { return {bytes.get(), size}; }
     std::unique_ptr<char[]> bytes;

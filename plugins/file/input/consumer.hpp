@@ -14,13 +14,13 @@
 #include <mqb/sdk/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
 
-#include "block.hpp"
 #include "config.hpp"
 #include "file_order.hpp"
-#include "formats/packed_input.hpp"
+#include "formats/intake/block.hpp"
+#include "formats/intake/intake.hpp"
+#include "formats/intake/time_slice.hpp"
 #include "formats/text_decoder.hpp"
-#include "intake.hpp"
-#include "time_slice.hpp"
+#include "packed/packed_input.hpp"
 
 namespace mqb::file {
 

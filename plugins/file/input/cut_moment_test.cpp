@@ -2,7 +2,7 @@
 #include <cerrno>
 #include <optional>
 
-#include "formats/packed_test.hpp"
+#include "packed/packed_test.hpp"
 #include "testing/pread_under_test.hpp"
 
 using namespace mqb::file::testing;

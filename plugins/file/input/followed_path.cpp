@@ -1,7 +1,7 @@
 #include "followed_path.hpp"
 
-#include "csv_intake.hpp"
-#include "file_start.hpp"
+#include "formats/intake/csv_intake.hpp"
+#include "formats/intake/file_start.hpp"
 #include "small_file.hpp"
 
 #include <sys/stat.h>
@@ -540,7 +540,7 @@ std::uint64_t followed_path::header_size(int opened) const {
         const file_start start = start_of(opened, config_);
         return config_.encoding || start.encoding != text_encoding::utf8 ? start.skip : 0;
     }
-    return csv_header_size(config_, bytes_at(opened, 0, most_header)).value_or(std::numeric_limits<std::uint64_t>::max());
+    return csv_header_size(config_, config_.source(), bytes_at(opened, 0, most_header)).value_or(std::numeric_limits<std::uint64_t>::max());
 }
 
 }  // namespace mqb::file

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "formats/packed_test.hpp"
 #include "matched_test.hpp"
+#include "packed/packed_test.hpp"
 
 using namespace mqb::file::testing;
 using texts = std::vector<std::string>;

@@ -1,5 +1,5 @@
 // A receive that skips a large amount of data returns to the host in between.
-#include "formats/packed_test.hpp"
+#include "packed/packed_test.hpp"
 
 namespace testing = mqb::file::testing;
 

@@ -12,7 +12,7 @@
 
 #include <mqb/sdk/status.hpp>
 
-#include "input/file_start.hpp"
+#include "formats/intake/file_start.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file {

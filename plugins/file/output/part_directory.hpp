@@ -10,8 +10,9 @@
 #include <string_view>
 #include <vector>
 
+#include "format_layer.hpp"
+#include "formats/naming/source_position.hpp"
 #include "held_file.hpp"
-#include "source_position.hpp"
 
 namespace mqb::file {
 

@@ -9,10 +9,10 @@
 #include <mqb/sdk/send_call.hpp>
 
 #include "config.hpp"
+#include "formats/naming/source_position.hpp"
 #include "formats/record_writer.hpp"
+#include "formats/text_buffer.hpp"
 #include "part_directory.hpp"
-#include "source_position.hpp"
-#include "text_buffer.hpp"
 
 namespace mqb::file {
 

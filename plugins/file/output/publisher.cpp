@@ -7,9 +7,9 @@
 
 #include "formats/csv/csv_file_header.hpp"
 #include "formats/csv/csv_layout.hpp"
-#include "formats/packed_input.hpp"
-#include "input/file_start.hpp"
-#include "input/json_intake.hpp"
+#include "formats/intake/file_start.hpp"
+#include "formats/intake/json_intake.hpp"
+#include "packed/packed_input.hpp"
 #include "small_file.hpp"
 #include "write_failure.hpp"
 
@@ -51,7 +51,7 @@ constexpr std::string_view has_other_publisher = "is open in another publisher";
 
 publisher::publisher(const sdk::context& made, config chosen)
     : sdk::publisher(made), config_(with_stream(std::move(chosen), MQB_SIDE_PUBLISHER)),
-      output_(config_.path, config_.packed(), config_.frame()), delimiter_(config_.delimiter_byte()), records_(config_) {
+      output_(config_.path, config_.packed(), config_.frame()), delimiter_(config_.delimiter_byte()), records_(config_, config_.path) {
     if (config_.is_parts()) parts_.emplace(config_, records_);
     if (config_.fsync == fsync_mode::periodic && output_.is_synced() && !parts_)
         periodic_.emplace(std::chrono::milliseconds(config_.fsync_interval_ms));

@@ -10,13 +10,13 @@
 #include <mqb/sdk/publisher.hpp>
 
 #include "config.hpp"
-#include "formats/batch_packer.hpp"
 #include "formats/record_writer.hpp"
+#include "formats/text_buffer.hpp"
 #include "output_file.hpp"
+#include "packed/batch_packer.hpp"
 #include "part_sender.hpp"
 #include "periodic_sync.hpp"
 #include "rolling.hpp"
-#include "text_buffer.hpp"
 
 namespace mqb::file {
 

@@ -2,7 +2,8 @@
 
 #include <sys/stat.h>
 
-#include "rolling_period.hpp"
+#include "format_layer.hpp"
+#include "formats/naming/rolling_period.hpp"
 #include "testing/test_host.hpp"
 
 using namespace mqb::file;

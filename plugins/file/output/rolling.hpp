@@ -6,8 +6,8 @@
 #include <string>
 
 #include "config.hpp"
+#include "formats/naming/rolling_period.hpp"
 #include "rolled_files.hpp"
-#include "rolling_period.hpp"
 
 namespace mqb::file {
 

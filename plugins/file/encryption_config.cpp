@@ -1,9 +1,0 @@
-#include "encryption_config.hpp"
-
-namespace mqb::file {
-
-void encryption_config::check() const {
-    if (const std::string wrong = mistake(); !wrong.empty()) throw sdk::bad_config("encryption.", wrong);
-}
-
-}  // namespace mqb::file

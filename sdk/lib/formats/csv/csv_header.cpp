@@ -1,0 +1,79 @@
+#include "csv_header.hpp"
+
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+
+#include "formats/json/json_string.hpp"
+#include "formats/utf8.hpp"
+
+namespace mqb::formats {
+
+std::vector<std::string> csv_fields(std::string_view row, const csv_dialect& dialect) {
+    std::vector<std::string> fields;
+    std::size_t at = 0;
+    const auto is_trimmed = [&](char byte) { return dialect.trim && (byte == ' ' || byte == '\t') && byte != dialect.separator; };
+    for (;;) {
+        std::string field;
+        while (at < row.size() && is_trimmed(row[at])) ++at;
+        if (at < row.size() && row[at] == dialect.quote) {
+            for (++at; at < row.size(); ++at) {
+                if (row[at] == dialect.quote && (++at == row.size() || row[at] != dialect.quote)) break;
+                field.push_back(row[at]);
+            }
+        }
+        const std::size_t quoted = field.size();
+        while (at < row.size() && row[at] != dialect.separator) field.push_back(row[at++]);
+        while (field.size() > quoted && is_trimmed(field.back())) field.pop_back();
+        fields.push_back(std::move(field));
+        if (at >= row.size()) return fields;
+        ++at;
+    }
+}
+
+bool make_unique(std::vector<std::string>& names) {
+    std::unordered_set<std::string> taken(names.begin(), names.end());
+    std::unordered_map<std::string, std::size_t> last_suffix;
+    bool repeated = false;
+    for (std::string& name : names) {
+        const auto [known, is_first] = last_suffix.try_emplace(name, 1);
+        if (is_first) continue;
+        repeated = true;
+        std::string other;
+        while (!taken.insert(other = name + '_' + std::to_string(++known->second)).second) {}
+        name = std::move(other);
+    }
+    return repeated;
+}
+
+csv_keys::csv_keys(const csv_dialect& dialect, const std::vector<bool>& dropped) {
+    csv_type before = csv_type::text;
+    bool is_first = true;
+    for (const std::string& column : dialect.columns) {
+        if (pieces_.size() < dropped.size() && dropped[pieces_.size()]) {
+            pieces_.push_back({text_.size(), 0, csv_type::dropped});
+            text_.append(chunk_padding, '\0');
+            continue;
+        }
+        const auto typed = dialect.types.find(column);
+        const csv_type type = typed == dialect.types.end() ? csv_type::text : typed->second;
+        std::string name;
+        append_as_utf8(column, name);
+        const std::size_t size = name.size();
+        name.append(chunk_padding, '\0');
+        std::string inside(size * longest_escape + chunk_padding, '\0');
+        inside.resize(static_cast<std::size_t>(put_json_text(inside.data(), std::string_view(name).substr(0, size)) - inside.data()));
+
+        const std::size_t offset = text_.size();
+        text_.append(std::exchange(is_first, false) ? "{\"" : before == csv_type::text ? "\",\"" : ",\"").append(inside);
+        text_.append(type == csv_type::text ? "\":\"" : "\":");
+        pieces_.push_back({offset, text_.size() - offset, type});
+        total_ += text_.size() - offset + (type == csv_type::text ? 0 : longest_gain);
+        before = type;
+        text_.append(chunk_padding, '\0');
+    }
+    if (before != csv_type::text) end_ = std::string_view("}\0", 1);
+    total_ += 2;
+}
+
+}  // namespace mqb::formats

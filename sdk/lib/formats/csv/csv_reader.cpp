@@ -1,0 +1,421 @@
+// A row is converted in one pass on the assumption that it is whole. Where it is not, the output is rolled back, its end is
+// looked for as bytes arrive, and it is converted once more when the end is there.
+#include "csv_reader.hpp"
+
+#include <algorithm>
+#include <type_traits>
+#include <utility>
+
+#include <mqb/sdk/text.hpp>
+
+#include "formats/excerpt.hpp"
+#include "formats/json/json_string.hpp"
+#include "formats/json/json_walk.hpp"
+#include "formats/text_decoder.hpp"
+#include "formats/utf8.hpp"
+
+namespace mqb::formats {
+namespace {
+
+// Where copying stops inside quotes that are not `"`, and outside quotes.
+struct stops_with_one : json_stops {
+    explicit stops_with_one(char byte) noexcept : other(chunk16::filled(byte)) {}
+    chunk16 among(chunk16 bytes) const noexcept { return json_stops::among(bytes) | bytes.equal(other); }
+    chunk16 other;
+};
+// A delimiter that is not a control character needs a stop of its own.
+struct stops_with_two : stops_with_one {
+    stops_with_two(char byte, char delimiter) noexcept : stops_with_one(byte), second(chunk16::filled(delimiter)) {}
+    chunk16 among(chunk16 bytes) const noexcept { return stops_with_one::among(bytes) | bytes.equal(second); }
+    chunk16 second;
+};
+
+bool is_space_or_tab(char byte) noexcept { return byte == ' ' || byte == '\t'; }
+
+// Reads each string of a JSON text that is not UTF-8 as Windows-1252.
+void append_cells_as_utf8(std::string_view json, std::string& to) {
+    for (std::size_t quote; (quote = json.find('"')) != std::string_view::npos;) {
+        const std::string_view piece(json.data(), behind_json_string(json.data() + quote, json.data() + json.size()));
+        if (is_utf8(piece))
+            to.append(piece);
+        else
+            append_windows_1252(piece, to);
+        json.remove_prefix(piece.size());
+    }
+    to.append(json);
+}
+
+}  // namespace
+
+csv_reader::csv_reader(csv_dialect dialect, std::size_t longest)
+    : dialect_(std::move(dialect)), longest_(longest), wants_header_(dialect_.header || !dialect_.separator), end_of_cut_row_(row_end()) {
+    if (!wants_header_) keys_ = csv_keys(dialect_);
+    for (const std::string& marker : dialect_.null_values) {
+        std::string& cell = null_cells_.emplace_back(marker.size() * longest_escape + chunk_padding, '\0');
+        cell.resize(static_cast<std::size_t>(put_json_text(cell.data(), marker) - cell.data()));
+    }
+}
+
+csv_row_end csv_reader::row_end() const noexcept {
+    const std::string_view separators = dialect_.separator ? std::string_view(&*dialect_.separator, 1) : guessed_separators;
+    return {separators, dialect_};
+}
+
+std::size_t csv_reader::most_room(std::size_t row) const noexcept { return row * longest_escape + keys_.total_size() + 2 * chunk_padding; }
+
+template <class Plain, class Quoted>
+csv_reader::progress csv_reader::convert(const char* from, const char* const end, bool at_end, output_room& out, const Plain& plain,
+                                         const Quoted& quoted) {
+    const char separator = this->separator();
+    const char delimiter = dialect_.delimiter;
+    constexpr bool is_usual = std::is_same_v<Quoted, json_stops>;
+    const char second_delimiter = !is_usual && dialect_.any_line_end ? '\n' : delimiter;
+    const bool trim = !is_usual && dialect_.trim;
+    const bool quotes = dialect_.quote.has_value();
+    const char quote = dialect_.quote.value_or('"');
+    const bool returns = delimiter == '\n';
+    const std::size_t columns = keys_.count();
+
+    // Reading stops where the worst that can be written still fits, and goes on from there with what is really left.
+    const std::size_t reserve = keys_.total_size() + chunk_padding;
+    char* o = out.at;
+    const auto within_room = [&](const char* p) {
+        const std::size_t room = static_cast<std::size_t>(out.end - o);
+        const std::size_t most = room > reserve ? (room - reserve) / longest_escape : 0;
+        return static_cast<std::size_t>(end - p) <= most ? end : p + most;
+    };
+    const char* p = from;
+    const char* stop = within_room(p);
+    const auto go_on = [&] {
+        const char* before = stop;
+        stop = within_room(p);
+        return stop == end || stop - before >= 16;
+    };
+
+    chunk16 seen = chunk16::none();
+    std::size_t column = 0;
+    bool is_wrong = false, loses_data = false;
+    unsigned odd = 0;
+    for (;;) {  // a field
+        char* const before = o;
+        if (column < columns) [[likely]]
+            o = keys_.put(o, column);
+        char* const cell = o;
+        if (trim) [[unlikely]]
+            while (p < end && is_space_or_tab(*p) && *p != separator && *p != delimiter) ++p;
+        if (quotes && p < end && *p == quote) {
+            const char* const field = p++;
+            bool has_tab_separator = false;
+            for (;;) {
+                p = copy_plain(p, stop, o, quoted, seen);
+                if (p >= stop) {
+                    if (p >= end) return {step::cut, from};  // at the end of the file: an open quote
+                    if (!go_on()) return {step::full, from};
+                } else if (*p != quote) {
+                    has_extra_lines_ = true;
+                    has_tab_separator = has_tab_separator || *p == separator;
+                    o = put_escaped(o, *p++);
+                } else if (p + 1 == end) {
+                    if (!at_end) return {step::cut, from};
+                    ++p;
+                    break;
+                } else if (p[1] == quote) {
+                    o = put_escaped(o, quote);
+                    p += 2;
+                } else {
+                    ++p;
+                    break;
+                }
+            }
+            if (((p < end && *p != separator && *p != delimiter) || has_tab_separator) && !is_wrong) [[unlikely]] {
+                const quoting found = check_quoted({field, p}, {p, end}, column, static_cast<std::size_t>(field - from));
+                is_wrong = found == quoting::merged_rows;
+                if (found == quoting::doubtful) odd |= literal_quotes;
+            }
+        }
+        const char* const unquoted = p;
+        for (;;) {  // outside quotes; also what stands behind a closing quote
+            p = copy_plain(p, stop, o, plain, seen);
+            if (p >= stop) {
+                if (p < end) {
+                    if (!go_on()) return {step::full, from};
+                    continue;
+                }
+                if (!at_end) return {step::cut, from};
+                break;
+            }
+            if (*p == separator || *p == delimiter || *p == second_delimiter) break;
+            if (*p == '\r' && returns) {
+                if (p + 1 == end) {
+                    if (!at_end) return {step::cut, from};
+                    break;
+                }
+                if (p[1] == '\n') break;
+            }
+            o = put_escaped(o, *p++);
+        }
+        if (trim) [[unlikely]]
+            for (const char* last = p; last > unquoted && is_space_or_tab(last[-1]); --last) o -= last[-1] == ' ' ? 1 : 2;
+        if (column >= columns) [[unlikely]] {
+            loses_data = loses_data || o != before;
+            o = before;
+        } else if (keys_.type(column) != csv_type::text) {
+            if (keys_.type(column) == csv_type::dropped && o != cell) odd |= unnamed_data;
+            if (char* const behind = typed(cell, o, column); behind != nullptr) [[likely]] {
+                o = behind;
+            } else if (!std::exchange(is_wrong, true)) {
+                note_wrong_type({cell, o}, column);
+            }
+        }
+        ++column;
+        if (p < end && *p == separator) {
+            ++p;
+            continue;
+        }
+        break;
+    }
+    if (p < end && *p == '\r' && returns) ++p;
+    if (p < end) ++p;
+    if (is_wrong) return {step::wrong, p};
+    if ((loses_data || column < columns) && dialect_.refuse_mismatch) {
+        note_mismatch(column);
+        return {step::wrong, p};
+    }
+    if (loses_data) oddities_ |= long_row;
+    oddities_ |= odd;
+    if (column < columns) {
+        oddities_ |= short_row;
+        for (; column < columns; ++column) {
+            o = keys_.put(o, column);
+            if (keys_.type(column) != csv_type::text) o = typed(o, o, column);
+        }
+    }
+    char* const begin = std::exchange(out.at, keys_.finish(o));
+    if (seen.high() != 0 && !repair(begin, out)) return {step::full, from};
+    return {step::whole, p};
+}
+
+csv_reader::progress csv_reader::convert(std::string_view row, bool at_end, output_room& out) {
+    const char* const end = row.data() + row.size();
+    if (out.left() < most_room(0)) return {step::full, row.data()};
+    if (dialect_.quote.value_or('"') == '"' && static_cast<unsigned char>(dialect_.delimiter) < 0x20 && !dialect_.trim &&
+        !dialect_.any_line_end)
+        return convert(row.data(), end, at_end, out, stops_with_one(separator()), json_stops{});
+    return convert(row.data(), end, at_end, out, stops_with_two(separator(), dialect_.delimiter),
+                   stops_with_one(dialect_.quote.value_or('"')));
+}
+
+// JSON is UTF-8: what is not is converted. A bad byte grows to three bytes, for which there is room where the slab has as much as a row can
+// need; behind other rows there may be less. False: it does not fit, and nothing is written.
+bool csv_reader::repair(char* begin, output_room& out) {
+    const std::string_view text(begin, static_cast<std::size_t>(out.at - begin));
+    if (is_utf8(text)) return true;
+    std::string repaired;
+    if (dialect_.assume_windows)
+        append_cells_as_utf8(text, repaired);
+    else
+        append_as_utf8(text, repaired);
+    if (repaired.size() > static_cast<std::size_t>(out.end - begin)) return out.at = begin, false;
+    oddities_ |= not_utf8;
+    std::memcpy(begin, repaired.data(), repaired.size());
+    out.at = begin + repaired.size();
+    return true;
+}
+
+char* csv_reader::typed(char* cell, char* end, std::size_t column) const noexcept {
+    const csv_type type = keys_.type(column);
+    if (type == csv_type::dropped) return cell;
+    for (const std::string& marker : null_cells_)
+        if (marker == std::string_view(cell, end)) end = cell;
+    return make_value(cell, end, type, dialect_.decimal_mark);
+}
+
+void csv_reader::note_wrong(std::string why, std::size_t at) {
+    why_wrong_ = std::move(why);
+    wrong_at_ = at;
+}
+
+// A quote that was never closed swallows rows up to the next opening quote, after which text follows.
+csv_reader::quoting csv_reader::check_quoted(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at) {
+    const auto after = std::ranges::find_if(rest, [this](char byte) { return byte == separator() || !is_space_or_tab(byte); });
+    rest.remove_prefix(static_cast<std::size_t>(after - rest.begin()));
+    const bool has_text =
+        !rest.empty() && rest.front() != separator() && !is_line_end(rest.front()) && rest != "\r" && !rest.starts_with("\r\n");
+    const bool has_tabs = separator() == '\t' && quoted.find('\t') != std::string_view::npos;
+    if (!has_text && !has_tabs) return quoting::regular;
+    if (std::ranges::none_of(quoted, [this](char byte) { return is_line_end(byte) && (byte == '\n' || byte == '\r'); }))
+        return has_text ? quoting::doubtful : quoting::regular;
+    if (!has_text) return quoting::doubtful;
+    note_wrong(sdk::join("the quote that opens field ", column + 1,
+                         " is not closed on its line, and text follows the next quote. Close it, or set `csv.quote: none`"),
+               at);
+    return quoting::merged_rows;
+}
+
+void csv_reader::note_mismatch(std::size_t fields) {
+    note_wrong(sdk::join("the row has ", fields, " fields instead of ", keys_.count(), ", and `csv.on_mismatch` is `fail`"), 0);
+}
+
+void csv_reader::note_wrong_type(std::string_view cell, std::size_t column) {
+    const csv_type type = keys_.type(column);
+    const std::string_view expected = type == csv_type::boolean   ? "a boolean (true, false, 1 or 0)"
+                                      : type == csv_type::integer ? "an integer"
+                                                                  : "a number";
+    const bool has_digits = cell.find_first_of("0123456789") != std::string_view::npos;
+    const bool has_mark = has_digits && type != csv_type::boolean && cell.find_first_of(".,") != std::string_view::npos;
+    const std::string hint =
+        has_mark     ? sdk::join("; `csv.decimal_mark` is \"", dialect_.decimal_mark, "\", and thousands separators are not accepted")
+        : has_digits ? ""
+                     : "; if it marks a missing value, list it in `csv.null_values`";
+    note_wrong(sdk::join("\"", excerpt(cell), "\" in column '", excerpt(dialect_.columns[column]), "' is not ", expected, hint), 0);
+}
+
+std::string_view csv_reader::unknown_column() const noexcept {
+    for (const auto& [name, type] : dialect_.types)
+        if (std::find(dialect_.columns.begin(), dialect_.columns.end(), name) == dialect_.columns.end()) return name;
+    return {};
+}
+
+void csv_reader::take_header(std::string_view row) {
+    if (row.ends_with('\r') && dialect_.delimiter == '\n') row.remove_suffix(1);
+    if (!dialect_.separator) dialect_.separator = guess_separator(row, dialect_.quote);
+    std::vector<bool> dropped;
+    if (dialect_.columns.empty()) {
+        dialect_.columns = csv_fields(row, dialect_);
+        // Two names that differ in bytes that are not UTF-8 would be one key otherwise.
+        for (std::string& name : dialect_.columns) {
+            if (!dialect_.trim && !name.empty() && (is_space_or_tab(name.front()) || is_space_or_tab(name.back())))
+                oddities_ |= padded_name;
+            dropped.push_back(name.empty());
+            if (is_utf8(name)) continue;
+            std::string repaired;
+            if (dialect_.assume_windows) oddities_ |= not_utf8;
+            (dialect_.assume_windows ? append_windows_1252 : append_as_utf8)(name, repaired);
+            name = std::move(repaired);
+        }
+        const auto unnamed = static_cast<std::size_t>(std::count(dropped.begin(), dropped.end(), true));
+        if (!dialect_.drop_empty || unnamed == dropped.size()) dropped.clear();
+        if (unnamed > 0 && !dialect_.drop_empty) oddities_ |= empty_parts;
+        const std::vector<std::string> written = dialect_.columns;
+        make_unique(dialect_.columns);
+        for (std::size_t i = 0; i < written.size(); ++i)
+            if (!written[i].empty() && written[i] != dialect_.columns[i]) oddities_ |= repeated_column;
+    }
+    if (!unknown_column().empty()) oddities_ |= unknown_type;
+    keys_ = csv_keys(dialect_, dropped);
+    wants_header_ = false;
+}
+
+std::optional<std::size_t> csv_reader::take_header_of(std::string_view start) {
+    if (!wants_header_) return 0;
+    const std::size_t all = start.size();
+    const bool returns = dialect_.delimiter == '\n';
+    while (!start.empty() && (is_line_end(start.front()) || (returns && start.starts_with("\r\n")))) start.remove_prefix(1);
+    const std::optional<std::size_t> end = row_end().find(start);
+    if (!end) return std::nullopt;
+    take_header(start.substr(0, *end));
+    return dialect_.header ? all - start.size() + *end + 1 : 0;
+}
+
+// In a table of several columns, a line of white space is skipped, and so is a row of separators with `drop_empty`.
+bool csv_reader::is_skipped(std::string_view row) noexcept {
+    bool has_separator = false;
+    for (const char byte : row) {
+        if (byte == separator())
+            has_separator = true;
+        else if (!is_space_or_tab(byte) && byte != '\r' && !is_line_end(byte))
+            return false;
+    }
+    if (keys_.count() < 2) return false;
+    if (has_separator && !dialect_.drop_empty) oddities_ |= empty_parts;
+    return !has_separator || dialect_.drop_empty;
+}
+
+look csv_reader::next_not_skipped(std::string_view unread, bool at_end, output_room& out) {
+    has_extra_lines_ = has_extra_lines_ || !unread.empty();
+    char* const before = out.at;
+    for (std::size_t passed = 0;;) {
+        const unsigned of_this_row = (short_row | long_row | unnamed_data) & ~oddities_;
+        look row = next_row(unread.substr(passed), at_end, out);
+        row.begin += passed;
+        row.taken += passed;
+        if ((row.what != found::record && row.what != found::wrong_type) || !is_skipped(unread.substr(row.begin, row.size))) return row;
+        oddities_ &= ~of_this_row;
+        out.at = before;
+        passed = row.taken;
+    }
+}
+
+look csv_reader::next_row(std::string_view unread, bool at_end, output_room& out) {
+    std::size_t begin = 0;
+    if (!cut_) {
+        // A row of nothing but its line end is no record.
+        for (;;) {
+            const std::string_view rest = unread.substr(begin);
+            if (rest.empty()) return {found::more, 0, 0, begin};
+            if (is_line_end(rest.front())) {
+                ++begin;
+            } else if (rest.front() == '\r' && dialect_.delimiter == '\n' && rest.size() == 1) {
+                return {found::more, 0, 0, at_end ? unread.size() : begin};
+            } else if (rest.front() == '\r' && dialect_.delimiter == '\n' && rest[1] == '\n') {
+                begin += 2;
+            } else {
+                break;
+            }
+        }
+        if (!wants_header_) {
+            char* const before = out.at;
+            const progress row = convert(unread.substr(begin), at_end, out);
+            const auto behind = static_cast<std::size_t>(row.at - unread.data());
+            if (row.ended == step::full) return {found::no_room, begin, unread.size() - begin, begin};
+            if (row.ended != step::cut) {
+                if (behind - begin > longest_) {
+                    out.at = before;
+                    return {found::too_long, begin, behind - begin, behind};
+                }
+                return {row.ended == step::wrong ? found::wrong_type : found::record, begin, behind - begin, behind};
+            }
+        }
+        cut_ = true;
+        end_of_cut_row_ = row_end();
+    }
+    return next_by_its_end(unread, begin, at_end, out);
+}
+
+look csv_reader::next_by_its_end(std::string_view unread, std::size_t begin, bool at_end, output_room& out) {
+    const std::string_view rest = unread.substr(begin);
+    const std::optional<std::size_t> delimiter = end_of_cut_row_.find(rest);
+    if (!delimiter && !at_end) {
+        if (skipped_ + rest.size() <= longest_) return {found::more, 0, 0, begin};
+        const std::size_t earlier = std::exchange(skipped_, skipped_ + rest.size());
+        end_of_cut_row_.forget_searched();
+        return {found::too_much, begin, skipped_, unread.size(), earlier};
+    }
+    const std::size_t size = delimiter ? *delimiter + 1 : rest.size();
+    const look whole{found::record, begin, skipped_ + size, begin + size, skipped_};
+    const auto instead = [&](found what) {
+        cut_ = false;
+        skipped_ = 0;
+        look other = whole;
+        other.what = what;
+        return other;
+    };
+    if (whole.size == 0) return instead(found::more);
+    if (!delimiter && end_of_cut_row_.inside_quotes()) return instead(found::open_quote);
+    if (whole.size > longest_) return instead(found::too_long);
+    if (wants_header_) {
+        cut_ = false;
+        const bool is_data = !dialect_.header;
+        take_header(rest.substr(0, delimiter.value_or(rest.size())));
+        if (is_data) return next_row(unread, at_end, out);
+        look row = next_row(unread.substr(begin + size), at_end, out);
+        row.begin += begin + size;
+        row.taken += begin + size;
+        return row;
+    }
+    const progress row = convert(rest.substr(0, size), true, out);
+    if (row.ended == step::full) return {found::no_room, begin, size, begin};
+    return instead(row.ended == step::wrong ? found::wrong_type : found::record);
+}
+
+}  // namespace mqb::formats

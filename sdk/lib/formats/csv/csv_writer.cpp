@@ -1,0 +1,197 @@
+#include "csv_writer.hpp"
+
+#include <string>
+#include <unordered_set>
+
+#include <mqb/sdk/text.hpp>
+
+#include "formats/excerpt.hpp"
+#include "formats/json/json_string.hpp"
+
+namespace mqb::formats {
+namespace {
+
+constexpr std::size_t max_named_keys = 10;
+
+bool starts_formula(char byte) noexcept { return byte == '=' || byte == '+' || byte == '-' || byte == '@' || byte == '\t' || byte == '\r'; }
+
+// Whether a spreadsheet would evaluate this cell. A signed number is harmless.
+bool is_formula(std::string_view text) noexcept {
+    if (text.empty() || !starts_formula(text.front())) return false;
+    if ((text.front() != '+' && text.front() != '-') || text.size() == 1) return true;
+    std::size_t end = text.find_first_not_of("0123456789.,", 1);
+    if (end > 1 && end < text.size() - 1 && (text[end] | 0x20) == 'e')
+        end = text.find_first_not_of("0123456789", end + (text[end + 1] == '+' || text[end + 1] == '-' ? 2 : 1));
+    return end != std::string_view::npos;
+}
+
+}  // namespace
+
+csv_writer::csv_writer(csv_dialect dialect, bool flatten, bool strict)
+    : dialect_(std::move(dialect)), flatten_(flatten), strict_(strict), chosen_(!dialect_.columns.empty()), columns_(dialect_.columns),
+      cell_(dialect_), cells_(columns_.size()) {}
+
+void csv_writer::follow(std::vector<std::string> columns) {
+    columns_ = csv_columns(std::move(columns));
+    cells_.assign(columns_.size(), {});
+}
+
+void csv_writer::unescape(std::vector<std::string>& header) const {
+    for (std::string& name : header)
+        if (dialect_.escape_formulas.value_or(false) && name.starts_with('\'') && is_formula(std::string_view(name).substr(1)))
+            name.erase(0, 1);
+}
+
+bool csv_writer::refuse(std::string text) {
+    why_ = std::move(text);
+    return false;
+}
+
+// False: the record is refused for it.
+bool csv_writer::mismatch(bool& told, std::string text) {
+    if (strict_) return refuse(std::move(text));
+    told = true;
+    warnings_.push_back(std::move(text));
+    return true;
+}
+
+std::string_view csv_writer::append(std::string_view payload, bool with_header, text_buffer& to) {
+    if (payload.empty() || !check_.is_json(payload) || !leaves_.begin(payload, flatten_)) return refuse_payload(payload);
+    const bool is_first = columns_.empty();
+    if (is_first && !adopt(payload)) return refuse_payload(payload);
+
+    const std::size_t begin = to.size();
+    is_lossy_ = false;
+    if (fill(payload) && (!with_header || put_header(to)) && put_row(payload.data() + payload.size(), to)) {
+        lossy_rows_ += is_lossy_ ? 1 : 0;
+        return {};
+    }
+    to.cut(begin);
+    if (is_first) follow({});  // another record becomes the first
+    return why_;
+}
+
+std::string_view csv_writer::refuse_payload(std::string_view payload) {
+    std::string cause = "it has no values";
+    if (payload.empty() || !check_.is_json(payload))
+        cause = check_.why_not(payload);
+    else if (const char first = payload[payload.find_first_not_of(" \t\r\n")]; first != '{')
+        cause = first == '[' ? "it is an array (`format: json_array` or the `split` middleware makes one message per element)"
+                             : "it is a single value";
+    refuse(sdk::join("CSV format requires a non-empty JSON object payload, but the payload is `", excerpt(payload), "`: ", cause));
+    return why_;
+}
+
+// Only a string that may start like a formula is unescaped to check it.
+bool csv_writer::put_string(std::string_view inside, const char* readable, text_buffer& to) {
+    if (inside.empty() || !(starts_formula(inside.front()) || inside.front() == '\\') ||
+        !dialect_.escape_formulas.value_or(!warned_formula_))
+        return cell_.put_string(inside, readable, to);
+    std::string text(inside.size() + chunk_padding, '\0');
+    text.resize(static_cast<std::size_t>(put_unescaped(text.data(), inside) - text.data()));
+    return put_guarded(text, to);
+}
+
+bool csv_writer::put_guarded(std::string_view text, text_buffer& to) {
+    if (is_formula(text)) {
+        if (dialect_.escape_formulas.value_or(false)) {
+            const std::string escaped = sdk::join('\'', text);
+            return cell_.put_text(escaped, escaped.data() + escaped.size(), to);
+        }
+        if (!dialect_.escape_formulas && !std::exchange(warned_formula_, true))
+            warnings_.emplace_back(
+                "a cell starts like a formula, which a spreadsheet would evaluate. Set `csv.escape_formulas: true` to prefix such cells "
+                "with ', "
+                "or `false` to silence this warning");
+    }
+    return cell_.put_text(text, text.data() + text.size(), to);
+}
+
+// The keys of the first record, in its order; false: it has none.
+bool csv_writer::adopt(std::string_view payload) {
+    std::vector<std::string> names;
+    std::unordered_set<std::string> known;
+    for (leaves_.begin(payload, flatten_); leaves_.next();)
+        if (known.emplace(leaves_.path()).second) names.emplace_back(leaves_.path());
+    if (names.empty()) return false;
+    follow(std::move(names));
+    return true;
+}
+
+// Finds the value of each column.
+bool csv_writer::fill(std::string_view payload) {
+    ++row_;
+    std::size_t found = 0;
+    bool any = false;
+    for (leaves_.begin(payload, flatten_); leaves_.next();) {
+        any = true;
+        const std::size_t column = columns_.find(leaves_.path());
+        if (column == csv_columns::none) {
+            is_lossy_ = is_lossy_ || (!chosen_ && leaves_.value() != "null");
+            if (chosen_) continue;
+            if (strict_) return refuse(sdk::join("the key '", leaves_.path(), "' has no column"));
+            if (dropped_keys_.size() < max_named_keys && dropped_keys_.insert(excerpt(leaves_.path())).second)
+                warnings_.push_back(sdk::join("the key '", excerpt(leaves_.path()), "' has no column, so its value is dropped (record ",
+                                              row_, "). List all keys in `csv.columns`, or set `csv.on_mismatch: fail`"));
+            continue;
+        }
+        cell& one = cells_[column];
+        if (one.row != row_) {
+            ++found;
+        } else {
+            is_lossy_ = true;
+            if (!told_twice_ && !mismatch(told_twice_, sdk::join("the key '", leaves_.path(), "' occurs twice; the last value is used")))
+                return false;
+        }
+        one = {leaves_.value(), row_};
+    }
+    if (!any) return refuse(std::string(refuse_payload(payload)));
+    if (found == 0) return refuse("none of the keys has a column; check the header of the file, `csv.columns` and `csv.separator`");
+    if (found == columns_.size() || told_missing_) return true;
+    for (std::size_t i = 0; i < columns_.size(); ++i)
+        if (cells_[i].row != row_) return mismatch(told_missing_, sdk::join("the column '", columns_[i], "' has no value"));
+    return true;
+}
+
+bool csv_writer::put_row(const char* readable, text_buffer& to) {
+    const std::size_t begin = to.size();
+    for (std::size_t i = 0; i < cells_.size(); ++i) {
+        if (i > 0) to.append(*dialect_.separator);
+        bool fits = true;
+        if (const std::string_view value = cells_[i].value; cells_[i].row == row_) switch (value.front()) {
+                case '"': fits = put_string(value.substr(1, value.size() - 2), readable, to); break;
+                case '{':
+                case '[': fits = cell_.put_json(value, to); break;
+                case 'n': break;  // null
+                default: fits = cell_.put_text(value, readable, to); break;
+            }
+        if (!fits || !end_cell(i, begin, to))
+            return refuse(sdk::join("the value of '", columns_[i], "' cannot be written without quotes, and `quote` is none"));
+    }
+    to.append(dialect_.delimiter);
+    return true;
+}
+
+bool csv_writer::put_header(text_buffer& to) {
+    const std::size_t begin = to.size();
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+        if (i > 0) to.append(*dialect_.separator);
+        const std::string& name = columns_[i];
+        if (!put_guarded(name, to) || !end_cell(i, begin, to))
+            return refuse(sdk::join("the column '", name, "' cannot be written without quotes, and `quote` is none"));
+    }
+    to.append(dialect_.delimiter);
+    return true;
+}
+
+// Two rows would not be read as what they are: nothing at all, and one that seems to begin with a byte order mark.
+bool csv_writer::end_cell(std::size_t column, std::size_t row_begin, text_buffer& to) {
+    if (column != 0) return true;
+    const bool is_nothing = columns_.size() == 1 && to.size() == row_begin;
+    if (!is_nothing && !to.from(row_begin).starts_with("\xef\xbb\xbf")) return true;
+    const std::string text(to.from(row_begin));
+    to.cut(row_begin);
+    return cell_.put_quoted(text, to);
+}
+
+}  // namespace mqb::formats

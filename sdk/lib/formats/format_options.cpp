@@ -1,0 +1,122 @@
+#include "format_options.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "json/json_delimiter.hpp"
+
+namespace mqb::formats {
+namespace {
+
+std::optional<char> byte_of(std::string_view text) noexcept {
+    if (text.size() == 1) return text.front();
+    unsigned byte = 0;
+    if (text.size() != 4 || !text.starts_with("0x")) return std::nullopt;
+    const auto [end, error] = std::from_chars(text.data() + 2, text.data() + 4, byte, 16);
+    if (error != std::errc{} || end != text.data() + 4) return std::nullopt;
+    return static_cast<char>(byte);
+}
+
+void check_csv(const format_options& options, std::uint32_t side) {
+    const bool is_input = side == MQB_SIDE_CONSUMER;
+    if (options.csv.separator && options.csv.separator != "auto" && !csv_byte(*options.csv.separator))
+        throw sdk::bad_config("csv.separator: one ASCII character, a name, 0xNN or auto was expected, not \"", *options.csv.separator, '"');
+    if (options.csv.quote != "none" && !csv_byte(options.csv.quote))
+        throw sdk::bad_config("csv.quote: one ASCII character, 0xNN or none was expected, not \"", options.csv.quote, '"');
+    for (const auto& [name, type] : options.csv.types)
+        if (!options.csv.columns.empty() &&
+            std::find(options.csv.columns.begin(), options.csv.columns.end(), name) == options.csv.columns.end())
+            throw sdk::bad_config("csv.types: '", name, "' is not among the `columns`");
+    if (const auto why = is_input ? why_unreadable(options.dialect()) : why_unwritable(options.dialect()))
+        throw sdk::bad_config("csv: ", *why);
+}
+
+void check_framing(const format_options& settings, std::uint32_t side) {
+    const bool is_fixed = settings.format == record_format::fixed;
+    if (is_fixed && !settings.record_bytes) throw sdk::bad_config("format: fixed needs `record_bytes`, the length of a record");
+    if (!is_fixed && settings.record_bytes) throw sdk::bad_config("record_bytes: needs `format: fixed`");
+    if (settings.format != record_format::rdw && !settings.length_includes_rdw)
+        throw sdk::bad_config("length_includes_rdw: needs `format: rdw`");
+    if (!is_binary(settings.format)) return;
+    if (settings.delimiter) throw sdk::bad_config("delimiter: binary records have none; use `format: raw` for lines");
+    if (settings.encoding) throw sdk::bad_config("encoding: binary records are not converted; decode them with a `copybook` step");
+    if (side == MQB_SIDE_CONSUMER && settings.record_bytes > settings.max_record_bytes)
+        throw sdk::bad_config("record_bytes: is greater than `max_record_bytes`");
+}
+
+}  // namespace
+
+void format_options::check_format(std::uint32_t side) const {
+    check_framing(*this, side);
+    if (encoding) (void)decoder(encoding_of(*encoding));
+    const auto byte = byte_of(delimiter.value_or("\n"));
+    if (!byte) throw sdk::bad_config("delimiter: one byte, or 0xNN, was expected, not \"", *delimiter, '"');
+    if (format != record_format::raw && !is_table(format) && is_json_syntax(*byte))
+        throw sdk::bad_config("delimiter: \"", *delimiter, "\" may be part of a JSON record itself");
+    if (is_table(format)) check_csv(*this, side);
+    if (format == record_format::json_array && *byte != '\n')
+        throw sdk::bad_config("delimiter: cannot be combined with `format: json_array`; use `format: jsonl`");
+    if (encryption) encryption->check();
+}
+
+std::vector<std::string> format_options::format_warnings() const {
+    std::vector<std::string> all;
+    if (has_csv_settings() && !is_table(format)) all.emplace_back("the block `csv` is ignored without `format: csv` or `format: tsv`");
+    if (is_table(format) && csv.types.empty() && (csv.decimal_mark == "," || !csv.null_values.empty()))
+        all.emplace_back("`csv.decimal_mark` and `csv.null_values` are ignored without `csv.types`");
+    return all;
+}
+
+char format_options::delimiter_byte() const { return delimiter ? byte_of(*delimiter).value_or('\n') : '\n'; }
+
+std::string format_options::stored_bytes_of(char letter) const {
+    return encoding_kind() == text_encoding::iconv ? iconv_decoder(*encoding).bytes_of(letter) : std::string(1, letter);
+}
+
+std::optional<text_encoding> format_options::encoding_kind() const {
+    if (!encoding) return std::nullopt;
+    return encoding_of(*encoding);
+}
+
+text_decoder format_options::decoder(text_encoding detected) const {
+    return detected == text_encoding::iconv ? text_decoder(*encoding) : text_decoder(detected);
+}
+
+std::optional<record_frame> format_options::frame() const {
+    if (!is_binary(format)) return std::nullopt;
+    return record_frame{record_bytes.value_or(0), length_includes_rdw};
+}
+
+packing format_options::packing_of(std::string_view name) const {
+    packing how{codec::compression::none, encryption.has_value()};
+    for (const codec::compression kind : {codec::compression::gzip, codec::compression::lz4, codec::compression::zstd})
+        if (compression == codec::name_of(kind)) how.compression = kind;
+    if (compression == "auto") how.compression = codec::compression_of_name(name);
+    return how;
+}
+
+csv_dialect format_options::dialect() const {
+    csv_dialect chosen;
+    chosen.separator = csv_byte(csv.separator.value_or(format == record_format::tsv ? "tab" : ","));  // none for `auto`
+    chosen.quote = csv.quote == "none" ? std::nullopt : csv_byte(csv.quote);
+    chosen.delimiter = delimiter_byte();
+    chosen.header = csv.header;
+    chosen.columns = csv.columns;
+    chosen.types = csv.types;
+    chosen.trim = csv.trim;
+    chosen.drop_empty = csv.drop_empty;
+    chosen.refuse_mismatch = csv.on_mismatch == "fail";
+    chosen.assume_windows = !encoding;
+    chosen.decimal_mark = csv.decimal_mark == "," ? ',' : '.';
+    chosen.null_values = csv.null_values;
+    chosen.escape_formulas = csv.escape_formulas;
+    return chosen;
+}
+
+bool format_options::has_csv_settings() const {
+    return csv.separator.value_or(",") != "," || csv.trim || csv.drop_empty || csv.skip_rows || !csv.null_values.empty() ||
+           csv.decimal_mark == "," || csv.quote != "\"" || !csv.header || !csv.columns.empty() || !csv.types.empty() ||
+           csv.nested != "flatten" || csv.on_mismatch != "warn";
+}
+
+}  // namespace mqb::formats

@@ -1,0 +1,55 @@
+// The options that choose and configure a format. An endpoint's configuration derives from them.
+#pragma once
+
+#include <mqb/sdk/option.hpp>
+
+#include "csv/csv_config.hpp"
+#include "csv/csv_dialect.hpp"
+#include "encryption_config.hpp"
+#include "packing.hpp"
+#include "record_format.hpp"
+#include "record_frame.hpp"
+#include "text_decoder.hpp"
+
+namespace mqb::formats {
+
+struct format_options {
+    static constexpr std::uint64_t default_max_record_bytes = 100 << 20;
+
+    record_format format = record_format::normal;
+    csv_config csv;
+    std::optional<std::string> delimiter;
+    std::optional<std::string> encoding;
+    std::optional<std::uint64_t> record_bytes;
+    bool length_includes_rdw = true;
+    std::uint64_t max_record_bytes = default_max_record_bytes;
+    std::string compression = "none";
+    std::optional<encryption_config> encryption;
+
+    // Throws bad_config for what a schema cannot express. The other functions require options that have passed.
+    void check_format(std::uint32_t side) const;
+    // Options that have no effect.
+    std::vector<std::string> format_warnings() const;
+
+    char delimiter_byte() const;
+    // The bytes that each stand for this character in the configured encoding.
+    std::string stored_bytes_of(char letter) const;
+    std::optional<text_encoding> encoding_kind() const;
+    text_decoder decoder(text_encoding detected) const;
+    // Of a binary format.
+    std::optional<record_frame> frame() const;
+    csv_dialect dialect() const;
+    bool has_csv_settings() const;
+    bool detects_line_ends() const noexcept { return !delimiter && format != record_format::raw; }
+    // The compression and encryption around the format's bytes. `compression: auto` goes by the extension of `name`.
+    packing packing_of(std::string_view name) const;
+};
+
+// What an intake needs to know about the origin of its bytes.
+struct intake_source {
+    std::string name;
+    bool is_resumed_later = false;  // the next run continues after the last record
+    bool deletes_records = false;
+};
+
+}  // namespace mqb::formats

@@ -1,0 +1,53 @@
+#include "intake.hpp"
+
+#include "binary_intake.hpp"
+#include "csv_intake.hpp"
+#include "json_intake.hpp"
+
+namespace mqb::formats {
+namespace {
+
+class raw_intake : public intake {
+public:
+    explicit raw_intake(const format_options& c) : splitter_(c.delimiter_byte(), c.max_record_bytes, true) {}
+
+    // All messages of a batch share one block of metadata.
+    void begin(sdk::batch& to, std::uint64_t lane, std::vector<std::uint64_t>* ends) override {
+        intake::begin(to, lane, ends);
+        constexpr std::string_view key = original_format_key, value = "raw";
+        constexpr std::size_t size = 8 + key.size() + value.size();
+        mqb_meta_put(to.prepare(size), size, 0, MQB_META_TEXT, sdk::text_of(key), value.data(), value.size());
+        metadata_size_ = size;
+        metadata_at_ = to.keep(size);
+    }
+    look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) override {
+        return take_all(unread, 0, to, call, [&](std::string_view rest) {
+            const look seen = splitter_.next(rest, at_end);
+            if (seen.what != found::record) return seen;
+            if (!to.takes(call, seen.size)) return full;
+            mqb_message& message = to.add(rest.substr(seen.begin, seen.size)).lane(lane_).raw();
+            message.metadata = {to.at(metadata_at_), metadata_size_, message.payload.owner};
+            return seen;
+        });
+    }
+
+private:
+    line_splitter splitter_;
+    std::size_t metadata_at_ = 0, metadata_size_ = 0;
+};
+
+}  // namespace
+
+void intake::warn_once(unsigned what, std::string text, const char* at) {
+    if (!is_new(what)) return;
+    warned_ |= what;
+    notices_.push_back({std::move(text), at});
+}
+
+std::unique_ptr<intake> make_intake(const format_options& c, const intake_source& source) {
+    if (c.format == record_format::raw) return std::make_unique<raw_intake>(c);
+    if (is_binary(c.format)) return make_binary_intake(c);
+    return is_table(c.format) ? make_csv_intake(c, source) : make_json_intake(c, source);
+}
+
+}  // namespace mqb::formats

@@ -1,0 +1,111 @@
+#include "record_writer.hpp"
+
+#include <iterator>
+
+#include "excerpt.hpp"
+#include "formats/csv/csv_file_header.hpp"
+#include "formats/json/json_delimiter.hpp"
+#include "formats/json/json_walk.hpp"
+
+namespace mqb::formats {
+
+namespace {
+
+// Returns whether the text contains `wanted`. One pass is measurably faster than memcpy and memchr for short lines.
+bool copy_and_find(std::string_view text, char wanted, char* to) noexcept {
+    if (text.size() < 16) return text.copy(to, text.size()) > 0 && text.find(wanted) != std::string_view::npos;
+    const chunk16 pattern = chunk16::filled(wanted);
+    chunk16 found = chunk16::none();
+    const auto copy_chunk = [&](std::size_t at) {
+        const chunk16 bytes = chunk16::load(text.data() + at);
+        bytes.store(to + at);
+        found = found | bytes.equal(pattern);
+    };
+    const std::size_t last = text.size() - 16;
+    for (std::size_t at = 0; at < last; at += 16) copy_chunk(at);
+    copy_chunk(last);
+    return found.high() != 0;
+}
+
+}  // namespace
+
+record_writer::record_writer(const format_options& of, std::string path)
+    : format_(of.format), path_(std::move(path)), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail"), frame_(of.frame()) {
+    if (is_table(of.format))
+        csv_.emplace(dialect_, of.csv.nested == "flatten", strict_);
+    else if (is_envelope(of.format))
+        envelope_.emplace(of.format, dialect_.delimiter);
+}
+
+std::string_view record_writer::append(const sdk::message_view& message, bool is_first, text_buffer& to) {
+    if (csv_) return csv_->append(message.text(), is_first && dialect_.header, to);
+    if (envelope_) {
+        envelope_->append(message.raw(), to);
+    } else if (!is_plain()) {
+        if (frame_) return why_ = frame_->append(message.text(), to);
+        return append_json(message.text(), is_first, to);
+    } else {
+        const std::string_view payload = message.text();
+        char* const record = to.room(payload.size() + 1);
+        record[payload.size()] = dialect_.delimiter;
+        to.written(record + payload.size() + 1);
+        if (copy_and_find(payload, dialect_.delimiter, record)) check_plain(payload);
+    }
+    return {};
+}
+
+void record_writer::check_plain(std::string_view payload) {
+    if (warned_delimiter_ || payload.find(dialect_.delimiter) == std::string_view::npos) return;
+    warned_delimiter_ = true;
+    warnings_.emplace_back(
+        "a payload contains the record delimiter, so it will be read back as several records. "
+        "Use `format: jsonl` for JSON payloads, or `format: envelope` for any payload");
+}
+
+// In an array, each element has its own line and the comma comes first, so that a line is complete when it is written.
+std::string_view record_writer::append_json(std::string_view payload, bool is_first, text_buffer& to) {
+    if (payload.empty() || !check_.is_json(payload))
+        return why_ = sdk::join("the payload `", excerpt(payload), "` is not valid JSON: ", check_.why_not(payload),
+                                payload.empty() ? "; for tombstones, use `format: envelope` or `on_tombstone` of a `transform` step" : "");
+    if (format_ == record_format::json_array) to.append(is_first ? "[\n " : ",");
+    const std::size_t begin = to.size();
+    if (payload.find('\n') == std::string_view::npos && payload.find('\r') == std::string_view::npos)
+        to.append(payload);
+    else
+        to.written(put_compact(to.room(payload.size()), payload));
+    if (dialect_.delimiter != '\n') free_of_delimiter(to, begin, dialect_.delimiter);
+    to.append(dialect_.delimiter);
+    return {};
+}
+
+std::optional<csv_row_end> record_writer::row_end() const {
+    if (!csv_ || !dialect_.quote) return std::nullopt;
+    return csv_row_end(std::string_view(&*dialect_.separator, 1), dialect_.quote, dialect_.delimiter);
+}
+
+bool record_writer::follow(std::string_view start, bool is_all) {
+    csv_file_header header = read_csv_header(start, is_all, dialect_);
+    if (!header.why_not.empty()) throw sdk::bad_config("file target '", path_, "' has no CSV header: ", header.why_not);
+    if (header.columns.empty()) return false;
+    csv_->unescape(header.columns);
+    if (!dialect_.columns.empty()) {
+        const std::string other = difference(header.columns, dialect_.columns);
+        if (!other.empty() && strict_) throw sdk::bad_config("file target '", path_, "' has other columns than `csv.columns`: it ", other);
+        if (!other.empty())
+            warnings_.push_back(
+                sdk::join("it has other columns than `csv.columns`: it ", other, "; rows are written with the columns of the file"));
+    }
+    csv_->follow(std::move(header.columns));
+    return true;
+}
+
+std::vector<std::string> record_writer::take_warnings() {
+    std::vector<std::string> all = std::exchange(warnings_, {});
+    if (csv_) {
+        auto of_rows = csv_->take_warnings();
+        std::move(of_rows.begin(), of_rows.end(), std::back_inserter(all));
+    }
+    return all;
+}
+
+}  // namespace mqb::formats
