@@ -53,7 +53,6 @@ struct config : format_options {
     std::uint64_t fsync_interval_ms = 1000, max_open_files = 64;
 
     static constexpr auto options() {
-        using enum record_format;
         return sdk::options(
             sdk::option("path", &config::path)
                 .required()
@@ -67,24 +66,11 @@ struct config : format_options {
                      "accepts a template, such as `out/${metadata:country}.jsonl`. `-` is standard input or output."),
             sdk::option("format", &config::format)
                 .by_default("normal")
-                .value("normal", normal)
-                .value("envelope", normal)
-                .value("json", json)
-                .value("envelope_json", json)
-                .value("text", text)
-                .value("envelope_text", text)
-                .value("raw", raw)
-                .value("payload", raw)
-                .value("csv", csv)
-                .value("tsv", tsv)
-                .value("jsonl", jsonl)
-                .value("json_array", json_array)
-                .value("fixed", fixed)
-                .value("rdw", rdw)
                 .uri_query()
                 .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per line), "
-                     "`fixed` or `rdw` (binary records with a fixed length or a length prefix), or "
-                     "an envelope with id and metadata (`normal`, `json`, `text`)."),
+                     "`fixed` or `rdw` (binary records with a fixed length or a length prefix), "
+                     "an envelope with id and metadata (`normal`, `json`, `text`), or the name of a format plugin, such as `parquet`."),
+            plugin_option(),
             sdk::option("mode", &config::mode)
                 .by_default("consume")
                 .value("consume", read_mode::consume)

@@ -80,7 +80,7 @@ formats::format_options config::as_file() const {
     const auto* const found = std::ranges::find_if(formats, [&](const auto& one) { return one.first == format_name; });
     if (found == std::end(formats)) throw sdk::bad_config("format: ", format_name, " is not supported yet; use jsonl or csv");
     formats::format_options out;
-    out.format = found->second;
+    out.format = found->first;
     out.csv = this->csv;
     out.delimiter = delimiter;
     out.record_bytes = record_bytes;

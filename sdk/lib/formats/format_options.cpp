@@ -44,9 +44,30 @@ void check_framing(const format_options& settings, std::uint32_t side) {
         throw sdk::bad_config("record_bytes: is greater than `max_record_bytes`");
 }
 
+void check_plugin(const format_options& options) {
+    if (options.delimiter) throw sdk::bad_config("delimiter: does not apply to `format: ", options.format.name(), "`; remove it");
+    if (options.encoding) throw sdk::bad_config("encoding: does not apply to `format: ", options.format.name(), "`; remove it");
+}
+
+void check_built_in(const format_options& options) {
+    options.check_outer_compression();
+    if (!options.plugin_options.members.empty())
+        throw sdk::bad_config("format_options: needs a format of a plugin, but `", options.format.name(), "` is built in");
+}
+
 }  // namespace
 
+void format_options::check_outer_compression() const {
+    if (compression.empty() || compression == "none" || compression == "auto") return;
+    if (packing_of({}).compression != codec::compression::none) return;
+    throw sdk::bad_config("compression: ", compression, " cannot be combined with `format: ", format.name(), "`; use gzip, zstd or lz4");
+}
+
 void format_options::check_format(std::uint32_t side) const {
+    if (format.is_plugin())
+        check_plugin(*this);
+    else
+        check_built_in(*this);
     check_framing(*this, side);
     if (encoding) (void)decoder(encoding_of(*encoding));
     const auto byte = byte_of(delimiter.value_or("\n"));

@@ -6,6 +6,7 @@
 #include "csv/csv_config.hpp"
 #include "csv/csv_dialect.hpp"
 #include "encryption_config.hpp"
+#include "format_choice.hpp"
 #include "packing.hpp"
 #include "record_format.hpp"
 #include "record_frame.hpp"
@@ -16,18 +17,28 @@ namespace mqb::formats {
 struct format_options {
     static constexpr std::uint64_t default_max_record_bytes = 100 << 20;
 
-    record_format format = record_format::normal;
+    format_choice format;
+    sdk::json_value plugin_options;  // the option `format_options`
     csv_config csv;
     std::optional<std::string> delimiter;
     std::optional<std::string> encoding;
     std::optional<std::uint64_t> record_bytes;
     bool length_includes_rdw = true;
     std::uint64_t max_record_bytes = default_max_record_bytes;
-    std::string compression = "none";
+    std::string compression;  // empty: none, or the default of a format that compresses itself
     std::optional<encryption_config> encryption;
+
+    // `schema` has the keyword x-mqb-formats, which lists the names that the endpoint takes without a plugin.
+    static constexpr auto plugin_option(std::string_view schema = file_formats_schema) {
+        return sdk::option("format_options", &format_options::plugin_options)
+            .schema(schema)
+            .doc("The options of a format that a plugin provides, such as the `schema` of `parquet`.");
+    }
 
     // Throws bad_config for what a schema cannot express. The other functions require options that have passed.
     void check_format(std::uint32_t side) const;
+    // Throws bad_config for a compression that only a format itself can apply.
+    void check_outer_compression() const;
     // Options that have no effect.
     std::vector<std::string> format_warnings() const;
 

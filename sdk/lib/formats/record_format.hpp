@@ -5,7 +5,7 @@
 
 namespace mqb::formats {
 
-enum class record_format { normal, json, text, raw, csv, tsv, jsonl, json_array, fixed, rdw };
+enum class record_format { normal, json, text, raw, csv, tsv, jsonl, json_array, fixed, rdw, plugin };
 
 constexpr bool is_binary(record_format format) noexcept { return format == record_format::fixed || format == record_format::rdw; }
 constexpr bool is_table(record_format format) noexcept { return format == record_format::csv || format == record_format::tsv; }

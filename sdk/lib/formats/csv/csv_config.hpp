@@ -10,7 +10,7 @@ namespace mqb::formats {
 // The block `csv`.
 struct csv_config {
     std::optional<std::string> separator;
-    std::string quote, nested, on_mismatch, decimal_mark;
+    std::string quote = "\"", nested = "flatten", on_mismatch = "warn", decimal_mark = ".";
     bool header = true, trim = false, drop_empty = false;
     std::optional<bool> escape_formulas;
     std::optional<std::uint64_t> skip_rows;

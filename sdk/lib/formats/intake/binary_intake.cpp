@@ -10,11 +10,11 @@ public:
     bool has_lost_boundaries() const override { return has_invalid_prefix_; }
     std::string why_wrong() const override { return problem_; }
 
-    look take(std::string_view unread, bool at_end, sdk::batch& batch, const sdk::receive_call& call) override {
-        return take_all(unread, 0, batch, call, [&](std::string_view rest) {
+    look take(std::string_view unread, bool at_end, sdk::batch& batch, const batch_limits& limits) override {
+        return take_all(unread, 0, batch, limits, [&](std::string_view rest) {
             const look record = next_record(rest, at_end);
             if (record.what != found::record) return record;
-            if (!batch.takes(call, record.size)) return full;
+            if (!limits.admits(batch, record.size)) return full;
             batch.add(rest.substr(record.begin, record.size)).lane(lane_);
             return record;
         });

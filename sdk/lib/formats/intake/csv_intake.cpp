@@ -32,10 +32,10 @@ public:
     bool took_extra_lines() override { return !reader_ || std::exchange(is_new_reader_, false) || reader_->take_extra_lines(); }
     char line_end() const override { return layout_.cr_line_ends ? '\r' : dialect_.delimiter; }
 
-    look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) override {
-        if (!is_settled() && !detect(unread, at_end, call.drains())) return {};
-        const look stopped =
-            take_all(unread, std::exchange(to_skip_, 0), to, call, [&](std::string_view rest) { return take_row(rest, at_end, to, call); });
+    look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
+        if (!is_settled() && !detect(unread, at_end, limits.drains)) return {};
+        const look stopped = take_all(unread, std::exchange(to_skip_, 0), to, limits,
+                                      [&](std::string_view rest) { return take_row(rest, at_end, to, limits); });
         if (!is_settled()) consumed_.append(unread.substr(0, stopped.taken));
         report(reader_->take_oddities(), nullptr);
         return stopped;
@@ -67,7 +67,7 @@ private:
         return true;
     }
 
-    look take_row(std::string_view rest, bool at_end, sdk::batch& to, const sdk::receive_call& call) {
+    look take_row(std::string_view rest, bool at_end, sdk::batch& to, const batch_limits& limits) {
         // The header is not parsed again with the row after it.
         for (std::size_t passed = 0;;) {
             auto* const start = reinterpret_cast<char*>(to.prepare(2 * chunk_padding));
@@ -85,7 +85,7 @@ private:
             }
             if (seen.what != found::record) return seen;
             const auto size = static_cast<std::size_t>(out.at - start);
-            if (!to.takes(call, size)) return {found::no_room, 0, 0, seen.begin};
+            if (!limits.admits(to, size)) return {found::no_room, 0, 0, seen.begin};
             to.add_part(to.keep(size), size).lane(lane_);
             if ((odd & (long_row | unnamed_data)) != 0) ++lossy_rows_;
             return seen;

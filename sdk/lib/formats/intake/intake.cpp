@@ -20,11 +20,11 @@ public:
         metadata_size_ = size;
         metadata_at_ = to.keep(size);
     }
-    look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) override {
-        return take_all(unread, 0, to, call, [&](std::string_view rest) {
+    look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
+        return take_all(unread, 0, to, limits, [&](std::string_view rest) {
             const look seen = splitter_.next(rest, at_end);
             if (seen.what != found::record) return seen;
-            if (!to.takes(call, seen.size)) return full;
+            if (!limits.admits(to, seen.size)) return full;
             mqb_message& message = to.add(rest.substr(seen.begin, seen.size)).lane(lane_).raw();
             message.metadata = {to.at(metadata_at_), metadata_size_, message.payload.owner};
             return seen;

@@ -9,6 +9,7 @@
 
 #include <mqb/sdk/batch.hpp>
 
+#include "formats/batch_limits.hpp"
 #include "formats/format_options.hpp"
 #include "formats/line_splitter.hpp"
 
@@ -44,7 +45,7 @@ public:
 
     // Takes records until the batch is full (found::record), or tells what else stopped it. `begin` and `taken` of the answer are
     // offsets into all of `unread`, which has chunk_padding readable bytes behind it.
-    virtual look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) = 0;
+    virtual look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) = 0;
 
     struct notice {
         std::string text;
@@ -62,8 +63,8 @@ protected:
 
     // Looks for records one after the other, from `taken` on. take_one puts the next of `rest` into the batch if it fits.
     template <class TakeOne>
-    look take_all(std::string_view unread, std::size_t taken, const sdk::batch& to, const sdk::receive_call& call, TakeOne take_one) {
-        while (to.takes(call)) {
+    look take_all(std::string_view unread, std::size_t taken, const sdk::batch& to, const batch_limits& limits, TakeOne take_one) {
+        while (limits.admits(to)) {
             look seen = take_one(unread.substr(taken));
             seen.begin += taken;
             taken += seen.taken;

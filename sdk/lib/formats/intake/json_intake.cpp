@@ -71,14 +71,14 @@ class envelope_intake : public line_intake {
 public:
     explicit envelope_intake(const format_options& c) : line_intake(c), reader_(c.format) {}
 
-    look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) override {
-        return take_all(unread, 0, to, call, [&](std::string_view rest) {
+    look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
+        return take_all(unread, 0, to, limits, [&](std::string_view rest) {
             const look seen = next_line(rest, at_end);
             if (seen.what != found::record) return seen;
             const std::string_view text = rest.substr(seen.begin, seen.size);
             auto* const start = reinterpret_cast<char*>(to.prepare(envelope_reader::most_room(seen.size)));
             const envelope line = reader_.read(text, start);
-            if (!to.takes(call, line.payload.size())) return full;
+            if (!limits.admits(to, line.payload.size())) return full;
             const auto behind = [start](std::string_view part) { return static_cast<std::size_t>(part.data() + part.size() - start); };
             const std::size_t metadata_end = line.metadata.empty() ? 0 : behind(line.metadata);
             const std::size_t at = to.keep(std::max(behind(line.payload), metadata_end));
@@ -127,8 +127,8 @@ public:
     }
     std::string why_wrong() const override { return why_wrong_; }
 
-    look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) override {
-        return take_all(unread, 0, to, call, [&](std::string_view rest) -> look {
+    look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
+        return take_all(unread, 0, to, limits, [&](std::string_view rest) -> look {
             for (std::size_t passed = 0;;) {
                 look seen = next_line(rest.substr(passed), at_end);
                 seen.begin += passed;
@@ -142,7 +142,7 @@ public:
                         throw sdk::bad_config("file source '", path_, "': ", not_json_lines);
                     why_wrong_ = invalid_json(check_, value);
                     seen.what = found::wrong_type;
-                } else if (to.takes(call, value.size())) {
+                } else if (limits.admits(to, value.size())) {
                     to.add(value).lane(lane_);
                 } else {
                     return full;
@@ -170,8 +170,8 @@ public:
     }
     std::string why_wrong() const override { return why_wrong_; }
 
-    look take(std::string_view unread, bool at_end, sdk::batch& to, const sdk::receive_call& call) override {
-        return take_all(unread, 0, to, call, [&](std::string_view rest) -> look {
+    look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
+        return take_all(unread, 0, to, limits, [&](std::string_view rest) -> look {
             look seen = splitter_.next(rest, at_end);
             if (is_group_ && seen.what == found::open_quote && seen.size == 0) {
                 warn_once(1, "the JSON array has no closing bracket; the file is still being written or is truncated");
@@ -186,7 +186,7 @@ public:
             }
             auto* const start = reinterpret_cast<char*>(to.prepare(element.size()));
             const auto size = static_cast<std::size_t>(put_compact(start, element) - start);
-            if (!to.takes(call, size)) return {found::no_room, 0, 0, seen.begin};  // the splitter has passed the punctuation
+            if (!limits.admits(to, size)) return {found::no_room, 0, 0, seen.begin};  // the splitter has passed the punctuation
             to.add_part(to.keep(size), size).lane(lane_);
             return seen;
         });

@@ -1,0 +1,85 @@
+// The value of the option `format`, and the schema by which the host checks it.
+#pragma once
+
+#include <mqb/sdk/option_schema.hpp>
+
+#include "format_table.hpp"
+
+namespace mqb::formats {
+
+// A name that is not built in is that of a plugin.
+class format_choice {
+public:
+    format_choice& operator=(std::string_view name) {
+        const built_in_format* const entry = find_built_in(name);
+        name_ = name;
+        kind_ = entry ? entry->kind : record_format::plugin;
+        return *this;
+    }
+
+    operator record_format() const noexcept { return kind_; }
+    // As configured, so it may be an alias.
+    const std::string& name() const noexcept { return name_; }
+    bool is_plugin() const noexcept { return kind_ == record_format::plugin; }
+
+private:
+    std::string name_ = "normal";
+    record_format kind_ = record_format::normal;
+};
+
+namespace detail {
+
+constexpr void write_names(sdk::detail::schema_writer& schema) {
+    std::string_view comma;
+    for (const built_in_format& entry : built_in_formats) {
+        for (const std::string_view name : {entry.info.name, entry.alias}) {
+            if (name.empty()) continue;
+            schema.put(comma);
+            schema.quoted(name);
+            comma = ",";
+        }
+    }
+}
+
+constexpr void write_extensions(sdk::detail::schema_writer& schema) {
+    std::string_view comma;
+    for (const built_in_format& entry : built_in_formats) {
+        for (std::string_view rest = entry.info.extensions; !rest.empty();) {
+            schema.put(comma);
+            schema.quoted(take_word(rest));
+            schema.put(':');
+            schema.quoted(entry.info.name);
+            comma = ",";
+        }
+    }
+}
+
+// Returns the size. With a null `text` it writes nothing.
+constexpr std::size_t write_file_formats(char* text) {
+    sdk::detail::schema_writer schema{text};
+    schema.put(R"("type":"object","x-mqb-formats":{"built_in":[)");
+    write_names(schema);
+    schema.put(R"(],"extensions":{)");
+    write_extensions(schema);
+    schema.put(R"(},"compression":"compression","copy":{"other":"raw","stream":"jsonl",)");
+    schema.put(R"("targets":{"csv":{"csv.escape_formulas":"true"},"tsv":{"csv.escape_formulas":"true"}}}})");
+    return schema.size;
+}
+
+inline constexpr auto file_formats_text = [] {
+    std::array<char, write_file_formats(nullptr)> text{};
+    write_file_formats(text.data());
+    return text;
+}();
+
+}  // namespace detail
+
+// The schema of `format_options` on an endpoint that stores named files in every format.
+inline constexpr std::string_view file_formats_schema{detail::file_formats_text.data(), detail::file_formats_text.size()};
+
+}  // namespace mqb::formats
+
+template <>
+constexpr void mqb::sdk::detail::write_type<mqb::formats::format_choice>(schema_writer& out, const option_traits&) {
+    out.put(R"("type":"string")");
+}
