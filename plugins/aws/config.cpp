@@ -1,5 +1,7 @@
 #include "config.hpp"
 
+#include "parameters.hpp"
+
 namespace mqb::aws {
 
 void config::check(std::uint32_t side) const {
@@ -12,6 +14,23 @@ void config::check(std::uint32_t side) const {
         throw sdk::bad_config("queue_url: must begin with https://; give the name of a queue as `queue`");
     if (!topic_arn.empty() && !topic_arn.starts_with("arn:"))
         throw sdk::bad_config("topic_arn: must have the form arn:aws:sns:REGION:ACCOUNT:NAME");
+    if (side == MQB_SIDE_PUBLISHER) check_message_parameters();
+}
+
+void config::check_message_parameters() const {
+    for (const auto& [name, type] : attribute_types)
+        if (!is_attribute_type(type))
+            throw sdk::bad_config("attribute_types.", name,
+                                  ": expected String, Number or Binary, optionally with a label, as in String.Array");
+    if (subject.is_set() && !is_sns()) throw sdk::bad_config("subject: applies only to an SNS topic");
+    if (message_structure && !is_sns()) throw sdk::bad_config("message_structure: applies only to an SNS topic");
+    if (message_structure && binary_payload_mode) throw sdk::bad_config("message_structure cannot be used with binary_payload_mode");
+    if (trace_header.is_set() && is_sns()) throw sdk::bad_config("trace_header: applies only to an SQS queue");
+    if (!delay_seconds.is_set()) return;
+    if (is_sns()) throw sdk::bad_config("delay_seconds: applies only to an SQS queue");
+    if (destination().ends_with(".fifo")) throw sdk::bad_config(fifo_delay_error);
+    if (!delay_seconds.has_tokens() && !parse_delay(delay_seconds))
+        throw sdk::bad_config("delay_seconds: ", broker::quoted(delay_seconds), ' ', delay_rule);
 }
 
 sdk::name_field config::destination() const {

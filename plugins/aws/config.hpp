@@ -12,7 +12,9 @@ namespace broker = sdk::broker;
 
 struct config : settings {
     std::optional<std::string> queue_url;
-    sdk::name_field queue, topic_arn;
+    sdk::name_field queue, topic_arn, delay_seconds, subject, trace_header;
+    std::optional<std::string> message_structure;
+    std::map<std::string, std::string> attribute_types;
     sdk::template_field message_group_id, deduplication_id;
     int max_messages, wait_time_seconds;
     std::uint32_t max_requests, max_destinations;
@@ -57,6 +59,24 @@ struct config : settings {
                        .publisher_only()
                        .doc("A template for the deduplication id of a FIFO queue or topic. The default is a hash of the message id and the "
                             "payload."),
+                   option("delay_seconds", &config::delay_seconds)
+                       .not_empty()
+                       .publisher_only()
+                       .doc("How long a standard SQS queue hides each message, from 0 to 900 seconds. It may be a template. The default is "
+                            "the queue's delay."),
+                   option("trace_header", &config::trace_header)
+                       .not_empty()
+                       .publisher_only()
+                       .doc("A template for the X-Ray trace header of an SQS message, `AWSTraceHeader`."),
+                   option("subject", &config::subject).not_empty().publisher_only().doc("A template for the subject of an SNS message."),
+                   option("message_structure", &config::message_structure)
+                       .value("json")
+                       .publisher_only()
+                       .doc("With `json`, SNS reads the payload as an object with a message for each protocol and a `default`."),
+                   option("attribute_types", &config::attribute_types)
+                       .publisher_only()
+                       .doc("The types of message attributes by name: `String`, `Number` or `Binary`, optionally with a label, as in "
+                            "`String.Array`."),
                    option("max_requests", &config::max_requests)
                        .by_default(8)
                        .at_least(1)
@@ -71,6 +91,9 @@ struct config : settings {
     bool is_sns() const noexcept { return topic_arn.is_set(); }
     // The option that names the destination; the string is empty for a template.
     sdk::name_field destination() const;
+
+private:
+    void check_message_parameters() const;
 };
 
 }  // namespace mqb::aws

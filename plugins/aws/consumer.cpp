@@ -168,10 +168,13 @@ void consumer::add_message(const json::value& message, sdk::batch& to) {
         broker::decode_base64(payload, decoded) ? void(payload = decoded) : head_.set_fault("the body is marked as base64, but is not");
     if (attributes.is_object())
         for (const auto& attribute : attributes.get_object()) {
-            const bool is_binary = text_in(attribute.value(), "DataType").starts_with("Binary") &&
-                                   broker::decode_base64(text_in(attribute.value(), "BinaryValue"), bytes);
-            if (attribute.key() != binary_marker)
-                head_.header(aws_dialect, attribute.key(), is_binary ? bytes : text_in(attribute.value(), "StringValue"), left_out_);
+            const std::string_view type = text_in(attribute.value(), "DataType");
+            const bool is_binary = type.starts_with("Binary") && broker::decode_base64(text_in(attribute.value(), "BinaryValue"), bytes);
+            if (attribute.key() == binary_marker) continue;
+            head_.header(aws_dialect, attribute.key(), is_binary ? bytes : text_in(attribute.value(), "StringValue"), left_out_);
+            const std::string_view name = attribute.key();
+            if (type != "String" && is_attribute_name(name))
+                head_.put_entry(MQB_META_PRIVATE, sdk::join(attribute_type_prefix, name), type);
         }
     const std::string_view id = text_in(message, "MessageId"), group = text_in(system, "MessageGroupId");
     head_.id = sdk::id_from_text(id);

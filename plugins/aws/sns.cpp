@@ -32,12 +32,14 @@ request publish_batch(const std::string& topic_arn, std::span<const entry> entri
         arguments[member + "Message"] = one.body;
         if (!one.group.empty()) arguments[member + "MessageGroupId"] = one.group;
         if (!one.deduplication_id.empty()) arguments[member + "MessageDeduplicationId"] = one.deduplication_id;
+        if (!one.subject.empty()) arguments[member + "Subject"] = one.subject;
+        if (!one.structure.empty()) arguments[member + "MessageStructure"] = one.structure;
         std::size_t number = 0;
         for (const entry::attribute& attribute : one.attributes) {
             const std::string prefix = sdk::join(member, "MessageAttributes.entry.", ++number, '.');
             arguments[prefix + "Name"] = attribute.name;
-            arguments[prefix + "Value.DataType"] = attribute.is_binary ? "Binary" : "String";
-            arguments[prefix + (attribute.is_binary ? "Value.BinaryValue" : "Value.StringValue")] = attribute.value;
+            arguments[prefix + "Value.DataType"] = attribute.type;
+            arguments[prefix + (attribute.is_binary() ? "Value.BinaryValue" : "Value.StringValue")] = attribute.value;
         }
     }
     return sns_request("PublishBatch", topic_arn, std::move(arguments));

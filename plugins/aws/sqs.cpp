@@ -85,11 +85,16 @@ request send_message_batch(const std::string& queue_url, std::span<const entry> 
     for (const entry& one : entries) {
         json::object fields{{"Id", std::to_string(all.size())}, {"MessageBody", one.body}}, attributes;
         for (const entry::attribute& attribute : one.attributes)
-            attributes[attribute.name] = {{"DataType", attribute.is_binary ? "Binary" : "String"},
-                                          {attribute.is_binary ? "BinaryValue" : "StringValue", attribute.value}};
+            attributes[attribute.name] = {{"DataType", attribute.type},
+                                          {attribute.is_binary() ? "BinaryValue" : "StringValue", attribute.value}};
         if (!attributes.empty()) fields["MessageAttributes"] = std::move(attributes);
         if (!one.group.empty()) fields["MessageGroupId"] = one.group;
         if (!one.deduplication_id.empty()) fields["MessageDeduplicationId"] = one.deduplication_id;
+        if (one.delay_seconds) fields["DelaySeconds"] = one.delay_seconds.value();
+        if (!one.trace_header.empty()) {
+            json::object& system = fields["MessageSystemAttributes"].emplace_object();
+            system["AWSTraceHeader"] = {{"DataType", "String"}, {"StringValue", one.trace_header}};
+        }
         all.emplace_back(std::move(fields));
     }
     return sqs_request("SendMessageBatch", {{"QueueUrl", queue_url}, {"Entries", std::move(all)}});
