@@ -1,6 +1,8 @@
 # formats: the record formats of files, objects and HTTP bodies, for plugins to link privately.
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 add_library(mqb_formats STATIC
+    built-in/built_in.cpp built-in/intake_reader.cpp format.cpp plugin/plugin_format.cpp plugin/plugin_reader.cpp plugin/plugin_source.cpp
+    plugin/plugin_writer.cpp plugin/spool.cpp unpacked_stream.cpp
     csv/csv_cell.cpp csv/csv_dialect.cpp csv/csv_file_header.cpp csv/csv_header.cpp csv/csv_layout.cpp csv/csv_reader.cpp
     csv/csv_row_end.cpp csv/csv_type.cpp csv/csv_writer.cpp encryption_config.cpp envelope_reader.cpp envelope_writer.cpp
     format_options.cpp iconv_decoder.cpp intake/binary_intake.cpp intake/block.cpp intake/csv_intake.cpp intake/file_start.cpp

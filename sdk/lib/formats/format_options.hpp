@@ -58,7 +58,7 @@ struct format_options {
 
 // What an intake needs to know about the origin of its bytes.
 struct intake_source {
-    std::string name;
+    std::string name;               // empty: data in the wrong format throws undecodable instead of bad_config
     bool is_resumed_later = false;  // the next run continues after the last record
     bool deletes_records = false;
 };

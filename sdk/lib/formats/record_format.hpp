@@ -15,6 +15,7 @@ constexpr bool is_envelope(record_format format) noexcept {
 
 // Counts the delivered rows from which cells were dropped, on inputs and outputs.
 inline constexpr std::string_view lossy_rows_counter = "rows_with_lost_cells";
+inline constexpr std::string_view refused_records_counter = "records_refused";
 
 // Metadata that says how a payload was, or is to be, written.
 inline constexpr std::string_view original_format_key = "mq_bridge.original_format";  // raw: the line was no envelope

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "checkpoint_storage.hpp"
+#include "json_of.hpp"
 
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/unique_fd.hpp>
@@ -98,31 +99,6 @@ private:
             if (!entries.is(sdk::json_kind::object)) throw damaged_checkpoint("the file is not a JSON object");
             return entries;
         } catch (const sdk::json_error& invalid) { throw damaged_checkpoint(sdk::join("the file is not valid JSON: ", invalid.what())); }
-    }
-
-    static std::string json_of(const sdk::json_value& value) {
-        std::string json;
-        switch (value.kind) {
-            case sdk::json_kind::null: return "null";
-            case sdk::json_kind::boolean: return value.boolean ? "true" : "false";
-            case sdk::json_kind::number: return value.text;
-            case sdk::json_kind::text: sdk::append_json_text(json, value.text); break;
-            case sdk::json_kind::array:
-                for (const sdk::json_value& item : value.items) {
-                    if (!json.empty()) json += ',';
-                    json += json_of(item);
-                }
-                return '[' + json + ']';
-            case sdk::json_kind::object:
-                for (const sdk::json_member& member : value.members) {
-                    if (!json.empty()) json += ',';
-                    sdk::append_json_text(json, member.name);
-                    json += ':';
-                    json += json_of(member.value);
-                }
-                return '{' + json + '}';
-        }
-        return json;
     }
 
     void require(bool has_succeeded) const {

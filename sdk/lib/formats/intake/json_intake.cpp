@@ -7,6 +7,7 @@
 #include "formats/json/json_array_splitter.hpp"
 #include "formats/json/json_check.hpp"
 #include "formats/json/json_walk.hpp"
+#include "formats/reader.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -138,8 +139,7 @@ public:
                 const std::string_view value = trimmed(rest.substr(seen.begin, seen.size));
                 if (value.empty()) continue;
                 if (!check_.is_json(value)) {
-                    if (is_first_ && (value == "{" || value == "[" || value.starts_with("[{")))
-                        throw sdk::bad_config("file source '", path_, "': ", not_json_lines);
+                    if (is_first_ && (value == "{" || value == "[" || value.starts_with("[{"))) refuse_document();
                     why_wrong_ = invalid_json(check_, value);
                     seen.what = found::wrong_type;
                 } else if (limits.admits(to, value.size())) {
@@ -154,6 +154,11 @@ public:
     }
 
 private:
+    [[noreturn]] void refuse_document() const {
+        if (path_.empty()) throw undecodable(std::string(not_json_lines));
+        throw sdk::bad_config("file source '", path_, "': ", not_json_lines);
+    }
+
     std::string path_, why_wrong_;
     json_check check_;
     bool is_first_ = true;

@@ -1,0 +1,95 @@
+#include "plugin_reader.hpp"
+
+#include "formats/intake/time_slice.hpp"
+
+namespace mqb::formats {
+
+plugin_reader::plugin_reader(const plugin_format& owner, byte_source& stored, read_settings settings)
+    : owner_(owner), stored_(stored), settings_(std::move(settings)), position_(settings_.position),
+      handle_(nullptr, owner.table().free_reader) {}
+
+bool plugin_reader::read(sdk::batch& batch, const batch_limits& limits, std::vector<std::uint64_t>* positions) {
+    if (!is_open_ && !open()) return false;
+    destination target{*this, batch, limits, positions};
+    for (time_slice slice(owner_.host());;) {
+        if (!deliver_overflow(target)) return false;
+        call_.check_read(status_ == MQB_END ? mqb_status{MQB_OK} : status_);
+        if (status_ == MQB_END) return true;
+        if (!limits.admits(batch, 1) || !slice.allows_read()) return false;
+        read_from_plugin(target);
+    }
+}
+
+// Returns false if a time slice expired first.
+bool plugin_reader::open() {
+    if (!source_) source_.emplace(owner_, stored_, settings_.name, call_);
+    for (time_slice slice(owner_.host()); !source_->prepare();)
+        if (!slice.allows_read()) return false;
+    void* created = nullptr;
+    const mqb_status status = owner_.table().open(owner_.instance(), source_->table(), position_, call_.start(), &created);
+    if (status == MQB_OK) handle_.reset(created);
+    call_.check_read(status);
+    is_open_ = true;
+    return true;
+}
+
+bool plugin_reader::deliver_overflow(const destination& target) {
+    for (; !overflow_.empty(); overflow_.pop_front()) {
+        const waiting_record& record = overflow_.front();
+        if (!target.limits.admits(target.batch, record.payload.size())) return false;
+        deliver(target, record.payload, record.rejection, record.position);
+    }
+    return true;
+}
+
+void plugin_reader::read_from_plugin(destination& target) {
+    const std::uint32_t max_records = target.limits.max_messages - target.batch.size();
+    const std::uint64_t max_bytes = target.limits.max_bytes == 0 ? 0 : target.limits.max_bytes - target.batch.payload_bytes();
+    const mqb_format_batch request{sizeof(mqb_format_batch), max_records, max_bytes, &target, put_for_plugin};
+    const std::uint64_t records_before = records_;
+    status_ = owner_.table().read(handle_.get(), &request, call_.start());
+    if (status_ != MQB_OK || records_ != records_before) return;
+    call_.check(status_);
+    throw sdk::bad_config("the format plugin `", owner_.info().name, "` returned neither a record nor the end of ", settings_.name);
+}
+
+mqb_status plugin_reader::put_for_plugin(void* self, const mqb_format_record* record) noexcept {
+    const auto& target = *static_cast<destination*>(self);
+    return target.self.call_.guard([&] { target.self.accept(target, *record); });
+}
+
+void plugin_reader::accept(const destination& target, const mqb_format_record& record) {
+    // A checkpoint at a position that two records share would skip the second.
+    if (record.position <= position_)
+        throw sdk::bad_config("the format plugin `", owner_.info().name, "` returned positions that do not increase for ", settings_.name);
+    position_ = record.position;
+    ++records_;
+    const std::string rejection = rejection_of(record);
+    const std::string_view payload = sdk::view(record.payload).substr(0, owner_.options().max_record_bytes);
+    if (overflow_.empty() && target.limits.admits(target.batch, payload.size()))
+        deliver(target, payload, rejection, position_);
+    else
+        overflow_.push_back({std::string(payload), rejection, position_});
+}
+
+std::string plugin_reader::rejection_of(const mqb_format_record& record) const {
+    if (record.rejection.size == 0 && record.payload.size <= owner_.options().max_record_bytes) return {};
+    std::string problem(sdk::view(record.rejection));
+    if (problem.empty()) problem = sdk::join("it has ", record.payload.size, " bytes, more than max_record_bytes");
+    const std::string place = settings_.position == 0 ? sdk::join("record ", records_) : sdk::join("position ", record.position);
+    std::string rejection;
+    sdk::append_as_utf8(sdk::join(settings_.name, ", ", place, ": ", problem), rejection);
+    return rejection;
+}
+
+void plugin_reader::deliver(const destination& target, std::string_view payload, std::string_view rejection, std::uint64_t position) const {
+    if (rejection.empty()) {
+        target.batch.add(payload).lane(settings_.lane);
+    } else {
+        target.batch.add_broken(payload, rejection).lane(settings_.lane);
+        owner_.host().count(refused_records_counter, 1);
+    }
+    if (target.positions) target.positions->push_back(position);
+}
+
+}  // namespace mqb::formats
