@@ -257,6 +257,11 @@ void connection::on_read(const net::error_code& error, std::size_t size) {
     constexpr std::size_t max_read_bytes = 64 << 10;
     if (is_closed()) return;
     if (error) return close(loss_reason(error.message()));
+    // A server without TCP_NODELAY holds its next responses until these are acknowledged, which Linux delays by 40 ms.
+    if (!listener_ && calls_.size() > 1) {
+        const int enabled = 1;
+        ::setsockopt(stream_.socket().native_handle(), IPPROTO_TCP, TCP_QUICKACK, &enabled, sizeof enabled);
+    }
     const ssize_t result = nghttp2_session_mem_recv(session(), input_.data(), size);
     if (result < 0) return close(loss_reason(nghttp2_strerror(static_cast<int>(result))));
     const std::size_t max_queued_frames = 10'000 + 4 * calls_.size();
