@@ -1,4 +1,4 @@
-# object_store: objects in S3 or in a local directory.
+# object_store: objects in S3, in Azure Blob Storage or in a local directory.
 find_package(CURL 7.87 QUIET)
 mqb_plugin_needs(object_store CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
 find_package(pugixml QUIET)
@@ -8,5 +8,11 @@ mqb_add_room(sdk/lib/aws)
 mqb_add_room(sdk/lib/formats)
 
 mqb_add_plugin(object_store LIBS mqb::formats mqb::aws ZLIB::ZLIB CONFORMANCE conformance.json SOURCES
+    azure/account.cpp azure/container.cpp azure/service.cpp azure/token_client.cpp key_pattern.cpp location.cpp selection.cpp
     bucket.cpp config.cpp consumer.cpp local_bucket.cpp object_feed.cpp object_reader.cpp object_writer.cpp plugin.cpp progress.cpp
     publisher.cpp s3_bucket.cpp saved_position.cpp written_ranges.cpp)
+
+if(COMMAND mqb_add_test)
+    mqb_add_test(object_store_addresses SINGLE_THREADED LABEL unit LIBS mqb::aws SOURCES
+        azure/account.cpp azure/account_test.cpp key_pattern.cpp key_pattern_test.cpp)
+endif()

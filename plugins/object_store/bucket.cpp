@@ -3,6 +3,7 @@
 namespace mqb::object_store {
 
 std::unique_ptr<bucket> open_bucket(sdk::host_ref host, const config& with, const location& where, aws::endpoint_state& state) {
+    if (where.is_azure) return open_azure_container(with, where, state);
     return where.bucket.empty() ? open_local_bucket(with, where) : open_s3_bucket(host, with, where, state);
 }
 

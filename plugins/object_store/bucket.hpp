@@ -1,4 +1,4 @@
-// The operations on objects that both S3 and a local directory provide. Keys are relative to the location.
+// The operations on objects that S3, Azure and a local directory provide. Keys are relative to the location.
 #pragma once
 
 #include "config.hpp"
@@ -53,6 +53,7 @@ public:
 // `with` and `state` must outlive the result.
 std::unique_ptr<bucket> open_bucket(sdk::host_ref host, const config& with, const location& where, aws::endpoint_state& state);
 std::unique_ptr<bucket> open_s3_bucket(sdk::host_ref host, const config& with, const location& where, aws::endpoint_state& state);
+std::unique_ptr<bucket> open_azure_container(const config& settings, const location& where, aws::endpoint_state& state);
 std::unique_ptr<bucket> open_local_bucket(const config& with, const location& where);
 
 inline constexpr std::string_view key_prefix_rule =

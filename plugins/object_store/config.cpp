@@ -1,13 +1,27 @@
 #include "config.hpp"
 
+#include "azure/account.hpp"
 #include "bucket.hpp"
 #include "formats/naming/rolling_period.hpp"
+#include "key_pattern.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
 namespace mqb::object_store {
 
 namespace {
+
+void check_provider(const config& settings, std::uint32_t side) {
+    const bool is_azure = location("url", settings.url).is_azure;
+    if (side == MQB_SIDE_PUBLISHER && settings.url.find('?') != std::string::npos)
+        throw sdk::bad_config("url: an output takes neither a pattern nor parameters; write a literal ? as %3F");
+    if (is_azure && (settings.region || settings.access_key || settings.secret_key || settings.profile))
+        throw sdk::bad_config(
+            "url: is in Azure, to which region, access_key, secret_key and profile do not apply; use the options in azure");
+    if (!settings.azure_login) return;
+    if (!is_azure) throw sdk::bad_config("azure: applies only to a url that begins with az://");
+    azure::check(*settings.azure_login);
+}
 
 void check_checkpoint(const config& with) {
     if (!with.checkpoint_store) return;
@@ -18,9 +32,14 @@ void check_checkpoint(const config& with) {
     if (const auto path = support::checkpoint_path(with.checkpoint_store->text)) {
         const auto normal = [](const std::string& text) { return std::filesystem::absolute(text).lexically_normal().string(); };
         is_inside = source.bucket.empty() && normal(*path).starts_with(normal(source.prefix + '/'));
+        is_inside = is_inside || (source.bucket.empty() && key_pattern(normal(source.path)).matches(normal(*path)));
     } else {
         const location place("checkpoint_store", with.checkpoint_store->text);
-        is_inside = place.bucket == source.bucket && place.prefix.starts_with(source.prefix);
+        if (with.endpoint_url && !place.bucket.empty() && place.is_azure != source.is_azure)
+            throw sdk::bad_config("checkpoint_store: must be with the same provider as url, because endpoint_url applies to both");
+        const bool is_matched = key_pattern(source.path).matches((std::filesystem::path(place.prefix) / "cursor-.json").string());
+        const bool shares_bucket = place.bucket == source.bucket && place.is_azure == source.is_azure;
+        is_inside = shares_bucket && (place.prefix.starts_with(source.prefix) || is_matched);
     }
     if (is_inside) throw sdk::bad_config("checkpoint_store: must be outside url, or the input would read it");
 }
@@ -38,29 +57,8 @@ void check_output(const config& with) {
 
 }  // namespace
 
-location::location(std::string_view option, std::string_view url) {
-    const std::size_t end = url.find("://");
-    const std::string_view scheme = url.substr(0, end), rest = end == std::string_view::npos ? "" : url.substr(end + 3);
-    for (const std::string_view later : {"gs", "gcs", "az", "azure", "abfs", "abfss"})
-        if (scheme == later) throw sdk::bad_config(option, ": ", scheme, ":// is not supported yet; only s3:// and local directories are");
-    if (const std::size_t query = rest.find('?'); query != std::string_view::npos)
-        throw sdk::bad_config(option, ": the parameter ", broker::quoted(rest.substr(query + 1, rest.find('=', query) - query - 1)),
-                              " is not an option of object_store");
-    const bool is_local = scheme == "file" || scheme == "local-store";
-    if (rest.empty() || (!is_local && scheme != "s3" && scheme != "s3a"))
-        throw sdk::bad_config(option, ": must be s3://BUCKET/PREFIX, file:///PATH or local-store:///PATH");
-    constexpr broker::scheme any[] = {{"s3", 1}};
-    prefix = broker::url(is_local ? sdk::join("s3://local/", rest) : sdk::join("s3://", rest), any).path;
-    if (is_local) return;
-    bucket = rest.substr(0, rest.find('/'));
-    if (bucket.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_") != std::string::npos)
-        throw sdk::bad_config(
-            option, ": the bucket name is not valid; give the server as endpoint_url, and credentials as access_key and secret_key");
-    if (!prefix.empty() && !is_key_prefix(prefix)) throw sdk::bad_config(option, ": the prefix ", key_prefix_rule);
-    if (!prefix.empty() && !prefix.ends_with('/')) prefix += '/';
-}
-
 void config::check(std::uint32_t side) const {
+    check_provider(*this, side);
     check_service();
     if (location("url", url).bucket.empty() && (region || endpoint_url || access_key || profile || tls.is_on()))
         throw sdk::bad_config("url: is a local directory, to which region, endpoint_url, credentials and tls do not apply");

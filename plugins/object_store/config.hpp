@@ -2,6 +2,7 @@
 #pragma once
 
 #include "aws/settings.hpp"
+#include "azure/settings.hpp"
 #include "formats/format_options.hpp"
 #include "support/checkpoint.hpp"
 
@@ -11,12 +12,16 @@ namespace mqb::object_store {
 
 namespace broker = sdk::broker;
 
-// An S3 bucket or a local directory, with a prefix.
+// An S3 bucket, an Azure container or a local directory, with a prefix.
 struct location {
     // Throws bad_config.
     location(std::string_view option, std::string_view url);
     std::string bucket;  // empty for a directory
     std::string prefix;  // of a bucket: empty, or ends with a slash; otherwise the directory
+    std::string path;    // the prefix as the URL has it, with or without a final slash
+    bool is_azure = false;
+    std::string account_host;          // of abfss://CONTAINER@HOST
+    std::size_t max_parts = SIZE_MAX;  // a listing may omit keys with more parts
 };
 
 struct rolling_config {
@@ -48,6 +53,8 @@ struct config : aws::settings {
     std::optional<rolling_config> rolling;
     std::optional<std::string> delimiter, extension, cursor_id;
     support::checkpoint_option checkpoint_store;
+    std::optional<azure::settings> azure_login;
+    std::optional<bool> skip_hidden;
     std::optional<std::uint64_t> max_object_bytes, fsync_interval_ms;
     std::optional<bool> idempotency;
     std::uint64_t max_record_bytes, part_bytes;
@@ -103,12 +110,18 @@ struct config : aws::settings {
                 .consumer_only()
                 .doc("The name under which the position is saved. Without it, each run reads all objects."),
             option("checkpoint_store", &config::checkpoint_store)
-                .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","s3","s3a","local-store"])")
+                .schema(
+                    R"("type":["string","object"],"x-mqb-checkpoint-store":["file","s3","s3a","az","azure","abfs","abfss","local-store"])")
                 .not_empty()
                 .consumer_only()
                 .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
-                .doc("Where the position is saved: `file:///PATH`, a store, or an `s3://BUCKET/PREFIX` outside `url`. The default is the "
+                .doc("Where the position is saved: `file:///PATH`, a store, or an `s3://` or `az://` prefix outside `url`. The default is "
+                     "the "
                      "state directory."),
+            option("skip_hidden", &config::skip_hidden)
+                .consumer_only()
+                .doc("Skips objects and directories whose names begin with `_` or `.`, such as `_SUCCESS`. By default, a pattern skips "
+                     "them, and a prefix reads them with a warning."),
             option("polling_interval_ms", &config::polling_interval_ms)
                 .by_default(1000)
                 .at_least(1)
@@ -200,7 +213,11 @@ struct config : aws::settings {
                                 .uri_driver()
                                 .templated_send_window("32")
                                 .address("path")
-                                .doc("`s3://BUCKET/PREFIX`, or a directory as `file:///PATH` or `local-store:///PATH`.")) +
+                                .doc("`s3://BUCKET/PREFIX`, `az://CONTAINER/PREFIX`, or a directory as `file:///PATH` or "
+                                     "`local-store:///PATH`. An input also accepts one object, or a pattern with `*`, `**`, `?` or `[…]`."),
+                            sdk::option("azure", &config::azure_login)
+                                .doc("The account and the credential for Azure Blob Storage. The defaults are the `AZURE_…` environment "
+                                     "variables.")) +
                record_options() + input_options() + output_options() + service_options() + source_options();
     }
 

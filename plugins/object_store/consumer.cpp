@@ -24,12 +24,8 @@ sdk::promises consumer::promise(const config& with) {
 
 void consumer::open() {
     broker::reread_secrets(config_);
-    const location where("url", config_.url);
-    bucket_ = open_bucket(host(), config_, where, state_);
-    if (!where.bucket.empty())
-        bucket_->check_reachable();
-    else if (std::error_code unknown; !has_loaded_ && !std::filesystem::is_directory(where.prefix, unknown))
-        host().warning("the directory '", where.prefix, "' does not exist yet");
+    objects_.emplace(host(), config_, state_);
+    if (!has_loaded_ && objects_->is_missing()) host().warning("'", location("url", config_.url).path, "' does not exist yet");
     if (config_.cursor_id) position_ = open_checkpoint(host(), context_, config_, state_);
     if (!has_loaded_) {
         // The store's clock may be this much behind without refusing a signature.
@@ -52,13 +48,13 @@ void consumer::close() noexcept {
     reader_.reset();
     feed_.reset();
     position_.reset();
-    bucket_.reset();
+    objects_.reset();
 }
 
 void consumer::try_permissions() {
-    for (const object_info& object : bucket_->list("", "", "").objects) {
+    for (const object_info& object : objects_->list("", "").objects) {
         if (object.size == 0) continue;
-        bucket_->start_read(object, 0, 1)();
+        objects_->store().start_read(object, 0, 1)();
         break;
     }
     if (position_) position_->save(settled_.serialize());
@@ -69,7 +65,7 @@ void consumer::rewind() {
     damage_.reset();
     milestones_.clear();
     first_current_ = settled_end_ = next_receipt_;
-    feed_.emplace(host(), config_, *bucket_, settled_);
+    feed_.emplace(host(), config_, *objects_, settled_);
 }
 
 void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) {
@@ -95,7 +91,7 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const 
 // Returns whether the object is finished.
 bool consumer::read_records(const object_info& object, sdk::batch& to, const sdk::receive_call& call) {
     if (!reader_) {
-        reader_.emplace(host(), formats_, bucket_->url_of(object.key), [this] { return feed_.value().next_chunk(); });
+        reader_.emplace(host(), formats_, objects_->store().url_of(object.key), [this] { return feed_.value().next_chunk(); });
         records_ = 0;
         to_skip_ = settled_.partial_records(object);
         if (feed_.value().is_too_large(object)) damage_ = sdk::join("it has ", object.size, " bytes, more than max_object_bytes");
@@ -111,7 +107,7 @@ bool consumer::read_records(const object_info& object, sdk::batch& to, const sdk
         if (failed.answer != sdk::status::rejected) throw;
         damage_ = failed.what();
     } catch (const object_changed& change) {
-        const std::string text = sdk::join(bucket_->url_of(object.key), ' ', change.what(), " before it was read completely");
+        const std::string text = sdk::join(objects_->store().url_of(object.key), ' ', change.what(), " before it was read completely");
         broker::report_gap(host(), text);
         is_finished = true;
     }
@@ -120,7 +116,7 @@ bool consumer::read_records(const object_info& object, sdk::batch& to, const sdk
 }
 
 void consumer::report_undecodable(const object_info& object, std::string_view reason, sdk::batch& to) {
-    const std::string url = bucket_->url_of(object.key);
+    const std::string url = objects_->store().url_of(object.key);
     std::string text;
     sdk::append_as_utf8(sdk::join(url, " cannot be read", records_ > 0 ? sdk::join(" after record ", records_) : "", ": ", reason), text);
     if (config_.on_decode_error == "fail") throw sdk::bad_config(text);

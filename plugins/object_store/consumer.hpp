@@ -52,7 +52,7 @@ private:
     const formats::format_options formats_;
     const support::checkpoint_context context_;
     aws::endpoint_state state_;
-    std::unique_ptr<bucket> bucket_;
+    std::optional<selection> objects_;
     std::optional<support::checkpoint> position_;
     std::optional<object_feed> feed_;
     std::optional<object_reader> reader_;

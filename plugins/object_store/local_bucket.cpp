@@ -35,7 +35,7 @@ std::string version_of(const struct stat& about) { return sdk::join(about.st_siz
 class local_bucket final : public bucket {
 public:
     local_bucket(const config& with, const location& where)
-        : root_(fs::absolute(where.prefix + '/').lexically_normal()), syncs_(with.fsync != "off") {}
+        : root_(fs::absolute(where.prefix + '/').lexically_normal()), syncs_(with.fsync != "off"), max_parts_(where.max_parts) {}
 
     listing list(const std::string& prefix, const std::string& after, const std::string& continuation) override {
         std::set<std::string> keys;
@@ -106,6 +106,7 @@ private:
             std::error_code vanished;
             if (!key.starts_with(prefix) || (keys.size() == page_size && key > *keys.rbegin())) continue;
             if (entry->is_directory(vanished)) {
+                if (std::cmp_greater_equal(std::ranges::count(key, '/') + 1, max_parts_)) continue;
                 if (!entry->is_symlink(vanished) && key + '0' > after) collect(key + '/', prefix, after, keys);  // '0' follows '/'
             } else if (key > after && entry->is_regular_file(vanished) && !is_staged(key)) {
                 keys.insert(key);
@@ -130,6 +131,7 @@ private:
 
     const fs::path root_;  // ends with a slash
     const bool syncs_;
+    const std::size_t max_parts_;
 };
 
 }  // namespace

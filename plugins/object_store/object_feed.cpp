@@ -6,14 +6,15 @@ namespace mqb::object_store {
 
 using std::chrono::milliseconds;
 
-object_feed::object_feed(sdk::host_ref host, const config& with, bucket& from, progress start)
-    : host_(host), config_(with), bucket_(from),
+object_feed::object_feed(sdk::host_ref host, const config& with, selection& from, progress start)
+    : host_(host), config_(with), objects_(from),
       max_object_bytes_(with.max_object_bytes.value_or(with.encryption ? 256 << 20 : UINT64_MAX)), listed_(std::move(start)) {}
 
 const object_info* object_feed::next(bool drains) {
     if (queue_.empty()) {
         const auto now = broker::clock::now();
-        if (!pass_ && (drains || now >= next_poll_)) pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key()};
+        if (!pass_ && (drains || now >= next_poll_))
+            pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key(), listed_.last_key()};
         if (pass_) list_page(*pass_, drains);
     }
     return queue_.empty() ? nullptr : &queue_.front().object;
@@ -21,12 +22,13 @@ const object_info* object_feed::next(bool drains) {
 
 void object_feed::list_page(pass& current, bool drains) {
     constexpr std::size_t cheap_listing = 1000;
-    listing page = bucket_.list("", current.after, current.continuation);
+    selection::page page = objects_.list(current.after, current.continuation);
+    current.scanned += page.scanned;
     current.listed += page.objects.size();
     current.continuation = std::move(page.continuation);
     for (object_info& object : page.objects) {
         current.newest_ms = std::max(current.newest_ms, object.modified_ms);
-        if (listed_.has_read(object)) continue;
+        if (listed_.has_read(object, current.last_key)) continue;
         listed_.add(object);
         queue_.push_back({std::move(object)});
         ++current.found;
@@ -37,16 +39,16 @@ void object_feed::list_page(pass& current, bool drains) {
     if (current.after.empty()) {
         // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
         if (current.listed == 0 && drains)
-            host_.warning("there are no objects below ", bucket_.url_of(""), "; `url` names a directory or prefix, not one object");
+            host_.warning("there are no objects below ", config_.url, ", and none with content matches it as a name or a pattern");
         survey_ = {newest_ms_ - progress::margin_ms, current.listed};
         if (current.listed > listed_.known_objects())
             broker::report_gap(
                 host_,
                 sdk::join(
-                    current.listed - listed_.known_objects(), " objects in ", bucket_.url_of(""),
+                    current.listed - listed_.known_objects(), " objects in ", config_.url,
                     " are not read, because they appeared with an old modification time and a key before the position; write them again"));
         listed_.adopt(*survey_);
-        next_rescan_ = now + milliseconds(current.listed < cheap_listing ? 0 : config_.rescan_interval_ms);
+        next_rescan_ = now + milliseconds(current.scanned < cheap_listing ? 0 : config_.rescan_interval_ms);
     }
     newest_ms_ = std::max(newest_ms_, current.newest_ms);
     next_poll_ = now + milliseconds(current.found > 0 ? 0 : config_.polling_interval_ms);
@@ -60,7 +62,7 @@ void object_feed::prefetch() {
         for (chunks += one->chunks.size(); chunks < max_chunks && one->requested < one->object.size && !is_too_large(one->object);
              ++chunks) {
             const std::size_t size = std::min<std::uint64_t>(chunk_bytes, one->object.size - one->requested);
-            one->chunks.push_back(bucket_.start_read(one->object, one->requested, size));
+            one->chunks.push_back(objects_.store().start_read(one->object, one->requested, size));
             one->requested += size;
         }
     }

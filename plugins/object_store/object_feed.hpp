@@ -2,6 +2,7 @@
 #pragma once
 
 #include "progress.hpp"
+#include "selection.hpp"
 
 #include <deque>
 
@@ -11,7 +12,7 @@ namespace mqb::object_store {
 class object_feed {
 public:
     // `with` and `from` must outlive it. `start` is what counts as read.
-    object_feed(sdk::host_ref host, const config& with, bucket& from, progress start);
+    object_feed(sdk::host_ref host, const config& with, selection& from, progress start);
 
     // The next object, or null if there is none now. It lists at most one page.
     const object_info* next(bool drains);
@@ -37,8 +38,8 @@ private:
         std::deque<bucket::pending_read> chunks = {};
     };
     struct pass {
-        std::string after, continuation = {};
-        std::size_t listed = 0, found = 0;
+        std::string after, last_key, continuation = {};  // `last_key` is that of the earlier passes
+        std::size_t scanned = 0, listed = 0, found = 0;
         std::int64_t newest_ms = 0;
     };
 
@@ -47,7 +48,7 @@ private:
 
     sdk::host_ref host_;
     const config& config_;
-    bucket& bucket_;
+    selection& objects_;
     const std::uint64_t max_object_bytes_;
     progress listed_;
     std::deque<waiting> queue_;

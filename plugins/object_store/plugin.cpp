@@ -1,4 +1,4 @@
-// The endpoint object_store, also under the schemes of its URLs. Those of Google and Azure exist only to be refused by name.
+// The endpoint object_store, also under the schemes of its URLs. Those of Google exist only to be refused by name.
 #include "consumer.hpp"
 #include "publisher.hpp"
 

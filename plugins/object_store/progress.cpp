@@ -21,8 +21,8 @@ progress progress::up_to(std::string key, std::int64_t now_ms) {
     return position;
 }
 
-bool progress::has_read(const object_info& object) const noexcept {
-    return object.modified_ms > horizon_ms_ ? recent_.contains(fingerprint(object)) : object.key <= last_key_;
+bool progress::has_read(const object_info& object, const std::string& last_key) const noexcept {
+    return object.modified_ms > horizon_ms_ ? recent_.contains(fingerprint(object)) : object.key <= last_key;
 }
 
 void progress::add(const object_info& object) {

@@ -26,7 +26,8 @@ public:
     static std::uint64_t fingerprint(const object_info& object) noexcept;
 
     const std::string& last_key() const noexcept { return last_key_; }
-    bool has_read(const object_info& object) const noexcept;
+    // `last_key` is from before the listing, because the pages of a hierarchical namespace are not quite in the order of their keys.
+    bool has_read(const object_info& object, const std::string& last_key) const noexcept;
     void add(const object_info& object);
     // The result of a listing from the first key, all of whose objects have been added.
     struct survey {

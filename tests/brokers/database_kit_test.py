@@ -69,6 +69,12 @@ class Kit(bridge.Case):
         server = self.enterContext(databases.Minio())
         self.run_kit("object_store", [self.endpoint(server, TEXT_METADATA | {"keeps_repeated": False})], 30)
 
+    def test_azure_blob(self):
+        import azurite
+
+        server = self.enterContext(azurite.Azurite())
+        self.run_kit("object_store", [self.endpoint(server, TEXT_METADATA | {"keeps_repeated": False})], 30)
+
     def test_aws(self):
         server = self.enterContext(databases.Moto())
         # The suite expects empty metadata values to survive, which SQS does not accept.

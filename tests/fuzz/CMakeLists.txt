@@ -124,6 +124,10 @@ endif()
 mqb_add_fuzz(associations LIBS mqb::sdk SOURCES associations.cpp ../../plugins/association/qmb/import/association_file.cpp
     ../../plugins/association/standard_mapping.cpp)
 mqb_add_fuzz(connection_string SOURCES connection_string.cpp ../../plugins/amqp1/azure/connection_string.cpp LIBS mqb::sdk)
+if(TARGET plugin_object_store)
+    mqb_add_fuzz(object_addresses RUNS 20000 LIBS mqb::aws SOURCES object_addresses.cpp ../../plugins/object_store/azure/account.cpp
+        ../../plugins/object_store/key_pattern.cpp)
+endif()
 mqb_add_fuzz(qmb_header RUNS 20000 LIBS mqb::sdk SOURCES qmb_header.cpp ../../plugins/association/qmb/import/association_file.cpp
     ../../plugins/association/qmb/import/c_header.cpp ../../plugins/association/qmb/import/header_numbers.cpp)
 if(TARGET plugin_otel)

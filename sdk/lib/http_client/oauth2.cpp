@@ -38,7 +38,8 @@ void token_source::get(client& through) {
     if (settings_.scope) form_ += "&scope=" + form_encoded(*settings_.scope);
     for (const auto& [name, value] : settings_.parameters) form_ += sdk::join('&', form_encoded(name), '=', form_encoded(value));
     if (settings_.client_auth == "body") {
-        form_ += sdk::join("&client_id=", id, "&client_secret=", secret);
+        form_ += sdk::join("&client_id=", id);
+        if (!secret.empty() || !settings_.parameters.contains("client_assertion")) form_ += "&client_secret=" + secret;
     } else {
         std::string basic = "Basic ";
         sdk::append_base64(basic, sdk::join(id, ':', secret));

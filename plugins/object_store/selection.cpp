@@ -1,0 +1,89 @@
+#include "selection.hpp"
+
+#include "aws/service.hpp"
+
+#include <filesystem>
+
+namespace mqb::object_store {
+
+namespace {
+
+// An output keeps its own records there.
+bool is_bookkeeping(std::string_view key) { return key.starts_with("_mqbridge/") || key.find("/_mqbridge/") != std::string_view::npos; }
+
+}  // namespace
+
+selection::selection(sdk::host_ref host, const config& settings, aws::endpoint_state& state)
+    : host_(host), config_(settings), state_(state), url_("url", settings.url), parent_location_(url_),
+      prefix_(open_bucket(host, settings, url_, state)) {
+    const std::size_t name_start = url_.path.rfind('/', key_pattern::first_wildcard(url_.path)) + 1;
+    name_ = url_.path.substr(name_start);
+    pattern_ = key_pattern(name_);
+    is_final_ = name_.empty();
+    parent_location_.prefix = url_.bucket.empty() && name_start == 0 ? "." : url_.path.substr(0, name_start);
+    parent_location_.max_parts = pattern_.max_parts();
+    if (!url_.bucket.empty()) prefix_->check_reachable();
+}
+
+bool selection::is_missing() const {
+    std::error_code unknown;
+    return url_.bucket.empty() && !std::filesystem::exists(has_wildcards() ? parent_location_.prefix : url_.path, unknown);
+}
+
+selection::page selection::list(const std::string& after, const std::string& continuation) {
+    if (!is_final_ && continuation.empty()) choose();
+    page result{list_candidates(after, continuation)};
+    result.scanned = result.objects.size();
+    std::erase_if(result.objects, [this](const object_info& object) { return !selects(object); });
+    is_final_ = is_final_ || !result.objects.empty();
+    return result;
+}
+
+void selection::choose() {
+    is_final_ = prefix_exists();
+    if (!is_final_ && !parent_) parent_ = open_bucket(host_, config_, parent_location_, state_);
+    uses_pattern_ = !is_final_;
+}
+
+bool selection::prefix_exists() {
+    if (std::error_code unknown; url_.bucket.empty()) return std::filesystem::is_directory(url_.path, unknown);
+    listing found = prefix_->list("", "", "");
+    while (found.objects.empty() && !found.is_complete) found = prefix_->list("", "", found.continuation);
+    return !found.objects.empty();
+}
+
+listing selection::list_candidates(const std::string& after, const std::string& continuation) {
+    if (!uses_pattern_) return prefix_->list("", after, continuation);
+    if (has_wildcards()) return parent_->list(name_.substr(0, key_pattern::first_wildcard(name_)), after, continuation);
+    if (is_missing()) return {};
+    try {
+        listing found = parent_->list(name_, "", continuation);
+        found.is_complete = found.is_complete || !found.objects.empty();  // the name sorts before every key that extends it
+        return found;
+    } catch (const aws::service_error& error) {
+        // A login may be limited to the prefix, which is still empty.
+        if (is_final_ || (!error.is_access_denied() && error.http_status != 403)) throw;
+        return {};
+    }
+}
+
+bool selection::selects(const object_info& object) {
+    static const key_pattern everything("**");
+    if (uses_pattern_ && !has_wildcards())
+        return object.key == name_ && object.size > 0;  // some tools mark a directory with an empty object
+    if (is_bookkeeping(object.key)) return false;
+    const key_pattern& pattern = uses_pattern_ ? pattern_ : everything;
+    if (pattern.matches(object.key, hidden_names::need_literal_start)) return true;
+    if (!pattern.matches(object.key)) return false;
+    if (config_.skip_hidden) return !*config_.skip_hidden;
+    if (object.size > 0 && !std::exchange(has_reported_hidden_, true)) {
+        const std::string subject = store().url_of(object.key) + " and other objects with a name that begins with _ or . are ";
+        if (uses_pattern_)
+            host_.info(subject, "skipped; set skip_hidden: false to read them");
+        else
+            host_.warning(subject, "read as data; set skip_hidden: true if they are markers or unfinished files, and false otherwise");
+    }
+    return !uses_pattern_;
+}
+
+}  // namespace mqb::object_store

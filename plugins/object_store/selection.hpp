@@ -1,0 +1,47 @@
+// The objects that the `url` of an input names: those below a prefix, those that match a pattern, or one.
+#pragma once
+
+#include "bucket.hpp"
+#include "key_pattern.hpp"
+
+namespace mqb::object_store {
+
+// A URL does not show which it is, because a prefix needs no final slash and may contain any character. So each listing tries the
+// prefix and then the pattern, until one of them has an object. That choice is final. One object is a pattern without wildcards.
+//
+// Threads: one. Errors: as for bucket.
+class selection {
+public:
+    struct page : listing {
+        std::size_t scanned = 0;  // including the objects that are not selected
+    };
+
+    // `settings` and `state` must outlive it.
+    selection(sdk::host_ref host, const config& settings, aws::endpoint_state& state);
+
+    // As bucket::list.
+    page list(const std::string& after, const std::string& continuation);
+    // The keys of the last page are relative to this.
+    bucket& store() const noexcept { return uses_pattern_ ? *parent_ : *prefix_; }
+    // Whether a local `url` names neither a file, a directory nor a pattern in a directory.
+    bool is_missing() const;
+
+private:
+    bool has_wildcards() const noexcept { return key_pattern::first_wildcard(name_) != std::string::npos; }
+    void choose();
+    bool prefix_exists();
+    listing list_candidates(const std::string& after, const std::string& continuation);
+    bool selects(const object_info& object);
+
+    sdk::host_ref host_;
+    const config& config_;
+    aws::endpoint_state& state_;
+    const location url_;
+    location parent_location_;
+    std::string name_;  // the rest of the URL below the parent; empty if it can only be a prefix
+    key_pattern pattern_{""};
+    std::unique_ptr<bucket> prefix_, parent_;
+    bool uses_pattern_ = false, is_final_ = false, has_reported_hidden_ = false;
+};
+
+}  // namespace mqb::object_store
