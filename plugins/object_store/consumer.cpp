@@ -9,11 +9,12 @@
 namespace mqb::object_store {
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : broker::consumer<std::uint64_t>(made), config_(with), formats_(with.as_file()), context_(made) {
+    : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with.as_file(), MQB_SIDE_CONSUMER)),
+      context_(made) {
     state_.drains = made.drains();
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the object store", false);
-    for (const std::string& text : formats_.format_warnings()) host().warning(text);
+    for (const std::string& text : format_->options().format_warnings()) host().warning(text);
 }
 
 sdk::promises consumer::promise(const config& with) {
@@ -65,7 +66,7 @@ void consumer::rewind() {
     damage_.reset();
     milestones_.clear();
     first_current_ = settled_end_ = next_receipt_;
-    feed_.emplace(host(), config_, *objects_, settled_);
+    feed_.emplace(host(), config_, *objects_, settled_, format_->info().needs_ranged_reads);
 }
 
 void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) {
@@ -78,7 +79,7 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const 
         for (std::uint32_t i = 0; i < to.size(); ++i) receipts.push_back(next_receipt_++);
         records_ += to.size();
         if (is_finished || to.size() > 0)
-            milestones_.push_back({next_receipt_ - to.size(), next_receipt_, *object, {}, records_, is_finished});
+            milestones_.push_back({next_receipt_ - to.size(), next_receipt_, *object, {}, records_, is_finished, positions_});
         if (is_finished) {
             reader_.reset();
             feed.pop();
@@ -90,20 +91,17 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const 
 
 // Returns whether the object is finished.
 bool consumer::read_records(const object_info& object, sdk::batch& to, const sdk::receive_call& call) {
+    positions_.clear();
     if (!reader_) {
-        reader_.emplace(host(), formats_, objects_->store().url_of(object.key), [this] { return feed_.value().next_chunk(); });
-        records_ = 0;
-        to_skip_ = settled_.partial_records(object);
+        reader_ = format_->open_reader(feed_.value(), {objects_->store().url_of(object.key), settled_.partial_position(object)});
+        records_ = settled_.partial_records(object);
         if (feed_.value().is_too_large(object)) damage_ = sdk::join("it has ", object.size, " bytes, more than max_object_bytes");
     }
     if (damage_) return report_undecodable(object, *std::exchange(damage_, {}), to), true;
-    // The records that an earlier run has settled are read into batches of their own, which are discarded.
-    mqb_receive limited = call.raw();
-    if (to_skip_ > records_) limited.max_messages = static_cast<std::uint32_t>(std::min<std::uint64_t>(to_skip_ - records_, 4096));
     bool is_finished = false;
     try {
-        is_finished = reader_->read(to, sdk::receive_call(limited, *call.owner()));
-    } catch (const undecodable& error) { damage_ = error.what(); } catch (const sdk::failure& failed) {
+        is_finished = reader_->read(to, call, &positions_);
+    } catch (const formats::undecodable& error) { damage_ = error.what(); } catch (const sdk::failure& failed) {
         if (failed.answer != sdk::status::rejected) throw;
         damage_ = failed.what();
     } catch (const object_changed& change) {
@@ -111,7 +109,6 @@ bool consumer::read_records(const object_info& object, sdk::batch& to, const sdk
         broker::report_gap(host(), text);
         is_finished = true;
     }
-    for (const bool skips = to_skip_ > records_; skips && to.size() > 0; ++records_) to.pop();
     return is_finished;
 }
 
@@ -158,14 +155,14 @@ void consumer::flush() {
         else if (reached.is_finished)
             settled_.add(*reached.object);
         else
-            settled_.set_partial(*reached.object, reached.records);
+            settled_.set_partial(*reached.object, reached.records, reached.positions.back());
         is_dirty_ = is_dirty_ || reached.object;
     }
     if (!milestones_.empty() && milestones_.front().object && settled_end_ > milestones_.front().begin) {
         const milestone& inside = milestones_.front();
         const std::uint64_t records = inside.records - (inside.end - settled_end_);
         is_dirty_ = is_dirty_ || records != settled_.partial_records(*inside.object);
-        settled_.set_partial(*inside.object, records);
+        settled_.set_partial(*inside.object, records, inside.positions.at(settled_end_ - inside.begin - 1));
     }
     save_if_due();
 }

@@ -1,8 +1,8 @@
 // Reads the records of each object once, and saves how far they are settled.
 #pragma once
 
+#include "formats/format.hpp"
 #include "object_feed.hpp"
-#include "object_reader.hpp"
 #include "saved_position.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -40,6 +40,7 @@ private:
         progress::survey survey = {};
         std::uint64_t records = 0;  // of the object, up to `end`
         bool is_finished = false;
+        std::vector<std::uint64_t> positions = {};  // of each record; the report of an undecodable object has none
     };
 
     void rewind();
@@ -49,15 +50,16 @@ private:
     void save_if_due();
 
     config config_;
-    const formats::format_options formats_;
+    const std::unique_ptr<formats::format> format_;
     const support::checkpoint_context context_;
     aws::endpoint_state state_;
     std::optional<selection> objects_;
     std::optional<support::checkpoint> position_;
     std::optional<object_feed> feed_;
-    std::optional<object_reader> reader_;
-    std::optional<std::string> damage_;        // of the current object, to report in a batch of its own
-    std::uint64_t records_ = 0, to_skip_ = 0;  // of the current object
+    std::unique_ptr<formats::reader> reader_;
+    std::vector<std::uint64_t> positions_;  // of the records in the current batch
+    std::optional<std::string> damage_;     // of the current object, to report in a batch of its own
+    std::uint64_t records_ = 0;             // of the current object
     progress settled_;
     std::deque<milestone> milestones_;
     std::uint64_t next_receipt_ = 0, first_current_ = 0, settled_end_ = 0, lane_ = 0;

@@ -6,9 +6,10 @@ namespace mqb::object_store {
 
 using std::chrono::milliseconds;
 
-object_feed::object_feed(sdk::host_ref host, const config& with, selection& from, progress start)
+object_feed::object_feed(sdk::host_ref host, const config& with, selection& from, progress start, bool reads_ranges)
     : host_(host), config_(with), objects_(from),
-      max_object_bytes_(with.max_object_bytes.value_or(with.encryption ? 256 << 20 : UINT64_MAX)), listed_(std::move(start)) {}
+      max_object_bytes_(with.max_object_bytes.value_or(with.encryption ? 256 << 20 : UINT64_MAX)), reads_ranges_(reads_ranges),
+      listed_(std::move(start)) {}
 
 const object_info* object_feed::next(bool drains) {
     if (queue_.empty()) {
@@ -55,11 +56,15 @@ void object_feed::list_page(pass& current, bool drains) {
     pass_.reset();
 }
 
+bool object_feed::is_prefetched(const object_info& object) const noexcept {
+    return !is_too_large(object) && (!reads_ranges_ || object.size <= chunk_bytes);
+}
+
 void object_feed::prefetch() {
-    constexpr std::size_t chunk_bytes = 4 << 20, max_chunks = 4;
+    constexpr std::size_t max_chunks = 4;
     std::size_t chunks = 0;
     for (auto one = queue_.begin(); one != queue_.end() && chunks < max_chunks && one - queue_.begin() < 16; ++one) {
-        for (chunks += one->chunks.size(); chunks < max_chunks && one->requested < one->object.size && !is_too_large(one->object);
+        for (chunks += one->chunks.size(); chunks < max_chunks && one->requested < one->object.size && is_prefetched(one->object);
              ++chunks) {
             const std::size_t size = std::min<std::uint64_t>(chunk_bytes, one->object.size - one->requested);
             one->chunks.push_back(objects_.store().start_read(one->object, one->requested, size));
@@ -68,13 +73,33 @@ void object_feed::prefetch() {
     }
 }
 
-std::string object_feed::next_chunk() {
-    prefetch();
-    std::deque<bucket::pending_read>& chunks = queue_.front().chunks;
-    if (chunks.empty()) return {};
-    const bucket::pending_read first = std::move(chunks.front());
-    chunks.pop_front();
-    return first();
+void object_feed::advance_to(waiting& entry, std::uint64_t offset) {
+    const std::uint64_t chunk_start = offset - offset % chunk_bytes;
+    if (chunk_start < entry.current_offset || chunk_start > entry.requested) {
+        entry.chunks.clear();
+        entry.current.clear();
+        entry.current_offset = entry.requested = chunk_start;
+    }
+    while (offset >= entry.current_offset + entry.current.size()) {
+        prefetch();
+        std::string bytes = entry.chunks.front()();
+        entry.chunks.pop_front();
+        entry.current_offset += entry.current.size();
+        entry.current = std::move(bytes);
+    }
+}
+
+std::size_t object_feed::read_at(std::uint64_t offset, std::span<char> buffer) {
+    constexpr std::size_t max_range_bytes = 16 << 20;
+    waiting& entry = queue_.front();
+    if (offset >= entry.object.size || buffer.empty()) return 0;
+    if (!is_prefetched(entry.object)) {
+        const std::size_t length = std::min<std::uint64_t>({buffer.size(), entry.object.size - offset, max_range_bytes});
+        const bucket::pending_read range = objects_.store().start_read(entry.object, offset, length);
+        return range().copy(buffer.data(), length);
+    }
+    advance_to(entry, offset);
+    return entry.current.copy(buffer.data(), buffer.size(), offset - entry.current_offset);
 }
 
 void object_feed::pop() { queue_.pop_front(); }

@@ -1,6 +1,7 @@
 // Finds the objects that have not been read, and downloads them in order, a few chunks ahead.
 #pragma once
 
+#include "formats/reader.hpp"
 #include "progress.hpp"
 #include "selection.hpp"
 
@@ -9,15 +10,16 @@
 namespace mqb::object_store {
 
 // Threads: one. Errors: as for bucket.
-class object_feed {
+class object_feed final : public formats::byte_source {
 public:
-    // `with` and `from` must outlive it. `start` is what counts as read.
-    object_feed(sdk::host_ref host, const config& with, selection& from, progress start);
+    // `with` and `from` must outlive it. `start` is what counts as read. With `reads_ranges`, a large object is not downloaded ahead.
+    object_feed(sdk::host_ref host, const config& with, selection& from, progress start, bool reads_ranges);
 
     // The next object, or null if there is none now. It lists at most one page.
     const object_info* next(bool drains);
-    // The next bytes of that object; empty at its end. Throws object_changed.
-    std::string next_chunk();
+    // The bytes of that object. Throws object_changed.
+    std::optional<std::uint64_t> size() override { return queue_.front().object.size; }
+    std::size_t read_at(std::uint64_t offset, std::span<char> buffer) override;
     void pop();
     // Whether the object is not downloaded, because of its size.
     bool is_too_large(const object_info& object) const noexcept { return object.size > max_object_bytes_; }
@@ -32,10 +34,15 @@ public:
     std::uint64_t waiting_bytes() const noexcept;
 
 private:
+    static constexpr std::size_t chunk_bytes = 4 << 20;
+
+    // `chunks` follow `current` without a gap, and end at `requested`.
     struct waiting {
         object_info object;
         std::uint64_t requested = 0;
         std::deque<bucket::pending_read> chunks = {};
+        std::string current = {};
+        std::uint64_t current_offset = 0;
     };
     struct pass {
         std::string after, last_key, continuation = {};  // `last_key` is that of the earlier passes
@@ -44,12 +51,15 @@ private:
     };
 
     void list_page(pass& current, bool drains);
+    bool is_prefetched(const object_info& object) const noexcept;
     void prefetch();
+    void advance_to(waiting& entry, std::uint64_t offset);
 
     sdk::host_ref host_;
     const config& config_;
     selection& objects_;
     const std::uint64_t max_object_bytes_;
+    const bool reads_ranges_;
     progress listed_;
     std::deque<waiting> queue_;
     std::optional<pass> pass_;

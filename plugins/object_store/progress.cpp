@@ -29,7 +29,7 @@ void progress::add(const object_info& object) {
     ++known_objects_;
     last_key_ = std::max(last_key_, object.key);
     if (object.modified_ms > horizon_ms_) recent_[fingerprint(object)] = object.modified_ms;
-    if (fingerprint(object) == partial_) partial_ = partial_records_ = 0;
+    if (fingerprint(object) == partial_) partial_ = partial_records_ = partial_position_ = 0;
 }
 
 bool progress::adopt(const survey& seen) {
@@ -42,8 +42,10 @@ bool progress::adopt(const survey& seen) {
 std::string progress::serialize() const {
     std::string text = R"({"format":1,"last_key":")";
     sdk::append_base64(text, last_key_);
-    text += sdk::join(R"(","horizon_ms":)", horizon_ms_, R"(,"objects":)", known_objects_, R"(,"partial":")", partial_, ' ',
-                      partial_records_, R"(","recent":")");
+    text +=
+        sdk::join(R"(","horizon_ms":)", horizon_ms_, R"(,"objects":)", known_objects_, R"(,"partial":")", partial_, ' ', partial_records_);
+    if (partial_position_ != partial_records_) text += sdk::join(' ', partial_position_);  // they are equal in the built-in formats
+    text += R"(","recent":")";
     for (const auto& [hash, modified_ms] : recent_) text += sdk::join(hash, ' ', modified_ms, ' ');
     return text + "\"}";
 }
@@ -66,6 +68,7 @@ progress progress::parse(const std::string& saved) {
     if (text("format") != "1" || !horizon || !(partial >> out.partial_ >> out.partial_records_) ||
         (!key.empty() && !broker::decode_base64(key, out.last_key_)))
         throw invalid();
+    if (!(partial >> out.partial_position_)) out.partial_position_ = out.partial_records_;
     out.horizon_ms_ = *horizon;
     out.known_objects_ = broker::number_in<std::uint64_t>(text("objects")).value_or(0);
     std::uint64_t hash = 0;

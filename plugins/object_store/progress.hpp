@@ -43,15 +43,21 @@ public:
     std::uint64_t partial_records(const object_info& object) const noexcept {
         return fingerprint(object) == partial_ ? partial_records_ : 0;
     }
-    void set_partial(const object_info& object, std::uint64_t records) noexcept {
-        partial_ = fingerprint(object), partial_records_ = records;
+    // The format's position of the last of them.
+    std::uint64_t partial_position(const object_info& object) const noexcept {
+        return fingerprint(object) == partial_ ? partial_position_ : 0;
+    }
+    void set_partial(const object_info& object, std::uint64_t records, std::uint64_t position) noexcept {
+        partial_ = fingerprint(object);
+        partial_records_ = records;
+        partial_position_ = position;
     }
 
 private:
     std::string last_key_;
     std::int64_t horizon_ms_;
     std::unordered_map<std::uint64_t, std::int64_t> recent_;  // modification times, by fingerprint
-    std::uint64_t partial_ = 0, partial_records_ = 0, known_objects_ = 0;
+    std::uint64_t partial_ = 0, partial_records_ = 0, partial_position_ = 0, known_objects_ = 0;
 };
 
 }  // namespace mqb::object_store
