@@ -7,7 +7,10 @@ add_library(file_parts OBJECT
     input/followed_path.cpp input/input_file.cpp input/matched_files.cpp input/path_pattern.cpp input/rotation.cpp
     output/background_target.cpp output/output_claim.cpp output/output_file.cpp output/part_directory.cpp output/part_sender.cpp
     output/periodic_sync.cpp output/publisher.cpp output/rolled_files.cpp output/rolling.cpp output/target.cpp output/target_files.cpp
-    packed/batch_packer.cpp packed/byte_pieces.cpp packed/packed_input.cpp packed/sealed_pieces.cpp small_file.cpp)
+    packed/batch_packer.cpp packed/byte_pieces.cpp packed/packed_input.cpp packed/sealed_pieces.cpp small_file.cpp
+    whole/destination.cpp whole/file_bytes.cpp whole/file_series.cpp whole/growing_file.cpp whole/input.cpp whole/journal.cpp
+    whole/output.cpp whole/part_series.cpp whole/progress_command.cpp whole/progress_table.cpp whole/single_file.cpp
+    whole/timed_series.cpp)
 target_link_libraries(file_parts PUBLIC mqb::formats Boost::json)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

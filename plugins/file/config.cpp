@@ -14,6 +14,7 @@ namespace {
 
 // The positions of a packed file's text are none in the file.
 void check_packing(const config& c, std::uint32_t side) {
+    if (c.format.is_plugin()) return;
     if (side != MQB_SIDE_CONSUMER || c.packed().is_plain() || (c.mode == read_mode::consume && !c.remove)) return;
     throw sdk::bad_config(c.encryption ? "encryption" : "compression",
                           ": a compressed or encrypted input requires `mode: consume` without `delete`");
@@ -38,8 +39,9 @@ void check_parts(const config& c) {
     if (c.idempotency && c.name_by != "auto" && *c.idempotency != (c.name_by == "source_position"))
         throw sdk::bad_config("idempotency: is a deprecated form of `name_by` and contradicts it; remove it");
     if (!c.is_parts()) return;
-    if (!c.packed().is_plain()) throw sdk::bad_config("name_by: parts cannot be compressed or encrypted");
     if (c.path == standard_output) throw sdk::bad_config("name_by: /dev/stdout cannot be a directory of parts");
+    if (c.format.is_plugin()) return;
+    if (!c.packed().is_plain()) throw sdk::bad_config("name_by: parts cannot be compressed or encrypted");
     if (c.rolls())
         throw sdk::bad_config("rolling: cannot be combined with `name_by: source_position`, which writes each batch to new files");
 }
@@ -68,6 +70,15 @@ void check_array(const config& c, std::uint32_t side) {
     }
 }
 
+void check_plugin_format(const config& settings, std::uint32_t side) {
+    const std::string conflict = sdk::join(": cannot be combined with `format: ", settings.format.name(), "`; ");
+    if (settings.remove) throw sdk::bad_config("delete", conflict, "use `mode: group_subscribe` to read each record once");
+    if (side == MQB_SIDE_PUBLISHER && settings.encryption)
+        throw sdk::bad_config("encryption", conflict, "use an `object_store` output, which encrypts whole files");
+    if (settings.is_parts() && settings.rolling.keep > 0)
+        throw sdk::bad_config("rolling.keep: parts are never deleted, because their names record which messages were written");
+}
+
 void check_tokens(const config& c, std::uint32_t side) {
     if (side == MQB_SIDE_CONSUMER) throw sdk::bad_config("path: the path of an input cannot be a template");
     if (c.is_parts()) throw sdk::bad_config("name_by: the path of a directory of parts cannot be a template");
@@ -85,6 +96,7 @@ void config::check(std::uint32_t side) const {
     if (path.has_tokens()) check_tokens(*this, side);
     check_format(side);
     if (format == record_format::json_array) check_array(*this, side);
+    if (format.is_plugin()) check_plugin_format(*this, side);
     check_packing(*this, side);
     if (side == MQB_SIDE_CONSUMER && is_group()) check_group(*this);
     if (side == MQB_SIDE_PUBLISHER) {
@@ -112,6 +124,8 @@ std::vector<std::string> config::warnings(std::uint32_t side) const {
     std::vector<std::string> all = format_warnings();
     if (!is_group() && (group_id || read_from_tail || checkpoints_in_state))
         all.emplace_back("`group_id`, `read_from_tail` and `position_in_state_dir` are ignored without `mode: group_subscribe`");
+    if (format.is_plugin() && (max_open_files != config{}.max_open_files || fsync_interval_ms != config{}.fsync_interval_ms))
+        all.push_back(sdk::join("`max_open_files` and `fsync_interval_ms` are ignored with `format: ", format.name(), '`'));
     std::string extension = path.substr(path.size() - std::min<std::size_t>(path.size(), 4));
     std::ranges::transform(extension, extension.begin(), [](char letter) { return static_cast<char>(letter | 0x20); });
     if (format == record_format::normal && (extension == ".csv" || extension == ".tsv"))

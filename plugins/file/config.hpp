@@ -167,15 +167,18 @@ struct config : format_options {
                 .uri_query()
                 .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message."),
             sdk::option("compression", &config::compression)
-                .by_default("none")
                 .value("none")
                 .value("gzip")
                 .value("lz4")
                 .value("zstd")
+                .value("snappy")
+                .value("brotli")
                 .value("auto")
                 .uri_query()
                 .by_default_in_uri("auto")
-                .doc("The compression of the file. `auto` chooses it by the extension `.gz`, `.lz4` or `.zst`, which `.enc` may follow."),
+                .doc("The compression of the file. `auto` chooses it by the extension `.gz`, `.lz4` or `.zst`, which `.enc` may follow. If "
+                     "unset, there is none, except in a format that compresses itself, such as `parquet`. Only such a format accepts "
+                     "`snappy` and `brotli`."),
             sdk::option("encryption", &config::encryption).doc("Encrypts each batch after compressing it."),
             sdk::option("name_by", &config::name_by)
                 .by_default("auto")

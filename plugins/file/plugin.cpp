@@ -1,8 +1,40 @@
 // The file endpoint: what it offers. Its options stand in config.hpp.
 #include "input/consumer.hpp"
 #include "output/background_target.hpp"
+#include "whole/input.hpp"
+#include "whole/output.hpp"
 
 #include <mqb/sdk/plugin.hpp>
 
-MQB_PLUGIN("file", "0.3.0", "Apache-2.0",
-           mqb::sdk::offer_endpoint<"file", mqb::file::config, mqb::file::consumer, mqb::file::background_target>);
+namespace mqb::file {
+namespace {
+
+// Built-in formats are streamed, and those of plugins are read and written as whole files. Each kind has its own classes.
+struct offer_by_format {
+    using streamed = sdk::offer_endpoint<"file", config, consumer, background_target>;
+    using whole_files = sdk::offer_endpoint<"file", config, whole::input, whole::output>;
+
+    static const mqb_factory& factory_for(mqb_text settings) noexcept {
+        try {
+            const sdk::json_value options = sdk::parse_json(sdk::view(settings));
+            const sdk::json_value* const name = options.find("format");
+            if (name != nullptr && find_built_in(name->text) == nullptr) return whole_files::factory;
+        } catch (const std::exception&) {  // the factory reports it
+        }
+        return streamed::factory;
+    }
+    static mqb_status promise(mqb_promise* call) noexcept { return factory_for(call->config).promises(call); }
+    static mqb_status create(mqb_create* call) noexcept { return factory_for(call->config).create(call); }
+
+    static constexpr mqb_factory factory = [] {
+        mqb_factory table = streamed::factory;
+        table.promises = promise;
+        table.create = create;
+        return table;
+    }();
+};
+
+}  // namespace
+}  // namespace mqb::file
+
+MQB_PLUGIN("file", "0.3.0", "Apache-2.0", mqb::file::offer_by_format);

@@ -23,14 +23,14 @@ void drop_line_end(std::string& record, char delimiter) {
     if (delimiter == '\n' && record.ends_with('\r')) record.pop_back();
 }
 
+}  // namespace
+
 config with_checkpoints(config chosen, const sdk::context& made) {
     if (!chosen.checkpoints_in_state || !chosen.is_group()) return chosen;
     if (made.directory().empty()) throw sdk::bad_config("position_in_state_dir: this host runs without a state directory");
     chosen.checkpoint_directory = made.directory();
     return chosen;
 }
-
-}  // namespace
 
 consumer::consumer(const sdk::context& made, config chosen)
     : sdk::consumer(made), config_(with_checkpoints(with_stream(std::move(chosen), MQB_SIDE_CONSUMER), made)), drains_(made.drains()),

@@ -24,6 +24,9 @@
 
 namespace mqb::file {
 
+// Sets the checkpoint directory if `position_in_state_dir` asks for it.
+config with_checkpoints(config chosen, const sdk::context& made);
+
 // Everything answers at once: no thread, no lock. At the end of the file the host asks again after its poll interval.
 class consumer : public sdk::consumer {
 public:

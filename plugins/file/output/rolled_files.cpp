@@ -99,9 +99,9 @@ void rolled_files::look() {
         last_ms_ = std::max(last_ms_, *rolling_time_of(std::string_view(all.back()).substr(stem_.size() + 1, time_size)));
 }
 
-int rolled_files::roll(std::int64_t at_ms) {
+int rolled_files::roll_from(const std::string& source, std::int64_t at_ms) {
     for (std::int64_t at = std::max(at_ms, last_ms_ + 1);; ++at) {
-        const int error = rename_to_new(file_, (fs::path(folder_) / name_of(at)).string());
+        const int error = rename_to_new(source, (fs::path(folder_) / name_of(at)).string());
         if (error == EEXIST) continue;
         if (error == 0) last_ms_ = at;
         return error;

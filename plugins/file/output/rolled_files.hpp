@@ -28,7 +28,10 @@ public:
     void look();
     // Renames the file. Its time is at_ms, or later: no clock puts a name before another, or in the place of one. 0 or errno; then
     // nothing was renamed.
-    int roll(std::int64_t at_ms);
+    int roll(std::int64_t at_ms) { return roll_from(file_, at_ms); }
+    int roll_from(const std::string& source, std::int64_t at_ms);
+    // The path of the last one; empty if there is none.
+    std::string newest() const { return last_ms_ == 0 ? std::string() : folder_ + '/' + name_of(last_ms_); }
     // Removes the oldest until `most` are left. 0 or the errno of the first that could not be removed.
     int remove_beyond(std::size_t most);
 

@@ -10,20 +10,24 @@ namespace {
 constexpr std::size_t longest_name = 255, longest_path = 4095;
 constexpr std::string_view neighbour = ".writing";
 
-std::string_view why_no_path(std::string_view path) {
+}  // namespace
+
+std::string_view why_no_path(std::string_view path, std::size_t suffix_bytes) {
     if (path.empty()) return "its path is empty";
-    if (path.size() + neighbour.size() > longest_path) return "its path is too long";
+    if (path.size() + suffix_bytes > longest_path) return "its path is too long";
     if (path == "-" || path == standard_input || path == standard_output) return "its path is a standard stream";
     for (std::size_t begin = 0; begin <= path.size();) {
         const std::size_t end = std::min(path.find('/', begin), path.size());
         const bool is_last = end == path.size();
-        if (end - begin > longest_name - (is_last ? neighbour.size() : 0)) return "a name in its path is too long";
+        if (end - begin > longest_name - (is_last ? suffix_bytes : 0)) return "a name in its path is too long";
         if (is_last && end == begin) return "its path ends with a /";
         begin = end + 1;
     }
     if (path.ends_with(neighbour)) return "its path ends with the reserved suffix .writing";
     return {};
 }
+
+namespace {
 
 // What the publisher of one file is asked, and what it says.
 struct part_call : mqb_send {
@@ -125,7 +129,7 @@ target::group& target::group_of(const std::string& path) {
 }
 
 std::string_view target::fault_of(const mqb_message& message) {
-    if (host().render(config_.path.tokens(), message, path_)) return why_no_path(path_);
+    if (host().render(config_.path.tokens(), message, path_)) return why_no_path(path_, neighbour.size());
     path_ = host().why_not_rendered(config_.path.tokens(), message);
     if (path_.empty()) return "a value in its path is missing or cannot be used in a file name";
     return path_;

@@ -17,6 +17,9 @@
 
 namespace mqb::file {
 
+// Why a rendered path, whose name will grow by `suffix_bytes`, cannot be used; empty if it can.
+std::string_view why_no_path(std::string_view path, std::size_t suffix_bytes);
+
 // Everything answers at once. Of messages for several files as many as name no more than may be open are written together: all of them, or,
 // as far as they can be taken back, none.
 class target : public sdk::publisher {

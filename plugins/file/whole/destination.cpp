@@ -1,0 +1,19 @@
+#include "destination.hpp"
+
+namespace mqb::file::whole {
+
+output_context::output_context(const sdk::context& context, config options)
+    : settings(with_stream(std::move(options), MQB_SIDE_PUBLISHER)), host(context.host()),
+      file_format(make_format(context, settings, MQB_SIDE_PUBLISHER)), has_end(context.drains() || context.input_promises(MQB_FINITE)),
+      is_one_shot(has_end && !context.input_promises(MQB_KEEPS_POSITION)),
+      syncs(settings.syncs() || (settings.fsync == fsync_mode::by_input && !is_one_shot)) {}
+
+bool output_context::refuse_oversized(const sdk::send_call& call, std::uint32_t index) const {
+    const std::size_t size = call[index].payload().size();
+    if (!settings.max_message_bytes || size <= *settings.max_message_bytes) return false;
+    refuse_record(call, index, settings.path,
+                  sdk::join("a payload of ", size, " bytes is longer than max_message_bytes, ", *settings.max_message_bytes));
+    return true;
+}
+
+}  // namespace mqb::file::whole

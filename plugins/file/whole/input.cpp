@@ -1,0 +1,261 @@
+#include "input.hpp"
+
+#include <fcntl.h>
+
+#include <mqb/sdk/source_metadata.hpp>
+
+#include "input/consumer.hpp"
+#include "progress_command.hpp"
+#include "shortage.hpp"
+
+namespace mqb::file::whole {
+
+input::input(const sdk::context& context, config settings)
+    : sdk::blocking_consumer(context), settings_(with_checkpoints(with_stream(std::move(settings), MQB_SIDE_CONSUMER), context)),
+      format_(make_format(context, settings_, MQB_SIDE_CONSUMER)), drains_(context.drains()), is_pattern_(reads_pattern(settings_)) {
+    settings_.source_metadata = settings_.source_metadata || sdk::environment_asks_for_source();
+    for (const std::string& text : settings_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", settings_.path, "': ", text);
+}
+
+sdk::promises input::promise(const config& settings) { return file::consumer::promise(settings).clear(MQB_NEEDS_POLLING); }
+
+void input::connect() {
+    if (is_connected_) return;
+    if (settings_.path == standard_input) {
+        stream_.emplace();
+    } else {
+        if (!is_pattern_) input_file(settings_.path).open(drains_);
+        load_progress();
+        if (!drains_) host().info("file source '", settings_.path, "' waits for new files at its end; use --drain to stop there");
+    }
+    is_connected_ = true;
+}
+
+void input::load_progress() {
+    const std::vector<listed_file> files = list_files(settings_, drains_);
+    if (files.empty()) host().warning("file source '", settings_.path, "' matches no file");
+    std::optional<progress_map> saved;
+    if (settings_.is_group()) {
+        table_.emplace(progress_path(settings_));
+        try {
+            table_->lock();
+        } catch (const sdk::failure& error) {
+            if (settings_.checkpoints_in_state || !is_forbidden_write(error)) throw;
+            throw sdk::bad_config(error.what(), "; set `position_in_state_dir: true` to keep the position in the state directory");
+        }
+        saved = table_->load();
+    }
+    acknowledged_ = saved.value_or(progress_map{});
+    const bool skips_existing = settings_.mode == read_mode::subscribe || (table_ && !saved && settings_.read_from_tail);
+    if (skips_existing)
+        for (const listed_file& file : files) acknowledged_[key_of(file.look)] = progress_at_end(file.path, file.look);
+    if (table_) table_->replace(acknowledged_);
+    delivered_ = acknowledged_;
+}
+
+bool input::is_unread(const file_look& look) const {
+    const auto entry = delivered_.find(key_of(look));
+    return entry == delivered_.end() || !entry->second.describes(look) || !entry->second.is_finished;
+}
+
+// Outside a drain, a file that has just changed may still be incomplete, so it waits.
+void input::list(bool drains) {
+    constexpr std::int64_t quiet_ns = 1'000'000'000;
+    const auto start = std::chrono::steady_clock::now();
+    const auto now_ns = static_cast<std::int64_t>(host().wall());
+    const auto report = [this](const std::string& path, const std::string& reason) { report_unreadable(path, reason); };
+    std::set<file_key> keys;
+    for (listed_file& file : list_files(settings_, drains, report)) {
+        keys.insert(key_of(file.look));
+        const bool is_quiet = drains || std::abs(now_ns - file.look.changed) >= quiet_ns;
+        if (is_quiet && is_unread(file.look)) waiting_.push_back(std::move(file.path));
+    }
+    // Missing files are forgotten only in bulk, because a listing can miss one that is being renamed.
+    constexpr std::size_t spare_entries = 1000;
+    if (delivered_.size() > 2 * keys.size() + spare_entries) {
+        const auto is_missing = [&keys](const auto& entry) { return !keys.contains(entry.first); };
+        std::erase_if(delivered_, is_missing);
+        std::erase_if(acknowledged_, is_missing);
+    }
+    const auto end = std::chrono::steady_clock::now();
+    next_listing_ = end + std::chrono::milliseconds(100) + 10 * (end - start);
+}
+
+void input::report_unreadable(const std::string& path, std::string_view reason) {
+    if (!unreadable_.insert(path).second) return;
+    host().warning("file source '", path, "' is skipped: ", reason);
+    host().count("source_gaps", 1);
+}
+
+bool input::open_next() {
+    for (; !file_ && !waiting_.empty(); waiting_.pop_front()) {
+        const std::string& path = waiting_.front();
+        sdk::unique_fd descriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+        if (descriptor) {
+            begin_file(path, std::move(descriptor));
+            continue;
+        }
+        const int error = errno;
+        const std::string reason = std::generic_category().message(error);
+        if (is_shortage(error)) throw sdk::disconnected("cannot open file source '", path, "': ", reason);
+        if (!is_pattern_ && error != ENOENT) throw sdk::bad_config("cannot open file source '", path, "': ", reason);
+        report_unreadable(path, reason);
+    }
+    return file_.has_value();
+}
+
+void input::begin_file(const std::string& path, sdk::unique_fd descriptor) {
+    const auto look = look_at_open(descriptor.get());
+    if (!look) throw sdk::disconnected("cannot stat file source '", path, "': ", std::generic_category().message(errno));
+    if (!is_unread(*look)) return;
+    const std::uint64_t fingerprint = fingerprint_of(descriptor.get(), look->size);
+    file_progress& progress = delivered_[key_of(*look)];
+    if (!progress.describes(*look)) {
+        const bool has_grown = format_->info().is_appendable && look->size > progress.size &&
+                               fingerprint_of(descriptor.get(), progress.size) == progress.fingerprint;
+        if (!has_grown) {
+            if (progress.records > 0) host().warning("file source '", path, "' has changed, so it is read again from its beginning");
+            progress = {};
+        }
+        if (progress.position == 0) progress.records = 0;
+        progress = {look->size, look->changed, fingerprint, progress.position, progress.records};
+    }
+    const file_source source(descriptor.get(), look->size);
+    file_.emplace(open_file{path, std::move(descriptor), key_of(*look), source});
+}
+
+sdk::status input::receive(sdk::receive_call& call, std::chrono::milliseconds slice) {
+    if (has_ended_) return sdk::status::end;
+    if (file_ || open_next()) return read_batch(call);
+    if (stream_) {
+        if (!stream_->advance(std::min(slice, std::chrono::milliseconds(50)))) return sdk::status::pending;
+        begin_file(settings_.path, sdk::unique_fd(::fcntl(stream_->descriptor(), F_DUPFD_CLOEXEC, 0)));
+    } else if (call.drains() || std::chrono::steady_clock::now() >= next_listing_) {
+        list(call.drains());
+    }
+    if (open_next()) return read_batch(call);
+    has_ended_ = stream_ || call.drains();
+    if (has_ended_) return sdk::status::end;
+    std::unique_lock lock(mutex_);
+    woken_.wait_until(lock, next_listing_, [this] { return is_woken_; });
+    is_woken_ = false;
+    return sdk::status::pending;
+}
+
+void input::wake() noexcept {
+    const std::lock_guard lock(mutex_);
+    is_woken_ = true;
+    woken_.notify_one();
+}
+
+sdk::status input::read_batch(const sdk::receive_call& call) {
+    file_progress& progress = delivered_.at(file_->key);
+    if (!file_->records) {
+        file_->records = format_->open_reader(file_->source, {file_->path, progress.position, lane_});
+        file_->records_to_skip = progress.position == 0 ? progress.records : 0;
+    }
+    auto batch = batches_.open();
+    batch_origin& origin = batch->extra;
+    origin = {lane_, file_->key, progress, {}, 0};
+    batch_limits limits(call);
+    const bool skips = file_->records_to_skip > 0 && !file_->damage;
+    if (skips) limits.max_messages = static_cast<std::uint32_t>(std::min<std::uint64_t>(limits.max_messages, file_->records_to_skip));
+    const bool is_at_end = read_records(*batch, limits, origin.positions);
+    const bool delivers = !skips && batch->size() > 0;
+    if (skips) file_->records_to_skip -= batch->size();
+    if (delivers) {
+        add_source_metadata(*batch, progress);
+        progress.position = origin.positions.back();
+        progress.records += batch->size();
+    }
+    if (is_at_end) finish_file(delivers);
+    return delivers ? batch.give(call) : sdk::status::pending;
+}
+
+// Returns true at the end of the file.
+bool input::read_records(sdk::batch& batch, const batch_limits& limits, std::vector<std::uint64_t>& positions) {
+    if (file_->damage) {
+        const std::string reason = sdk::join("file source '", file_->path, "' cannot be read: ", *file_->damage);
+        if (stream_ || (drains_ && !is_pattern_)) throw sdk::bad_config(reason);
+        batch.add_broken(file_->path, reason).lane(lane_);
+        positions.push_back(delivered_.at(file_->key).position);
+        return true;
+    }
+    try {
+        return file_->records->read(batch, limits, &positions);
+    } catch (const undecodable& error) {
+        file_->damage = error.what();
+        return false;
+    } catch (const sdk::failure& error) {
+        file_->records.reset();
+        throw sdk::failure(error.answer, sdk::join("file source '", file_->path, "': ", error.what()));
+    } catch (...) {
+        file_->records.reset();
+        throw;
+    }
+}
+
+// The epoch tells apart the files that have had this path.
+void input::add_source_metadata(sdk::batch& batch, const file_progress& start) const {
+    for (std::uint32_t index = 0; index < batch.size(); ++index) {
+        const bool is_rejected = batch[index].metadata.size > 0;  // a plugin's records have no other metadata
+        if (!settings_.source_metadata && !is_rejected) continue;
+        sdk::added_message message(batch, index);
+        message.text("mqb.src.file_path", file_->path);
+        message.number("mqb.src.file_record", static_cast<std::int64_t>(start.records + index));
+        message.number("mqb.src.file_epoch", start.modified_ns / 1'000'000);
+    }
+}
+
+// The end can be found after the last record was settled, and then no settle follows to save it.
+void input::finish_file(bool has_last_batch) {
+    const file_key key = file_->key;
+    file_.reset();
+    delivered_.at(key).is_finished = true;
+    const auto entry = acknowledged_.find(key);
+    if (!has_last_batch && entry != acknowledged_.end()) acknowledge(key, entry->second);
+}
+
+void input::acknowledge(const file_key& key, file_progress progress) {
+    if (const auto entry = delivered_.find(key); entry != delivered_.end()) {
+        const file_progress& read = entry->second;
+        const bool is_same_version = read.size == progress.size && read.modified_ns == progress.modified_ns;
+        if (is_same_version && read.records == progress.records) progress.is_finished = read.is_finished;
+    }
+    acknowledged_[key] = progress;
+    if (table_) table_->save(acknowledged_, key);
+}
+
+void input::settle(sdk::settle_call& call) {
+    batch_origin& origin = batches_.of(call)->extra;
+    if (origin.lane != lane_) return call.all_gone();
+    if (call.size() == 0) return;
+    const std::uint32_t count = origin.settled + call.size();
+    file_progress progress = origin.start;
+    progress.position = origin.positions[count - 1];
+    progress.records += count;
+    acknowledge(origin.key, progress);
+    origin.settled = count;
+    call.all_ok();
+}
+
+void input::free_batch(void* batch) {
+    const auto* const freed = batches_.of(batch);
+    if (freed->extra.lane == lane_ && freed->extra.settled < freed->size()) rewind();
+    batches_.recycle(batch);
+}
+
+void input::rewind() {
+    ++lane_;
+    file_.reset();
+    waiting_.clear();
+    delivered_ = acknowledged_;
+    next_listing_ = {};
+}
+
+sdk::status input::control(sdk::control_call& call) {
+    if (call.name() != sdk::checkpoint_control::name) return sdk::status::unsupported;
+    return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return handle_progress_request(settings_, request); });
+}
+
+}  // namespace mqb::file::whole

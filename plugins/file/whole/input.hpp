@@ -1,0 +1,87 @@
+// The input endpoint for plugin formats. It reads complete files, one after the other, on a thread.
+#pragma once
+
+#include <condition_variable>
+#include <deque>
+
+#include <mqb/sdk/batch_pool.hpp>
+#include <mqb/sdk/blocking_consumer_edge.hpp>
+#include <mqb/sdk/checkpoint_control.hpp>
+#include <mqb/sdk/unique_fd.hpp>
+
+#include "file_listing.hpp"
+#include "progress_table.hpp"
+#include "stream_copy.hpp"
+
+namespace mqb::file::whole {
+
+// Invariants:
+// - `delivered_` is ahead of `acknowledged_` by the messages in flight. A batch that is freed unsettled sets it back.
+// - A batch has records of one file. A file is finished in `acknowledged_` when its end was read and all its records are settled.
+class input : public sdk::blocking_consumer {
+public:
+    input(const sdk::context& context, config settings);
+    static sdk::promises promise(const config& settings);
+
+    void connect();
+    sdk::status receive(sdk::receive_call& call, std::chrono::milliseconds slice);
+    void settle(sdk::settle_call& call);
+    void free_batch(void* batch);
+    sdk::status control(sdk::control_call& call);
+    void wake() noexcept;
+
+private:
+    struct batch_origin {
+        std::uint64_t lane = 0;
+        file_key key;
+        file_progress start;
+        std::vector<std::uint64_t> positions;  // behind each message
+        std::uint32_t settled = 0;
+    };
+    struct open_file {
+        std::string path;
+        sdk::unique_fd descriptor;
+        file_key key;
+        file_source source;
+        std::unique_ptr<reader> records{};
+        std::uint64_t records_to_skip = 0;
+        std::optional<std::string> damage{};  // reported after the records before it
+    };
+
+    void load_progress();
+    void list(bool drains);
+    void report_unreadable(const std::string& path, std::string_view reason);
+    bool is_unread(const file_look& look) const;
+    bool open_next();
+    void begin_file(const std::string& path, sdk::unique_fd descriptor);
+    sdk::status read_batch(const sdk::receive_call& call);
+    bool read_records(sdk::batch& batch, const batch_limits& limits, std::vector<std::uint64_t>& positions);
+    void add_source_metadata(sdk::batch& batch, const file_progress& start) const;
+    void finish_file(bool has_last_batch);
+    void acknowledge(const file_key& key, file_progress progress);
+    void rewind();
+
+    config settings_;
+    const std::unique_ptr<format> format_;
+    const bool drains_;
+    const bool is_pattern_;
+    std::optional<stream_copy> stream_;
+    std::optional<progress_table> table_;
+    bool is_connected_ = false;
+    bool has_ended_ = false;
+    progress_map delivered_;
+    progress_map acknowledged_;
+    std::deque<std::string> waiting_;
+    std::set<std::string> unreadable_;
+    std::chrono::steady_clock::time_point next_listing_;
+    std::optional<open_file> file_;
+    std::uint64_t lane_ = 0;
+    sdk::batch_pool<batch_origin> batches_;
+    sdk::checkpoint_control checkpoints_;
+
+    std::mutex mutex_;
+    std::condition_variable woken_;
+    bool is_woken_ = false;
+};
+
+}  // namespace mqb::file::whole

@@ -1,0 +1,192 @@
+#include "single_file.hpp"
+
+#include <filesystem>
+
+#include <sys/stat.h>
+
+#include "checkpoint/read_mark.hpp"
+#include "output/rolled_files.hpp"
+#include "small_file.hpp"
+
+namespace mqb::file::whole {
+
+single_file::single_file(output_context& context) : context_(context), path_(context.settings.path), is_stream_(path_ == standard_output) {
+    const std::string& name = context.settings.format.name();
+    if (is_stream_ && !context.is_one_shot)
+        throw sdk::bad_config("path: standard output gets ", name,
+                              " only when the input has ended, so a crash would lose acknowledged messages; write to a file, or use "
+                              "--drain with an input that keeps no position");
+    if (!context.has_end)
+        context.host.warning("file target '", path_, "': the ", name,
+                             " file appears only when the route stops; set `rolling` to get files while it runs");
+}
+
+void single_file::open() {
+    if (is_open_) return;
+    if (is_stream_) {
+        open_for_stream();
+    } else {
+        journal_.emplace(hidden_beside(path_, ".journal"));
+        check_lock(journal_->open(), path_);
+        check_name_is_free();
+        recover();
+    }
+    is_open_ = true;
+    has_failed_ = false;
+}
+
+// Both files lose their names at once, so a crash leaves nothing.
+void single_file::open_for_stream() {
+    const std::string directory = create_temporary_directory();
+    journal_.emplace(directory + "/journal");
+    check_write(journal_->open(), journal_->path());
+    staged_.emplace(directory + "/output");
+    std::filesystem::remove_all(directory);
+}
+
+// An empty file, such as mktemp creates, only reserves the name.
+void single_file::check_name_is_free() const {
+    struct stat status {};
+    if (::lstat(path_.c_str(), &status) != 0) return;
+    if (S_ISREG(status.st_mode) && status.st_size == 0) return;
+    const std::string problem = sdk::join("file target '", path_, "' already exists and was not changed, because ",
+                                          context_.settings.format.name(), " cannot be appended to; ");
+    if (journal_->is_empty()) throw sdk::bad_config(problem, "remove it, use another path, or set `rolling`");
+    throw sdk::bad_config(problem, "move it away and run again to write the records that are kept in '", journal_->path(), "'");
+}
+
+void single_file::recover() {
+    if (const std::uint64_t size = journal_->repair(); size > 0)
+        context_.host.warning("file target '", path_, "': ", size, " bytes of a partial batch were removed from its journal");
+    if (journal_->is_empty()) return;
+    rebuild();
+    if (!context_.is_one_shot) return context_.host.info("file target '", path_, "': continuing with the records of an interrupted run");
+    // This input starts again, so the old records would be repeated. They are kept because it may not have them any more.
+    const auto now_ms = static_cast<std::int64_t>(context_.host.wall() / 1'000'000);
+    const std::string name = sdk::join(path_, ".interrupted-", rolling_time(now_ms));
+    complete_staged();
+    staged_->sync();
+    rename_staged(name);
+    check_write(sync_directory_of(name), name);
+    journal_->clear();
+    context_.host.warning("file target '", path_, "' starts again; the records of an interrupted run were saved as '", name, "'");
+}
+
+void single_file::add(const sdk::send_call& call) {
+    if (published_) withdraw();
+    if (!encoder_) rebuild();
+    for (const sdk::message_view message : call) {
+        if (context_.refuse_oversized(call, message.index())) continue;
+        const append_result result = append(message.text());
+        if (result.outcome == append_outcome::accepted)
+            journal_->add(message.text());
+        else
+            refuse_record(call, message.index(), path_, result.reason);
+    }
+    journal_->commit(context_.syncs && !is_stream_);
+    confirm_accepted(call);
+    has_failed_ = false;
+}
+
+append_result single_file::append(std::string_view payload) {
+    append_result result = encoder_->append(payload);
+    if (result.outcome != append_outcome::needs_new_file) return result;
+    context_.host.info("file target '", path_, "': a record changes the schema, so the earlier records are encoded again");
+    rebuild();
+    result = encoder_->append(payload);
+    if (result.outcome == append_outcome::needs_new_file)
+        throw sdk::bad_config("file target '", path_, "': the format cannot put these records into one file; set `rolling`");
+    return result;
+}
+
+// After a restart the schema widens again during the replay. Each pass must get further than the previous one.
+void single_file::rebuild() {
+    if (!staged_) staged_.emplace(path_);
+    for (std::uint64_t previous_count = 0;;) {
+        encoder_.reset();
+        staged_->clear();
+        encoder_.emplace(*context_.file_format, path_, write_to(staged_->descriptor()), write_mode::rewritable);
+        std::uint64_t count = 0;
+        append_result result;
+        const bool is_complete = journal_->replay([&](std::string_view payload) {
+            if (context_.is_cancelled) throw sdk::failure(sdk::status::cancelled, "the file was still being encoded");
+            ++count;
+            result = encoder_->append(payload);
+            return result.outcome == append_outcome::accepted;
+        });
+        if (is_complete) return;
+        if (result.outcome == append_outcome::refused || count <= previous_count)
+            throw sdk::bad_config("file target '", path_, "': record ", count, " of '", journal_->path(), "' no longer fits (",
+                                  result.reason, "); run again with `format_options` that accept it");
+        previous_count = count;
+    }
+}
+
+void single_file::finish() {
+    if (!is_open_) return;
+    if (!published_) {
+        complete_staged();
+        const file_look look = look_at_open(staged_->descriptor()).value_or(file_look{});
+        if (is_stream_) {
+            copy_to_stream();
+        } else {
+            if (context_.syncs) staged_->sync();
+            check_name_is_free();
+            if (const auto placeholder = look_at_path(path_); placeholder && placeholder->size == 0) ::unlink(path_.c_str());
+            rename_staged(path_);
+        }
+        published_ = look;
+    }
+    if (context_.syncs && !is_stream_) check_write(sync_directory_of(path_), path_);
+    has_failed_ = false;
+}
+
+void single_file::complete_staged() {
+    if (!encoder_) rebuild();
+    encoder_->finish();
+    encoder_.reset();
+}
+
+void single_file::rename_staged(const std::string& name) {
+    check_write(rename_to_new(staged_->path(), name), name);
+    staged_->mark_renamed();
+    staged_.reset();
+}
+
+// A failure is permanent, because a stream cannot be rolled back.
+void single_file::copy_to_stream() const try {
+    for (std::uint64_t offset = 0;;) {
+        const std::string bytes = bytes_at(staged_->descriptor(), offset, 256 << 10);
+        if (bytes.empty()) return;
+        check_write(write_whole(STDOUT_FILENO, bytes), path_);
+        offset += bytes.size();
+    }
+} catch (const sdk::failure& error) { throw sdk::bad_config(error.what()); }
+
+void single_file::withdraw() {
+    if (is_stream_) throw sdk::bad_config("a message arrived after the file on standard output was finished; write to a file instead");
+    const file_look current = look_at_path(path_).value_or(file_look{});
+    const bool is_ours = current.inode == published_->inode && current.size == published_->size && current.changed == published_->changed;
+    if (is_ours && ::unlink(path_.c_str()) != 0) check_write(errno, path_);
+    check_name_is_free();
+    published_.reset();
+    context_.host.info("file target '", path_, "': more messages arrived after it was finished, so it is written again");
+}
+
+void single_file::discard() noexcept {
+    encoder_.reset();
+    if (journal_) journal_->roll_back();
+    has_failed_ = true;
+}
+
+// The host does not flush a route that has only recovered a journal.
+void single_file::close() {
+    if (!is_open_ || is_stream_ || journal_->is_empty()) return;
+    if (has_failed_)
+        return context_.host.error("file target '", path_, "' was not finished; the next run recovers its records from '", journal_->path(),
+                                   "'");
+    finish();
+    journal_->remove();
+}
+
+}  // namespace mqb::file::whole
