@@ -19,5 +19,6 @@ if(COMMAND mqb_add_test)
         csv/csv_dialect_test.cpp csv/csv_file_header_test.cpp csv/csv_header_test.cpp csv/csv_reader_test.cpp csv/csv_round_trip_test.cpp
         csv/csv_row_end_test.cpp csv/csv_type_test.cpp csv/csv_writer_test.cpp envelope_reader_test.cpp envelope_writer_test.cpp
         intake/block_test.cpp intake/file_start_test.cpp json/json_check_test.cpp json/json_delimiter_test.cpp json/json_leaves_test.cpp
-        json/json_string_test.cpp json/json_walk_test.cpp line_splitter_test.cpp random_test.cpp utf8_test.cpp)
+        json/json_string_test.cpp json/json_walk_test.cpp line_splitter_test.cpp random_test.cpp utf8_test.cpp
+        format_test.cpp)
 endif()
