@@ -1,3 +1,5 @@
-# split: an input middleware that makes one message of each element of a JSON array, or of each line.
+# split: an input middleware that makes one message of each element of a JSON array, of each line, or of each record in a file format.
 find_package(simdjson REQUIRED)
-mqb_add_plugin(split SOURCES consumer.cpp elements.cpp plugin.cpp LIBS mqb::payload simdjson::simdjson CONFORMANCE conformance.json)
+mqb_add_room(sdk/lib/formats)
+mqb_add_plugin(split SOURCES config.cpp consumer.cpp elements.cpp plugin.cpp record_decoder.cpp
+    LIBS mqb::formats mqb::payload simdjson::simdjson CONFORMANCE conformance.json)

@@ -1,41 +1,58 @@
 // The options of the split middleware.
 #pragma once
 
+#include "formats/format_options.hpp"
 #include "payload/part_consumer.hpp"
 
 #include <mqb/sdk/option.hpp>
 
 namespace mqb::splitting {
 
-enum class unit { json, lines };
-
-struct config {
-    unit format;
+// The names `json` and `lines` belong to this middleware: their elements are parts of the payload, and nothing is decoded.
+struct config : formats::format_options {
+    std::optional<std::uint64_t> max_decoded_bytes;
     std::string path;
     payload::on_error policy;
 
     static constexpr auto options() {
         using sdk::option;
-        return sdk::options(option("format", &config::format)
-                                .by_default("json")
-                                .value("json", unit::json)
-                                .value("lines", unit::lines)
-                                .doc("Whether the payload contains a JSON array or lines of text."),
-                            option("path", &config::path)
-                                .by_default("")
-                                .doc("The location of the array in the payload, as member names and indexes separated by dots. By default "
-                                     "the payload is the array."),
-                            option("on_error", &config::policy)
-                                .by_default("fail")
-                                .value("fail", payload::on_error::fail)
-                                .value("drop", payload::on_error::drop)
-                                .doc("What happens to a message without an array at `path`. `fail` applies the route's error policy. "
-                                     "`drop` discards and counts it."));
+        return sdk::options(
+            option("format", &config::format)
+                .by_default("json")
+                .doc("The format of the payload: `json` (an array), `lines`, `csv`, `tsv`, `jsonl`, `json_array`, `fixed`, `rdw`, or the "
+                     "name of a format plugin, such as `parquet`."),
+            plugin_option(R"("type":"object","x-mqb-formats":{"side":"consumer",)"
+                          R"("built_in":["json","lines","csv","tsv","jsonl","json_array","fixed","rdw"]})"),
+            option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as on a `file` input."),
+            option("encoding", &config::encoding)
+                .doc("The encoding of `csv`, `tsv`, `jsonl` or `json_array` without a byte order mark, as on a `file` input."),
+            option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
+            option("length_includes_rdw", &config::length_includes_rdw)
+                .by_default(true)
+                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix."),
+            option("max_decoded_bytes", &config::max_decoded_bytes)
+                .size()
+                .at_least(1)
+                .doc("The memory that the records of one message may take, in formats other than `json` and `lines`. If unset, it is 128 "
+                     "MiB."),
+            option("path", &config::path)
+                .by_default("")
+                .doc("The location of the array in the payload, as member names and indexes separated by dots. By default "
+                     "the payload is the array."),
+            option("on_error", &config::policy)
+                .by_default("fail")
+                .value("fail", payload::on_error::fail)
+                .value("drop", payload::on_error::drop)
+                .doc("What happens to a message that is malformed or has no array at `path`. `fail` applies the route's error policy. "
+                     "`drop` discards and counts it."));
     }
 
-    void check(std::uint32_t) const {
-        if (format == unit::lines && !path.empty()) throw sdk::bad_config("path: cannot be combined with format: lines");
-    }
+    void check(std::uint32_t side) const;
+
+    bool is_array() const { return format.name() == "json"; }
+    bool decodes() const { return !is_array() && format.name() != "lines"; }
+    std::uint64_t decoded_limit() const { return max_decoded_bytes.value_or(128 << 20); }
+    formats::format_options for_layer() const;
 };
 
 }  // namespace mqb::splitting

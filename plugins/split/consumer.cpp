@@ -17,17 +17,25 @@ bool has_source_position(sdk::metadata_view metadata) {
     return false;
 }
 
-void add_element(const mqb_message& whole, std::string_view element, std::uint64_t number, payload::part& to) {
+mqb_buffer part_of(const mqb_message& whole, std::string_view element) {
+    return {reinterpret_cast<const std::uint8_t*>(element.data()), element.size(), whole.payload.owner};
+}
+
+mqb_buffer copy_into(payload::part& part, std::string_view bytes) {
+    payload::byte_block& copy = part.bytes.emplace_back();
+    copy.append(bytes);
+    return sdk::borrowed(copy.text());
+}
+
+void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint64_t number, payload::part& to) {
     mqb_message made = whole;
-    made.payload = {reinterpret_cast<const std::uint8_t*>(element.data()), element.size(), whole.payload.owner};
+    made.payload = element;
     const sdk::message_view source(&whole);
     if (source.has_id()) std::ranges::copy(payload::member_id(whole.id, number), made.id);
     if (has_source_position(source.metadata())) {
         sdk::metadata_block metadata;
         metadata.append(source.metadata()).number(index_key, static_cast<std::int64_t>(number));
-        payload::byte_block& kept = to.bytes.emplace_back();
-        kept.append(sdk::view(metadata.buffer()));
-        made.metadata = sdk::borrowed(kept.text());
+        made.metadata = copy_into(to, sdk::view(metadata.buffer()));
     }
     to.messages.push_back(made);
 }
@@ -41,10 +49,17 @@ struct consumer::split_batch final : payload::expanding_batch {
 
     std::vector<std::string_view> elements;  // of the message `next`; empty: not found yet
     std::size_t given = 0;                   // of those
+    payload::byte_block decoded;             // holds the elements, unless they are parts of the payload
 
 private:
     std::size_t marked_given_ = 0;
 };
+
+consumer::consumer(const sdk::context& context, const config& settings)
+    : expanding_consumer(context, "split", settings.policy), is_array_(settings.is_array()), reader_(settings.path) {
+    if (settings.decodes()) decoder_.emplace(context, settings);
+    for (const std::string& warning : settings.format_warnings()) context.host().warning("split: ", warning);
+}
 
 std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_list& messages) {
     return std::make_unique<split_batch>(batch, messages);
@@ -53,7 +68,9 @@ std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_lis
 // False: the message has none, and is settled here.
 bool consumer::find_elements(split_batch& from, const mqb_message& whole, std::vector<payload::left_out>& out) {
     std::string error;
-    if (format_ == unit::lines)
+    if (decoder_)
+        error = decoder_->read(sdk::view(whole.payload), from.decoded, from.elements);
+    else if (!is_array_)
         from.elements = lines_of(sdk::view(whole.payload));
     else
         error = reader_.read(sdk::view(whole.payload), from.elements);
@@ -77,10 +94,12 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch,
             if (to.messages.size() >= call.max_messages() || !call.fits(static_cast<std::uint32_t>(to.messages.size()), bytes, size))
                 return;
             bytes += size;
-            add_element(whole, element, from.given, to);
+            const mqb_buffer buffer = decoder_ ? copy_into(to, element) : part_of(whole, element);
+            add_element(whole, buffer, from.given, to);
             to.index.push_back(from.next);
         }
         from.elements.clear();
+        from.decoded = {};
         from.given = 0;
     }
 }

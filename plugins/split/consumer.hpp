@@ -3,6 +3,7 @@
 
 #include "config.hpp"
 #include "elements.hpp"
+#include "record_decoder.hpp"
 
 #include "payload/expanding_consumer.hpp"
 
@@ -10,8 +11,7 @@ namespace mqb::splitting {
 
 class consumer final : public payload::expanding_consumer {
 public:
-    consumer(const sdk::context& made, const config& with)
-        : expanding_consumer(made, "split", with.policy), format_(with.format), reader_(with.path) {}
+    consumer(const sdk::context& context, const config& settings);
     static void promise(const config&, sdk::promises& inner) noexcept { drop_replies(inner); }
 
 private:
@@ -20,8 +20,9 @@ private:
     void fill(const sdk::receive_call& call, payload::source_batch& batch, payload::part& to, std::vector<payload::left_out>& out) override;
     bool find_elements(split_batch& from, const mqb_message& whole, std::vector<payload::left_out>& out);
 
-    const unit format_;
+    const bool is_array_;
     array_reader reader_;
+    std::optional<record_decoder> decoder_;
 };
 
 }  // namespace mqb::splitting

@@ -46,6 +46,29 @@ class Split(Case):
         for form, payload in (("lines", "\ufeff1\r2\r"), ("json", "\ufeff[1,2]")):
             self.assertEqual([row["payload"] for row in self.run_through([payload], {"split": {"format": form}})], ["1", "2"])
 
+    def test_each_payload_is_a_csv_file_with_its_own_header(self):
+        files = [('n;note\r\n1;"a\nb"\r\n2;c\r\n3;d', {"tenant": "t"}), "n,other\n", "other,n\nx,4\n"]
+        got = self.run_through(files, {"split": {"format": "csv", "csv": {"types": {"n": "integer"}}}}, batch_size=2)
+        self.assertEqual([json.loads(row["payload"]) for row in got],
+                         [{"n": 1, "note": "a\nb"}, {"n": 2, "note": "c"}, {"n": 3, "note": "d"}, {"other": "x", "n": 4}])
+        self.assertEqual((got[2]["metadata"], self.ledger["delivered"], self.ledger["filtered"]), ({"tenant": "t"}, 2, 1))
+
+    def test_a_malformed_or_oversized_file_is_one_dead_letter_and_gives_no_element(self):
+        got = self.run_through(["1\nx\n3", "[\n4\n]", "5\n" * 100, "6\n7"], {"split": {"format": "jsonl", "max_decoded_bytes": 200}})
+        self.assertEqual(([row["payload"] for row in got], self.ledger["dead_lettered"]), (["6", "7"], 3))
+        for error, reason in zip(self.errors(), ["not JSON Lines", "record 2: `x`", "raise max_decoded_bytes"], strict=True):
+            self.assertIn(reason, error)
+
+    def test_the_format_of_a_plugin(self):
+        def framed(*records):
+            return list(b"FRM1" + b"".join(len(record).to_bytes(4, "big") + record for record in records) + b"\xff" * 4)
+
+        files = [framed(b"a\nb", b"", b"c"), framed(b"d")[:-1], framed(b"long")]
+        got = self.run_through(files, {"split": {"format": "framed", "format_options": {"max_record_bytes": 3}}})
+        self.assertEqual([(row["payload"], row["metadata"]) for row in got], [("a\nb", {}), ("", {}), ("c", {})])
+        for error, reason in zip(self.errors(), ["truncated", "raise format_options.max_record_bytes"], strict=True):
+            self.assertIn(reason, error)
+
     def test_F06_the_source_message_is_settled_after_its_last_element(self):
         self.write("script.json", json.dumps([{}, {"answer": "refused"}, {}]))
         self.run_through(["[1,2,3]"], {"split": {}}, output={"scripted": {"script": "script.json", "log": "script.log"}}, batch_size=1)
