@@ -61,7 +61,7 @@ constexpr std::size_t write_file_formats(char* text) {
     write_names(schema);
     schema.put(R"(],"extensions":{)");
     write_extensions(schema);
-    schema.put(R"(},"compression":"compression","send_window":1024,"copy":{"other":"raw","stream":"jsonl",)");
+    schema.put(R"(},"compression":"compression","send_window":4096,"copy":{"other":"raw","stream":"jsonl",)");
     schema.put(R"("targets":{"csv":{"csv.escape_formulas":"true"},"tsv":{"csv.escape_formulas":"true"}}}})");
     return schema.size;
 }
