@@ -45,7 +45,12 @@ void check_checkpoint(const config& with) {
 }
 
 void check_output(const config& with) {
-    if (with.format_name == "json_array") throw sdk::bad_config("format: json_array can only be read; use jsonl");
+    if (!with.date_partition && with.date_partition_time) throw sdk::bad_config("date_partition_time: needs date_partition: true");
+    const bool has_dates = with.date_partition_time || (with.date_partition && !with.names_by_position());
+    if (with.date_partition_unit != "day" && !has_dates)
+        throw sdk::bad_config("date_partition_unit: has no effect, because the keys have no date; set date_partition_time");
+    if (with.position_index.value_or(false) && !with.names_by_position())
+        throw sdk::bad_config("position_index: needs name_by: source_position");
     if (with.rolling && !formats::duration_of(with.rolling->every))
         throw sdk::bad_config("rolling.every: must be a number and one of s, m, h and d, such as 30s");
     if (with.idempotency && with.name_by != "auto" && *with.idempotency != (with.name_by == "source_position"))
@@ -63,31 +68,12 @@ void config::check(std::uint32_t side) const {
     if (location("url", url).bucket.empty() && (region || endpoint_url || access_key || profile || tls.is_on()))
         throw sdk::bad_config("url: is a local directory, to which region, endpoint_url, credentials and tls do not apply");
     side == MQB_SIDE_CONSUMER ? check_checkpoint(*this) : check_output(*this);
-    as_file().check_format(side);
+    check_format(side);
 }
 
-formats::format_options config::as_file() const {
-    using enum formats::record_format;
-    constexpr std::pair<std::string_view, formats::record_format> formats[] = {{"normal", normal}, {"envelope", normal},
-                                                                               {"json", json},     {"envelope_json", json},
-                                                                               {"text", text},     {"envelope_text", text},
-                                                                               {"raw", raw},       {"payload", raw},
-                                                                               {"csv", csv},       {"tsv", tsv},
-                                                                               {"jsonl", jsonl},   {"json_array", json_array},
-                                                                               {"fixed", fixed},   {"rdw", rdw}};
-    const auto* const found = std::ranges::find_if(formats, [&](const auto& one) { return one.first == format_name; });
-    if (found == std::end(formats)) throw sdk::bad_config("format: ", format_name, " is not supported yet; use jsonl or csv");
-    formats::format_options out;
-    out.format = found->first;
-    out.csv = this->csv;
-    out.delimiter = delimiter;
-    out.record_bytes = record_bytes;
-    out.length_includes_rdw = length_includes_rdw;
-    out.encoding = encoding;
-    out.compression = compression;
-    out.encryption = encryption;
-    out.max_record_bytes = max_record_bytes;
-    return out;
+// Routes that could be written before the index existed get no new objects in their buckets unless they ask for it.
+bool config::has_position_index() const {
+    return names_by_position() && position_index.value_or(date_partition_time || (format.is_plugin() && key_prefix.has_tokens()));
 }
 
 }  // namespace mqb::object_store

@@ -41,48 +41,29 @@ struct rolling_config {
     }
 };
 
-struct config : aws::settings {
-    std::string url, compression, name_by, date_partition_style, on_decode_error, fsync;
+struct config : aws::settings, formats::format_options {
+    std::string url, name_by, date_partition_style, date_partition_unit, on_decode_error, fsync;
     sdk::name_field key_prefix;
-    std::string format_name;
-    formats::csv_config csv;
-    std::optional<std::string> encoding;
-    std::optional<std::uint64_t> record_bytes;
-    bool length_includes_rdw = true;
-    std::optional<formats::encryption_config> encryption;
+    sdk::template_field date_partition_time;
+    std::uint32_t max_concurrent_uploads;
     std::optional<rolling_config> rolling;
-    std::optional<std::string> delimiter, extension, cursor_id;
+    std::optional<std::string> extension, cursor_id;
     support::checkpoint_option checkpoint_store;
     std::optional<azure::settings> azure_login;
     std::optional<bool> skip_hidden;
     std::optional<std::uint64_t> max_object_bytes, fsync_interval_ms;
-    std::optional<bool> idempotency;
-    std::uint64_t max_record_bytes, part_bytes;
+    std::optional<bool> idempotency, position_index;
+    std::uint64_t part_bytes;
     int polling_interval_ms, rescan_interval_ms;
     bool date_partition;
 
     static constexpr auto record_options() {
         using sdk::option;
         return sdk::options(
-            option("format", &config::format_name)
+            option("format", &config::format)
                 .by_default("normal")
-                .value("normal")
-                .value("envelope")
-                .value("json")
-                .value("envelope_json")
-                .value("text")
-                .value("envelope_text")
-                .value("raw")
-                .value("payload")
-                .value("csv")
-                .value("tsv")
-                .value("jsonl")
-                .value("json_array")
-                .value("fixed")
-                .value("rdw")
-                .value("parquet")
-                .doc("The record format, as for `file`. Parquet is not supported yet."),
-            option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."),
+                .doc("The record format, as for `file`, or the name of a format plugin such as `parquet`."),
+            plugin_option(), option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."),
             option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
             option("length_includes_rdw", &config::length_includes_rdw)
                 .by_default(true)
@@ -92,14 +73,17 @@ struct config : aws::settings {
                 .doc("The byte that ends a record: one character or `0xNN`. The default is a line feed."),
             option("encoding", &config::encoding).consumer_only().doc("The encoding of objects without a byte order mark, as for `file`."),
             option("compression", &config::compression)
-                .by_default("none")
                 .value("none")
                 .value("gzip")
                 .value("lz4")
                 .value("zstd")
+                .value("snappy")
+                .value("brotli")
                 .value("auto")
                 .by_default_in_uri("auto")
-                .doc("The compression of each object. With `auto`, an input chooses it by the extension, and an output uses none."),
+                .doc("The compression of each object. The default is none, except in a format that compresses itself, as Parquet does; "
+                     "only such a format takes `snappy` and `brotli`. With `auto`, an input goes by the extension, and an output uses the "
+                     "default."),
             option("encryption", &config::encryption).doc("Encrypts each object after compressing it. The options are those of `file`."));
     }
     static constexpr auto input_options() {
@@ -173,6 +157,10 @@ struct config : aws::settings {
                 .publisher_only()
                 .doc("How objects are named. With `source_position`, redelivered messages are not written again. `auto` uses it for "
                      "consecutive Kafka records with `source_metadata`."),
+            option("position_index", &config::position_index)
+                .publisher_only()
+                .doc("With `name_by: source_position`, records each object's positions under `_mqbridge/`, so that a gap does not end an "
+                     "object. It is on by default with `date_partition_time`, and for a plugin's format with a templated `key_prefix`."),
             option("idempotency", &config::idempotency).publisher_only().deprecated().doc("Deprecated; use `name_by: source_position`."),
             option("date_partition", &config::date_partition)
                 .by_default(true)
@@ -184,6 +172,24 @@ struct config : aws::settings {
                 .value("hive")
                 .publisher_only()
                 .doc("`nested` is `YYYY/MM/DD/`, and `hive` is `year=YYYY/month=MM/day=DD/`."),
+            option("date_partition_unit", &config::date_partition_unit)
+                .by_default("day")
+                .value("year")
+                .value("month")
+                .value("day")
+                .value("hour")
+                .publisher_only()
+                .doc("The last level of the date directories."),
+            option("date_partition_time", &config::date_partition_time)
+                .publisher_only()
+                .doc("A template for the event time that selects the date directories instead of the time of writing, such as "
+                     "`${metadata:timestamp}`. It must give an RFC 3339 time, a date, or milliseconds since 1970."),
+            option("max_concurrent_uploads", &config::max_concurrent_uploads)
+                .by_default(8)
+                .at_least(1)
+                .at_most(64)
+                .publisher_only()
+                .doc("How many objects, of different prefixes or source partitions, are uploaded at the same time."),
             option("extension", &config::extension)
                 .not_empty()
                 .publisher_only()
@@ -221,11 +227,11 @@ struct config : aws::settings {
                record_options() + input_options() + output_options() + service_options() + source_options();
     }
 
-    // These throw bad_config.
+    // Throws bad_config.
     void check(std::uint32_t side) const;
-    // The same formats as a configuration of the file plugin.
-    formats::format_options as_file() const;
 
+    bool is_partitioned() const { return key_prefix.has_tokens() || date_partition_time; }
+    bool has_position_index() const;
     bool names_by_position() const { return name_by == "source_position" || idempotency.value_or(false); }
 };
 

@@ -9,8 +9,7 @@
 namespace mqb::object_store {
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with.as_file(), MQB_SIDE_CONSUMER)),
-      context_(made) {
+    : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with, MQB_SIDE_CONSUMER)), context_(made) {
     state_.drains = made.drains();
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the object store", false);

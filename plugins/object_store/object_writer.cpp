@@ -1,60 +1,48 @@
 #include "object_writer.hpp"
 
-#include <mqb/sdk/uuid.hpp>
-
-#include <ctime>
-
 namespace mqb::object_store {
 
 namespace {
 
 struct string_sink final : codec::sink {
     virtual ~string_sink() = default;
-    int take(std::string_view more) override { return bytes += more, 0; }
+    int take(std::string_view more) override {
+        bytes += more;
+        return 0;
+    }
     std::string bytes;
 };
 
-std::string default_extension(const formats::format_options& formats) {
-    using codec::compression;
-    const compression kind = formats.packing_of({}).compression;
-    const formats::record_format format = formats.format;
-    return sdk::join(format == formats::record_format::raw || formats::is_binary(format) ? "bin"
-                     : format == formats::record_format::csv                             ? "csv"
-                     : format == formats::record_format::tsv                             ? "tsv"
-                                                                                         : "jsonl",
-                     kind == compression::gzip   ? ".gz"
-                     : kind == compression::lz4  ? ".lz4"
-                     : kind == compression::zstd ? ".zst"
-                                                 : "",
-                     formats.encryption ? ".enc" : "");
+std::string default_extension(const formats::format& format) {
+    const formats::packing packing = format.packing_of("");
+    std::string extension(format.info().extension);
+    if (packing.compression == codec::compression::gzip) extension += ".gz";
+    if (packing.compression == codec::compression::lz4) extension += ".lz4";
+    if (packing.compression == codec::compression::zstd) extension += ".zst";
+    if (packing.sealed) extension += ".enc";
+    return extension;
 }
 
 }  // namespace
 
-object_writer::object_writer(sdk::host_ref host, const config& with)
-    : host_(host), formats_(with.as_file()), date_format_(!with.date_partition                  ? ""
-                                                          : with.date_partition_style == "hive" ? "year=%Y/month=%m/day=%d/"
-                                                                                                : "%Y/%m/%d/"),
-      extension_(with.extension.value_or(default_extension(formats_))) {
+object_writer::object_writer(const sdk::context& context, const config& options)
+    : format_(formats::make_format(context, options, MQB_SIDE_PUBLISHER)),
+      extension_(options.extension.value_or(default_extension(*format_))) {
     if (!extension_.starts_with('.')) extension_.insert(0, 1, '.');
-    if (formats_.packing_of({}).compression != codec::compression::none)
-        compressor_ = codec::make_compressor(formats_.packing_of({}).compression);
-    if (formats_.encryption) sealer_.emplace(formats_.encryption->sealer());
-    for (const std::string& text : formats_.format_warnings()) host.warning(text);
+    const codec::compression compression = format_->packing_of("").compression;
+    if (compression != codec::compression::none) compressor_ = codec::make_compressor(compression);
+    if (options.encryption) sealer_.emplace(options.encryption->sealer());
+    for (const std::string& text : options.format_warnings()) context.host().warning(text);
 }
 
-void object_writer::append(sdk::message_view message, object_text& to) {
-    constexpr std::size_t usual_record = 256 << 10, max_warnings = 32;
-    formats::record_writer& records = to.records ? *to.records : to.records.emplace(formats_);
-    record_.clear(usual_record);
-    if (const std::string_view refusal = records.append(message, to.bytes.empty(), record_); !refusal.empty()) throw sdk::rejected(refusal);
-    to.bytes += record_.text();
-    for (const std::string& warning : records.take_warnings())
-        if (warnings_.size() < max_warnings && warnings_.insert(warning).second) host_.warn(warning);
-    if (const std::int64_t rows = records.take_lossy_rows(); rows > 0) host_.count(formats::lossy_rows_counter, rows);
+formats::append_result object_writer::append(sdk::message_view message, object_text& object) {
+    if (!object.records) object.records = format_->open_writer(object.sink);
+    return object.records->append(message);
 }
 
-std::string object_writer::pack(std::string text) {
+std::string object_writer::finish(object_text& object) {
+    object.records->finish();
+    std::string text = std::move(object.sink.bytes);
     if (compressor_) {
         string_sink compressed;
         compressor_->begin();
@@ -66,16 +54,6 @@ std::string object_writer::pack(std::string text) {
         sealer_->seal(text);
     }
     return text;
-}
-
-std::string object_writer::name_by_time() const {
-    sdk::message_id id;
-    sdk::make_uuid(id.data());
-    const auto now = static_cast<std::time_t>(host_.wall() / 1'000'000'000);
-    std::tm utc{};
-    std::string date(64, '\0');
-    date.resize(std::strftime(date.data(), date.size(), date_format_.c_str(), ::gmtime_r(&now, &utc)));
-    return date + sdk::uuid_text(id.data()) + extension_;
 }
 
 }  // namespace mqb::object_store

@@ -1,42 +1,36 @@
-// Turns messages into the content of objects, with the file plugin's writers, and names the objects.
+// Turns messages into the content of objects.
 #pragma once
 
 #include "codec/compressor.hpp"
 #include "config.hpp"
-#include "formats/record_writer.hpp"
-
-#include <set>
+#include "formats/format.hpp"
 
 namespace mqb::object_store {
 
-// The text of one object. It has a writer of its own, because a CSV object takes its columns from its first record.
+// One unfinished object. It must stay in place once it has a writer.
 struct object_text {
-    std::string bytes;
-    std::optional<formats::record_writer> records;
+    std::uint64_t size() const { return sink.bytes.size() + records->buffered(); }
+
+    formats::string_sink sink;
+    std::unique_ptr<formats::writer> records;
 };
 
 // Threads: one.
 class object_writer {
 public:
-    object_writer(sdk::host_ref host, const config& with);
+    object_writer(const sdk::context& context, const config& options);
 
-    // Appends a record to the text of an object. Throws rejected.
-    void append(sdk::message_view message, object_text& to);
-    // Compresses and encrypts.
-    std::string pack(std::string text);
+    formats::append_result append(sdk::message_view message, object_text& object);
+    // Completes, compresses and encrypts the object.
+    std::string finish(object_text& object);
 
+    formats::format& format() noexcept { return *format_; }
     // With its dot.
     const std::string& extension() const noexcept { return extension_; }
-    // Sorts after every name that this process has made before.
-    std::string name_by_time() const;
 
 private:
-    sdk::host_ref host_;
-    const formats::format_options formats_;
-    const std::string date_format_;
+    const std::unique_ptr<formats::format> format_;
     std::string extension_;
-    std::set<std::string> warnings_;
-    formats::text_buffer record_;
     std::unique_ptr<codec::compressor> compressor_;
     std::optional<codec::sealer> sealer_;
 };

@@ -4,6 +4,7 @@
 #include "formats/naming/rolling_period.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
+#include <mqb/sdk/uuid.hpp>
 
 namespace mqb::object_store {
 
@@ -13,15 +14,17 @@ publisher::publisher(const sdk::context& made, const config& with)
       route_tag_(aws::sha256_hex(made.route()).substr(0, 8)),
       max_age_(formats::duration_of(with.rolling ? with.rolling->every : "").value_or(std::chrono::milliseconds{})),
       max_bytes_(with.rolling ? with.rolling->max_bytes : 16 << 20),
-      max_held_bytes_(made.byte_budget() == 0 ? UINT64_MAX : made.byte_budget() / 2), writer_(made.host(), with),
+      max_held_bytes_(made.byte_budget() == 0 ? UINT64_MAX : made.byte_budget() / 2), uploader_(made.host(), config_, made.drains()),
+      writer_(made, with), schema_(made, with, writer_.format(), writer_.extension()),
       uses_positions_(with.names_by_position() || (with.name_by == "auto" && !with.idempotency)) {
-    state_.drains = made.drains();
+    if (with.url.ends_with(writer_.extension()))
+        host().warning("url: names a directory to which objects are added, not one object; end it with / to confirm that");
     with.warn_of_risks(host(), "the object store", false);
 }
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
-    if (!with.key_prefix.has_tokens()) all.orders_on_request();  // a lane then has one open object at a time
+    if (!with.is_partitioned()) all.orders_on_request();  // a lane then has one open object at a time
     return with.names_by_position() ? all.idempotent() : all;
 }
 
@@ -42,34 +45,48 @@ void publisher::complete_flushes() noexcept {
 void publisher::open() {
     begin_connection();
     broker::reread_secrets(config_);
-    bucket_ = open_bucket(host(), config_, location("url", config_.url), state_);
-    bucket_->check_reachable();
+    uploader_.open();
+    schema_.restore(uploader_.store());
 }
 
 void publisher::close() noexcept {
     complete_flushes();
-    bucket_.reset();
+    expects_resends_ = true;
+    uploader_.close();
+    finished_ = {};
+    indexes_.clear();
     objects_.clear();
     partitions_.clear();
     held_bytes_ = 0;
 }
 
 void publisher::try_permissions() {
-    bucket_->check_writable();
-    if (config_.names_by_position()) bucket_->list("part-", "", "");
+    uploader_.store().check_writable();
+    if (config_.names_by_position()) uploader_.store().list("part-", "", "");
 }
 
 void publisher::set_prefix(sdk::message_view message) {
     stem_ = prefix_.of(message);
     if (prefix_.is_templated() && !is_key_prefix(stem_)) prefix_.reject(key_prefix_rule);
     if (!stem_.empty() && !stem_.ends_with('/')) stem_ += '/';
+    if (config_.date_partition_time) stem_ += dates_.directory_of(event_time_of(message));
+}
+
+std::int64_t publisher::event_time_of(sdk::message_view message) {
+    if (!host().render(config_.date_partition_time, message.raw(), event_time_)) {
+        const std::string reason = host().why_not_rendered(config_.date_partition_time, message.raw());
+        throw sdk::rejected("date_partition_time: the message has no value for the template", reason.empty() ? "" : ": ", reason);
+    }
+    if (const auto seconds = parse_event_time(event_time_)) return *seconds;
+    throw sdk::rejected("date_partition_time: ", broker::quoted(event_time_),
+                        " is not an RFC 3339 time, a date, or a time after 1973 in milliseconds; convert it with ${expr:…}");
 }
 
 // A file can be replaced under the same name, and its records have no time that would show it, so `auto` does not trust their positions.
 std::optional<formats::source_position> publisher::position_of(sdk::message_view message) {
     if (!uses_positions_) return {};
     const std::optional<formats::source_position> at = positions_.look(message.metadata());
-    if (!config_.names_by_position()) return at && at->source.starts_with("kafka-") && !prefix_.is_templated() ? at : std::nullopt;
+    if (!config_.names_by_position()) return at && at->source.starts_with("kafka-") && !config_.is_partitioned() ? at : std::nullopt;
     if (!at) throw sdk::bad_config("name_by: source_position needs a file or Kafka input with source_metadata: true, and no `split`");
     return at;
 }
@@ -86,24 +103,45 @@ bool publisher::is_stored(const formats::source_position& at, sdk::message_view 
         .append(1, '-')
         .append(partition_digits - std::min(partition.size(), partition_digits), '0')
         .append(partition) += '-';
-    if (partitions_.size() >= max_partitions && !partitions_.contains(stem_)) {
+    const bool has_room = partitions_.size() + indexes_.size() < max_partitions;
+    if (!has_room && !partitions_.contains(stem_) && !indexes_.contains(stem_.substr(prefix_size))) {
         write_all();
         partitions_.clear();
+        indexes_.clear();
     }
-    written_ranges& ranges = partitions_.try_emplace(stem_, stem_).first->second;
-    const bool has_gap = ranges.skips_to(at.number);
-    if (const auto open = objects_.find(stem_); open != objects_.end() && !ranges.is_next(at.number)) write(open);
     const auto stamp = message.metadata().get(broker::keys::timestamp);
     const auto created = stamp ? broker::time_of(*stamp) : std::nullopt;
+    const std::int64_t created_ms = created ? created->ms() : 0;
+    if (config_.has_position_index()) return is_in_index(prefix_size, at.number, created_ms);
+    return is_in_ranges(prefix_size, at.number, created_ms);
+}
+
+bool publisher::is_in_index(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms) {
+    const std::string_view partition = std::string_view(stem_).substr(prefix_size);
+    auto found = indexes_.find(partition);
+    if (found == indexes_.end()) found = indexes_.try_emplace(std::string(partition), host(), partition, writer_.extension()).first;
+    index_ = &found->second;
+    if (index_->goes_back_to(position)) write_all();
+    const auto open = objects_.find(stem_);
+    if (open != objects_.end() && position - open->second.positions.first() >= written_ranges::max_records) finish(open);
+    return index_->contains(uploader_.store(), stem_, position, created_ms);
+}
+
+bool publisher::is_in_ranges(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms) {
+    written_ranges& ranges = partitions_.try_emplace(stem_, stem_).first->second;
+    const bool has_gap = ranges.skips_to(position);
+    if (has_gap) count_gap();
+    if (!ranges.is_next(position)) finish_current();
+    if (ranges.goes_back_to(position)) store_finished();
     bool is_known = false, may_list = true;
     try {
-        is_known = ranges.contains(*bucket_, at.number, created ? created->ms() : 0);
+        is_known = ranges.contains(uploader_.store(), position, created_ms);
     } catch (const aws::service_error& error) {
         if (!error.is_access_denied() || config_.names_by_position()) throw;
         may_list = false;
     }
     if (is_known) {
-        if (const auto open = objects_.find(stem_); open != objects_.end()) write(open);
+        finish_current();
         return true;
     }
     if ((has_gap || !may_list) && !config_.names_by_position()) {
@@ -115,68 +153,154 @@ bool publisher::is_stored(const formats::source_position& at, sdk::message_view 
     return false;
 }
 
+void publisher::count_gap() {
+    constexpr std::size_t many_gaps = 100;
+    if (config_.position_index.has_value() || !objects_.contains(stem_)) return;
+    ++gaps_;
+    if (gaps_ == many_gaps) host().warn("each gap in the source positions ends an object; set position_index: true for larger objects");
+}
+
+// Finishing the oldest objects instead would leave one message in each if the messages cycle through their prefixes.
+void publisher::make_room() {
+    constexpr std::size_t max_open_objects = 10'000;
+    if (objects_.size() < max_open_objects || objects_.contains(stem_)) return;
+    if (!std::exchange(has_reported_limit_, true))
+        host().warn("more than 10,000 objects are open, so some are written early; use fewer prefixes or a larger date_partition_unit");
+    finish(objects_.begin());
+}
+
+// Throws rejected.
+publisher::object_map::iterator publisher::append(sdk::message_view message) {
+    make_room();
+    auto open = objects_.try_emplace(stem_).first;
+    formats::append_result result = writer_.append(message, open->second.text);
+    if (result.outcome == formats::append_outcome::needs_new_file) {
+        finish(open);
+        open = objects_.try_emplace(stem_).first;
+        result = writer_.append(message, open->second.text);
+    }
+    if (result.outcome == formats::append_outcome::accepted) return open;
+    const std::string reason(result.reason);
+    const open_object& object = open->second;
+    const bool is_range = !object.positions.empty() && object.index == nullptr;
+    if (object.tickets.empty() || is_range) finish(open);  // a range must not cover the rejected message
+    throw sdk::rejected(reason);
+}
+
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
-    constexpr std::size_t max_open_objects = 256, bytes_per_message = 128;
+    constexpr std::size_t bytes_per_message = 128;
     if (keeps_order_) require_no_gap();
+    if (std::exchange(expects_resends_, false)) resends_due_at_ = broker::clock::now() + std::chrono::seconds(1);
     set_prefix(message);
     const std::optional<formats::source_position> at = position_of(message);
     if (at && is_stored(*at, message)) {
         if (!std::exchange(has_reported_duplicate_, true))
-            host().warn(sdk::join("messages whose positions are already in ", bucket_->url_of(stem_),
+            host().warn(sdk::join("messages whose positions are already in ", uploader_.store().url_of(stem_),
                                   "… are counted as duplicates and not written again"));
-        return confirmed(number, MQB_DUPLICATE), true;
+        confirmed(number, MQB_DUPLICATE);
+        return true;
     }
-    if (objects_.size() >= max_open_objects && !objects_.contains(stem_)) write_all();
-    const auto open = objects_.try_emplace(stem_).first;
+    const auto open = append(message);
     open_object& object = open->second;
-    try {
-        writer_.append(message, object.text);
-    } catch (const sdk::failure&) {
-        if (object.tickets.empty() || object.first_position) write(open);  // a range must not cover the rejected message
-        throw;
-    }
-    if (object.tickets.empty() && at && uses_positions_) object.first_position = at->number;
+    if (at && uses_positions_) object.positions.add(at->number);
+    object.index = index_;
     object.tickets.push_back(number);
     const std::size_t bytes = message.payload().size() + message.metadata().raw().size + bytes_per_message;
     object.held_bytes += bytes;
     held_bytes_ += bytes;
-    const bool is_full = object.text.bytes.size() >= max_bytes_ || object.tickets.size() >= written_ranges::max_records;
-    if (is_full) write(open);
+    const bool is_full = object.text.size() >= max_bytes_ || object.tickets.size() >= written_ranges::max_records;
+    if (is_full) finish(open);
     if (held_bytes_ >= max_held_bytes_) write_all();
     return true;
 }
 
 void publisher::flush() {
-    if (!flushes_.empty()) write_all();
+    const bool are_resends_due = resends_due_at_ && broker::clock::now() >= *resends_due_at_;
+    if (are_resends_due) resends_due_at_.reset();
+    if (are_resends_due || !flushes_.empty()) write_all();
     complete_flushes();
+    finish_expired();
+    store_finished();
+}
+
+void publisher::finish_expired() {
     const auto now = broker::clock::now();
-    for (auto at = objects_.begin(); at != objects_.end();) {
-        const auto object = at++;
-        if (now - object->second.opened_at >= max_age_) write(object);
+    if (now - oldest_opened_at_ < max_age_) return;
+    oldest_opened_at_ = now;
+    for (auto next = objects_.begin(); next != objects_.end();) {
+        const auto object = next++;
+        if (now - object->second.opened_at >= max_age_)
+            finish(object);
+        else
+            oldest_opened_at_ = std::min(oldest_opened_at_, object->second.opened_at);
     }
 }
 
-void publisher::write_all() {
-    while (!objects_.empty()) write(objects_.begin());
+void publisher::finish_current() {
+    if (const auto open = objects_.find(stem_); open != objects_.end()) finish(open);
 }
 
-void publisher::write(object_map::iterator object) {
+void publisher::write_all() {
+    while (!objects_.empty()) finish(objects_.begin());
+    store_finished();
+}
+
+// A name by time sorts after every name that this process has made before.
+std::string publisher::key_of(const std::string& stem, const open_object& object, std::string_view content) {
+    const position_set& positions = object.positions;
+    if (object.index != nullptr) return object.index->add(stem, positions, content);
+    if (!positions.empty()) return written_ranges(stem).key_for(positions.first(), positions.last(), content, writer_.extension());
+    std::string key = stem;
+    if (config_.date_partition && !config_.date_partition_time) key += dates_.directory_of(host().wall() / 1'000'000'000);
+    sdk::message_id id;
+    sdk::make_uuid(id.data());
+    return key + sdk::uuid_text(id.data()) + writer_.extension();
+}
+
+void publisher::finish(object_map::iterator object) {
+    constexpr std::size_t max_finished_bytes = 32 << 20;
+    if (finished_.stems.contains(object->first)) store_finished();
     auto taken = objects_.extract(object);
     open_object& done = taken.mapped();
     held_bytes_ -= done.held_bytes;
     if (done.tickets.empty()) return;
-    const auto content = std::make_shared<const std::string>(writer_.pack(std::move(done.text.bytes)));
-    const std::string key = done.first_position ? written_ranges(taken.key())
-                                                      .key_for(*done.first_position, *done.first_position + done.tickets.size() - 1,
-                                                               *content, writer_.extension())
-                                                : taken.key() + writer_.name_by_time();
-    try {
-        bucket_->put(key, content);
-        for (const broker::ticket number : done.tickets) confirmed(number);
-    } catch (const sdk::failure& failed) {
-        if (failed.answer != sdk::status::rejected) throw;
-        for (const broker::ticket number : done.tickets) refused(number, failed.what());
+    const auto content = std::make_shared<const std::string>(writer_.finish(done.text));
+    finished_.uploads.push_back({key_of(taken.key(), done, *content), content});
+    finished_.tickets.push_back(std::move(done.tickets));
+    finished_.stems.insert(taken.key());
+    finished_.bytes += content->size();
+    const bool is_serial = keeps_order_ && !config_.is_partitioned();
+    if (is_serial || finished_.bytes >= max_finished_bytes) store_finished();
+}
+
+void publisher::store_index() {
+    std::vector<upload> pages;
+    for (auto& [partition, index] : indexes_) index.take_pages(pages);
+    uploader_.run(pages);
+    for (const upload& page : pages) {
+        if (!page.error) continue;
+        if (page.error->answer == sdk::status::rejected) throw sdk::bad_config(page.error->what());
+        throw sdk::failure(*page.error);
     }
+}
+
+void publisher::store_finished() {
+    if (finished_.uploads.empty()) return;
+    schema_.save(uploader_.store());
+    store_index();
+    finished_objects objects = std::exchange(finished_, {});
+    uploader_.run(objects.uploads);
+    const sdk::failure* outage = nullptr;
+    for (std::size_t index = 0; index < objects.uploads.size(); ++index) {
+        const upload& object = objects.uploads[index];
+        const bool is_rejected = object.error && object.error->answer == sdk::status::rejected;
+        if (object.error && !is_rejected) outage = &*object.error;
+        for (const broker::ticket number : objects.tickets[index]) {
+            if (object.is_stored) confirmed(number);
+            if (is_rejected) refused(number, object.error->what());
+        }
+    }
+    if (outage != nullptr) throw sdk::failure(*outage);
 }
 
 }  // namespace mqb::object_store

@@ -1,8 +1,11 @@
 // Collects messages into objects, and confirms them when their object is stored.
 #pragma once
 
+#include "date_partition.hpp"
 #include "formats/naming/source_position.hpp"
 #include "object_writer.hpp"
+#include "position_index.hpp"
+#include "saved_schema.hpp"
 #include "support/ordered_publisher.hpp"
 #include "written_ranges.hpp"
 
@@ -10,6 +13,11 @@
 
 namespace mqb::object_store {
 
+// An object is open, then finished, then stored. Its stem is the start of its key: the directory and the source partition, if any.
+// - A stem has at most one open and one finished object, so its objects appear in order.
+// - The finished objects are stored together, at the end of the event loop iteration at the latest, after the schema and the index.
+// - Without the position index, an object that is named by position holds every position of its range.
+// - Before a repeated position is looked up, the objects that may hold it are stored.
 class publisher final : public support::ordered_publisher {
 public:
     publisher(const sdk::context& made, const config& with);
@@ -21,7 +29,7 @@ public:
 private:
     void open() override;
     void close() noexcept override;
-    void interrupt() noexcept override { state_.is_interrupted = true; }
+    void interrupt() noexcept override { uploader_.interrupt(); }
     void serve() override {}
     pollfd watched() override { return {-1, 0, 0}; }
     void try_permissions() override;
@@ -32,15 +40,33 @@ private:
         object_text text;
         std::vector<broker::ticket> tickets;
         std::size_t held_bytes = 0;  // that the route counts for its messages
-        std::optional<std::uint64_t> first_position;
+        position_set positions;      // empty if it is named by time
+        position_index* index = nullptr;
         broker::clock::time_point opened_at = broker::clock::now();
     };
-    using object_map = std::map<std::string, open_object, std::less<>>;  // by the start of their keys
+    using object_map = std::map<std::string, open_object, std::less<>>;  // by stem
+    struct finished_objects {
+        std::vector<upload> uploads;
+        std::vector<std::vector<broker::ticket>> tickets;  // of each upload
+        std::set<std::string> stems;
+        std::size_t bytes = 0;
+    };
 
     void set_prefix(sdk::message_view message);
+    std::int64_t event_time_of(sdk::message_view message);
     std::optional<formats::source_position> position_of(sdk::message_view message);
     bool is_stored(const formats::source_position& at, sdk::message_view message);
-    void write(object_map::iterator object);
+    bool is_in_index(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms);
+    bool is_in_ranges(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms);
+    void count_gap();
+    void make_room();
+    object_map::iterator append(sdk::message_view message);
+    std::string key_of(const std::string& stem, const open_object& object, std::string_view content);
+    void finish(object_map::iterator object);
+    void finish_current();
+    void finish_expired();
+    void store_index();
+    void store_finished();
     void write_all();
     void complete_flushes() noexcept;
 
@@ -49,17 +75,25 @@ private:
     const std::string route_tag_;  // keeps routes apart that read logs of the same name
     const std::chrono::milliseconds max_age_;
     const std::uint64_t max_bytes_, max_held_bytes_;
-    aws::endpoint_state state_;
-    std::unique_ptr<bucket> bucket_;
+    uploader uploader_;
     object_writer writer_;
+    saved_schema schema_;
+    date_partition dates_{config_.date_partition_style, config_.date_partition_unit};
     broker::destination prefix_{host(), "key_prefix", config_.key_prefix};
     formats::position_reader positions_;
-    std::map<std::string, written_ranges, std::less<>> partitions_;  // by the start of their keys
+    std::map<std::string, written_ranges, std::less<>> partitions_;  // by stem
+    std::map<std::string, position_index, std::less<>> indexes_;     // by source partition
     object_map objects_;
+    finished_objects finished_;
+    broker::clock::time_point oldest_opened_at_;  // no open object is older
+    // Messages that are sent again after a failure have waited already, and the flush that was meant for them is not repeated.
+    bool expects_resends_ = false;
+    std::optional<broker::clock::time_point> resends_due_at_;
     std::vector<sdk::operation<sdk::send_call>> flushes_;
-    std::string stem_;  // the start of the key for the current message
-    std::size_t held_bytes_ = 0;
-    bool uses_positions_, has_reported_duplicate_ = false;
+    std::string stem_, event_time_;    // of the current message
+    position_index* index_ = nullptr;  // of the current message
+    std::size_t held_bytes_ = 0, gaps_ = 0;
+    bool uses_positions_, has_reported_duplicate_ = false, has_reported_limit_ = false;
 };
 
 }  // namespace mqb::object_store

@@ -7,3 +7,4 @@ mqb_add_python_test(chaos.object_store chaos/databases_test.py -k test_object_st
 mqb_add_python_test(e2e.object_store_faults brokers/aws_faults_test.py S3 PLUGINS object_store)
 mqb_add_python_test(e2e.checkpoint_object_store brokers/checkpoint_test.py ObjectStore PLUGINS object_store)
 mqb_add_python_test(e2e.object_store_records formats/file_records_test.py Objects PLUGINS object_store)
+mqb_add_python_test(e2e.object_partitions brokers/object_output_test.py Partitions PositionIndex PLUGINS object_store)

@@ -22,8 +22,7 @@ std::string written_ranges::key_for(std::uint64_t first, std::uint64_t last, std
 }
 
 // After a jump forward, another host may have written the partition in the meantime.
-bool written_ranges::contains(bucket& store, std::uint64_t position, std::int64_t created_ms) {
-    constexpr std::int64_t time_resolution_ms = 1000;
+const std::deque<written_ranges::range>& written_ranges::seek(bucket& store, std::uint64_t position) {
     if (!is_next(position) && (!last_asked_ || position <= *last_asked_ || listed_.is_due(std::chrono::seconds(1)))) {
         ranges_.clear();
         after_ = stem_ + padded(position - std::min(position, max_records));
@@ -38,14 +37,20 @@ bool written_ranges::contains(bucket& store, std::uint64_t position, std::int64_
             const std::string_view name = std::string_view(object.key).substr(stem_.size());
             const auto first = broker::number_in<std::uint64_t>(name.substr(0, position_digits));
             const auto last = broker::number_in<std::uint64_t>(name.substr(std::min(position_digits + 1, name.size()), position_digits));
-            if (first && last && *last >= position) ranges_.push_back({*first, *last, object.modified_ms});
+            if (first && last && *last >= position) ranges_.push_back({*first, *last, object.modified_ms, object.key});
         }
         continuation_ = page.continuation;
         is_listed_ = page.is_complete;
     }
     while (!ranges_.empty() && ranges_.front().last < position) ranges_.pop_front();
-    for (auto one = ranges_.begin(); one != ranges_.end() && one->first <= position; ++one)
-        if (one->last >= position && created_ms <= one->written_ms + time_resolution_ms) return true;
+    return ranges_;
+}
+
+bool written_ranges::contains(bucket& store, std::uint64_t position, std::int64_t created_ms) {
+    for (const range& object : seek(store, position)) {
+        if (object.first > position) break;
+        if (object.covers(position, created_ms)) return true;
+    }
     return false;
 }
 

@@ -14,6 +14,18 @@ public:
     // Bounds how far before a position the object that holds it can begin.
     static constexpr std::uint64_t max_records = 1'000'000;
 
+    struct range {
+        // An object that was written before `created_ms` cannot hold the record: its log has been recreated since.
+        bool covers(std::uint64_t position, std::int64_t created_ms) const noexcept {
+            constexpr std::int64_t time_resolution_ms = 1000;
+            return first <= position && position <= last && created_ms <= written_ms + time_resolution_ms;
+        }
+
+        std::uint64_t first, last;
+        std::int64_t written_ms;
+        std::string key;
+    };
+
     explicit written_ranges(std::string stem) : stem_(std::move(stem)) {}
 
     // The checksum keeps an object from replacing one with other content.
@@ -21,15 +33,12 @@ public:
     // Whether the position directly follows the last one that was asked about.
     bool is_next(std::uint64_t position) const noexcept { return last_asked_ && *last_asked_ + 1 == position; }
     bool skips_to(std::uint64_t position) const noexcept { return last_asked_ && *last_asked_ + 1 < position; }
-    // An object that was written before `created_ms` cannot hold the record: its log has been recreated since.
+    bool goes_back_to(std::uint64_t position) const noexcept { return last_asked_ && position <= *last_asked_; }
+    // The ranges near the position, including all that cover it, in the order of their first positions.
+    const std::deque<range>& seek(bucket& store, std::uint64_t position);
     bool contains(bucket& store, std::uint64_t position, std::int64_t created_ms);
 
 private:
-    struct range {
-        std::uint64_t first, last;
-        std::int64_t written_ms;
-    };
-
     std::string stem_, after_, continuation_;
     std::deque<range> ranges_;
     std::optional<std::uint64_t> last_asked_;

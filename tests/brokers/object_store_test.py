@@ -111,8 +111,7 @@ class S3(durable.Served, Case):
         self.copy("file://in?format=raw", uri)
         self.copy(uri, f"local-store://{self.folder}/store?format=raw&compression=zstd")
         self.assertEqual(self.copy(f"local-store://{self.folder}/store?format=raw", "-?format=raw"), ["a", "b"])
-        for other, text in (("gs://b/p", "gs://"), ("s3://b/p?format=parquet", "parquet")):
-            self.assertIn(f"{text} is not supported yet", self.bridge("copy", other, "null:").stderr)
+        self.assertIn("gs:// is not supported yet", self.bridge("copy", "gs://b/p", "null:").stderr)
         self.assert_refused([("input", {"checkpoint_store": f"s3://bucket/{self.name}/p"}, "must be outside url")])
 
 

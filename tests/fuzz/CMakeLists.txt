@@ -139,6 +139,8 @@ if(TARGET plugin_http_bulk)
 endif()
 mqb_add_fuzz(grpc_bridge SOURCES grpc_bridge.cpp ../../plugins/grpc/bridge/wire.cpp LIBS mqb::sdk)
 mqb_add_fuzz(cron RUNS 20000 SOURCES cron.cpp ../../plugins/timer/cron.cpp)
+mqb_add_fuzz(object_naming RUNS 20000 LIBS mqb::sdk SOURCES object_naming.cpp ../../plugins/object_store/date_partition.cpp
+    ../../plugins/object_store/position_set.cpp)
 mqb_add_fuzz(dates SOURCES dates.cpp LIBS mqb::core)
 mqb_add_fuzz(aws_profile SOURCES aws_profile.cpp ../../sdk/lib/aws/profile.cpp)
 mqb_add_fuzz(items SOURCES items.cpp ../../sdk/lib/http_pages/item_splitter.cpp LIBS mqb::sdk)
