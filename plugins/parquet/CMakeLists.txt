@@ -1,0 +1,19 @@
+# parquet: the Apache Parquet format, through the Apache Arrow libraries that arrow.sh downloads.
+set(arrow_found OFF)
+if(MQB_STATIC_LIBRARIES AND EXISTS "${MQB_STATIC_LIBRARIES}/arrow/version")
+    set(arrow_found ON)
+endif()
+mqb_plugin_needs(parquet arrow_found "Apache Arrow (run ./dev setup parquet)")
+file(REAL_PATH "${MQB_STATIC_LIBRARIES}/arrow" arrow_prefix)
+file(GLOB arrow_libraries "${arrow_prefix}/lib/*.so.*")
+add_library(arrow_parquet INTERFACE)
+target_include_directories(arrow_parquet SYSTEM INTERFACE "${arrow_prefix}/include")
+target_link_libraries(arrow_parquet INTERFACE ${arrow_libraries})
+# Installed before the plugin, which is loaded to write its index.
+install(FILES ${arrow_libraries} DESTINATION lib/mqbridge/arrow)
+mqb_add_room(sdk/lib/conversion)
+
+add_subdirectory(reading)
+
+mqb_add_plugin(parquet SOURCES plugin.cpp LIBS parquet_reading)
+set_target_properties(plugin_parquet PROPERTIES INSTALL_RPATH "$ORIGIN/../arrow")

@@ -1,0 +1,31 @@
+// The `format_options` of the Parquet format.
+#pragma once
+
+#include <mqb/sdk/option.hpp>
+
+namespace mqb::parquet_format {
+
+enum class unknown_field_policy { reject, infer, ignore };
+
+struct config {
+    std::optional<sdk::json_value> schema;
+    std::optional<unknown_field_policy> unknown_fields;
+    std::uint64_t row_group_bytes = 0;
+    std::uint64_t max_row_group_bytes = 0;
+
+    static constexpr auto options() {
+        return sdk::options(
+            sdk::option("schema", &config::schema).publisher_only()
+                .doc("Maps each column name to its type, such as `int64`, `decimal(18,2)` or `timestamp`. Without it, types are inferred."),
+            sdk::option("unknown_fields", &config::unknown_fields).publisher_only()
+                .value("reject", unknown_field_policy::reject).value("infer", unknown_field_policy::infer).value("ignore", unknown_field_policy::ignore)
+                .doc("Sets what happens to a field that `schema` does not name. `reject`, the default, rejects the row. "
+                     "`infer` adds a column. `ignore` leaves the field out."),
+            sdk::option("row_group_bytes", &config::row_group_bytes).publisher_only().by_default(32 << 20).size().at_least(1).at_most(512 << 20)
+                .doc("The uncompressed size at which a row group is written. Each open file buffers up to this much."),
+            sdk::option("max_row_group_bytes", &config::max_row_group_bytes).consumer_only().by_default(1 << 30).size().at_least(1)
+                .doc("The largest uncompressed row group that is read. A file with a larger one is refused."));
+    }
+};
+
+}  // namespace mqb::parquet_format

@@ -1,0 +1,3 @@
+add_library(parquet_reading STATIC column_cursor.cpp file_reader.cpp row_assembler.cpp source_file.cpp value_text.cpp)
+target_link_libraries(parquet_reading PUBLIC arrow_parquet mqb::sdk PRIVATE mqb::conversion)
+set_target_properties(parquet_reading PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

@@ -1,0 +1,23 @@
+// Reads a Parquet file as JSON objects, one row group at a time.
+#pragma once
+
+#include <mqb/sdk/format.hpp>
+
+#include <memory>
+
+namespace mqb::parquet_format::reading {
+
+// A position is a number of rows. Both functions throw sdk::rejected for a damaged or oversized file, and pass on a failure of the source.
+class file_reader {
+public:
+    file_reader(sdk::byte_source source, std::uint64_t position, std::uint64_t max_row_group_bytes);
+    ~file_reader();
+
+    void read(sdk::format_batch& batch);
+
+private:
+    class state;
+    std::unique_ptr<state> state_;
+};
+
+}  // namespace mqb::parquet_format::reading
