@@ -20,11 +20,26 @@ void config::check(std::uint32_t side) const {
         net::check_custom_header(name, value);
         if (is_input && value.has_tokens()) throw sdk::bad_config("custom_headers.", name, ": templates are supported only on outputs");
     }
+    check_format(side);
+    if (format) check_format_conflicts(is_input);
     if (is_input && pages) check_pages();
     if (is_input && mode == input_mode::listen)
         check_listener();
     else
         check_client();
+}
+
+void config::check_format_conflicts(bool is_input) const {
+    if (is_input) {
+        if (pages) throw sdk::bad_config("format cannot be used with pages; use pages.items or the split middleware");
+        if (mode == input_mode::sse) throw sdk::bad_config("format cannot be used with mode: sse; use the split middleware");
+        if (receive_streamable) throw sdk::bad_config("format and receive_streamable both split a body; remove one of them");
+        return;
+    }
+    if (batch != batch_format::none) throw sdk::bad_config("format and batch_format both join messages; remove one of them");
+    if (stream_response_to) throw sdk::bad_config("stream_response_to cannot be used with format");
+    const std::string verb = net::upper_case(method.value_or("POST"));
+    if (verb == "GET" || verb == "HEAD") throw sdk::bad_config("format needs a method that has a body, such as POST");
 }
 
 void config::check_listener() const {

@@ -1,6 +1,7 @@
 // The options of the http endpoint.
 #pragma once
 
+#include "body_format.hpp"
 #include "client/url_warnings.hpp"
 #include "http_pages/settings.hpp"
 #include "http_sink/settings.hpp"
@@ -52,7 +53,7 @@ struct hmac_settings {
     }
 };
 
-struct config : http_sink::settings {
+struct config : http_sink::settings, body_format {
     sdk::name_field url;
     std::optional<std::string> path, method;
     std::map<std::string, sdk::name_field> custom_headers;
@@ -254,13 +255,15 @@ struct config : http_sink::settings {
                 .value("lines", batch_format::lines)
                 .doc("Sends the payloads of a batch in one request. `lines` takes any text, and the other formats take JSON. With `none`, "
                      "each message is a request."),
-            output_option("compression", &config::compression)
-                .by_default("none")
-                .value("none", codec::compression::none)
-                .value("gzip", codec::compression::gzip)
-                .value("zstd", codec::compression::zstd)
-                .value("lz4", codec::compression::lz4)
-                .doc("The compression of request bodies."),
+            output_option("compression", &config::compression_name)
+                .value("none")
+                .value("gzip")
+                .value("zstd")
+                .value("lz4")
+                .value("snappy")
+                .value("brotli")
+                .doc("The compression of request bodies, by default none. A `format` that compresses itself, such as `parquet`, applies it "
+                     "inside the body and has its own default; only such a format takes `snappy` and `brotli`."),
             output_option("expect_continue", &config::expect_continue)
                 .by_default(false)
                 .doc("Sends `Expect: 100-continue`, and waits up to a second for the server's consent before it sends the body."),
@@ -293,7 +296,7 @@ struct config : http_sink::settings {
     }
 
     static constexpr auto options() {
-        return common_options() + net::settings::options() + input_options() + client_options() + output_options();
+        return common_options() + body_options() + net::settings::options() + input_options() + client_options() + output_options();
     }
 
     // Both throw bad_config.
@@ -303,10 +306,12 @@ struct config : http_sink::settings {
 
     // For the bodies that a listener is receiving, has queued or is sending.
     std::uint64_t memory_budget() const noexcept { return std::max<std::uint64_t>(max_body_bytes, 64 << 20); }
-    bool returns_responses() const noexcept { return batch == batch_format::none && !ignore_response; }
+    bool joins_messages() const noexcept { return format || batch != batch_format::none; }
+    bool returns_responses() const noexcept { return !joins_messages() && !ignore_response; }
     http_sink::server server() const;
 
 private:
+    void check_format_conflicts(bool is_input) const;
     void check_listener() const;
     void check_pages() const;
     void check_client() const;

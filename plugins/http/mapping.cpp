@@ -65,7 +65,7 @@ std::optional<item_format> item_format_of(std::string_view media_types) noexcept
     return std::nullopt;
 }
 
-sdk::metadata_block stream_metadata(sdk::metadata_view base, std::string_view stream_id, item_format format) {
+sdk::metadata_block stream_metadata(sdk::metadata_view base, std::string_view stream_id, std::string_view format) {
     sdk::metadata_block all;
     constexpr std::size_t max_header_bytes = 4096;  // each item gets a copy
     for (const sdk::metadata_entry entry : base) {
@@ -77,7 +77,7 @@ sdk::metadata_block stream_metadata(sdk::metadata_view base, std::string_view st
     stream_id = stream_id.substr(0, 1024);
     net::add_value(all, keys::correlation_id, stream_id);
     net::add_value(all, "http_stream_id", stream_id);
-    all.text("http_stream_format", format == item_format::sse ? "sse" : "ndjson");
+    all.text("http_stream_format", format);
     return all;
 }
 

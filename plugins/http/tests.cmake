@@ -18,3 +18,4 @@ mqb_add_python_test(e2e.http_brokers web/http_brokers_test.py PLUGINS http kafka
 mqb_add_python_test(protocols.suites web/suites_test.py PLUGINS http websocket CONFIGURATIONS protocols)
 mqb_add_python_test(e2e.http_upload web/http_upload_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_sink_faults web/sink_faults_test.py Http PLUGINS http)
+mqb_add_python_test(e2e.http_formats web/http_formats_test.py PLUGINS http)

@@ -29,6 +29,7 @@ private:
         try {
             take(sink_.builder_->build(whole_send(), first, first + size(), request, body) - first);
         } catch (const sdk::failure& error) { throw sdk::rejected(error.what()); }
+        for (const auto& [index, reason] : sink_.builder_->refusals()) reject(index - first, reason);
         request.is_stream = sink_.stream_target_ != nullptr;
         request.keeps_headers = wants_replies() || request.is_stream;
         return step::send();
@@ -76,7 +77,7 @@ private:
         const std::optional<item_format> format = item_format_of(net::value_of(response.headers.view(), "content-type"));
         if (!format) return;
         const std::string id = stream_id_of(message(0));
-        sdk::metadata_block metadata = stream_metadata(sink_.headers_.response_metadata(response, true).view(), id, *format);
+        sdk::metadata_block metadata = stream_metadata(sink_.headers_.response_metadata(response, true).view(), id, name_of(*format));
         relay_ = std::make_unique<response_relay>(sink_.session_, *this, *sink_.stream_target_, *format, std::move(metadata),
                                                   [this] { batch::on_result(); });
         if (is_cancelled()) relay_->cancel();
@@ -96,7 +97,8 @@ private:
 };
 
 request_sink::request_sink(const sdk::context& context, session& client)
-    : host_(context.host()), session_(client), headers_(host_, client.settings().keep_names) {
+    : host_(context.host()), session_(client), format_(client.settings().open_format(context, MQB_SIDE_PUBLISHER)),
+      headers_(host_, client.settings().keep_names) {
     if (const sdk::child_field& target = client.settings().stream_response_to) stream_target_ = context.publisher_child(target.path);
 }
 
@@ -106,7 +108,7 @@ http_sink::policy request_sink::policy(const config& settings) {
 
 std::unique_ptr<http_sink::batch> request_sink::make_batch() {
     if (!builder_ || builder_generation_ != session_.generation()) {
-        builder_ = std::make_unique<request_builder>(host_, session_.current(), session_.secrets());
+        builder_ = std::make_unique<request_builder>(host_, session_.current(), session_.secrets(), format_.get());
         builder_generation_ = session_.generation();
     }
     return std::make_unique<delivery>(*this);

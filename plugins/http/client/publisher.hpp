@@ -20,6 +20,7 @@ private:
 
     const sdk::host_ref host_;
     session& session_;
+    const std::unique_ptr<formats::format> format_;  // null without the option
     std::unique_ptr<request_builder> builder_;
     std::uint64_t builder_generation_ = 0;  // of the session's secrets
     header_reader headers_;

@@ -1,11 +1,10 @@
 #include "client/request_builder.hpp"
 
 #include "body_digest.hpp"
+#include "client/batch_writer.hpp"
 #include "client/session.hpp"
 #include "net/credential_names.hpp"
 
-#include <boost/json/monotonic_resource.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/rfc/pchars.hpp>
@@ -36,13 +35,18 @@ std::string percent_encoded(std::string_view key, std::string_view value, const 
     return out + boost::urls::encode(value, boost::urls::pchars + allowed);
 }
 
-void require_json(std::string_view payload) {
-    boost::json::monotonic_resource memory;
-    boost::json::parse_options options;
-    options.max_depth = 128;
-    boost::system::error_code error;
-    (void)boost::json::parse(payload, error, &memory, options);
-    if (error) throw sdk::rejected("batch_format needs a JSON payload with at most 128 levels of nesting: ", error.message());
+codec::compression request_coding(const config& settings, const formats::format* format) {
+    const bool is_inside_body = format != nullptr && format->info().compresses_itself;
+    const codec::compression named = settings.layer_options().packing_of({}).compression;
+    if (named != codec::compression::none && !is_inside_body) return named;
+    return settings.compression_enabled ? codec::compression::gzip : codec::compression::none;
+}
+
+std::string joined_content_type(const config& settings, const formats::format* format) {
+    if (format == nullptr) return std::string(media_type_of(settings.batch));
+    const formats::format_info& info = format->info();
+    const bool is_utf8_text = !info.is_plugin && info.media_type.starts_with("text/");
+    return sdk::join(info.media_type, is_utf8_text ? "; charset=utf-8" : "");
 }
 
 std::string_view guessed_content_type(std::string_view payload) noexcept {
@@ -51,9 +55,10 @@ std::string_view guessed_content_type(std::string_view payload) noexcept {
 
 }  // namespace
 
-request_builder::request_builder(sdk::host_ref host, const config& with, const net::secret_watch& secrets)
+request_builder::request_builder(sdk::host_ref host, const config& with, const net::secret_watch& secrets, formats::format* format)
     : host_(host), settings_(with), secrets_(secrets), method_(net::upper_case(with.method.value_or(""))), fixed_url_(configured_url(with)),
-      url_(host, "url", with.url), left_out_(host) {
+      url_(host, "url", with.url), left_out_(host), format_(format), coding_(request_coding(with, format)),
+      joined_type_(joined_content_type(with, format)) {
     net::assign_lower_case(id_header_, with.message_id_header);
     is_path_open_ = is_query_open_ = with.allow_metadata_override;
     if (const auto url = boost::urls::parse_uri(fixed_url_)) {
@@ -73,7 +78,7 @@ std::uint32_t request_builder::build(const sdk::send_call& call, std::uint32_t b
     set_target(message, to);
     std::string_view content_type;
     sdk::metadata_block forwarded;
-    if (settings_.batch == batch_format::none) {
+    if (!settings_.joins_messages()) {
         end = begin + 1;
         to.body = message.text();
         forwarded = metadata_headers(message);
@@ -81,24 +86,21 @@ std::uint32_t request_builder::build(const sdk::send_call& call, std::uint32_t b
     } else {
         end = join_payloads(call, begin, end, to, storage);
         to.body = storage;
-        content_type = settings_.batch == batch_format::ndjson ? "application/x-ndjson" : "application/json";
-        if (settings_.batch == batch_format::lines) content_type = "text/plain; charset=utf-8";
+        content_type = joined_type_;
     }
     if (to.method != "GET" && to.method != "HEAD") {
         if (!is_custom("content-type"))
             to.headers.text("content-type", content_type.empty() ? guessed_content_type(to.body) : content_type);
         if (!is_custom("content-encoding") && !forwarded.view().get("content-encoding")) compress(to, storage);
     }
-    if (settings_.batch == batch_format::none) add_metadata(message, std::move(forwarded), to);
+    if (!settings_.joins_messages()) add_metadata(message, std::move(forwarded), to);
     return end;
 }
 
 void request_builder::compress(http_client::request& to, std::string& storage) {
-    const bool is_gzip = settings_.compression == codec::compression::none && settings_.compression_enabled;
-    const codec::compression coding = is_gzip ? codec::compression::gzip : settings_.compression;
-    if (coding != codec::compression::none && to.body.size() >= settings_.compression_threshold_bytes) {
-        to.body = storage = encoder_.compress(coding, to.body);
-        to.headers.text("content-encoding", codec::name_of(coding));
+    if (coding_ != codec::compression::none && to.body.size() >= settings_.compression_threshold_bytes) {
+        to.body = storage = encoder_.compress(coding_, to.body);
+        to.headers.text("content-encoding", codec::name_of(coding_));
     }
 }
 
@@ -120,7 +122,7 @@ bool request_builder::selects_credentials(sdk::message_view message) const noexc
 }
 
 bool request_builder::is_method_open() const noexcept {
-    return settings_.forward_method && settings_.batch == batch_format::none && (method_.empty() || settings_.allow_metadata_override);
+    return settings_.forward_method && !settings_.joins_messages() && (method_.empty() || settings_.allow_metadata_override);
 }
 
 void request_builder::set_target(sdk::message_view message, http_client::request& to) {
@@ -232,39 +234,47 @@ void request_builder::add_metadata(sdk::message_view message, sdk::metadata_bloc
     to.headers.text(id_header_, {id.data(), id.size()});
 }
 
-// Takes messages until one has another target or cannot be sent; that one starts the next request.
 std::uint32_t request_builder::join_payloads(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end,
                                              const http_client::request& first, std::string& to) {
-    const bool is_array = settings_.batch == batch_format::json_array;
-    const bool is_text = settings_.batch == batch_format::lines;
-    http_client::request next;
-    to.clear();
-    std::uint32_t index = begin;
-    for (; index < end; ++index) {
-        const sdk::message_view message = call[index];
-        try {
-            if (!is_text) require_json(message.text());
-            if (message.is_null()) throw sdk::rejected("batch_format cannot send a null payload");
-            if (index != begin) set_target(message, next);
-        } catch (const sdk::failure&) {
-            if (index == begin) throw;
-            break;
-        }
-        if (index != begin && (next.url != first.url || sdk::view(next.headers.buffer()) != sdk::view(first.headers.buffer()))) break;
-        if (is_text) {
-            to += message.text();
-            if (!message.text().ends_with('\n')) to += '\n';
-            continue;
-        }
-        if (is_array) to += index == begin ? '[' : ',';
-        // In valid JSON, a line break can only be white space.
-        std::ranges::replace_copy_if(
-            message.text(), std::back_inserter(to), [](char c) { return c == '\n' || c == '\r'; }, ' ');
-        if (!is_array) to += '\n';
+    refusals_.clear();
+    formats::string_sink body;
+    body.bytes.swap(to);
+    body.bytes.clear();
+    try {
+        const auto writer = format_ != nullptr ? format_->open_writer(body) : open_batch_writer(settings_.batch, body.bytes);
+        end = append_messages(call, begin, end, first, *writer);
+        if (end != begin) writer->finish();
+    } catch (const sdk::failure& error) {
+        // A failure of the format itself must not reject a message.
+        throw std::runtime_error(error.what());
     }
-    if (is_array) to += ']';
-    return index;
+    if (end == begin) throw sdk::rejected(refusals_.at(0).reason);
+    to = std::move(body.bytes);
+    return end;
 }
+
+// A message starts the next request if it has another target, needs a new file, or does not fit `batch_format`.
+// Returns `begin` if the first message is refused.
+std::uint32_t request_builder::append_messages(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end,
+                                               const http_client::request& first, formats::writer& writer) {
+    constexpr formats::append_result null_payload{formats::append_outcome::refused, "format cannot send a null payload"};
+    for (std::uint32_t index = begin; index < end; ++index) {
+        const sdk::message_view message = call[index];
+        if (index != begin && !has_same_target(message, first)) return index;
+        const formats::append_result result = format_ != nullptr && message.is_null() ? null_payload : writer.append(message);
+        if (result.outcome == formats::append_outcome::accepted) continue;
+        if (result.outcome == formats::append_outcome::needs_new_file) return index;
+        if (format_ == nullptr && index != begin) return index;
+        refusals_.push_back({index, std::string(result.reason)});
+        if (index == begin) return index;
+    }
+    return end;
+}
+
+bool request_builder::has_same_target(sdk::message_view message, const http_client::request& first) try {
+    set_target(message, next_target_);
+    return next_target_.url == first.url && sdk::view(next_target_.headers.buffer()) == sdk::view(first.headers.buffer());
+} catch (const sdk::failure&) { return false; }
 
 bool request_builder::is_custom(std::string_view name) const noexcept {
     return std::ranges::find(custom_headers_, name, &custom_header::name) != custom_headers_.end();

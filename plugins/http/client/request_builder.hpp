@@ -14,12 +14,19 @@ namespace mqb::http {
 // Threads: one at a time.
 class request_builder {
 public:
-    // The settings and their watch must outlive it. Create a new builder when a secret has changed.
-    request_builder(sdk::host_ref host, const config& with, const net::secret_watch& secrets);
+    struct refusal {
+        std::uint32_t index;  // in the send
+        std::string reason;
+    };
+
+    // The settings, their watch and the optional format must outlive it. Create a new builder when a secret has changed.
+    request_builder(sdk::host_ref host, const config& with, const net::secret_watch& secrets, formats::format* format);
 
     // Fills `to` from the first messages of this range, and returns the end of those it has used. The body may refer to `storage`.
     // Throws rejected if the first message cannot be sent.
     std::uint32_t build(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, http_client::request& to, std::string& storage);
+    // The messages that the last build() has used, but that do not fit the format and are not in the body.
+    const std::vector<refusal>& refusals() const noexcept { return refusals_; }
 
     // True if the message chooses the resource or the method of its request.
     bool selects_target(sdk::message_view message) const noexcept;
@@ -43,6 +50,9 @@ private:
     void warn_of_forwarding();
     std::uint32_t join_payloads(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, const http_client::request& first,
                                 std::string& to);
+    std::uint32_t append_messages(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, const http_client::request& first,
+                                  formats::writer& writer);
+    bool has_same_target(sdk::message_view message, const http_client::request& first);
     bool is_custom(std::string_view name) const noexcept;
 
     const sdk::host_ref host_;
@@ -55,6 +65,11 @@ private:
     sdk::broker::destination url_;
     std::vector<custom_header> custom_headers_;
     sdk::broker::omissions left_out_;
+    formats::format* const format_;
+    const codec::compression coding_;
+    const std::string joined_type_;  // the Content-Type of a body with several messages
+    http_client::request next_target_;
+    std::vector<refusal> refusals_;
     body_encoder encoder_;
 };
 

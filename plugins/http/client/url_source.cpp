@@ -1,5 +1,6 @@
 #include "client/url_source.hpp"
 
+#include "body_reader.hpp"
 #include "client/event_position.hpp"
 #include "client/paged_source.hpp"
 #include "client/session.hpp"
@@ -21,8 +22,9 @@ public:
     url_source(const sdk::context& made, const config& with)
         : host_(made.host()), is_sse_(with.mode == input_mode::sse), drains_(made.drains()), interval_(with.interval_ms),
           position_(made, with), target_(with.tls.cert_file.has_value()), headers_(made.host(), with.keep_names), queue_([this] {
-              if (is_paused_.exchange(false)) session_.post([this] { session_.resume(*this); });
+              if (is_paused_.exchange(false)) session_.post([this] { resume(); });
           }),
+          format_(with.open_format(made, MQB_SIDE_CONSUMER)),
           session_(made, with, [this](http_client::clock::time_point now) { tick(now); }) {
         request.timeout = with.request_timeout();
         request.max_response_bytes = with.max_response_bytes;
@@ -80,6 +82,7 @@ private:
     };
     using queue = net::inbox<event_receipt>;
     using batches = queue::pool;
+    static constexpr std::size_t max_queued_bytes = 4 << 20;
 
     // An id that came without data has no message to settle. It is stored once every event is settled, so settle() cannot interfere.
     void store_trailing_id() {
@@ -99,6 +102,7 @@ private:
 
     void tick(http_client::clock::time_point now) {
         store_trailing_id();
+        if (records_) return read_records();
         if (is_requesting_) {
             // An event stream has no end, so a drain stops after a quiet second.
             if (is_sse_ && splitter_) queue_.set_exhausted(!is_paused_ && now - last_item_ >= std::chrono::seconds(1));
@@ -122,6 +126,8 @@ private:
             if (!is_anonymous) request.headers.text(name, value);
         }
         if (is_sse_ && !request.headers.view().get("accept")) request.headers.text("accept", "text/event-stream");
+        if (format_ && !request.headers.view().get("accept"))
+            request.headers.text("accept", sdk::join(format_->info().media_type, ", */*;q=0.1"));
         if (is_sse_) request.headers.text("cache-control", "no-cache");
         if (!last_id_.empty() && net::is_header_value(last_id_)) request.headers.text("last-event-id", last_id_);
         if (request.url == validated_url_ || !was_redirected) request.headers.append(validators_.view());
@@ -140,16 +146,47 @@ private:
         const auto format = request.is_stream ? item_format_of(net::value_of(response.headers.view(), "content-type")) : std::nullopt;
         if (!format || (is_sse_ && format != item_format::sse)) return;
         splitter_.emplace(*format, request.max_response_bytes);
-        sdk::message_id id;
-        sdk::make_uuid(id.data());
-        stream_metadata_ = stream_metadata(headers_.response_metadata(response, true).view(), sdk::uuid_text(id.data()), *format);
+        stream_metadata_ = new_stream_metadata(name_of(*format));
         item_count_ = 0;
         last_item_ = http_client::clock::now();
         report_success();
     }
 
+    sdk::metadata_block new_stream_metadata(std::string_view format) {
+        sdk::message_id id;
+        sdk::make_uuid(id.data());
+        return stream_metadata(headers_.response_metadata(response, true).view(), sdk::uuid_text(id.data()), format);
+    }
+
+    void resume() {
+        if (records_) return read_records();
+        if (request.is_stream) session_.resume(*this);
+    }
+
+    // One step through a response with a format. A tick or a receive starts the next one.
+    void read_records() try {
+        is_paused_ = true;
+        if (queue_.bytes() > max_queued_bytes) return;
+        is_paused_ = false;
+        for (net::incoming& message : records_->read()) queue_.push(std::move(message), {++last_queued_, std::nullopt});
+        queue_.flush();
+        switch (records_->current_state()) {
+            case body_reader::state::reading: return session_.tick_at(http_client::clock::now());
+            case body_reader::state::malformed: throw sdk::rejected("the response is ", records_->error());
+            case body_reader::state::too_large:
+                throw sdk::bad_config("the response exceeds the limit of ", request.max_response_bytes, " bytes; raise max_response_bytes");
+            case body_reader::state::complete: break;
+        }
+        records_.reset();
+        remember_validators();
+        complete_response();
+    } catch (const std::exception& error) {
+        records_.reset();
+        const auto* const failure = dynamic_cast<const sdk::failure*>(&error);
+        report_failure(failure != nullptr ? *failure : sdk::failure(sdk::status::rejected, error.what()));
+    }
+
     bool on_data(std::string_view data) override {
-        constexpr std::size_t max_queued_bytes = 4 << 20;
         if (!request.is_stream || !response.is_success()) {
             response.body += response.is_success() ? data : data.substr(0, error_body_bytes - response.body.size());
             return true;
@@ -229,6 +266,11 @@ private:
             if (is_redirected_) return request_again();
             take_result();
         } catch (const sdk::failure& error) { return report_failure(error); }
+        if (records_) return read_records();
+        complete_response();
+    }
+
+    void complete_response() {
         report_success();
         queue_.flush();
         queue_.set_exhausted(true);
@@ -261,6 +303,11 @@ private:
         if (is_sse_) return;  // an event without its terminator is incomplete
         if (decoder_) decoder_->check_end();
         warn_of_unread_pages();
+        if (format_) {
+            body_reader::settings options{"the response", new_stream_metadata(format_->info().name), request.max_response_bytes};
+            records_ = std::make_unique<body_reader>(*format_, std::move(response.body), std::move(options));
+            return;
+        }
         if (splitter_) {
             splitter_->finish();
             queue_items();
@@ -325,6 +372,8 @@ private:
     std::string coding_error_;
     std::optional<item_splitter> splitter_;
     std::uint64_t item_count_ = 0;
+    const std::unique_ptr<formats::format> format_;  // null without the option
+    std::unique_ptr<body_reader> records_;           // of the last response; no request starts until they are queued
     session session_;
     sdk::checkpoint_control checkpoints_;
 };

@@ -28,7 +28,7 @@ private:
                                                        R"("with":{"oauth2":"*"},)",       R"("with":{"custom_headers":"*"},)"};
 
     constexpr void append_rule(std::string_view input, std::string_view listener, std::string_view target) {
-        append(R"(,{"sides":["publisher"],"without":["method","forward_method","batch_format"],)");
+        append(R"(,{"sides":["publisher"],"without":["method","forward_method","batch_format","format"],)");
         append(input);
         append(listener);
         append(target);

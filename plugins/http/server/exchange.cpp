@@ -69,6 +69,15 @@ bool exchange::reserve(std::size_t bytes) {
     return true;
 }
 
+void exchange::collect(std::string& body, std::string_view data, std::uint64_t announced_bytes) {
+    const std::size_t size = body.size() + data.size();
+    if (size > owner_->settings().max_body_bytes) return finish(owner_->too_large());
+    if (!reserve(size)) return;
+    if (size > slice_bytes) body.reserve(announced_bytes);
+    body += data;
+    deadline_ = std::min(deadline_ + net::time_allowed_for(data.size()), net::clock::now() + owner_->settings().request_timeout());
+}
+
 void exchange::resume_reading() {
     if (!is_finished() && !is_complete_ && !is_paused()) to_->resume(stream_);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "codec/compression.hpp"
+#include "formats/format.hpp"
 #include "item_splitter.hpp"
 #include "net/event_loop.hpp"
 #include "net/inbox.hpp"
@@ -64,6 +65,8 @@ protected:
     bool is_finished() const noexcept { return to_ == nullptr; }
     // Sets this request's share of the memory budget. False if the budget is used up: the request is then answered.
     bool reserve(std::size_t bytes);
+    // Appends to a body that is kept whole, or answers the request if that exceeds a limit.
+    void collect(std::string& body, std::string_view data, std::uint64_t announced_bytes);
     void resume_reading();
     void restart_timeout();
 
@@ -86,5 +89,7 @@ private:
 std::shared_ptr<exchange> make_whole_request(exchange::setup with, const request_head& head);
 // Each item of the body is a message.
 std::shared_ptr<exchange> make_streamed_request(exchange::setup with, const request_head& head, item_format format);
+// Each record of the body is a message. The format belongs to the request's service.
+std::shared_ptr<exchange> make_formatted_request(exchange::setup request, const request_head& head, formats::format& format);
 
 }  // namespace mqb::http

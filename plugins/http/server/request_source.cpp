@@ -12,8 +12,8 @@ namespace {
 class request_source final : public source {
 public:
     request_source(const sdk::context& made, const config& with)
-        : host_(made.host()), service_(std::make_shared<service>(made.host(), std::string(made.route()), with)),
-          replies_(made.host(), *service_), listener_(listener::join(service_)) {}
+        : host_(made.host()), service_(std::make_shared<service>(made, with)), replies_(made.host(), *service_),
+          listener_(listener::join(service_)) {}
     ~request_source() override { listener_->leave(*service_); }
 
     void connect() override {
@@ -108,7 +108,7 @@ sdk::promises request_source_promises(const config& with) {
     all.takes(MQB_ACK).emptied_at_stop();
     if (with.fire_and_forget) return all;
     all.acknowledges(sdk::settles::message).keeps_position().returns_failures().takes(MQB_REJECT).takes(MQB_REPLY);
-    return with.receive_streamable ? all : all.unsettled(with.concurrency_limit, 0);
+    return with.receive_streamable || with.format ? all : all.unsettled(with.concurrency_limit, 0);
 }
 
 std::unique_ptr<source> make_request_source(const sdk::context& made, const config& with) {

@@ -9,10 +9,10 @@
 
 namespace mqb::http {
 
-service::service(sdk::host_ref host, std::string route, config with)
-    : host_(host), settings_(std::move(with)), route_(std::move(route)), path_(settings_.address().path),
+service::service(const sdk::context& context, config with)
+    : host_(context.host()), settings_(std::move(with)), route_(context.route()), path_(settings_.address().path),
       method_(net::upper_case(settings_.method.value_or(""))), access_(settings_, [this](std::string_view text) { warn(text); }),
-      headers_(host, settings_.keep_names) {
+      headers_(host_, settings_.keep_names), format_(settings_.open_format(context, MQB_SIDE_CONSUMER)) {
     net::assign_lower_case(id_header_, settings_.message_id_header);
 }
 
@@ -110,6 +110,7 @@ std::shared_ptr<exchange> service::begin(const request_head& head, std::string_v
     if (headers.get("expect")) to.send_continue(stream);
     exchange::setup with{shared_from_this(), &to, stream, message_of(head, path, query),
                          *coding_named(net::value_of(headers, "content-encoding"))};
+    if (format_) return make_formatted_request(std::move(with), head, *format_);
     return format ? make_streamed_request(std::move(with), head, *format) : make_whole_request(std::move(with), head);
 }
 
@@ -158,6 +159,9 @@ std::optional<response> service::refusal(const request_head& head, bool is_strea
         refused.headers.text("accept-encoding", "gzip, zstd, lz4");
         return refused;
     }
+    constexpr std::string_view multipart = "multipart/";
+    if (format_ && net::equals_ignoring_case(net::value_of(headers, "content-type").substr(0, multipart.size()), multipart))
+        return text_response(415, "Send the file as the body, not as a part of a form");
     if (!is_stream && head.content_length > settings_.max_body_bytes) return too_large();
     if (is_refusing_) return not_delivering();
     if (is_overloaded()) return overloaded();

@@ -29,7 +29,7 @@ public:
     enum counter { requests_refused, requests_timed_out, requests_incomplete, late_replies, counter_count };
 
     // Throws bad_config.
-    service(sdk::host_ref host, std::string route, config with);
+    service(const sdk::context& context, config with);
 
     const config& settings() const noexcept { return settings_; }
     const std::string& route() const noexcept { return route_; }
@@ -96,6 +96,7 @@ private:
     std::string method_, id_header_;
     access_check access_;
     header_reader headers_;
+    const std::unique_ptr<formats::format> format_;  // null without the option
     net::inbox<receipt> queue_;
 
     net::event_loop* loop_ = nullptr;

@@ -2,56 +2,21 @@
 #include "codec/broken.hpp"
 #include "content_coding.hpp"
 #include "mapping.hpp"
-#include "server/service.hpp"
+#include "server/itemized_request.hpp"
 
 namespace mqb::http {
 
 namespace {
 
-class streamed_request final : public exchange {
+class streamed_request final : public itemized_request {
 public:
     streamed_request(setup with, const request_head& head, item_format format)
-        : exchange(std::move(with)), splitter_(std::in_place, format, owner_->settings().max_body_bytes),
-          reply_format_(item_format_of(net::value_of(head.headers.view(), "accept")).value_or(format)) {
-        std::string stream_id(net::value_of(message_.metadata.view(), keys::correlation_id));
-        if (stream_id.empty()) {
-            sdk::message_id fresh;
-            sdk::make_uuid(fresh.data());
-            stream_id = sdk::uuid_text(fresh.data());
-        }
-        // The items have ids of their own.
-        sdk::metadata_block base;
-        base.append_without(message_.metadata.view(), [&](std::string_view key) { return key == owner_->id_header(); });
-        message_.metadata = stream_metadata(base.view(), stream_id, format);
+        : itemized_request(std::move(with), head, name_of(format), format),
+          splitter_(std::in_place, format, owner_->settings().max_body_bytes) {
         if (coding_ != codec::compression::none) decoder_ = std::make_unique<body_decoder>(coding_);
     }
 
-    bool is_paused() const noexcept override { return !is_finished() && (is_deferred_ || is_backlogged()); }
-
-    bool work() override {
-        is_deferred_ = false;
-        advance();
-        resume_reading();
-        return true;
-    }
-
-    void forget(std::uint64_t index) noexcept override {
-        if (const auto entry = unsettled_.extract(index)) unsettled_bytes_ -= entry.mapped().bytes;
-    }
-
-    std::vector<sdk::message_id> unsettled_ids() const override {
-        std::vector<sdk::message_id> ids;
-        ids.reserve(unsettled_.size());
-        for (const auto& [index, entry] : unsettled_) ids.push_back(entry.id);
-        return ids;
-    }
-
 private:
-    struct unsettled_item {
-        sdk::message_id id;
-        std::size_t bytes;
-    };
-
     void add_data(std::string_view data) override {
         unread_ += data;
         advance();
@@ -59,44 +24,27 @@ private:
 
     void complete() override { advance(); }
 
-    void add_outcome(std::uint64_t index, outcome result) override {
-        const int status = result.answer.status;
-        if (owner_->settings().is_retryable(status)) return finish(std::move(result.answer));
-        if (status >= 300) ++rejected_;
-        if (result.is_reply) {
-            reply_bytes_ += result.answer.body.size() + bytes_per_reply;
-            if (reply_bytes_ > owner_->settings().max_body_bytes)
-                return finish(text_response(500, "The replies exceed the limit max_body_bytes"));
-            replies_.emplace(index, std::move(result.answer.body));
-        }
-        if (!std::exchange(is_deferred_, true)) owner_->defer(shared_from_this());
-    }
+    std::size_t held_bytes() const noexcept override { return unread_.size() + splitter_->buffered(); }
 
-    bool is_waiting_for_route() const noexcept override { return !unsettled_.empty(); }
-    bool is_backlogged() const noexcept { return unsettled_.size() >= 4096 || unsettled_bytes_ >= (4U << 20); }
-
-    void advance() {
-        if (is_finished()) return;
-        restart_timeout();
+    bool queue_items() override {
         try {
-            if (!is_deferred_) queue_items();
-        } catch (const codec::broken& error) { return finish(service::undecodable(coding_, error)); } catch (const sdk::failure&) {
-            return finish(owner_->too_large());
+            split_items();
+        } catch (const codec::broken& error) { finish(service::undecodable(coding_, error)); } catch (const sdk::failure&) {
+            finish(owner_->too_large());
         }
-        if (is_finished() || !reserve(unread_.size() + splitter_->buffered() + reply_bytes_)) return;
-        if (has_all_items_ && (unsettled_.empty() || owner_->settings().fire_and_forget)) finish(summary());
+        return has_ended_;
     }
 
-    void queue_items() {
-        for (bool has_decompressed = false; !has_all_items_ && !is_backlogged();) {
+    void split_items() {
+        for (bool has_decompressed = false; !has_ended_ && !is_backlogged();) {
             if (std::optional<item> one = splitter_->next()) {
-                if (!owner_->is_open()) return finish(service::stopping());
-                if (owner_->is_overloaded()) return finish(service::overloaded());
-                enqueue(std::move(*one));
+                if (!ensure_room()) return;
+                sdk::metadata_block metadata = item_metadata(message_.metadata, item_count(), *one);
+                enqueue({std::move(one->payload), std::move(metadata), std::nullopt});
             } else if (!unread_.empty() && !decoder_) {
                 splitter_->feed(std::exchange(unread_, {}));
             } else if (decoder_ && (decoder_has_more_ || unread_.size() != left_by_decoder_)) {
-                if (std::exchange(has_decompressed, true)) return is_deferred_ = true, owner_->defer(shared_from_this());
+                if (std::exchange(has_decompressed, true)) return defer();
                 decompress_slice();
             } else if (!is_complete_) {
                 return;
@@ -105,7 +53,7 @@ private:
                 if (decoder_ && decoder_->has_garbage()) owner_->warn_of_garbage();
                 splitter_->finish();
             } else {
-                has_all_items_ = true;
+                has_ended_ = true;
             }
         }
     }
@@ -119,58 +67,18 @@ private:
         splitter_->feed(text);
     }
 
-    void enqueue(item one) {
-        net::incoming message{std::move(one.payload), item_metadata(message_.metadata, count_, one), std::nullopt};
-        sdk::make_uuid(message.id.emplace().data());
-        unsettled_[count_] = {*message.id, message.bytes()};
-        unsettled_bytes_ += message.bytes();
-        owner_->enqueue(std::move(message), {shared_from_this(), count_++, deadline_, codec::compression::none});
-    }
-
-    response summary() const {
-        if (owner_->settings().fire_and_forget) return service::accepted();
-        if (rejected_ > 0) return text_response(422, sdk::join(rejected_, " of ", count_, " messages were dead-lettered or rejected"));
-        if (replies_.empty()) return text_response(202, sdk::join(count_, count_ == 1 ? " message processed" : " messages processed"));
-        response all{200, {}, {}, {}};
-        all.headers.text("content-type", reply_format_ == item_format::sse ? "text/event-stream" : "application/x-ndjson");
-        for (const auto& [index, reply] : replies_) append_reply(all.body, reply);
-        return all;
-    }
-
-    // A line break in a reply cannot start another item.
-    void append_reply(std::string& to, std::string_view reply) const {
-        const bool is_sse = reply_format_ == item_format::sse;
-        if (is_sse) to += "data: ";
-        char previous = 0;
-        for (const char c : reply) {
-            if (c != '\n' && c != '\r')
-                to += c;
-            else if (c == '\r' || previous != '\r')
-                to += is_sse ? "\ndata: " : " ";
-            previous = c;
-        }
-        to += is_sse ? "\n\n" : "\n";
-    }
-
     void release_memory() noexcept override {
         splitter_.reset();
         decoder_.reset();
         std::string().swap(unread_);
-        replies_.clear();
+        itemized_request::release_memory();
     }
 
-    static constexpr std::size_t bytes_per_reply = 8;
-
     std::optional<item_splitter> splitter_;  // until the request is answered
-    const item_format reply_format_;
     std::unique_ptr<body_decoder> decoder_;
     std::string unread_;
     std::size_t left_by_decoder_ = 0;  // of unread_: too little for the decoder to proceed
-    bool decoder_has_more_ = false, is_deferred_ = false, is_flushed_ = false, has_all_items_ = false;
-    std::uint64_t count_ = 0, rejected_ = 0;
-    std::unordered_map<std::uint64_t, unsettled_item> unsettled_;  // by index
-    std::map<std::uint64_t, std::string> replies_;
-    std::size_t unsettled_bytes_ = 0, reply_bytes_ = 0;
+    bool decoder_has_more_ = false, is_flushed_ = false, has_ended_ = false;
 };
 
 }  // namespace

@@ -24,14 +24,7 @@ public:
     }
 
 private:
-    void add_data(std::string_view data) override {
-        const std::size_t size = body_.size() + data.size();
-        if (size > limit()) return finish(owner_->too_large());
-        if (!reserve(size)) return;
-        if (size > slice_bytes) body_.reserve(announced_);
-        body_ += data;
-        deadline_ = std::min(deadline_ + net::time_allowed_for(data.size()), net::clock::now() + owner_->settings().request_timeout());
-    }
+    void add_data(std::string_view data) override { collect(body_, data, announced_); }
 
     void complete() override {
         restart_timeout();

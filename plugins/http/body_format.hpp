@@ -1,0 +1,49 @@
+// The options that make a body a file of records.
+#pragma once
+
+#include "formats/format.hpp"
+
+namespace mqb::http {
+
+struct body_format {
+    std::optional<std::string> format, encoding;
+    sdk::json_value format_options;
+    formats::csv_config csv;
+    std::string compression_name;  // empty if unset
+
+    // There are no envelope formats, because they would let a caller set any metadata.
+    static constexpr std::string_view schema =
+        R"("type":"object","x-mqb-formats":{"built_in":["csv","tsv","jsonl","json_array","raw"],"compression":"compression"})";
+
+    static constexpr auto body_options() {
+        // Servers have query parameters with these names, so in a URI the option is `option.NAME`.
+        const auto shared_option = [](std::string_view name, auto member) {
+            auto option = sdk::option(name, member);
+            option.uri = "shared";
+            return option;
+        };
+        constexpr std::string_view needs_format = R"([{"without":["format"],"text":"has no effect without format"}])";
+        return sdk::options(
+            shared_option("format", &body_format::format)
+                .not_empty()
+                .doc("Makes each record of a received body a message, or sends a batch as one body. It is `csv`, `tsv`, `jsonl`, "
+                     "`json_array`, `raw` for lines, or the format of a plugin, such as `parquet`."),
+            sdk::option("format_options", &body_format::format_options)
+                .schema(schema)
+                .doc("The options of a format that a plugin provides, such as the `schema` of `parquet`."),
+            shared_option("csv", &body_format::csv).warns(needs_format).doc("Options for `format: csv` and `format: tsv`, as on `file`."),
+            shared_option("encoding", &body_format::encoding)
+                .consumer_only()
+                .warns(needs_format)
+                .doc("The character set of a body that `format` reads, such as `windows-1251`. The default is UTF-8, or what a byte order "
+                     "mark indicates."));
+    }
+
+    formats::format_options layer_options() const;
+    // Throws bad_config.
+    void check_format(std::uint32_t side) const;
+    // Only inside an endpoint's constructor. Null without the option `format`.
+    std::unique_ptr<formats::format> open_format(const sdk::context& context, std::uint32_t side) const;
+};
+
+}  // namespace mqb::http

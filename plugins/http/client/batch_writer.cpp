@@ -1,0 +1,65 @@
+#include "client/batch_writer.hpp"
+
+#include <boost/json/monotonic_resource.hpp>
+#include <boost/json/parse.hpp>
+
+namespace mqb::http {
+
+namespace {
+
+boost::system::error_code json_error_of(std::string_view payload) {
+    boost::json::monotonic_resource memory;
+    boost::json::parse_options options;
+    options.max_depth = 128;
+    boost::system::error_code error;
+    (void)boost::json::parse(payload, error, &memory, options);
+    return error;
+}
+
+class batch_writer final : public formats::writer {
+public:
+    batch_writer(batch_format format, std::string& body) : format_(format), body_(body) {}
+
+    formats::append_result append(const sdk::message_view& message) override {
+        if (format_ != batch_format::lines) return append_json(message.text());
+        if (message.is_null()) return {formats::append_outcome::refused, "batch_format cannot send a null payload"};
+        body_ += message.text();
+        if (!message.text().ends_with('\n')) body_ += '\n';
+        return {};
+    }
+    std::uint64_t buffered() const override { return 0; }
+    void finish() override {
+        if (format_ == batch_format::json_array) body_ += ']';
+    }
+
+private:
+    formats::append_result append_json(std::string_view payload) {
+        if (const boost::system::error_code error = json_error_of(payload)) {
+            reason_ = "batch_format needs a JSON payload with at most 128 levels of nesting: " + error.message();
+            return {formats::append_outcome::refused, reason_};
+        }
+        if (format_ == batch_format::json_array) body_ += body_.empty() ? '[' : ',';
+        // In valid JSON, a line break can only be white space.
+        const auto is_line_break = [](char c) { return c == '\n' || c == '\r'; };
+        std::ranges::replace_copy_if(payload, std::back_inserter(body_), is_line_break, ' ');
+        if (format_ == batch_format::ndjson) body_ += '\n';
+        return {};
+    }
+
+    const batch_format format_;
+    std::string& body_;
+    std::string reason_;
+};
+
+}  // namespace
+
+std::string_view media_type_of(batch_format format) noexcept {
+    if (format == batch_format::lines) return "text/plain; charset=utf-8";
+    return format == batch_format::ndjson ? "application/x-ndjson" : "application/json";
+}
+
+std::unique_ptr<formats::writer> open_batch_writer(batch_format format, std::string& body) {
+    return std::make_unique<batch_writer>(format, body);
+}
+
+}  // namespace mqb::http

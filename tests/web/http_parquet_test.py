@@ -1,0 +1,62 @@
+"""Parquet bodies, with pyarrow at the other end."""
+
+import io
+import json
+
+import bridge
+import web
+from parquet_oracles import pa, pq
+from routes import file
+
+ROWS = [{"id": 2**62 + n, "name": f"row {n}"} for n in range(10_000)]
+
+
+def as_parquet(rows):
+    body = io.BytesIO()
+    pq.write_table(pa.Table.from_pylist(rows), body, row_group_size=5000, compression="none", write_page_checksum=True)
+    return body.getvalue()
+
+
+def damaged_in_second_group():
+    return as_parquet(ROWS).replace(b"row 7777", b"wor 7777")
+
+
+class Parquet(web.Case):
+    def poll(self, body):
+        stub = self.stub(lambda handler: handler.reply(200, body))
+        return {"http": {"url": stub.url, "mode": "poll", "format": "parquet"}}
+
+    def test_a_listener_reads_a_file_and_refuses_a_truncated_one(self):
+        self.listen(file("out"), format="parquet")
+        self.assertEqual([self.post(body).status for body in (as_parquet(ROWS)[:-5], as_parquet(ROWS))], [400, 202])
+        self.assertTrue(self.messages() == ROWS)
+
+    def test_a_listener_reports_how_many_records_precede_damage(self):
+        self.listen(file("out"), format="parquet")
+        response = self.post(damaged_in_second_group())
+        self.assertEqual(response.status, 400)
+        self.assertIn(b"not valid parquet after 5000 records", response.body)
+        self.assertTrue(self.messages() == ROWS[:5000])
+
+    def test_a_poll_reads_a_file(self):
+        self.drain(self.poll(as_parquet(ROWS)), file("out"))
+        self.assertTrue(self.messages() == ROWS)
+
+    def test_damage_fails_a_drain_after_the_records_before_it(self):
+        running = self.drain(self.poll(damaged_in_second_group()), file("out"), 1)
+        self.assertIn("not valid parquet after 5000 records", running.text)
+        self.assertEqual(len(self.messages()), 5000)
+
+    def test_requests_share_a_schema_and_are_compressed_inside(self):
+        stub = self.stub()
+        target = {"http": {"url": stub.url, "format": "parquet", "compression": "gzip", "batch_concurrency": 1}}
+        running = self.send([json.dumps(row) for row in [*ROWS, {"id": "text"}]], target, batch_size=1000)
+        files = [pq.ParquetFile(io.BytesIO(request.body)) for request in stub.requests]
+        self.assertTrue([row for body in files for row in body.read().to_pylist()] == ROWS)
+        self.assertEqual({body.metadata.row_group(0).column(0).compression for body in files}, {"GZIP"})
+        self.assertEqual({request.headers["content-encoding"] for request in stub.requests}, {None})
+        self.assertEqual(len(self.dead_letters(running)), 1)
+
+
+if __name__ == "__main__":
+    bridge.main()
