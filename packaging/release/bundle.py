@@ -95,14 +95,25 @@ def check(tree: Path) -> None:
                 raise ReleaseError(f"{file.name} still loads {library} from outside the bundle.")
 
 
+def remove_installed(origins: dict[str, Path], tree: Path) -> dict[str, Path]:
+    """Deletes the libraries that plugins installed from their recipes, and returns the other origins."""
+    installed = {name: origin.resolve() for name, origin in origins.items() if origin.resolve().is_relative_to(tree.resolve())}
+    for library in installed.values():
+        library.unlink()
+        if not any(library.parent.iterdir()):
+            library.parent.rmdir()
+    return {name: origin for name, origin in origins.items() if name not in installed}
+
+
 def add_libraries(build: Path, tree: Path, is_embedded: bool) -> dict[str, Path]:
-    """Returns the origin of each library, by its original name. An embedded tree is loaded into another program."""
+    """Returns the origin of each added library, by its original name. An embedded tree is loaded into another program."""
     directory = tree / LIBRARIES
     origins = find_libraries(binaries_under(tree))
     if is_embedded:
         del origins[UNWINDER]
     for name, origin in origins.items():
         copy_file(origin, directory / name)
+    origins = remove_installed(origins, tree)
     for name in [DEFAULTS, CURL_DEFAULTS] if "libcurl.so.4" in origins else [DEFAULTS]:
         copy_file(build / "packaging/release" / name, directory / name)
     run("strip", "--strip-unneeded", *binaries_under(tree))

@@ -65,15 +65,20 @@ def development_packages(plugins: Sequence[str]) -> set[Library]:
     return libraries
 
 
+def recipe_library(plugin: str, name: str, linkage: str) -> Library:
+    prefix = ROOT / "build/libraries" / name
+    version = (prefix / "version").read_text().strip()
+    return Library(name, version, linkage, f"plugins/{plugin}/{name}.sh", tuple(files_under(prefix / "licenses")))
+
+
 def libraries_of(plugins: Sequence[str], origins: Mapping[str, Path]) -> set[Library]:
     libraries = shared_libraries(origins)
     shared_sources = {library.source for library in libraries}
     libraries |= {library for library in development_packages(plugins) if library.source not in shared_sources}
     for plugin in plugins:
-        for name in manifests.field(plugin, "Static-Libraries").split():
-            prefix = ROOT / "build/libraries" / name
-            version = (prefix / "version").read_text().strip()
-            libraries.add(Library(name, version, "static", f"plugins/{plugin}/{name}.sh", tuple(files_under(prefix / "licenses"))))
+        for linkage in ("static", "shared"):
+            names = manifests.field(plugin, f"{linkage.title()}-Libraries").split()
+            libraries |= {recipe_library(plugin, name, linkage) for name in names}
     return libraries
 
 

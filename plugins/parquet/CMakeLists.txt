@@ -11,7 +11,7 @@ target_include_directories(arrow_parquet SYSTEM INTERFACE "${arrow_prefix}/inclu
 target_link_libraries(arrow_parquet INTERFACE ${arrow_libraries})
 # Installed before the plugin, which is loaded to write its index.
 install(FILES ${arrow_libraries} DESTINATION lib/mqbridge/arrow)
-mqb_add_room(sdk/lib/conversion)
+mqb_add_room(sdk/lib/formats)
 
 add_subdirectory(reading)
 

@@ -285,6 +285,17 @@ class Release(unittest.TestCase):
         self.assertIn("nats", self.succeed(system, "plugins", "--verify"))
         self.assertIn("libnats", (dist / f"libraries-1-linux-{MACHINE}.tsv").read_text())
 
+    def test_the_parquet_archive_writes_and_reads_with_its_own_arrow(self):
+        rows = self.scratch / "rows.jsonl"
+        rows.write_text('{"id":18446744073709551615}\n')
+        source = self.glibc.add(rows)
+        self.succeed(self.glibc, "copy", source, f"{source}.parquet")
+        self.succeed(self.glibc, "copy", f"{source}.parquet", f"{source}.back.jsonl")
+        self.assertEqual(self.glibc.path(f"{source}.back.jsonl").read_text(), rows.read_text())
+        self.assertEqual(len(list(self.glibc.prefix.rglob("libarrow*"))), 1)
+        self.assertTrue((self.glibc.prefix / "share/doc/mqbridge/licenses/arrow/NOTICE.txt").is_file())
+        self.assertEqual(list(self.image.root.rglob("libarrow*")), [])
+
     def test_a_library_for_a_newer_glibc_is_refused(self):
         (library,) = self.debian12.root.glob("usr/lib/*/libstdc++.so.6")
         with self.assertRaisesRegex(ReleaseError, r"libstdc.* glibc 2\.34.* arc4random \(2\.36\)"):

@@ -1,6 +1,6 @@
 #include "column_cursor.hpp"
 
-#include "conversion/json_reader.hpp"
+#include "formats/json/json_check.hpp"
 #include "value_text.hpp"
 
 #include <mqb/sdk/base64.hpp>
@@ -41,7 +41,7 @@ protected:
         if (type.is_decimal()) decimal_scale_ = static_cast<std::size_t>(static_cast<const parquet::DecimalLogicalType&>(type).scale());
         if (type.is_time()) time_scale_ = time_scale_of<parquet::TimeLogicalType>(type);
         if (type.is_timestamp()) time_scale_ = time_scale_of<parquet::TimestampLogicalType>(type);
-        if (type.is_JSON()) json_reader_.emplace();
+        if (type.is_JSON()) json_check_.emplace();
     }
 
     static void write(bool value, json_row& row) { row.json += value ? "true" : "false"; }
@@ -125,11 +125,9 @@ private:
     }
 
     void write_json(std::string_view text, json_row& row) {
-        try {
-            json_reader_->read(text);
-        } catch (const sdk::failure& failure) {
+        if (!json_check_->is_json(text)) {
             write_string(text, row);
-            reject(row, sdk::join("cannot be read as JSON (", failure.what(), "); the payload has it as a string"));
+            reject(row, "is not valid JSON of at most 512 levels; the payload has it as a string");
             return;
         }
         // Valid JSON has line breaks only between tokens.
@@ -149,7 +147,7 @@ private:
     bool is_unsigned_ = false;
     std::size_t decimal_scale_ = 0;
     time_scale time_scale_;
-    std::optional<conversion::json_reader> json_reader_;
+    std::optional<formats::json_check> json_check_;
 };
 
 template <class Physical>

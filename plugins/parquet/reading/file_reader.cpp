@@ -192,7 +192,7 @@ private:
         if (row_.rejection.empty())
             batch.add(row_.json, position_);
         else
-            batch.reject(row_.json, position_, sdk::join("row ", position_, ": ", row_.rejection));
+            batch.reject(row_.json, position_, row_.rejection);
     }
 
     void close_group() {

@@ -20,6 +20,7 @@ constexpr std::string_view inconsistent_levels = "its nesting contradicts that o
 row_assembler::row_assembler(const parquet::SchemaDescriptor& schema) {
     // The manifest resolves the older encodings of lists and maps. Arrow has limited the depth to 100.
     parquet::ArrowReaderProperties properties;
+    // Extension types parse JSON, and the host's simdjson overrides the incompatible one inside libparquet.
     properties.set_arrow_extensions_enabled(false);
     parquet::arrow::SchemaManifest manifest;
     const arrow::Status status = parquet::arrow::SchemaManifest::Make(&schema, nullptr, properties, &manifest);

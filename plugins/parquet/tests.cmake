@@ -1,0 +1,1 @@
+mqb_add_python_test(e2e.parquet_reading formats/parquet_reading_test.py PLUGINS parquet)
