@@ -14,6 +14,7 @@ install(FILES ${arrow_libraries} DESTINATION lib/mqbridge/arrow)
 mqb_add_room(sdk/lib/formats)
 
 add_subdirectory(reading)
+add_subdirectory(writing)
 
-mqb_add_plugin(parquet SOURCES plugin.cpp LIBS parquet_reading)
+mqb_add_plugin(parquet SOURCES plugin.cpp LIBS parquet_reading parquet_writing)
 set_target_properties(plugin_parquet PROPERTIES INSTALL_RPATH "$ORIGIN/../arrow")

@@ -15,15 +15,28 @@ struct config {
 
     static constexpr auto options() {
         return sdk::options(
-            sdk::option("schema", &config::schema).publisher_only()
+            sdk::option("schema", &config::schema)
+                .publisher_only()
                 .doc("Maps each column name to its type, such as `int64`, `decimal(18,2)` or `timestamp`. Without it, types are inferred."),
-            sdk::option("unknown_fields", &config::unknown_fields).publisher_only()
-                .value("reject", unknown_field_policy::reject).value("infer", unknown_field_policy::infer).value("ignore", unknown_field_policy::ignore)
+            sdk::option("unknown_fields", &config::unknown_fields)
+                .publisher_only()
+                .value("reject", unknown_field_policy::reject)
+                .value("infer", unknown_field_policy::infer)
+                .value("ignore", unknown_field_policy::ignore)
                 .doc("Sets what happens to a field that `schema` does not name. `reject`, the default, rejects the row. "
                      "`infer` adds a column. `ignore` leaves the field out."),
-            sdk::option("row_group_bytes", &config::row_group_bytes).publisher_only().by_default(32 << 20).size().at_least(1).at_most(512 << 20)
+            sdk::option("row_group_bytes", &config::row_group_bytes)
+                .publisher_only()
+                .by_default(32 << 20)
+                .size()
+                .at_least(1)
+                .at_most(512 << 20)
                 .doc("The uncompressed size at which a row group is written. Each open file buffers up to this much."),
-            sdk::option("max_row_group_bytes", &config::max_row_group_bytes).consumer_only().by_default(1 << 30).size().at_least(1)
+            sdk::option("max_row_group_bytes", &config::max_row_group_bytes)
+                .consumer_only()
+                .by_default(1 << 30)
+                .size()
+                .at_least(1)
                 .doc("The largest uncompressed row group that is read. A file with a larger one is refused."));
     }
 };

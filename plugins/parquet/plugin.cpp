@@ -1,6 +1,7 @@
 // The entry point of the Parquet format.
 #include "config.hpp"
 #include "reading/file_reader.hpp"
+#include "writing/writer.hpp"
 
 #include <mqb/sdk/format.hpp>
 #include <mqb/sdk/plugin.hpp>
@@ -8,11 +9,12 @@
 namespace mqb::parquet_format {
 namespace {
 
-struct format {
+struct format : table {
     static constexpr sdk::format_traits traits{
         .extensions = ".parquet", .media_type = "application/vnd.apache.parquet", .flags = MQB_FORMAT_COMPRESSES | MQB_FORMAT_RANGED_READS};
 
-    format(const config& options, const sdk::format_settings&) : max_row_group_bytes(options.max_row_group_bytes) {}
+    format(const config& options, const sdk::format_settings& settings)
+        : table(options, settings), max_row_group_bytes(options.max_row_group_bytes) {}
 
     std::uint64_t max_row_group_bytes;
 };
@@ -22,7 +24,7 @@ struct format_reader : reading::file_reader {
         : file_reader(source, position, owner.max_row_group_bytes) {}
 };
 
-using offer = sdk::offer_format<"parquet", config, format, format_reader, sdk::none>;
+using offer = sdk::offer_format<"parquet", config, format, format_reader, writer>;
 
 }  // namespace
 }  // namespace mqb::parquet_format

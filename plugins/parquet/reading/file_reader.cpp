@@ -95,6 +95,8 @@ public:
         }
     }
 
+    std::shared_ptr<parquet::FileMetaData> footer() const { return reader_->metadata(); }
+
 private:
     [[noreturn]] void report_damage(std::string_view place, const std::exception& error) const {
         file_->rethrow_source_failure();
@@ -225,5 +227,7 @@ file_reader::file_reader(sdk::byte_source source, std::uint64_t position, std::u
 file_reader::~file_reader() = default;
 
 void file_reader::read(sdk::format_batch& batch) { state_->read(batch); }
+
+std::shared_ptr<parquet::FileMetaData> file_reader::footer() const { return state_->footer(); }
 
 }  // namespace mqb::parquet_format::reading

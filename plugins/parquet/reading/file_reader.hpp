@@ -5,6 +5,10 @@
 
 #include <memory>
 
+namespace parquet {
+class FileMetaData;
+}
+
 namespace mqb::parquet_format::reading {
 
 // A position is a number of rows. Both functions throw sdk::rejected for a damaged or oversized file, and pass on a failure of the source.
@@ -14,6 +18,7 @@ public:
     ~file_reader();
 
     void read(sdk::format_batch& batch);
+    std::shared_ptr<parquet::FileMetaData> footer() const;
 
 private:
     class state;

@@ -1,0 +1,28 @@
+// Encodes column buffers as the row groups of one Parquet file.
+#pragma once
+
+#include "writing/column_buffer.hpp"
+
+#include <mqb/sdk/format.hpp>
+
+namespace mqb::parquet_format {
+
+// Throws bad_config unless Parquet has this codec. An empty name is the default.
+void check_compression(std::string_view name);
+
+// After an exception the file is unusable. The destructor writes nothing. Threads: one at a time.
+class file_encoder {
+public:
+    file_encoder(const field& schema, std::string_view compression, sdk::byte_sink sink);
+    ~file_encoder();
+
+    // The columns must have the layout of the file's schema.
+    void write_row_group(const column_buffer& root);
+    void finish();
+
+private:
+    struct state;
+    std::unique_ptr<state> state_;
+};
+
+}  // namespace mqb::parquet_format

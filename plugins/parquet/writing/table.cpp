@@ -1,0 +1,93 @@
+#include "writing/table.hpp"
+
+#include "reading/file_reader.hpp"
+#include "writing/file_encoder.hpp"
+#include "writing/file_schema.hpp"
+#include "writing/inference.hpp"
+
+#include <mqb/sdk/broker/destination.hpp>
+
+#include <parquet/metadata.h>
+
+namespace mqb::parquet_format {
+
+namespace {
+
+std::string column_list(const std::vector<std::string>& paths) {
+    constexpr std::size_t max_shown = 10;
+    std::string list = sdk::broker::quoted(paths.front());
+    for (std::size_t index = 1; index < std::min(paths.size(), max_shown); ++index)
+        list.append(", ").append(sdk::broker::quoted(paths[index]));
+    if (paths.size() > max_shown) list += sdk::join(" and ", paths.size() - max_shown, " more");
+    return list;
+}
+
+}  // namespace
+
+table::table(const config& options, sdk::format_settings settings)
+    : settings_(std::move(settings)), row_group_bytes_(options.row_group_bytes),
+      unknown_fields_(options.unknown_fields.value_or(options.schema ? unknown_field_policy::reject : unknown_field_policy::infer)) {
+    check_compression(compression());
+    if (!options.schema && unknown_fields_ != unknown_field_policy::infer)
+        throw sdk::bad_config("unknown_fields can reject or ignore fields only if `schema` declares the known ones");
+    field root{.type = {type_kind::object}};
+    if (options.schema) root = parse_schema(*options.schema, type_origin::declared);
+    schema_ = std::make_shared<field>(std::move(root));
+}
+
+shared_schema table::schema() const {
+    const std::scoped_lock lock(mutex_);
+    return schema_;
+}
+
+shared_schema table::widen_for(const row_value& row) {
+    const std::scoped_lock lock(mutex_);
+    const auto candidate = std::make_shared<field>(*schema_);
+    widen(*candidate, row);
+    shredder trial(candidate, unknown_fields_);
+    trial.add(row);
+    schema_ = candidate;
+    return schema_;
+}
+
+shared_schema table::freeze_types() {
+    const std::scoped_lock lock(mutex_);
+    const auto frozen = std::make_shared<field>(*schema_);
+    const frozen_columns columns = freeze(*frozen);
+    if (!columns.untyped.empty())
+        settings_.warn(sdk::join("Parquet columns that have held only null, [] or {} get the type json: ", column_list(columns.untyped),
+                                 "; to choose a type, declare them in format_options.schema and set unknown_fields: infer"));
+    if (has_earlier_file_ && !columns.added.empty())
+        settings_.warn(sdk::join("earlier Parquet files lack the new columns ", column_list(columns.added),
+                                 "; merge the schemas by name when reading (DuckDB: union_by_name)"));
+    has_earlier_file_ = !frozen->children.empty();
+    schema_ = frozen;
+    return schema_;
+}
+
+std::string table::save_state() const { return sdk::join("{\"schema\":", schema_notation(*schema()), "}"); }
+
+void table::load_state(std::string_view state) try {
+    const sdk::json_value document = sdk::parse_json(state);
+    const sdk::json_value* const notation = document.find("schema");
+    if (!notation || !notation->is(sdk::json_kind::object)) throw sdk::rejected("it has no object `schema`");
+    if (!notation->members.empty()) continue_from(parse_schema(*notation, type_origin::written));
+} catch (const std::runtime_error& error) { throw sdk::rejected("the saved Parquet schema is invalid: ", error.what()); }
+
+void table::learn(sdk::byte_source file) {
+    if (unknown_fields_ != unknown_field_policy::infer) return;
+    const std::shared_ptr<parquet::FileMetaData> footer = reading::file_reader(file, 0, UINT64_MAX).footer();
+    if (footer->num_rows() > 0) continue_from(from_file_schema(*footer->schema()->group_node()));
+}
+
+void table::continue_from(const field& earlier) {
+    if (unknown_fields_ != unknown_field_policy::infer) return;
+    if (count_fields(earlier) > max_fields) throw sdk::rejected("the schema has more than ", max_fields, " fields");
+    const std::scoped_lock lock(mutex_);
+    const auto merged = std::make_shared<field>(*schema_);
+    inherit(*merged, earlier);
+    schema_ = merged;
+    has_earlier_file_ = true;
+}
+
+}  // namespace mqb::parquet_format

@@ -1,0 +1,175 @@
+#include "writing/writer.hpp"
+
+#include <doctest/doctest.h>
+
+namespace {
+
+using namespace mqb;
+using namespace mqb::parquet_format;
+
+table table_with(std::string_view options) { return {sdk::parse_config<config>(options, MQB_SIDE_PUBLISHER), {}}; }
+
+struct memory_file {
+    explicit memory_file(table& destination, std::uint32_t flags = 0) { rows.emplace(destination, sdk::byte_sink(sink), flags); }
+
+    static mqb_status write(void* self, const void* data, std::size_t size) {
+        auto& file = *static_cast<memory_file*>(self);
+        file.bytes.append(static_cast<const char*>(data), size);
+        return file.status;
+    }
+    static mqb_status read_at(void* self, std::uint64_t offset, void* out, std::size_t size) {
+        static_cast<memory_file*>(self)->bytes.copy(static_cast<char*>(out), size, offset);
+        return MQB_OK;
+    }
+
+    std::string append(std::string_view payload) {
+        const sdk::append_result result = rows->append(payload);
+        if (result.outcome == MQB_FORMAT_REFUSED) return result.reason;
+        return result.outcome == MQB_FORMAT_ACCEPTED ? "accepted" : "new file";
+    }
+    std::string append_value(std::string_view json) { return append(sdk::join("{\"v\":", json, "}")); }
+
+    std::string bytes;
+    mqb_status status = MQB_OK;
+    mqb_byte_sink sink{sizeof(mqb_byte_sink), 0, this, write};
+    std::optional<writer> rows;
+};
+
+std::string inferred_type(std::initializer_list<std::string_view> values) {
+    table destination = table_with("{}");
+    memory_file file(destination);
+    for (const std::string_view value : values) REQUIRE(file.append_value(value) == "accepted");
+    return destination.freeze_types()->children.at(0).type.name();
+}
+
+TEST_CASE("inference picks the first type that holds every value") {
+    CHECK(inferred_type({"null", "-9223372036854775808", "9223372036854775807"}) == "int64");
+    CHECK(inferred_type({"1", "18446744073709551615"}) == "uint64");
+    CHECK(inferred_type({"-1", "9223372036854775808"}) == "decimal(38,0)");
+    CHECK(inferred_type({"1", "1.0"}) == "double");
+    CHECK(inferred_type({"0.30000000000000004", "5e-324", "1.7976931348623157e308", "9007199254740992"}) == "double");
+    CHECK(inferred_type({"0.5", "9007199254740993"}) == "decimal(38,1)");
+    CHECK(inferred_type({"0.10000000000000001"}) == "decimal(38,17)");
+    CHECK(inferred_type({R"("2024-01-02T03:04:05Z")", R"("1")"}) == "string");
+    CHECK(inferred_type({"null"}) == "json");
+    CHECK(inferred_type({"{}"}) == "json");
+}
+
+TEST_CASE("a declared type refuses what it would change") {
+    const std::array<std::string_view, 3> cases[] = {
+        {"int8", "128", "is out of range"},
+        {"int64", "-9223372036854775809", "is out of range"},
+        {"uint64", "-1", "is out of range"},
+        {"int64", "1e99999999999999999999", "is out of range"},
+        {"int64", "1.5", "has a fraction"},
+        {"int64", R"("007")", "is not a number"},
+        {"int64 NOT NULL", R"("")", "is null or empty"},
+        {"decimal(4, 2)", "100", "is out of range"},
+        {"decimal(4,2)", "1.239", "has too many decimal places"},
+        {"double", "9007199254740993", "would lose digits"},
+        {"double", "1e-400", "is out of range"},
+        {"float", "0.123456789", "would lose digits"},
+        {"string", "1", "is a number"},
+        {"boolean", R"("yes")", "is not true or false"},
+        {"binary", R"("a")", "is not base64"},
+        {"uuid", R"("a")", "is not a UUID"},
+        {"date", R"("2026-02-29")", "is not a date"},
+        {"time", R"("24:00:01")", "is not a time of day"},
+        {"timestamp", R"("2026-01-31T10:00:00")", "has no UTC offset"},
+        {"timestamp", "1769853600000", "would be in early 1970"},
+        {"timestamp(ms)", "1769853600000000", "is out of range"},
+        {"timestamp(ms)", R"("2026-01-31T10:00:00.0001Z")", "has too many decimal places"},
+        {"timestamp(ns)", R"("2263-01-01T00:00:00Z")", "is out of range"},
+        {"local_timestamp", R"("2026-01-31T10:00:00Z")", "has a UTC offset"},
+    };
+    for (const auto& [type, value, problem] : cases) {
+        table destination = table_with(sdk::join(R"({"schema":{"v":")", type, "\"}}"));
+        const std::string expected = sdk::join("the field \"v\" ", problem);
+        CHECK(memory_file(destination).append_value(value).substr(0, expected.size()) == expected);
+    }
+}
+
+TEST_CASE("a refused row leaves no trace in the file or the schema") {
+    table clean_table = table_with("{}");
+    table tested_table = table_with("{}");
+    memory_file clean(clean_table);
+    memory_file tested(tested_table);
+    const std::string deep = sdk::join("{\"d\":", std::string(5000, '['), std::string(5000, ']'), "}");
+    for (const char* row :
+         {R"({"n":0.5,"new":1,"l":[{"s":"x"},{"s":1}]})", R"({"n":2,"l":[{"s":"x"},{"s":1}]})", R"({"n":null,"n":1})", R"({"n":1e400})",
+          R"({"n":1}{"n":2})", R"({"n":01})", R"({"n":nul})", R"({"n":{"a":1})", R"({"n":[})", "{\"\xff\":1}", "[1]", " ", deep.c_str()}) {
+        for (memory_file* file : {&clean, &tested}) REQUIRE(file->append(R"({"n":1,"l":[{"s":"a"}]})") == "accepted");
+        CHECK(tested.rows->append(row).outcome == MQB_FORMAT_REFUSED);
+    }
+    clean.rows->finish();
+    tested.rows->finish();
+    CHECK((clean.bytes == tested.bytes));
+}
+
+TEST_CASE("files that are open together get the same types") {
+    table destination = table_with("{}");
+    memory_file first(destination);
+    memory_file second(destination);
+    CHECK(first.append_value("1") == "accepted");
+    CHECK(second.append_value("true").starts_with("the field \"v\" is a boolean"));
+    CHECK(second.append_value("1.0") == "accepted");
+    first.rows->finish();
+    second.rows->finish();
+    CHECK((first.bytes == second.bytes));
+}
+
+TEST_CASE("after the first row group only a rewritable file widens a type") {
+    table series = table_with(R"({"row_group_bytes":1})");
+    memory_file part(series);
+    CHECK(part.append_value("1") == "accepted");
+    CHECK(part.append_value("1.6").starts_with("the field \"v\" has a fraction, but its inferred type is int64"));
+    CHECK(part.append(R"({"w":1})") == "new file");
+    CHECK(part.append_value("-200") == "accepted");
+
+    table single = table_with(R"({"row_group_bytes":1})");
+    memory_file whole(single, MQB_FORMAT_REWRITABLE);
+    CHECK(whole.append_value("1") == "accepted");
+    CHECK(whole.append_value("-200") == "accepted");
+    CHECK(whole.append_value("1.6") == "new file");
+}
+
+TEST_CASE("the saved state and a file both restore the schema") {
+    const std::string state = R"x({"schema":{"v":"decimal(9,2)","l":[{"\\*":"timestamp(ns)"}],"m":{"*":["uint8"]},"j":"json"}})x";
+    table loaded = table_with("{}");
+    loaded.load_state(state);
+    CHECK_THROWS_AS(loaded.load_state(R"({"schema":{"x":"text"}})"), sdk::failure);
+    CHECK(loaded.save_state() == state);
+    memory_file file(loaded);
+    CHECK(file.append_value("1") == "accepted");
+    file.rows->finish();
+    const mqb_byte_source source{sizeof(mqb_byte_source), 0, &file, file.bytes.size(), memory_file::read_at};
+    table learned = table_with("{}");
+    learned.learn(sdk::byte_source(source));
+    CHECK(learned.save_state() == state);
+}
+
+TEST_CASE("varying keys stop at the field limit") {
+    table destination = table_with("{}");
+    memory_file file(destination);
+    std::string object = "{";
+    for (std::size_t key = 1; key < max_fields; ++key) object += sdk::join("\"", key, "\":1,");
+    object.back() = '}';
+    CHECK(file.append_value(object) == "accepted");
+    CHECK(file.append_value(R"({"x":1})").starts_with("the field \"v\" would give the schema more than 4096 fields"));
+}
+
+TEST_CASE("an abandoned file gets no footer, and a failed sink fails the file") {
+    table destination = table_with(R"({"row_group_bytes":1})");
+    memory_file abandoned(destination);
+    abandoned.append_value("1");
+    const std::size_t size = abandoned.bytes.size();
+    abandoned.rows.reset();
+    CHECK(abandoned.bytes.size() == size);
+
+    memory_file failing(destination);
+    failing.append_value("1");
+    failing.status = MQB_DISCONNECTED;
+    CHECK_THROWS_AS(failing.rows->finish(), sdk::failure);
+}
+
+}  // namespace
