@@ -20,7 +20,8 @@ public:
         metadata_size_ = size;
         metadata_at_ = to.keep(size);
     }
-    look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
+    // Flattened, because a call costs about as much as copying a short line.
+    [[gnu::flatten]] look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
         return take_all(unread, 0, to, limits, [&](std::string_view rest) {
             const look seen = splitter_.next(rest, at_end);
             if (seen.what != found::record) return seen;
