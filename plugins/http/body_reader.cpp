@@ -8,6 +8,8 @@ namespace {
 
 constexpr std::size_t step_bytes = 256 << 10;
 constexpr std::uint32_t step_records = 512;
+constexpr std::size_t large_body_bytes = 4 << 20;
+constexpr std::uint64_t max_reserved_bytes = 256 << 20;
 
 // A file such as orders.csv.gz is usually sent without a Content-Encoding. No text starts with these bytes.
 codec::compression compression_of_text(std::string_view body) noexcept {
@@ -42,6 +44,8 @@ std::vector<net::incoming> body_reader::read() {
 }
 
 void body_reader::decompress_slice() try {
+    // Growing a large body would need twice its memory. Reserved pages cost nothing until they are written.
+    if (bytes_.size() >= large_body_bytes) bytes_.reserve(std::min(settings_.max_bytes, max_reserved_bytes) + step_bytes);
     const bool has_more = decoder_->read(unread_, bytes_, step_bytes);
     if (bytes_.size() > settings_.max_bytes) {
         state_ = state::too_large;

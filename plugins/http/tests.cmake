@@ -19,3 +19,4 @@ mqb_add_python_test(protocols.suites web/suites_test.py PLUGINS http websocket C
 mqb_add_python_test(e2e.http_upload web/http_upload_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_sink_faults web/sink_faults_test.py Http PLUGINS http)
 mqb_add_python_test(e2e.http_formats web/http_formats_test.py PLUGINS http)
+mqb_add_python_test(e2e.http_parquet web/http_parquet_test.py PLUGINS http parquet)

@@ -126,6 +126,15 @@ class Poll(web.Case):
         self.assertEqual([request.headers["if-none-match"] for request in stub.requests[:4]], [None, "a", "a", "b"])
         self.assertIn("the response is not valid csv", running.text)
 
+    def test_a_stop_inside_a_file_is_reported(self):
+        stub = self.stub(lambda handler: handler.reply(200, as_csv(MANY)))
+        slow = web.with_middlewares(file("out"), {"delay": {"delay_ms": 200}})
+        running = self.host(r=route(poll(stub), slow, batch_size=10))
+        self.until(self.lines)
+        self.stop(running)
+        self.assertIn("stopped before the last record", running.text)
+        self.assertEqual(len(stub.requests), 1)
+
     def test_an_unreadable_response_fails_a_drain(self):
         for body, error in ((b'"id', "not valid csv"), (gzip.compress(as_csv(MANY[:100])), "raise max_response_bytes")):
             stub = self.stub(lambda handler, body=body: handler.reply(200, body))

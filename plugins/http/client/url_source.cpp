@@ -32,6 +32,8 @@ public:
     }
     ~url_source() override {
         session_.close();
+        if (records_ || (format_ && queue_.size() > 0))
+            host_.warning("the input stopped before the last record of a response; the next start requests the whole file again");
         store_trailing_id();
     }
 
