@@ -8,6 +8,9 @@ file(REAL_PATH "${MQB_STATIC_LIBRARIES}/arrow" arrow_prefix)
 file(GLOB arrow_libraries "${arrow_prefix}/lib/*.so.*")
 add_library(arrow_parquet INTERFACE)
 target_include_directories(arrow_parquet SYSTEM INTERFACE "${arrow_prefix}/include")
+# libparquet exports an incompatible simdjson of its own, so the one that this plugin is compiled against must be found first.
+find_package(simdjson REQUIRED)
+target_link_options(arrow_parquet INTERFACE "LINKER:--push-state,--no-as-needed,$<TARGET_FILE:simdjson::simdjson>,--pop-state")
 target_link_libraries(arrow_parquet INTERFACE ${arrow_libraries})
 # Installed before the plugin, which is loaded to write its index.
 install(FILES ${arrow_libraries} DESTINATION lib/mqbridge/arrow)
