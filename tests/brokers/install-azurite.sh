@@ -6,18 +6,19 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/common.sh"
 
 server=3.37.0
-client=12.26.0
+# The client's other dependencies are Debian's, because newer ones would break boto3 and pymongo in the same process.
+client=(azure-storage-blob==12.26.0 azure-core==1.41.0 isodate==0.7.2 typing-extensions==4.16.0)
 target=$MQB_BROKER_CACHE/azurite
 cd "$here/../.."
 # shellcheck source=packages/install.sh
 . packages/install.sh
 command -v npm >/dev/null || install_packages node
-[ "$(cat "$target/done" 2>/dev/null)" != "$server $client" ] || exit 0
+[ "$(cat "$target/done" 2>/dev/null)" != "$server ${client[*]}" ] || exit 0
 echo "dev: installing Azurite into $target"
 rm -rf "$target"
 mkdir -p "$target"
 npm install --prefix "$target" --loglevel error --ignore-scripts --no-audit --no-fund --no-update-notifier "azurite@$server"
 /usr/bin/python3 -m venv "$target/venv"
-"$target/venv/bin/pip" install --quiet --no-compile --disable-pip-version-check --target "$target/client" "azure-storage-blob==$client"
+"$target/venv/bin/pip" install --quiet --no-compile --disable-pip-version-check --target "$target/client" --no-deps "${client[@]}"
 rm -r "$target/venv"
-echo "$server $client" >"$target/done"
+echo "$server ${client[*]}" >"$target/done"
