@@ -69,6 +69,37 @@
         <var-decl name='owner' type-id='fcbf4e93' visibility='default'/>
       </data-member>
     </class-decl>
+    <class-decl name='mqb_byte_sink' size-in-bits='192' is-struct='yes' visibility='default' id='9f1d006c'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='self' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='128'>
+        <var-decl name='write' type-id='40a3f6a3' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_byte_source' size-in-bits='256' is-struct='yes' visibility='default' id='ba432b36'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='self' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='128'>
+        <var-decl name='size' type-id='9c313c2d' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='read_at' type-id='b55de369' visibility='default'/>
+      </data-member>
+    </class-decl>
     <class-decl name='mqb_call' size-in-bits='256' is-struct='yes' visibility='default' id='1c19b9a4'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
@@ -326,6 +357,116 @@
       </data-member>
       <data-member access='public' layout-offset-in-bits='448'>
         <var-decl name='create' type-id='9be144bc' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_format' size-in-bits='1408' is-struct='yes' visibility='default' id='158e9a77'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='flags' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='name' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='extensions' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='320'>
+        <var-decl name='media_type' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='448'>
+        <var-decl name='schema' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='576'>
+        <var-decl name='create' type-id='9a057490' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='640'>
+        <var-decl name='free' type-id='b7f9d8e6' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='704'>
+        <var-decl name='open' type-id='ed803575' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='768'>
+        <var-decl name='read' type-id='ea00c347' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='832'>
+        <var-decl name='free_reader' type-id='b7f9d8e6' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='896'>
+        <var-decl name='begin' type-id='db626017' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='960'>
+        <var-decl name='append' type-id='76ec1228' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1024'>
+        <var-decl name='buffered' type-id='caa804f2' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1088'>
+        <var-decl name='finish' type-id='b3a36295' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1152'>
+        <var-decl name='free_writer' type-id='b7f9d8e6' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1216'>
+        <var-decl name='save_state' type-id='24ddeab5' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1280'>
+        <var-decl name='load_state' type-id='eb901647' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='1344'>
+        <var-decl name='learn' type-id='52081f85' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_format_batch' size-in-bits='256' is-struct='yes' visibility='default' id='7e06a230'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='max_records' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='max_bytes' type-id='9c313c2d' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='128'>
+        <var-decl name='self' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='put' type-id='3f00ce08' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_format_record' size-in-bits='384' is-struct='yes' visibility='default' id='5b31698d'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='payload' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='rejection' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='320'>
+        <var-decl name='position' type-id='9c313c2d' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_format_settings' size-in-bits='448' is-struct='yes' visibility='default' id='ce03e305'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='side' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='options' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='compression' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='320'>
+        <var-decl name='warn' type-id='a5adcc00' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_host' size-in-bits='64' is-struct='yes' visibility='default' id='69f62416'>
@@ -678,7 +819,7 @@
         <var-decl name='put' type-id='a334534c' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_witness' size-in-bits='2176' is-struct='yes' visibility='default' id='b7af1ec7'>
+    <class-decl name='mqb_witness' size-in-bits='2240' is-struct='yes' visibility='default' id='b7af1ec7'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='plugin' type-id='5265064c' visibility='default'/>
       </data-member>
@@ -781,6 +922,9 @@
       <data-member access='public' layout-offset-in-bits='2112'>
         <var-decl name='admin' type-id='6d5f0d56' visibility='default'/>
       </data-member>
+      <data-member access='public' layout-offset-in-bits='2176'>
+        <var-decl name='format' type-id='8b007834' visibility='default'/>
+      </data-member>
     </class-decl>
     <typedef-decl name='__int32_t' type-id='95e97e5e' id='33f57a65'/>
     <typedef-decl name='__int64_t' type-id='95e97e5f' id='0c9942d2'/>
@@ -794,6 +938,8 @@
     <typedef-decl name='mqb_admin_host' type-id='298ba75e' id='7a6dd21f'/>
     <typedef-decl name='mqb_apply' type-id='1669c388' id='e0f8ea7f'/>
     <typedef-decl name='mqb_buffer' type-id='bcccf23e' id='64abde7f'/>
+    <typedef-decl name='mqb_byte_sink' type-id='9f1d006c' id='699d773f'/>
+    <typedef-decl name='mqb_byte_source' type-id='ba432b36' id='b8e785a1'/>
     <typedef-decl name='mqb_call' type-id='1c19b9a4' id='0208b8cd'/>
     <typedef-decl name='mqb_child' type-id='661b4e32' id='6fa1d119'/>
     <typedef-decl name='mqb_claim' type-id='c9100c48' id='0902769b'/>
@@ -805,6 +951,10 @@
     <typedef-decl name='mqb_entry' type-id='bce70068' id='4a1706e7'/>
     <typedef-decl name='mqb_event' type-id='b701bf3c' id='f9978c03'/>
     <typedef-decl name='mqb_factory' type-id='6ecde002' id='aa37ed51'/>
+    <typedef-decl name='mqb_format' type-id='158e9a77' id='bb87da46'/>
+    <typedef-decl name='mqb_format_batch' type-id='7e06a230' id='65f63f0d'/>
+    <typedef-decl name='mqb_format_record' type-id='5b31698d' id='ef2e8fda'/>
+    <typedef-decl name='mqb_format_settings' type-id='ce03e305' id='a15a6706'/>
     <typedef-decl name='mqb_host' type-id='69f62416' id='fabd07e3'/>
     <typedef-decl name='mqb_host_table' type-id='341156ed' id='c5cb1c88'/>
     <typedef-decl name='mqb_list' type-id='511b2eac' id='b372b3f5'/>
@@ -852,6 +1002,10 @@
     <pointer-type-def type-id='3482264f' size-in-bits='64' id='0de270ff'/>
     <qualified-type-def type-id='64abde7f' const='yes' id='ec1544cf'/>
     <pointer-type-def type-id='ec1544cf' size-in-bits='64' id='8a7b747f'/>
+    <qualified-type-def type-id='699d773f' const='yes' id='8bb2ecaf'/>
+    <pointer-type-def type-id='8bb2ecaf' size-in-bits='64' id='6faa555f'/>
+    <qualified-type-def type-id='b8e785a1' const='yes' id='b4d54691'/>
+    <pointer-type-def type-id='b4d54691' size-in-bits='64' id='66be5861'/>
     <qualified-type-def type-id='0208b8cd' const='yes' id='ef9f0c5d'/>
     <pointer-type-def type-id='ef9f0c5d' size-in-bits='64' id='ae609f55'/>
     <qualified-type-def type-id='6fa1d119' const='yes' id='00ccf3c9'/>
@@ -876,6 +1030,14 @@
     <pointer-type-def type-id='57739ce1' size-in-bits='64' id='75ffd391'/>
     <qualified-type-def type-id='75ffd391' const='yes' id='b492176e'/>
     <pointer-type-def type-id='b492176e' size-in-bits='64' id='85faa00c'/>
+    <qualified-type-def type-id='bb87da46' const='yes' id='4ce69756'/>
+    <pointer-type-def type-id='4ce69756' size-in-bits='64' id='8b007834'/>
+    <qualified-type-def type-id='65f63f0d' const='yes' id='e4b65edd'/>
+    <pointer-type-def type-id='e4b65edd' size-in-bits='64' id='02177ed5'/>
+    <qualified-type-def type-id='ef2e8fda' const='yes' id='477d716a'/>
+    <pointer-type-def type-id='477d716a' size-in-bits='64' id='ca7947c0'/>
+    <qualified-type-def type-id='a15a6706' const='yes' id='fcf56796'/>
+    <pointer-type-def type-id='fcf56796' size-in-bits='64' id='f2524cf4'/>
     <qualified-type-def type-id='fabd07e3' const='yes' id='0a7cb1f3'/>
     <pointer-type-def type-id='0a7cb1f3' size-in-bits='64' id='5b4bf89b'/>
     <qualified-type-def type-id='341156ed' const='yes' id='3c3e7118'/>
@@ -930,6 +1092,7 @@
     <pointer-type-def type-id='c3b7ba7d' size-in-bits='64' id='713a56f5'/>
     <qualified-type-def type-id='b96825af' const='yes' id='2b61797f'/>
     <pointer-type-def type-id='2b61797f' size-in-bits='64' id='9f7200cf'/>
+    <pointer-type-def type-id='3ff5601b' size-in-bits='64' id='4aafb922'/>
     <pointer-type-def type-id='e0f8ea7f' size-in-bits='64' id='6e52a1ae'/>
     <pointer-type-def type-id='0208b8cd' size-in-bits='64' id='c078b0c2'/>
     <pointer-type-def type-id='0902769b' size-in-bits='64' id='66d238be'/>
@@ -947,6 +1110,7 @@
     <pointer-type-def type-id='1d4f7422' size-in-bits='64' id='cd535185'/>
     <pointer-type-def type-id='b59d7dce' size-in-bits='64' id='78c01427'/>
     <pointer-type-def type-id='b6707a38' size-in-bits='64' id='82821772'/>
+    <pointer-type-def type-id='df727dd6' size-in-bits='64' id='9a057490'/>
     <pointer-type-def type-id='85de528f' size-in-bits='64' id='cdc415f3'/>
     <pointer-type-def type-id='d3c59292' size-in-bits='64' id='62c3f4ac'/>
     <pointer-type-def type-id='9979cbc2' size-in-bits='64' id='db446974'/>
@@ -962,8 +1126,20 @@
     <pointer-type-def type-id='2c0e01da' size-in-bits='64' id='bbdf771c'/>
     <pointer-type-def type-id='b0a1cd35' size-in-bits='64' id='c9f0bc41'/>
     <pointer-type-def type-id='ea4f3425' size-in-bits='64' id='bd247b09'/>
+    <pointer-type-def type-id='b4a6eec3' size-in-bits='64' id='db626017'/>
+    <pointer-type-def type-id='953af291' size-in-bits='64' id='52081f85'/>
+    <pointer-type-def type-id='e453a929' size-in-bits='64' id='ed803575'/>
+    <pointer-type-def type-id='36b53dd3' size-in-bits='64' id='ea00c347'/>
+    <pointer-type-def type-id='8c630f16' size-in-bits='64' id='3f00ce08'/>
     <pointer-type-def type-id='d284498e' size-in-bits='64' id='187426d8'/>
+    <pointer-type-def type-id='87ec8133' size-in-bits='64' id='eb901647'/>
+    <pointer-type-def type-id='09de2cb6' size-in-bits='64' id='76ec1228'/>
+    <pointer-type-def type-id='67fa6321' size-in-bits='64' id='b3a36295'/>
+    <pointer-type-def type-id='e591be71' size-in-bits='64' id='24ddeab5'/>
+    <pointer-type-def type-id='9750b835' size-in-bits='64' id='b55de369'/>
+    <pointer-type-def type-id='ca4f66ef' size-in-bits='64' id='40a3f6a3'/>
     <pointer-type-def type-id='df2e71ce' size-in-bits='64' id='9fcf2a20'/>
+    <pointer-type-def type-id='2ea97d28' size-in-bits='64' id='caa804f2'/>
     <pointer-type-def type-id='bd7f9a67' size-in-bits='64' id='5c7ce51b'/>
     <pointer-type-def type-id='2c30afb8' size-in-bits='64' id='f07398a2'/>
     <pointer-type-def type-id='5a4a79e7' size-in-bits='64' id='402a7423'/>
@@ -1002,6 +1178,12 @@
     </function-type>
     <function-type size-in-bits='64' id='b0a1cd35'>
       <parameter type-id='3ce0de8a'/>
+      <parameter type-id='a5adcc00'/>
+      <parameter type-id='63e171df'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='df727dd6'>
+      <parameter type-id='f2524cf4'/>
       <parameter type-id='a5adcc00'/>
       <parameter type-id='63e171df'/>
       <return type-id='dbb5060b'/>
@@ -1077,10 +1259,67 @@
       <parameter type-id='c078b0c2'/>
       <return type-id='dbb5060b'/>
     </function-type>
+    <function-type size-in-bits='64' id='87ec8133'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='09de2cb6'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='a5adcc00'/>
+      <parameter type-id='4aafb922'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='67fa6321'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='e591be71'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='a5adcc00'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
     <function-type size-in-bits='64' id='ea4f3425'>
       <parameter type-id='eaa32e2f'/>
       <parameter type-id='1bba3a7f'/>
       <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='b4a6eec3'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='6faa555f'/>
+      <parameter type-id='8f92235e'/>
+      <parameter type-id='a5adcc00'/>
+      <parameter type-id='63e171df'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='953af291'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='66be5861'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='e453a929'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='66be5861'/>
+      <parameter type-id='9c313c2d'/>
+      <parameter type-id='a5adcc00'/>
+      <parameter type-id='63e171df'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='36b53dd3'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='02177ed5'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='8c630f16'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='ca7947c0'/>
       <return type-id='dbb5060b'/>
     </function-type>
     <function-type size-in-bits='64' id='d284498e'>
@@ -1089,9 +1328,26 @@
       <parameter type-id='a5adcc00'/>
       <return type-id='dbb5060b'/>
     </function-type>
+    <function-type size-in-bits='64' id='9750b835'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='9c313c2d'/>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='b59d7dce'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='ca4f66ef'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='b59d7dce'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
     <function-type size-in-bits='64' id='df2e71ce'>
       <parameter type-id='ff08c6ec'/>
       <parameter type-id='3ff5601b'/>
+      <return type-id='9c313c2d'/>
+    </function-type>
+    <function-type size-in-bits='64' id='2ea97d28'>
+      <parameter type-id='eaa32e2f'/>
       <return type-id='9c313c2d'/>
     </function-type>
     <function-type size-in-bits='64' id='bd7f9a67'>

@@ -2,6 +2,7 @@
    (target abi_baseline_update); a change in here is a change of the ABI. Each released ABI keeps its own copy for ever. */
 #ifndef MQB_FREEZE_LAYOUT_H
 #define MQB_FREEZE_LAYOUT_H
+#include <mqb/format.h>
 #include <mqb/needs.h>
 #include <mqb/plugin.h>
 #include <mqb/service.h>
@@ -372,6 +373,64 @@ MQB_FIELD(mqb_admin, schema, 8, 16);
 MQB_FIELD(mqb_admin, create, 24, 8);
 MQB_FIELD(mqb_admin, free, 32, 8);
 MQB_FIELD(mqb_admin, listen, 40, 8);
+
+/* ---- format.h ---- */
+MQB_VALUE(MQB_FORMAT_APPENDABLE, 1);
+MQB_VALUE(MQB_FORMAT_COMPRESSES, 2);
+MQB_VALUE(MQB_FORMAT_RANGED_READS, 4);
+MQB_VALUE(MQB_FORMAT_REWRITABLE, 1);
+MQB_VALUE(MQB_FORMAT_ACCEPTED, 0);
+MQB_VALUE(MQB_FORMAT_REFUSED, 1);
+MQB_VALUE(MQB_FORMAT_NEEDS_NEW_FILE, 2);
+MQB_TYPE(mqb_format_settings, 56);
+MQB_FIELD(mqb_format_settings, struct_size, 0, 4);
+MQB_FIELD(mqb_format_settings, side, 4, 4);
+MQB_FIELD(mqb_format_settings, options, 8, 16);
+MQB_FIELD(mqb_format_settings, compression, 24, 16);
+MQB_FIELD(mqb_format_settings, warn, 40, 16);
+MQB_TYPE(mqb_byte_source, 32);
+MQB_FIELD(mqb_byte_source, struct_size, 0, 4);
+MQB_FIELD(mqb_byte_source, reserved, 4, 4);
+MQB_FIELD(mqb_byte_source, self, 8, 8);
+MQB_FIELD(mqb_byte_source, size, 16, 8);
+MQB_FIELD(mqb_byte_source, read_at, 24, 8);
+MQB_TYPE(mqb_byte_sink, 24);
+MQB_FIELD(mqb_byte_sink, struct_size, 0, 4);
+MQB_FIELD(mqb_byte_sink, reserved, 4, 4);
+MQB_FIELD(mqb_byte_sink, self, 8, 8);
+MQB_FIELD(mqb_byte_sink, write, 16, 8);
+MQB_TYPE(mqb_format_record, 48);
+MQB_FIELD(mqb_format_record, struct_size, 0, 4);
+MQB_FIELD(mqb_format_record, reserved, 4, 4);
+MQB_FIELD(mqb_format_record, payload, 8, 16);
+MQB_FIELD(mqb_format_record, rejection, 24, 16);
+MQB_FIELD(mqb_format_record, position, 40, 8);
+MQB_TYPE(mqb_format_batch, 32);
+MQB_FIELD(mqb_format_batch, struct_size, 0, 4);
+MQB_FIELD(mqb_format_batch, max_records, 4, 4);
+MQB_FIELD(mqb_format_batch, max_bytes, 8, 8);
+MQB_FIELD(mqb_format_batch, self, 16, 8);
+MQB_FIELD(mqb_format_batch, put, 24, 8);
+MQB_TYPE(mqb_format, 176);
+MQB_FIELD(mqb_format, struct_size, 0, 4);
+MQB_FIELD(mqb_format, flags, 4, 4);
+MQB_FIELD(mqb_format, name, 8, 16);
+MQB_FIELD(mqb_format, extensions, 24, 16);
+MQB_FIELD(mqb_format, media_type, 40, 16);
+MQB_FIELD(mqb_format, schema, 56, 16);
+MQB_FIELD(mqb_format, create, 72, 8);
+MQB_FIELD(mqb_format, free, 80, 8);
+MQB_FIELD(mqb_format, open, 88, 8);
+MQB_FIELD(mqb_format, read, 96, 8);
+MQB_FIELD(mqb_format, free_reader, 104, 8);
+MQB_FIELD(mqb_format, begin, 112, 8);
+MQB_FIELD(mqb_format, append, 120, 8);
+MQB_FIELD(mqb_format, buffered, 128, 8);
+MQB_FIELD(mqb_format, finish, 136, 8);
+MQB_FIELD(mqb_format, free_writer, 144, 8);
+MQB_FIELD(mqb_format, save_state, 152, 8);
+MQB_FIELD(mqb_format, load_state, 160, 8);
+MQB_FIELD(mqb_format, learn, 168, 8);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

@@ -37,6 +37,7 @@ struct mqb_witness {
     const mqb_support *support;
     const mqb_coordinator *coordinator;
     const mqb_admin *admin;
+    const mqb_format *format;
 };
 
 MQB_EXPORT const struct mqb_witness *mqb_witness(const struct mqb_witness *seen);
