@@ -2,4 +2,4 @@ cmake_minimum_required(VERSION 3.25)
 project(framed LANGUAGES CXX)
 find_package(mqbridge-sdk REQUIRED)
 
-mqb_add_plugin(framed SOURCES plugin.cpp)
+mqb_add_plugin(framed SOURCES plugin.cpp CONFORMANCE conformance.json)

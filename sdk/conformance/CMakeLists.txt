@@ -1,9 +1,9 @@
 # sdk/conformance: the kit. Knows the ABI headers, the SDK's UTF-8 check and Boost.JSON, no core and no host.
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 add_library(mqb_conformance STATIC
-    catalog.cpp child.cpp command.cpp consumer.cpp entered.cpp fake_host.cpp feeder.cpp guarded.cpp handle.cpp lent.cpp library.cpp nested.cpp operation.cpp
+    catalog.cpp child.cpp command.cpp consumer.cpp entered.cpp fake_host.cpp feeder.cpp format_driver.cpp guarded.cpp handle.cpp lent.cpp library.cpp nested.cpp operation.cpp
     parcel.cpp publisher.cpp quirk_hint.cpp quirks.cpp report.cpp run.cpp schema.cpp schema_config.cpp settling.cpp stage.cpp store.cpp subject.cpp verdict.cpp workplace.cpp
-    cases/factory.cpp cases/handler.cpp cases/instance.cpp cases/lanes.cpp cases/library.cpp cases/middleware.cpp cases/nested.cpp cases/provoked.cpp cases/receiving.cpp cases/redelivery.cpp
+    cases/factory.cpp cases/format.cpp cases/handler.cpp cases/instance.cpp cases/lanes.cpp cases/library.cpp cases/middleware.cpp cases/nested.cpp cases/provoked.cpp cases/receiving.cpp cases/redelivery.cpp
     cases/round_trip.cpp cases/sending.cpp cases/settling.cpp cases/store.cpp cases/units.cpp)
 add_library(mqb::conformance ALIAS mqb_conformance)
 target_include_directories(mqb_conformance PUBLIC include)
@@ -11,7 +11,7 @@ target_compile_features(mqb_conformance PUBLIC cxx_std_20)
 target_link_libraries(mqb_conformance PUBLIC mqb::plugin_api PRIVATE mqb::sdk Boost::json ${CMAKE_DL_LIBS})
 
 if(COMMAND mqb_add_test)
-    mqb_add_test(conformance_test LABEL conformance SOURCES conformance_test.cpp reply_test.cpp LIBS mqb_conformance Boost::json
+    mqb_add_test(conformance_test LABEL conformance SOURCES conformance_test.cpp format_test.cpp reply_test.cpp LIBS mqb_conformance mqb::sdk Boost::json
         DEFINITIONS MQB_CONFORMANCE_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md")
     if(TARGET conformance_test)
         target_include_directories(conformance_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})

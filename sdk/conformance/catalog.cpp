@@ -73,6 +73,16 @@ const test_case all[] = {
     MQB_CASE(store_expiry, about_store, "Keys expire and can be renewed."),
     MQB_CASE(store_scan, about_store, "A prefix scan is ordered, respects its limit and can be continued."),
     MQB_CASE(nested_children, any_factory, "Messages pass through nested endpoints, and all their batches are freed."),
+    MQB_CASE(format_table, about_format, "A format's name, extensions, schema and functions are valid, and create starts no thread."),
+    MQB_CASE(format_round_trip, about_format, "Files of 0, 1 and 3,000 records are read as they were written."),
+    MQB_CASE(format_limits, about_format, "A format's read respects max_records and max_bytes."),
+    MQB_CASE(format_resume, about_format, "A new reader continues behind the position of each record."),
+    MQB_CASE(format_refusal, about_format, "An unusual record is kept unchanged or refused alone, with a reason."),
+    MQB_CASE(format_damage, about_format, "Truncated and changed files cause no crash, and are rejected with a reason if at all."),
+    MQB_CASE(format_io_failure, about_format,
+             "Failures of the source and the sink are returned, and an abandoned writer writes nothing more."),
+    MQB_CASE(format_appendable, about_format, "APPENDABLE: two concatenated files are read as one."),
+    MQB_CASE(format_state, about_format, "A new instance continues from a saved state and from an existing file."),
 };
 #undef MQB_CASE
 }  // namespace
@@ -86,6 +96,7 @@ const test_case* find_case(std::string_view name) {
 }
 
 bool applies(const test_case& c, const subject& s) {
+    if (s.kind == format_kind) return (c.about & about_format) != 0;
     if (c.about & about_factory) return true;
     switch (s.kind) {
         case MQB_ENDPOINT:

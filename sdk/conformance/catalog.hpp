@@ -14,7 +14,8 @@ enum about : unsigned {
     about_publisher = 8,
     about_middleware = 16,
     about_handler = 32,
-    about_store = 64
+    about_store = 64,
+    about_format = 128
 };
 
 enum class case_id {
@@ -79,6 +80,15 @@ enum class case_id {
     store_expiry,
     store_scan,
     nested_children,
+    format_table,
+    format_round_trip,
+    format_limits,
+    format_resume,
+    format_refusal,
+    format_damage,
+    format_io_failure,
+    format_appendable,
+    format_state,
 };
 
 struct test_case {
@@ -157,6 +167,15 @@ void store_conditions(stage&);
 void store_expiry(stage&);
 void store_scan(stage&);
 void nested_children(stage&);
+void format_table(stage&);
+void format_round_trip(stage&);
+void format_limits(stage&);
+void format_resume(stage&);
+void format_refusal(stage&);
+void format_damage(stage&);
+void format_io_failure(stage&);
+void format_appendable(stage&);
+void format_state(stage&);
 }  // namespace cases
 
 }  // namespace mqb::conformance

@@ -102,5 +102,20 @@ inline constexpr rule create_calls{"plugin.h", "create calls no host function ex
 inline constexpr rule made{"plugin.h", "When create returns OK, it has stored the instance in made."};
 inline constexpr rule lent{"plugin.h",
                            "The borrower never calls connect, control, lanes_done, lanes_ending or free on a host-provided handle."};
+inline constexpr rule format_table{
+    "format.h", "A format has the name of its plugin, lower-case extensions and all functions of a side. create starts no thread."};
+inline constexpr rule format_source{
+    "format.h", "A range ends within the source. Without RANGED_READS, no read starts before the end of the previous one."};
+inline constexpr rule format_read{"format.h",
+                                  "read puts records within the limits of the batch and returns OK, or puts none and returns END."};
+inline constexpr rule format_position{"format.h", "Positions increase, and open continues behind the record whose position it is given."};
+inline constexpr rule format_append{"format.h",
+                                    "Only ACCEPTED adds a record. REFUSED has a reason, and the writer remains usable after each outcome."};
+inline constexpr rule format_finish{"format.h",
+                                    "After finish, the sink has a complete file with the accepted records. free_writer writes nothing."};
+inline constexpr rule format_damage{"format.h", "A malformed file is REJECTED with a reason."};
+inline constexpr rule format_io{"format.h", "If a source or sink fails, the function returns that status."};
+inline constexpr rule format_appendable{"format.h", "APPENDABLE: two files, concatenated, are one valid file."};
+inline constexpr rule format_state{"format.h", "load_state and learn continue with the state of an earlier instance."};
 
 }  // namespace mqb::conformance::rules

@@ -41,6 +41,7 @@ subject read(const json::object& o) {
                                    : key == "middleware" ? MQB_MIDDLEWARE
                                    : key == "handler"    ? MQB_HANDLER
                                    : key == "store"      ? MQB_STORE
+                                   : key == "format"     ? format_kind
                                                          : 0;
         if (kind != 0 || key == "factory")
             s.factory = value.as_string(), s.kind = kind;
@@ -70,6 +71,25 @@ subject read(const json::object& o) {
     if (!s.q.unknown.empty()) throw std::runtime_error("unknown quirk \"" + s.q.unknown.front() + "\"");
     return s;
 }
+
+subject format_subject(const mqb_plugin* plugin, subject given) {
+    const mqb_format* raw = find_format(plugin);
+    if (given.factory.empty()) given.factory = as_string(plugin->name);
+    if (!raw || given.factory != as_string(plugin->name)) throw std::runtime_error("the plugin has no format \"" + given.factory + "\"");
+    const mqb_format table = as_known(raw);
+    std::uint32_t sides = 0;
+    if (table.open) sides |= MQB_SIDE_CONSUMER;
+    if (table.begin) sides |= MQB_SIDE_PUBLISHER;
+    given.kind = format_kind;
+    given.sides = given.sides ? given.sides & sides : sides;
+    given.derived = given.consumer.empty() && given.publisher.empty();
+    boost::system::error_code error;
+    const json::value schema = json::parse(as_string(table.schema), error);
+    if (!schema.is_object()) return given;
+    fill_defaults(schema.get_object(), given.consumer, "consumer");
+    fill_defaults(schema.get_object(), given.publisher, "publisher");
+    return given;
+}
 }  // namespace
 
 std::vector<subject> subjects_of_file(const std::string& path) {
@@ -94,9 +114,16 @@ const mqb_factory* find_factory(const mqb_plugin* p, const subject& of) {
     return found;
 }
 
+const mqb_format* find_format(const mqb_plugin* plugin) {
+    const auto table = as_known(plugin).table;
+    if (!table) return nullptr;
+    return static_cast<const mqb_format*>(enter("table", [&] { return table({MQB_FORMAT_ID, sizeof MQB_FORMAT_ID - 1}); }));
+}
+
 std::vector<subject> subjects_of_plugin(const mqb_plugin* p, std::vector<subject> given) {
     std::vector<subject> out;
     const mqb_plugin known = as_known(p);
+    if (given.empty() && find_format(p)) out.push_back(format_subject(p, {}));
     if (given.empty() || (given.size() == 1 && given[0].factory.empty() && known.factory_count > 1)) {
         const subject common = given.empty() ? subject{} : given[0];
         given.clear();
@@ -109,6 +136,10 @@ std::vector<subject> subjects_of_plugin(const mqb_plugin* p, std::vector<subject
             }
     }
     for (subject& s : given) {
+        if (s.kind == format_kind || (known.factory_count == 0 && find_format(p))) {
+            out.push_back(format_subject(p, s));
+            continue;
+        }
         if (s.factory.empty() && known.factory_count && known.factories[0]) s.factory = as_string(known.factories[0]->name);
         const mqb_factory* f = find_factory(p, s);
         if (!f) throw std::runtime_error("the plugin has no factory \"" + s.factory + "\"");

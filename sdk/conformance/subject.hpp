@@ -3,6 +3,8 @@
 #include "library.hpp"
 #include "quirks.hpp"
 
+#include <mqb/format.h>
+
 #include <boost/json/object.hpp>
 
 #include <map>
@@ -23,6 +25,9 @@ struct provocation {
     std::string control, json;
 };
 
+// The kind of a subject that is the plugin's format table instead of a factory.
+inline constexpr std::uint16_t format_kind = 256;
+
 struct subject {
     std::string factory;  // its name; empty for the cases of the library
     std::uint32_t kind = 0, sides = 0;
@@ -41,5 +46,7 @@ std::vector<subject> subjects_of_plugin(const mqb_plugin*, std::vector<subject> 
 
 // By its name; of several, that of its kind.
 const mqb_factory* find_factory(const mqb_plugin*, const subject& of);
+// Null if the plugin has none.
+const mqb_format* find_format(const mqb_plugin*);
 
 }  // namespace mqb::conformance

@@ -96,7 +96,8 @@ void descriptor(stage& s) {
     require(known.version.size > 0, rules::descriptor, "there is no version");
     require(is_spdx(as_string(known.licence)), rules::descriptor,
             "the licence \"" + as_string(known.licence) + "\" is not an SPDX expression");
-    require(known.factories && known.factory_count, rules::descriptor, "there is no factory");
+    const bool has_only_format = known.factory_count == 0 && find_format(p);
+    require(has_only_format || (known.factories && known.factory_count), rules::descriptor, "there is no factory");
     std::set<std::string> names;
     for (std::uint32_t i = 0; i < known.factory_count; ++i) check_factory(known.factories[i], i, names);
     const std::size_t slash = s.lib.path.rfind('/');
