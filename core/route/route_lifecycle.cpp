@@ -635,6 +635,11 @@ boost::asio::awaitable<void> running_route::tell_of_end() {
     last_word_.came = output_->link->control(last_word_);
     while (last_word_.came == status::pending && !is_too_late_) co_await until_mail();
     const status came = last_word_.came;
+    if (came != status::pending) {
+        const auto response = config_fields::read(last_word_.answer);
+        const std::string reason{response ? response->text("failed", "") : ""};
+        if (!reason.empty()) fail(definition_.output.path + ": " + reason);
+    }
     if (came == status::pending || came == status::ok || came == status::unsupported) co_return;
     const auto text = last_word_.texts.best(whole_call);
     log_.write(log_level::warning, definition_.name, definition_.output.path,

@@ -112,6 +112,12 @@ status side_by_side::end(joint& j) {
     const one* counts = nullptr;
     for (const one& o : j.all)
         if (!counts || weight(o.came) > weight(counts->came)) counts = &o;
+    if (j.what == kind::control) {
+        // A branch that fails the route must be heard, whatever the others return.
+        for (const one& branch : j.all)
+            if (branch.came == status::ok && branch.answer.find("\"failed\"") != std::string::npos)
+                static_cast<control_call&>(upper).answer = branch.answer;
+    }
     joints_.give_back(j);
     if (!counts) return status::ok;
     const auto text = counts->texts.best(whole_call);
