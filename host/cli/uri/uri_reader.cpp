@@ -17,6 +17,7 @@ using config::schema;
 using config::shape;
 
 constexpr std::size_t deepest = 8;  // URIs in parameters of URIs
+constexpr std::string_view option_prefix = "option.";
 
 // The field that has this place in a URI; null: none has.
 const config::property* field_of(const schema& in, std::string_view role) {
@@ -63,6 +64,12 @@ void add_missing_entries(const node& defaults, node& map) {
             given->value = std::move(merged);
         }
     }
+}
+
+// After //HOST, a parameter with the name of such an option belongs to the connection URL, and `option.NAME` sets the option.
+bool is_shared_with_url(std::string_view name, const schema& options) {
+    const config::property* option = options.find(name);
+    return option && option->what.uri == "shared";
 }
 
 bool is_socket(const std::string& scheme) { return scheme == "ipc" || scheme == "unix"; }
@@ -153,6 +160,10 @@ node_ptr uri_reader::configuration(const uri_endpoint& from, const std::string& 
     for (const auto& p : from.parameters) {
         if (is_options_document(p.first, from, against))
             documents.push_back(p);
+        else if (has_driver && !from.authority.empty() && is_shared_with_url(p.first, against))
+            passed_on.push_back(p);
+        else if (p.first.starts_with(option_prefix) && is_shared_with_url(p.first.substr(option_prefix.size()), against))
+            own.emplace_back(p.first.substr(option_prefix.size()), p.second);
         else
             (has_driver && !against.find(p.first) && !block_of(against, p.first) ? passed_on : own).push_back(p);
     }
