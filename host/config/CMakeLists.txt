@@ -14,6 +14,7 @@ add_library(mqb_config STATIC
     field_effects.cpp
     field_warnings.cpp
     finding.cpp
+    format_planner.cpp
     guarantee.cpp
     isolation.cpp
     json_reader.cpp

@@ -6,6 +6,7 @@
 #include "host/config/content_warnings.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/field_warnings.hpp"
+#include "host/config/format_planner.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/option_warnings.hpp"
 #include "host/config/steps.hpp"
@@ -69,6 +70,17 @@ core::promises everything() {
 }
 
 }  // namespace
+
+endpoint_planner::endpoint_planner(const known_types& types, const references& names, findings& to, std::vector<std::string>& secrets)
+    : types_(types), names_(names), to_(to), checks_(to, secrets) {
+    checks_.resolve_formats_with([this](const node& map, const property& options, const place& where) {
+        const planned_format format = format_planner{types_, checks_, to_, wanted_, is_enabled_}.plan(map, options, where);
+        if (!format.broken.empty()) break_route(format.broken);
+        if (!format.options.empty() && where.side == core::publisher_side)
+            out_.send_window = std::max(out_.send_window, options.what.formats->send_window);
+        return format.options;
+    });
+}
 
 planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     route_ = route.definition.name;

@@ -46,8 +46,8 @@ struct planned_ends {
 
 class endpoint_planner {
 public:
-    endpoint_planner(const known_types& types, const references& names, findings& to, std::vector<std::string>& secrets)
-        : types_(types), names_(names), to_(to), checks_(to, secrets) {}
+    endpoint_planner(const known_types& types, const references& names, findings& to, std::vector<std::string>& secrets);
+    endpoint_planner(const endpoint_planner&) = delete;
 
     // Asks no factory for promises; types that nothing is known about are added to these.
     void only_collect(type_names& into) { wanted_ = &into; }

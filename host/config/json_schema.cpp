@@ -46,10 +46,10 @@ json::object scalar_of(std::uint32_t type, const schema& from) {
 // One configuration, as one side of an endpoint sees it.
 class writer {
 public:
-    explicit writer(std::uint32_t side) : side_(side) {}
+    explicit writer(std::uint32_t side, const known_types* types = nullptr) : side_(side), types_(types) {}
 
     json::object write(const schema& from) {
-        json::object out = form(from);
+        json::object out = from.names_format && types_ ? form(with_plugin_formats(from)) : form(from);
         if (!from.description.empty()) out["description"] = view(from.description);
         if (from.is_deprecated) out["deprecated"] = true;
         if (from.standard && !from.is_endpoint) {
@@ -61,6 +61,12 @@ public:
     }
 
 private:
+    schema with_plugin_formats(schema option) const {
+        for (const auto& [name, format] : types_->formats)
+            if (format.problem.empty()) option.choices.push_back(name);
+        return option;
+    }
+
     json::object form(const schema& from) {
         if (from.is_endpoint) {
             const std::uint32_t side = from.endpoint_side == 0 ? side_ : from.endpoint_side;
@@ -128,12 +134,13 @@ private:
     }
 
     std::uint32_t side_;
+    const known_types* types_;
 };
 
-json::object configuration(std::string_view text, std::uint32_t side) {
+json::object configuration(std::string_view text, std::uint32_t side, const known_types& types) {
     const auto read = read_schema(text);
     if (!read) return {};
-    json::object out = writer{side}.write(**read);
+    json::object out = writer{side, &types}.write(**read);
     const bool needs_nothing =
         std::none_of((*read)->properties.begin(), (*read)->properties.end(), [](const property& p) { return p.is_required; });
     // A name with nothing behind it means all defaults.
@@ -143,13 +150,13 @@ json::object configuration(std::string_view text, std::uint32_t side) {
 }
 
 template <class Factory>
-void add_types(const core::factory_registry<Factory>& from, const std::string& prefix, std::uint32_t side, json::object& defs,
-               json::object& properties) {
+void add_types(const known_types& types, const core::factory_registry<Factory>& from, const std::string& prefix, std::uint32_t side,
+               json::object& defs, json::object& properties) {
     for (const std::string& name : from.names()) {
         const auto factory = from.find(name);
         if ((factory->sides() & side) == 0) continue;
         const std::string def = prefix + name;
-        defs[view(def)] = configuration(factory->schema(), side);
+        defs[view(def)] = configuration(factory->schema(), side, types);
         properties[view(name)] = reference(def);
     }
 }
@@ -181,7 +188,7 @@ json::object route_step(const known_types& types, const json::object& defs) {
 // `steps` or `middlewares`, and one key that names a type.
 void add_side(const known_types& types, const std::string& name, std::uint32_t side, json::object& defs) {
     json::object steps{{"custom", custom()}};
-    add_types(types.middlewares, name + "-middleware-", side, defs, steps);
+    add_types(types, types.middlewares, name + "-middleware-", side, defs, steps);
     defs[view(name + "-middleware")] = json::object{
         {"type", "object"}, {"properties", std::move(steps)}, {"additionalProperties", false}, {"minProperties", 1}, {"maxProperties", 1}};
     json::object keys{
@@ -190,7 +197,7 @@ void add_side(const known_types& types, const std::string& name, std::uint32_t s
         {"middlewares", json::object{{"type", "array"},
                                      {"description", "The endpoint's middlewares. A message passes through them from last to first."},
                                      {"items", reference(name + "-middleware")}}}};
-    add_types(types.endpoints, name + '-', side, defs, keys);
+    add_types(types, types.endpoints, name + '-', side, defs, keys);
     // One type, and beside it only middlewares; an output may say nothing at all.
     json::object by_itself{{"maxProperties", 1}};
     if (side == core::consumer_side) by_itself["minProperties"] = 1;

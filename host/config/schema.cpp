@@ -67,6 +67,39 @@ bool is_set(const json::object& from, const char* key) {
 
 schema read(const json::value& from);
 
+format_rules::string_map string_map_of(const json::value& value) {
+    format_rules::string_map strings;
+    for (const auto& member : value.as_object()) strings.emplace(std::string{member.key()}, text_of(member.value()));
+    return strings;
+}
+
+format_rules read_format_rules(const json::object& from) {
+    format_rules rules;
+    if (const json::value* value = from.if_contains("option")) rules.name_option = text_of(*value);
+    if (const json::value* value = from.if_contains("compression")) rules.compression_option = text_of(*value);
+    if (const json::value* value = from.if_contains("side")) rules.side = sides_of(*value);
+    if (const json::value* value = from.if_contains("built_in")) rules.built_in = texts_of(*value);
+    if (const json::value* value = from.if_contains("extensions")) rules.extensions = string_map_of(*value);
+    if (const json::value* value = from.if_contains("send_window")) rules.send_window = value->to_number<std::uint16_t>();
+    const json::value* copy = from.if_contains("copy");
+    if (!copy) return rules;
+    rules.other_format = text_of(copy->at("other"));
+    rules.stream_format = text_of(copy->at("stream"));
+    if (const json::value* targets = copy->as_object().if_contains("targets"))
+        for (const auto& target : targets->as_object()) rules.target_defaults[std::string{target.key()}] = string_map_of(target.value());
+    return rules;
+}
+
+void mark_format_names(schema& map) {
+    for (const property& options : map.properties) {
+        if (!options.what.formats) continue;
+        const auto selector = std::ranges::find(map.properties, options.what.formats->name_option, &property::name);
+        if (selector == map.properties.end()) throw std::runtime_error("x-mqb-formats needs a sibling option that names the format");
+        selector->what.names_format = true;
+        selector->what.choices = options.what.formats->built_in;
+    }
+}
+
 void read_properties(const json::object& from, schema& to) {
     if (const json::value* required = from.if_contains("required")) to.required = texts_of(*required);
     const json::value* all = from.if_contains("properties");
@@ -77,6 +110,7 @@ void read_properties(const json::object& from, schema& to) {
             to.properties.push_back({name, read(member.value()), is_required});
         }
     }
+    mark_format_names(to);
     // Strict where a schema names its keys: a key that nobody reads is a mistake.
     to.takes_others = to.properties.empty();
     if (const json::value* others = from.if_contains("additionalProperties")) {
@@ -151,6 +185,8 @@ void read_extensions(const json::object& from, schema& to) {
     if (const json::value* value = from.if_contains("x-mqb-suggested")) to.suggested = text_of(*value);
     if (const json::value* rules = from.if_contains("x-mqb-warnings"))
         for (const json::value& one : rules->as_array()) read_rule(one.as_object(), to);
+    if (const json::value* rules = from.if_contains("x-mqb-formats"))
+        to.formats = std::make_shared<const format_rules>(read_format_rules(rules->as_object()));
     to.rereads_secrets = is_set(from, "x-mqb-secret-files");
 }
 

@@ -3,12 +3,13 @@
 // Keywords: type, properties, required, default, description, enum, minimum, maximum, minLength, items, additionalProperties,
 // deprecated. Extensions: x-mqb-secret, x-mqb-aliases, x-mqb-uri, x-mqb-uri-default, x-mqb-size, x-mqb-template, x-mqb-endpoint, x-mqb-store,
 // x-mqb-sides, x-mqb-exclusive, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files, x-mqb-checkpoint-store.
-// Other keywords say nothing to us.
+// x-mqb-formats is described at format_rules. Other keywords say nothing to us.
 #pragma once
 
 #include "core/result.hpp"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -48,6 +49,22 @@ struct warning_rule {
     std::vector<std::string> input_without = {};
 };
 
+// x-mqb-formats, on the option that holds the options of a format plugin.
+struct format_rules {
+    using string_map = std::map<std::string, std::string>;
+
+    std::string name_option = "format";  // the sibling that names the format
+    std::string compression_option;      // the sibling whose value a format that compresses receives
+    std::uint32_t side = 0;              // whether the format is read or written; 0: as the component's side
+    std::uint32_t send_window = 0;       // the default of a route whose output has a plugin's format
+    std::vector<std::string> built_in;
+    string_map extensions;  // of built-in formats
+    // For `copy`.
+    std::string other_format;                           // of an unknown extension; empty: names imply no format
+    std::string stream_format;                          // of a standard stream opposite a known extension
+    std::map<std::string, string_map> target_defaults;  // by format: dotted option names and their values
+};
+
 struct schema {
     std::uint32_t types = 0;  // 0: anything
     std::vector<property> properties;
@@ -85,6 +102,8 @@ struct schema {
     std::vector<std::string> own_schemes = {};  // of a checkpoint store: URLs that the plugin opens by itself
     std::string default_table = {};             // of a store; empty: one for each route and purpose
     std::string why_durable = {};               // of a store: the error if it is in memory; empty: it may be
+    std::shared_ptr<const format_rules> formats = {};
+    bool names_format = false;  // takes the name of a format plugin besides its choices
 
     [[nodiscard]] bool takes(std::uint32_t type) const noexcept { return types == 0 || (types & type) != 0; }
     // A list of [name, value] pairs, which a route file may also write as a map.

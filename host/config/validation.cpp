@@ -229,7 +229,10 @@ const entry* validation::pick(const node& value, const property& wanted, const p
 std::string validation::object(const node& value, const schema& against, const place& where) {
     std::string out;
     for (const property& p : against.properties) {
-        if (const entry* given = pick(value, p, where)) {
+        const bool has_format = p.what.formats && resolve_format_ && (p.what.sides & where.side) != 0;
+        if (const std::string options = has_format ? resolve_format_(value, p, where) : ""; !options.empty()) {
+            append(out, member(p.name, options));
+        } else if (const entry* given = pick(value, p, where)) {
             append(out, member(p.name, check(*given->value, p.what, inside(where, against, *given, p.name))));
         } else if (p.is_required) {
             to_.error(where.at, joined(where.path, p.name), "missing");
@@ -291,6 +294,7 @@ std::string validation::scalar(const node& value, const schema& against, const p
         return "null";
     }
     if (!against.exclusive.empty()) exclusive_.push_back({value.text, against.exclusive, value.at, where.path});
+    if (against.names_format) return typed(value, against, where);
     if (!against.choices.empty() && std::find(against.choices.begin(), against.choices.end(), value.text) == against.choices.end()) {
         std::string text = shown(value, against, where) + "is not a valid value" + did_you_mean(value.text, against.choices);
         if (!text.ends_with(')')) text += "; expected " + listed(against.choices);

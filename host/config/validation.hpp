@@ -5,6 +5,7 @@
 #include "host/config/node.hpp"
 #include "host/config/schema.hpp"
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -46,6 +47,10 @@ public:
     // Secret values that are met are added to `secrets`.
     validation(findings& to, std::vector<std::string>& secrets) : to_(to), secrets_(secrets) {}
 
+    // Called for each property with x-mqb-formats. Returns the property's JSON, or nothing to validate it like any other.
+    using format_resolver = std::function<std::string(const node& map, const property& options, const place& where)>;
+    void resolve_formats_with(format_resolver resolver) { resolve_format_ = std::move(resolver); }
+
     // JSON text; "null" where something was wrong, which has been told then.
     [[nodiscard]] std::string check(const node& value, const schema& against, const place& where);
     // The configuration of which nothing was said: all defaults.
@@ -75,6 +80,7 @@ private:
     std::vector<nested_value> nested_;
     std::vector<exclusive_value> exclusive_;
     std::string secret_files_;
+    format_resolver resolve_format_;
 };
 
 // Without a schema: plain words of JSON are what they are in JSON, everything else is text.

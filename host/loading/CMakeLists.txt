@@ -31,6 +31,7 @@ add_library(mqb_loading STATIC
     operation.cpp
     plugin_calls.cpp
     plugin_consumer.cpp
+    plugin_format.cpp
     plugin_publisher.cpp
     plugin_store.cpp
     promise.cpp

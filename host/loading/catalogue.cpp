@@ -24,6 +24,15 @@ std::string offered_name(offer_kind kind, std::string_view name) {
     return type;
 }
 
+bool lists_extension(std::string_view list, std::string_view extension) {
+    return !extension.empty() && (' ' + std::string{list} + ' ').find(' ' + std::string{extension} + ' ') != std::string::npos;
+}
+
+lookup_failure index_mismatch(const library& plugin, offer_kind kind, std::string_view name) {
+    const std::string what = std::string{to_text(kind)} + " \"" + std::string{name} + '"';
+    return {lookup_failure::reason::unusable, plugin.file().string() + ": does not offer the " + what + ", although its index lists it"};
+}
+
 }  // namespace
 
 // A file, and what is known of it so far.
@@ -163,6 +172,7 @@ lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view nam
     std::string text = "no plugin offers the " + what;
     for (const packaged_type& known : packaged_types) {
         const auto is_its_file = [&](const candidate& file) { return name_in_file_name(file.found.file) == known.plugin; };
+        if (kind == offer_kind::format && known.extensions.empty()) continue;
         if (known.type != name || std::ranges::any_of(files_, is_its_file)) continue;
         text.append("; the plugin ").append(known.plugin).append(" is in the package ").append(known.package);
     }
@@ -178,7 +188,7 @@ lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view nam
     return {lookup_failure::reason::not_offered, std::move(text)};
 }
 
-boost::system::result<offered, lookup_failure> plugin_catalogue::find(offer_kind kind, std::string_view name) {
+lookup_result<const library> plugin_catalogue::open_claimant(offer_kind kind, std::string_view name) {
     const std::string type = offered_name(kind, name);
     const std::vector<candidate*> claim = claimants(kind, type);
     if (claim.empty()) return not_found(kind, name);
@@ -192,9 +202,40 @@ boost::system::result<offered, lookup_failure> plugin_catalogue::find(offer_kind
         refuse(*claim[0], opened.error().text);
         return unusable("the " + what + " cannot be used: " + opened.error().text);
     }
-    const checked_factory* factory = (*opened)->find(kind, type);
-    if (!factory) return unusable((*opened)->file().string() + ": does not offer the " + what + ", although its index lists it");
+    return *opened;
+}
+
+boost::system::result<offered, lookup_failure> plugin_catalogue::find(offer_kind kind, std::string_view name) {
+    const auto opened = open_claimant(kind, name);
+    if (!opened) return opened.error();
+    const checked_factory* factory = (*opened)->find(kind, offered_name(kind, name));
+    if (!factory) return index_mismatch(**opened, kind, name);
     return offered{*opened, factory};
+}
+
+lookup_result<plugin_format> plugin_catalogue::find_format(std::string_view name) {
+    const auto opened = open_claimant(offer_kind::format, name);
+    if (!opened) return opened.error();
+    const auto format = format_in(*opened);
+    if (!format) return lookup_failure{lookup_failure::reason::unusable, format.error().text};
+    if (!*format) return index_mismatch(**opened, offer_kind::format, name);
+    return *format;
+}
+
+std::vector<std::string> plugin_catalogue::formats_with_extension(std::string_view extension) {
+    std::vector<std::string> names;
+    if (extension.empty()) return names;
+    for (candidate& file : files_) {
+        if (file.is_usable() && !file.is_described) describe(file);
+        // A broken library is presumed to claim its own name, so that such a file is not taken for plain text.
+        const std::string name = name_in_file_name(file.found.file);
+        if (!file.why.empty() && !file.is_described && extension.substr(1) == name) names.push_back(name);
+        for (const offer& entry : file.about.offers)
+            if (lists_extension(entry.extensions, extension)) names.push_back(entry.name);
+    }
+    for (const packaged_type& known : packaged_types)
+        if (names.empty() && lists_extension(known.extensions, extension)) names.emplace_back(known.type);
+    return names;
 }
 
 lookup_result<core::endpoint_factory> plugin_catalogue::find_endpoint(std::string_view name) {

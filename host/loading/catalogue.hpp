@@ -8,6 +8,7 @@
 #include "host/loading/factories.hpp"
 #include "host/loading/library.hpp"
 #include "host/loading/offer.hpp"
+#include "host/loading/plugin_format.hpp"
 
 #include <boost/assert/source_location.hpp>
 #include <boost/system/result.hpp>
@@ -85,6 +86,10 @@ public:
     [[nodiscard]] lookup_result<core::middleware_factory> find_middleware(std::string_view name);
     [[nodiscard]] lookup_result<core::handler_factory> find_handler(std::string_view name);
     [[nodiscard]] lookup_result<plugin_store_factory> find_store(std::string_view name);
+    [[nodiscard]] lookup_result<plugin_format> find_format(std::string_view name);
+
+    // The formats that claim an extension such as ".x": the installed ones, or else that of a package. Opens no library.
+    [[nodiscard]] std::vector<std::string> formats_with_extension(std::string_view extension);
 
     // Opens the plugin with this name, if there is one. Returns why it cannot be opened, or an empty string.
     [[nodiscard]] std::string open_by_name(std::string_view plugin);
@@ -103,6 +108,7 @@ public:
 private:
     struct candidate;
 
+    [[nodiscard]] lookup_result<const library> open_claimant(offer_kind kind, std::string_view name);
     [[nodiscard]] boost::system::result<offered, lookup_failure> find(offer_kind kind, std::string_view name);
     [[nodiscard]] std::vector<candidate*> claimants(offer_kind kind, std::string_view name);
     [[nodiscard]] core::result<std::shared_ptr<const library>> open(candidate& c);

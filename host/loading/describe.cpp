@@ -4,6 +4,7 @@
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/exit_guard.hpp"
 #include "host/loading/library.hpp"
+#include "host/loading/plugin_format.hpp"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -132,15 +133,24 @@ core::result<description> describer::describe(const std::filesystem::path& file)
     return fault(file, about.error().text);
 }
 
+static core::result<description> open_and_describe(const char* file) {
+    const auto opened = library::open(file);
+    if (!opened) return opened.error();
+    const auto format = format_in(*opened);
+    if (!format) return format.error();
+    description about = with_needs(**opened);
+    if (*format) about.offers.push_back((*format)->what);
+    return about;
+}
+
 void describe_main(const char* file) {
     expect_exit();  // a library that ends the process is told by its exit code
     // Standard output belongs to the answer; what a static constructor prints must not get in between.
     std::fflush(stdout);
     const int answer = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
     ::dup2(STDERR_FILENO, STDOUT_FILENO);
-    core::result<std::shared_ptr<const library>> opened = library::open(file);
-    const std::string text =
-        opened ? to_json(with_needs(**opened)) : boost::json::serialize(boost::json::value{{"why", opened.error().text}});
+    const core::result<description> opened = open_and_describe(file);
+    const std::string text = opened ? to_json(*opened) : boost::json::serialize(boost::json::value{{"why", opened.error().text}});
     const bool is_written = write_all(answer, text + "\n");
     std::fflush(stdout);
     ::_exit(opened && is_written ? 0 : 1);  // no destructor of the library runs

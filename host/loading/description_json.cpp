@@ -30,6 +30,7 @@ bool read_offer(const json::value& v, offer& out) {
     if (!v.is_object()) return false;
     const json::object& o = v.as_object();
     out.name = text_in(o, "name");
+    out.extensions = text_in(o, "extensions");
     if (!from_text(text_in(o, "kind"), out.kind) || !is_plugin_name(out.name)) return false;
     const auto* sides = o.if_contains("sides");
     if (!sides) return true;
@@ -50,7 +51,10 @@ core::failure fault(std::string text) { return {core::status::rejected, std::mov
 
 std::string to_json(const description& d) {
     json::array offers;
-    for (const offer& o : d.offers) offers.push_back({{"kind", to_text(o.kind)}, {"name", o.name}, {"sides", sides_of(o.sides)}});
+    for (const offer& o : d.offers) {
+        offers.push_back({{"kind", to_text(o.kind)}, {"name", o.name}, {"sides", sides_of(o.sides)}});
+        if (!o.extensions.empty()) offers.back().as_object()["extensions"] = o.extensions;
+    }
     json::object all{{"name", d.name}, {"version", d.version}, {"draft", d.draft}, {"licence", d.licence}, {"offers", std::move(offers)}};
     if (!d.missing.empty()) all["missing"] = d.missing;
     return json::serialize(all);

@@ -10,11 +10,16 @@ constexpr std::array<std::string_view, 4> words{"endpoint", "middleware", "handl
 }
 
 std::string_view to_text(offer_kind kind) noexcept {
+    if (kind == offer_kind::format) return "format";
     auto i = static_cast<std::uint32_t>(kind);
     return i >= 1 && i <= words.size() ? words[i - 1] : "unknown kind";
 }
 
 bool from_text(std::string_view word, offer_kind& kind) noexcept {
+    if (word == "format") {
+        kind = offer_kind::format;
+        return true;
+    }
     auto at = std::ranges::find(words, word);
     if (at == words.end()) return false;
     kind = static_cast<offer_kind>(at - words.begin() + 1);

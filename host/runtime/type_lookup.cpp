@@ -9,6 +9,8 @@
 #include "core/structural/sequence.hpp"
 #include "core/structural/static.hpp"
 #include "core/structural/switch.hpp"
+#include "host/config/schema.hpp"
+#include "host/loading/abi_text.hpp"
 #include "host/state/phase_mark_files.hpp"
 
 #include <filesystem>
@@ -29,6 +31,28 @@ void look_up_one(const std::string& name, core::factory_registry<Factory>& known
         const loading::lookup_failure& failed = found.error();
         (failed.why == loading::lookup_failure::reason::not_offered ? missing : broken).emplace(name, failed.text);
     }
+}
+
+config::known_format look_up_format(const std::string& name, loading::plugin_catalogue& catalogue) {
+    config::known_format format;
+    const auto found = catalogue.find_format(name);
+    if (!found) {
+        format.problem = found.error().text;
+        format.is_missing = found.error().why == loading::lookup_failure::reason::not_offered;
+        return format;
+    }
+    const loading::plugin_format& plugin = **found;
+    const auto options = config::read_schema(loading::view(plugin.table.schema));
+    if (!options) {
+        format.problem = "the format \"" + name + "\": " + options.error().text;
+        return format;
+    }
+    format.options = *options;
+    format.sides = plugin.what.sides;
+    format.compresses = (plugin.table.flags & MQB_FORMAT_COMPRESSES) != 0;
+    format.is_appendable = (plugin.table.flags & MQB_FORMAT_APPENDABLE) != 0;
+    format.check = std::bind_front(&loading::plugin_format::check, *found);
+    return format;
 }
 
 }  // namespace
@@ -74,6 +98,7 @@ void look_up(const config::type_names& names, loading::plugin_catalogue& in, con
         look_up_one(name, to.handlers, to.missing_handlers, to.broken_handlers, [&] { return in.find_handler(name); });
     for (const std::string& name : names.stores)
         look_up_one(name, to.stores, to.missing_stores, to.broken_stores, [&] { return in.find_store(name); });
+    for (const std::string& name : names.formats) to.formats[name] = look_up_format(name, in);
 }
 
 }  // namespace mqb::host

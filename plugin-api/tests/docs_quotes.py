@@ -12,7 +12,8 @@ import sys
 import textwrap
 
 ABI_PAGES = ["docs/abi.md", "docs/abi-recipes.md"]
-PAGES = ["README.md", *ABI_PAGES, "docs/writing-a-plugin.md", "docs/architecture.md", "docs/handlers.md", "plugins/memory/README.md"]
+PAGES = ["README.md", *ABI_PAGES, "docs/writing-a-plugin.md", "docs/architecture.md", "docs/handlers.md", "plugins/memory/README.md",
+         "docs/writing-a-format.md"]
 CODE = {"c", "cpp", "cmake", "json", "yaml"}
 
 root = pathlib.Path(sys.argv[1])

@@ -5,6 +5,7 @@
    C11 and C++11. */
 #include <dlfcn.h>
 #include <elf.h>
+#include <mqb/format.h>
 #include <mqb/needs.h>
 #include <mqb/plugin.h>
 #include <stdio.h>
@@ -76,11 +77,16 @@ static void put_string(FILE *to, const char *text) {
     put_text(to, t);
 }
 
-static void put_offer(FILE *to, int first, const char *kind, mqb_text name, uint32_t sides) {
+static void put_offer(FILE *to, int first, const char *kind, mqb_text name, uint32_t sides, const mqb_text *extensions) {
     fprintf(to, "%s\n    {\"kind\": \"%s\", \"name\": ", first ? "" : ",", kind);
     put_text(to, name);
-    fprintf(to, ", \"sides\": [%s%s%s]}", sides & MQB_SIDE_CONSUMER ? "\"consumer\"" : "",
+    fprintf(to, ", \"sides\": [%s%s%s]", sides & MQB_SIDE_CONSUMER ? "\"consumer\"" : "",
             sides == (MQB_SIDE_CONSUMER | MQB_SIDE_PUBLISHER) ? ", " : "", sides & MQB_SIDE_PUBLISHER ? "\"publisher\"" : "");
+    if (extensions) {
+        fputs(", \"extensions\": ", to);
+        put_text(to, *extensions);
+    }
+    fputc('}', to);
 }
 
 static const char *kind_of(uint32_t kind) {
@@ -91,6 +97,18 @@ static const char *kind_of(uint32_t kind) {
     case MQB_STORE: return "store";
     default: return "unknown";
     }
+}
+
+static void put_format(FILE *to, const mqb_plugin *plugin) {
+    const mqb_text id = {MQB_FORMAT_ID, sizeof MQB_FORMAT_ID - 1};
+    const mqb_format *format;
+    uint32_t sides = 0;
+    if (!MQB_HAS(mqb_plugin, plugin, table) || !plugin->table) return;
+    format = (const mqb_format *)plugin->table(id);
+    if (!format || !MQB_HAS(mqb_format, format, open)) return;
+    if (format->open) sides |= MQB_SIDE_CONSUMER;
+    if (MQB_HAS(mqb_format, format, begin) && format->begin) sides |= MQB_SIDE_PUBLISHER;
+    put_offer(to, plugin->factory_count == 0, "format", plugin->name, sides, &format->extensions);
 }
 
 static void put_plugin(FILE *to, const mqb_plugin *plugin) {
@@ -105,7 +123,8 @@ static void put_plugin(FILE *to, const mqb_plugin *plugin) {
     if (MQB_HAS(mqb_plugin, plugin, table) && plugin->table && plugin->table(needs)) fputs(",\n  \"has_needs\": true", to);
     fputs(",\n  \"offers\": [", to);
     for (i = 0; i < plugin->factory_count; ++i)
-        put_offer(to, i == 0, kind_of(plugin->factories[i]->kind), plugin->factories[i]->name, plugin->factories[i]->sides);
+        put_offer(to, i == 0, kind_of(plugin->factories[i]->kind), plugin->factories[i]->name, plugin->factories[i]->sides, NULL);
+    put_format(to, plugin);
     fputs("\n  ]\n}\n", to);
 }
 
@@ -150,7 +169,7 @@ int main(int argc, char **argv) {
             mqb_text name;
             name.data = argv[i];
             name.size = strlen(argv[i]);
-            put_offer(to, i == 3, "endpoint", name, MQB_SIDE_CONSUMER | MQB_SIDE_PUBLISHER);
+            put_offer(to, i == 3, "endpoint", name, MQB_SIDE_CONSUMER | MQB_SIDE_PUBLISHER, NULL);
         }
         fputs("\n  ]\n}\n", to);
     }

@@ -1,3 +1,7 @@
 # The example format, which the tests of the host and of the endpoints use.
 mqb_add_plugin(framed SOURCES "${PROJECT_SOURCE_DIR}/examples/format-plugin/plugin.cpp" NO_INSTALL)
 add_dependencies(test_helpers plugin_framed)
+
+mqb_add_python_test(e2e.format_plugin format-plugin/format_plugin_test.py Host File)
+mqb_add_python_test(e2e.format_plugin_objects format-plugin/format_plugin_test.py ObjectStore PLUGINS object_store)
+mqb_add_python_test(e2e.format_plugin_http format-plugin/format_plugin_test.py Http PLUGINS http)

@@ -39,7 +39,7 @@ class Tooling(bridge.Case):
         built = [manifest for manifest in TREE.glob("plugins/*/manifest") if manifest.parent.name in offered]
         self.assertTrue(built)
         for manifest in built:
-            field, names = re.search("^(Types|Services): (.*)", manifest.read_text(), re.M).groups()
+            field, names = re.search("^(Types|Services|Formats): (.*)", manifest.read_text(), re.M).groups()
             is_service = field == "Services" and not offered[manifest.parent.name]
             self.assertEqual(set(names.split()), {manifest.parent.name} if is_service else offered[manifest.parent.name])
         self.assertEqual([path.name for path in (TREE / "plugins").iterdir() if not (path / "manifest").exists()], [])

@@ -2,7 +2,7 @@
 
 #include "host/cli/file_extension.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <fnmatch.h>
 
@@ -47,7 +47,6 @@ std::size_t plain_path_length(const std::string& text) {
 
 struct file_type {
     std::string extension;  // in lower case, without the suffixes of compression and encryption
-    std::string format = "raw";
     std::string compression = "none";
 };
 
@@ -63,14 +62,36 @@ file_type file_type_of(std::string path) {
     if (out.extension == ".zst") out.compression = "zstd";
     if (out.extension == ".lz4") out.compression = "lz4";
     if (out.compression != "none") remove_extension();
-    if (out.extension == ".csv") out.format = "csv";
-    if (out.extension == ".tsv") out.format = "tsv";
-    if (out.extension == ".jsonl" || out.extension == ".ndjson") out.format = "jsonl";
-    if (out.extension == ".json") out.format = "json_array";
     return out;
 }
 
-bool is_table_format(const std::string& format) { return format == "csv" || format == "tsv"; }
+// The path of SCHEME://HOST/PATH, without parameters.
+std::string path_in_url(const std::string& uri) {
+    const std::string url = uri.substr(0, plain_path_length(uri));
+    const std::size_t host = url.find("://");
+    const std::size_t path = host == std::string::npos ? host : url.find('/', host + 3);
+    return path == std::string::npos ? std::string{} : url.substr(path);
+}
+
+bool is_binary_extension(std::string_view extension) {
+    constexpr std::array<std::string_view, 13> binary{".7z",  ".avro", ".bz2", ".ods",  ".orc", ".pdf", ".rar",
+                                                      ".tar", ".tgz",  ".xls", ".xlsx", ".xz",  ".zip"};
+    return std::ranges::count(binary, extension) != 0;
+}
+
+std::string unsupported_type(const std::string& path, const std::string& extension, const config::format_rules& rules) {
+    std::string known;
+    for (const auto& entry : rules.extensions) known += entry.first + ", ";
+    return fmt::format(
+        "\"{}\": {} files are not supported; use {}a format plugin or plain text, optionally compressed as .gz, .zst or .lz4", path,
+        extension, known);
+}
+
+// An endpoint's first key is its type.
+std::string endpoint_option(const node& endpoint, const std::string& name) {
+    const config::entry* option = endpoint.entries.front().value->find(name);
+    return option ? option->value->text : std::string{};
+}
 
 // The map with `value` under the nested keys. The same pointer if a value is there already.
 node_ptr with_default_at(const node_ptr& map, std::span<const std::string> keys, const std::string& value) {
@@ -95,9 +116,25 @@ node_ptr with_default_at(const node_ptr& map, std::span<const std::string> keys,
     return out;
 }
 
-node_ptr with_file_default(const node_ptr& endpoint, std::vector<std::string> keys, const std::string& value) {
-    keys.insert(keys.begin(), "file");
+node_ptr with_option_default(const node_ptr& endpoint, const std::string& dotted_name, const std::string& value) {
+    std::vector<std::string> keys{endpoint->entries.front().key, ""};
+    for (const char c : dotted_name) {
+        if (c == '.')
+            keys.emplace_back();
+        else
+            keys.back() += c;
+    }
     return with_default_at(endpoint, keys, value);
+}
+
+// The endpoint's own `auto` recognises only lower-case suffixes.
+node_ptr with_compression(const node_ptr& endpoint, const std::string& compression) {
+    if (compression == "none" || endpoint_option(*endpoint, "compression") != "auto") return endpoint;
+    auto options = std::make_shared<node>(*endpoint->entries.front().value);
+    std::erase_if(options->entries, [](const config::entry& e) { return e.key == "compression"; });
+    auto replaced = std::make_shared<node>(*endpoint);
+    replaced->entries.front().value = options;
+    return with_option_default(replaced, "compression", compression);
 }
 
 // Whether an input that reads a pattern or a directory would also read the file.
@@ -124,39 +161,56 @@ copy_argument read_copy_argument(const std::string& text) {
     return out;
 }
 
-node_ptr with_inferred_options(const node_ptr& endpoint, const copy_argument& own, const copy_argument& opposite, bool is_target) {
-    if (own.is_standard_stream && opposite.path)
-        return with_file_default(endpoint, {"format"}, file_type_of(*opposite.path).format == "raw" ? "raw" : "jsonl");
-    if (!own.path) return endpoint;
-    const file_type type = file_type_of(*own.path);
-    node_ptr out = with_file_default(endpoint, {"format"}, type.format);
-    if (type.compression != "none" && file_option(*out, "compression") == "auto") {
-        // The endpoint's `auto` recognises only lower-case suffixes.
-        auto options = std::make_shared<node>(*out->find("file")->value);
-        std::erase_if(options->entries, [](const config::entry& e) { return e.key == "compression"; });
-        auto replaced = std::make_shared<node>(*out);
-        std::ranges::find(replaced->entries, "file", &config::entry::key)->value = options;
-        out = with_file_default(replaced, {"compression"}, type.compression);
+core::result<implied_format> infer_format(const copy_argument& argument, const node& endpoint, const config::schema& options,
+                                          loading::plugin_catalogue& catalogue) {
+    implied_format implied;
+    bool has_url = false;
+    for (const config::property& option : options.properties) {
+        if (option.what.formats && !option.what.formats->other_format.empty()) implied.rules = option.what.formats;
+        if (option.what.uri == "driver") has_url = true;
     }
-    if (is_target && is_table_format(file_option(*out, "format"))) out = with_file_default(out, {"csv", "escape_formulas"}, "true");
-    return out;
+    const auto refusal = [](std::string text) { return core::failure{core::status::bad_config, std::move(text)}; };
+    implied.selected = endpoint_option(endpoint, implied.rules ? implied.rules->name_option : "format");
+    if (argument.path && !implied.rules && implied.selected.empty())
+        return refusal("the file plugin is older than this program and lists no extensions; upgrade it, or add ?format=NAME");
+    if (!implied.rules || (!argument.path && !has_url)) return implied;
+
+    const std::string name = argument.path.value_or(path_in_url(argument.uri));
+    const file_type type = file_type_of(name);
+    const auto built_in = implied.rules->extensions.find(type.extension);
+    const std::vector<std::string> formats =
+        built_in == implied.rules->extensions.end() ? catalogue.formats_with_extension(type.extension) : std::vector{built_in->second};
+    implied.has_known_extension = !formats.empty();
+    // A URL with an explicit format keeps all of its meaning, whatever it ends in.
+    implied.is_file_name = argument.path || (implied.has_known_extension && implied.selected.empty());
+    implied.compression = type.compression;
+    if (!implied.is_file_name || !implied.selected.empty()) return implied;
+    if (formats.size() > 1)
+        return refusal(fmt::format("\"{}\" could be {}; choose one with ?format=NAME", name, fmt::join(formats, " or ")));
+    if (formats.empty() && is_binary_extension(type.extension)) return refusal(unsupported_type(name, type.extension, *implied.rules));
+    implied.selected = formats.empty() ? implied.rules->other_format : formats.front();
+    return implied;
+}
+
+node_ptr with_inferred_options(const copy_end& own, const copy_end& opposite, bool is_target) {
+    if (!own.format.rules) return own.endpoint;
+    const config::format_rules& rules = *own.format.rules;
+    if (own.argument.is_standard_stream && opposite.format.is_file_name)
+        return with_option_default(own.endpoint, rules.name_option,
+                                   opposite.format.has_known_extension ? rules.stream_format : rules.other_format);
+    if (!own.format.is_file_name) return own.endpoint;
+    node_ptr endpoint = with_option_default(own.endpoint, rules.name_option, own.format.selected);
+    endpoint = with_compression(endpoint, own.format.compression);
+    const auto defaults = rules.target_defaults.find(own.format.selected);
+    if (!is_target || defaults == rules.target_defaults.end()) return endpoint;
+    for (const auto& [option, value] : defaults->second) endpoint = with_option_default(endpoint, option, value);
+    return endpoint;
 }
 
 std::string file_option(const node& endpoint, const std::string& name) {
     const config::entry* file = endpoint.find("file");
     const config::entry* option = file ? file->value->find(name) : nullptr;
     return option ? option->value->text : std::string{};
-}
-
-std::string unsupported_type(const copy_argument& argument, const node& endpoint) {
-    if (!argument.path || !file_option(endpoint, "format").empty()) return {};
-    constexpr std::array<std::string_view, 14> binary{".7z",  ".avro", ".bz2", ".ods", ".orc",  ".parquet", ".pdf",
-                                                      ".rar", ".tar",  ".tgz", ".xls", ".xlsx", ".xz",      ".zip"};
-    const std::string extension = file_type_of(*argument.path).extension;
-    if (std::ranges::count(binary, extension) == 0) return {};
-    return fmt::format(
-        "\"{}\": {} files are not supported; use .csv, .tsv, .jsonl, .json or plain text, optionally compressed as .gz, .zst or .lz4",
-        *argument.path, extension);
 }
 
 std::string source_problem(const copy_argument& source) {
@@ -169,7 +223,8 @@ std::string source_problem(const copy_argument& source) {
     return {};
 }
 
-std::string target_problem(const copy_argument& target, const std::string& source_pattern, bool appends) {
+std::string target_problem(const copy_argument& target, const std::string& source_pattern, bool appends, bool is_appendable) {
+    if (appends && !is_appendable) return "--append is not possible in the target's format; write to a new file instead";
     if (!target.path) return {};
     if (pattern_matches(source_pattern, *target.path))
         return fmt::format("\"{}\" matches the source \"{}\", so the copy would read its own output; choose another name or directory",
@@ -177,6 +232,8 @@ std::string target_problem(const copy_argument& target, const std::string& sourc
     std::error_code failed;
     const std::uintmax_t size = std::filesystem::file_size(*target.path, failed);
     if (failed || size == 0 || appends || *target.path == "/dev/stdout") return {};
+    if (!is_appendable)
+        return fmt::format("\"{}\" already exists and was not changed; remove it first, or choose another name", *target.path);
     return fmt::format("\"{}\" already exists and was not changed; remove it first, or use --append to add to it", *target.path);
 }
 

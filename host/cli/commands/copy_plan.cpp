@@ -91,14 +91,23 @@ node_ptr with_filter(const node& source, const std::string& expression, config::
     return out;
 }
 
-// Null after an error was reported.
-node_ptr read_endpoint(uri_reader& reader, const copy_argument& own, const copy_argument& opposite, core::side side,
-                       config::findings& found) {
-    const bool is_target = side == core::publisher_side;
-    const node_ptr endpoint = reader.read(own.uri, is_target ? "TARGET" : "SOURCE", side);
-    if (!endpoint) return nullptr;
-    if (std::string why = unsupported_type(own, *endpoint); !why.empty()) return found.error(endpoint->at, "", std::move(why)), nullptr;
-    return with_inferred_options(endpoint, own, opposite, is_target);
+// Nothing after an error was reported.
+std::optional<copy_end> read_end(const std::string& text, core::side side, loading::plugin_catalogue& catalogue, planned_copy& plan) {
+    const auto schemas = [&](const std::string& type, bool is_middleware) { return schema_of(type, is_middleware, catalogue, plan.types); };
+    const copy_argument argument = read_copy_argument(text);
+    const node_ptr endpoint = uri_reader{schemas, plan.found}.read(argument.uri, side == core::publisher_side ? "TARGET" : "SOURCE", side);
+    if (!endpoint) return std::nullopt;
+    const auto options = schemas(endpoint->entries.front().key, false);
+    const auto format = infer_format(argument, *endpoint, **options, catalogue);
+    if (format) return copy_end{argument, endpoint, *format};
+    plan.found.error(endpoint->at, "", format.error().text);
+    return std::nullopt;
+}
+
+// The endpoint decides about its built-in formats.
+bool may_append(const copy_end& target, const config::known_types& types) {
+    const auto plugin = types.formats.find(target.format.selected);
+    return plugin == types.formats.end() || !plugin->second.problem.empty() || plugin->second.is_appendable;
 }
 
 }  // namespace
@@ -109,15 +118,14 @@ planned_copy plan_copy(const copy_options& options) {
     config::read_dotenv_file(".env", variables, out.found);
     add_built_in(out.types);
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
-    uri_reader reader{[&](const std::string& type, bool is_middleware) { return schema_of(type, is_middleware, catalogue, out.types); },
-                      out.found};
     auto root = std::make_shared<node>();
     root->what = shape::map;
-    const copy_argument from = read_copy_argument(options.source), to = read_copy_argument(options.target);
-    node_ptr source = read_endpoint(reader, from, to, core::consumer_side, out.found);
-    const node_ptr target = read_endpoint(reader, to, from, core::publisher_side, out.found);
+    const std::optional<copy_end> from = read_end(options.source, core::consumer_side, catalogue, out);
+    const std::optional<copy_end> to = read_end(options.target, core::publisher_side, catalogue, out);
     out.warnings = catalogue.warnings();
-    if (!source || !target) return out;
+    if (!from || !to) return out;
+    node_ptr source = with_inferred_options(*from, *to, false);
+    const node_ptr target = with_inferred_options(*to, *from, true);
     if (options.filter) source = with_filter(*source, *options.filter, out.found);
     root->entries = {{"input", source->at, source}, {"output", target->at, target}};
     add_number("--concurrency", "concurrency", options.concurrency, *root, out.found);
@@ -131,7 +139,7 @@ planned_copy plan_copy(const copy_options& options) {
     set.files.push_back(config::read_route_tree(name, *expanded, "", set.names, out.found, out.secrets));
     for (config::route_shape& route : set.files.front().routes) {
         route.definition.name = name;
-        route.definition.drain = options.drain || (from.path && !follows);
+        route.definition.drain = options.drain || ((from->argument.path || from->format.is_file_name) && !follows);
     }
     while (true) {
         const config::type_names unknown = set.unknown_names(out.types);
@@ -140,8 +148,9 @@ planned_copy plan_copy(const copy_options& options) {
     }
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
     if (out.found.has_errors()) return out;
-    if (std::string why = source_problem(from); !why.empty() && !follows) out.found.error(source->at, "", std::move(why));
-    if (std::string why = target_problem(to, file_option(input, "path"), options.append); !why.empty())
+    if (std::string why = source_problem(from->argument); !why.empty() && !follows) out.found.error(source->at, "", std::move(why));
+    if (std::string why = target_problem(to->argument, file_option(input, "path"), options.append, may_append(*to, out.types));
+        !why.empty())
         out.found.error(target->at, "", std::move(why));
     return out;
 }

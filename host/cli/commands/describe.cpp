@@ -2,6 +2,7 @@
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/validation.hpp"
+#include "host/loading/abi_text.hpp"
 #include "host/loading/library.hpp"
 
 #include <mqb/service.h>
@@ -49,6 +50,7 @@ struct subject {
     std::string schema;
     std::uint32_t sides = 0;
     std::shared_ptr<core::endpoint_factory> endpoint;  // null for a middleware or handler
+    std::shared_ptr<loading::plugin_format> format = {};
 };
 
 void print_fields(const config::schema& of, const std::string& prefix) {
@@ -59,6 +61,7 @@ void print_fields(const config::schema& of, const std::string& prefix) {
         if (!s.choices.empty()) {
             std::cout << " [";
             for (std::size_t i = 0; i < s.choices.size(); ++i) std::cout << (i == 0 ? "" : ", ") << s.choices[i];
+            if (s.names_format) std::cout << ", or a format plugin";
             std::cout << ']';
         }
         if (s.sides == core::consumer_side) std::cout << " (input only)";
@@ -97,6 +100,8 @@ void print(const std::string& name, const subject& of, const config::schema& sch
                               : of.sides == core::consumer_side ? "input"
                                                                 : "output";
     if (of.kind != "service") std::cout << "usable as: " << place << '\n';
+    if (of.format)
+        std::cout << "extensions: " << of.format->what.extensions << "\nmedia type: " << loading::view(of.format->table.media_type) << '\n';
     for (const auto& [side, side_text] : side_names) {
         const auto promised = default_promises(of, schema, side);
         if (!promised) continue;
@@ -117,6 +122,12 @@ std::string with_implied_defaults(std::string schema) {
     return schema;
 }
 
+std::string format_members(const subject& of) {
+    if (!of.format) return {};
+    return ",\"extensions\":" + config::json_string(of.format->what.extensions) +
+           ",\"media_type\":" + config::json_string(loading::view(of.format->table.media_type));
+}
+
 std::string as_json(const std::string& name, const subject& of, const config::schema& schema) {
     using config::json_string;
     std::string sides, promised;
@@ -128,7 +139,7 @@ std::string as_json(const std::string& name, const subject& of, const config::sc
         for (const std::string& flag : names_of(*flags)) list += (list.empty() ? "" : ",") + json_string(flag);
         promised += (promised.empty() ? "" : ",") + json_string(side_text) + ":[" + list + ']';
     }
-    return "{\"name\":" + json_string(name) + ",\"kind\":" + json_string(of.kind) +
+    return "{\"name\":" + json_string(name) + ",\"kind\":" + json_string(of.kind) + format_members(of) +
            ",\"file\":" + (of.file.empty() ? "null" : json_string(of.file)) + ",\"sides\":[" + sides + "],\"promises\":{" + promised +
            "},\"schema\":" + (of.schema.empty() ? "{}" : with_implied_defaults(of.schema)) + "}\n";
 }
@@ -166,6 +177,10 @@ int describe(const describe_options& options) {
     } else if (const auto store = types.stores.find(scheme)) {
         found = {"store", dynamic_cast<const loading::plugin_factory&>(*store).from().file().string(), std::string{store->schema()}, 0,
                  nullptr};
+    } else if (const auto format = catalogue.find_format(options.name)) {
+        const loading::plugin_format& plugin = **format;
+        found = {"format", plugin.from->file().string(), std::string{loading::view(plugin.table.schema)}, plugin.what.sides, nullptr,
+                 *format};
     } else if (const auto service = service_schema(options.name, catalogue)) {
         found = {"service", "", *service, 0, nullptr};
     } else {

@@ -23,7 +23,9 @@ std::string offers_json(const std::vector<loading::offer>& offers) {
         std::string sides;
         for (const std::string& side : sides_of(o.sides)) sides += (sides.empty() ? "" : ",") + json_string(side);
         out += (out.empty() ? "" : ",") + std::string{"{\"kind\":"} + json_string(loading::to_text(o.kind)) +
-               ",\"name\":" + json_string(o.name) + ",\"sides\":[" + sides + "]}";
+               ",\"name\":" + json_string(o.name) + ",\"sides\":[" + sides + ']';
+        if (o.kind == loading::offer_kind::format) out += ",\"extensions\":" + json_string(o.extensions);
+        out += '}';
     }
     return '[' + out + ']';
 }
@@ -49,6 +51,7 @@ void print(const loading::catalogue_entry& e) {
         const std::vector<std::string> sides = sides_of(o.sides);
         for (std::size_t i = 0; i < sides.size(); ++i)
             std::cout << (i == 0 ? " (" : ", ") << sides[i] << (i + 1 == sides.size() ? ")" : "");
+        if (!o.extensions.empty()) std::cout << ": " << o.extensions;
     }
     if (!e.sha256.empty()) std::cout << "\n    sha256 " << e.sha256;
     std::cout << '\n';

@@ -23,6 +23,7 @@ config::known_types all_types(const plugin_options& options) {
         for (const loading::offer& o : e.offers) {
             if (o.kind == loading::offer_kind::endpoint) names.endpoints.insert(o.name);
             if (o.kind == loading::offer_kind::middleware) names.middlewares.insert(o.name);
+            if (o.kind == loading::offer_kind::format) names.formats.insert(o.name);
         }
     }
     look_up(names, catalogue, out);
