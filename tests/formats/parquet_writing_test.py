@@ -68,9 +68,9 @@ class Writing(Case):
             return shape(generator.choice([0, generator.random() * 1e9]))
 
         shape = {"a": [[int]], "b": [{"c": str, "d": [{"e": bool}], "f": {"g": float}}]}
-        rows = [{"id": index, "v": value(shape)} for index in range(3000)]
-        self.convert(rows, row_group_bytes=8192)
-        self.assertGreater(pq.read_metadata(self.file).num_row_groups, 5)
+        rows = [{"id": index, "v": value(shape)} for index in range(40_000)]
+        self.convert(rows, row_group_bytes=1 << 20)  # later groups are encoded in slices
+        self.assertGreater(pq.read_metadata(self.file).num_row_groups, 2)
         self.assertTrue(pq.read_table(self.file).to_pylist() == rows)
         self.assertTrue(self.select() == [(row["id"], row["v"]) for row in rows])
 
@@ -145,7 +145,11 @@ class Writing(Case):
             pq.read_table(damaged, page_checksum_verification=True)
 
     def test_check_names_the_column_with_an_invalid_type(self):
-        for kind, error in [("text", "schema.a.b: unknown type"), ("decimal(39,0)", "precision P from 1 to 38"), ([], "must be a type name")]:
+        for kind, error in [
+            ("text", "schema.a.b: unknown type"),
+            ("decimal(39,0)", "precision P from 1 to 38"),
+            ([], "must be a type name"),
+        ]:
             result = self.run_route([], self.output({"schema": {"a": {"b": kind}}}), command=["check"])
             self.assertEqual(result.returncode, 2)
             self.assertIn(error, result.stdout + result.stderr)

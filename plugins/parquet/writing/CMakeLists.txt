@@ -7,5 +7,5 @@ target_link_libraries(parquet_writing PUBLIC mqb::sdk PRIVATE arrow_parquet parq
 set_target_properties(parquet_writing PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 if(COMMAND mqb_add_test)
-    mqb_add_test(parquet_writer_test SINGLE_THREADED LABEL unit SOURCES writer_test.cpp LIBS parquet_writing)
+    mqb_add_test(parquet_writer_test LABEL unit SOURCES writer_test.cpp LIBS parquet_writing)
 endif()

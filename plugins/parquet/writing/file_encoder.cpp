@@ -128,11 +128,24 @@ void write_leaf(parquet::ColumnWriter& chunk, const column_buffer& column, const
     }
 }
 
-void write_column(parquet::RowGroupWriter& group, const column_buffer& column, nesting_levels levels) {
+// `leaf` counts the leaves that have been written.
+void write_column(parquet::RowGroupWriter& group, int& leaf, const column_buffer& column, nesting_levels levels) {
     if (!column.definition->is_required) define_values(levels, column.slots);
-    if (column.children.empty()) return write_leaf(*group.NextColumn(), column, levels);
+    if (column.children.empty()) {
+        parquet::ColumnWriter* const chunk = group.buffered() ? group.column(leaf) : group.NextColumn();
+        ++leaf;
+        return write_leaf(*chunk, column, levels);
+    }
     if (column.definition->type.is_repeated()) levels = element_levels(levels, column.ends);
-    for (const column_buffer& child : column.children) write_column(group, child, levels);
+    for (const column_buffer& child : column.children) write_column(group, leaf, child, levels);
+}
+
+void write_rows(parquet::RowGroupWriter& group, const column_buffer& root) {
+    nesting_levels rows;
+    rows.definition.resize(root.slots.size());
+    rows.repetition.resize(root.slots.size());
+    int leaf = 0;
+    for (const column_buffer& column : root.children) write_column(group, leaf, column, rows);
 }
 
 }  // namespace
@@ -142,12 +155,16 @@ void check_compression(std::string_view name) { codec_of(name); }
 struct file_encoder::state {
     std::shared_ptr<sink_stream> stream;
     std::unique_ptr<parquet::ParquetFileWriter> file;
+    parquet::RowGroupWriter* group = nullptr;
 };
 
 file_encoder::file_encoder(const field& schema, std::string_view compression, sdk::byte_sink sink) : state_(std::make_unique<state>()) {
     parquet::WriterProperties::Builder properties;
     properties.compression(codec_of(compression));
     properties.enable_page_checksum();
+    // Small pages are compressed with their slice, which leaves little for the end of a row group.
+    properties.data_pagesize(128 << 10);
+    properties.dictionary_pagesize_limit(256 << 10);
     properties.disable_write_page_index();  // it would stay in memory until the file ends
     state_->stream = std::make_shared<sink_stream>(sink);
     state_->file = parquet::ParquetFileWriter::Open(state_->stream, to_file_schema(schema), properties.build());
@@ -156,13 +173,18 @@ file_encoder::file_encoder(const field& schema, std::string_view compression, sd
 // Arrow's destructor writes a footer, which must not make an abandoned file look complete.
 file_encoder::~file_encoder() { (void)state_->stream->Close(); }
 
-void file_encoder::write_row_group(const column_buffer& root) {
-    nesting_levels rows;
-    rows.definition.resize(root.slots.size());
-    rows.repetition.resize(root.slots.size());
-    parquet::RowGroupWriter& group = *state_->file->AppendRowGroup();
-    for (const column_buffer& column : root.children) write_column(group, column, rows);
-    group.Close();
+void file_encoder::add_slice(const column_buffer& root) {
+    if (!state_->group) state_->group = state_->file->AppendBufferedRowGroup();
+    write_rows(*state_->group, root);
+}
+
+void file_encoder::end_row_group(const column_buffer& root) {
+    if (!root.slots.empty()) {
+        if (!state_->group) state_->group = state_->file->AppendRowGroup();
+        write_rows(*state_->group, root);
+    }
+    if (state_->group) state_->group->Close();
+    state_->group = nullptr;
     state_->stream->rethrow_failure();
 }
 

@@ -16,8 +16,11 @@ public:
     file_encoder(const field& schema, std::string_view compression, sdk::byte_sink sink);
     ~file_encoder();
 
-    // The columns must have the layout of the file's schema.
-    void write_row_group(const column_buffer& root);
+    // Columns must have the layout of the file's schema.
+    // Compresses rows of the current row group into memory. It does not use the sink, so any thread may call it.
+    void add_slice(const column_buffer& root);
+    // Adds the last rows, if there are any, and writes the row group.
+    void end_row_group(const column_buffer& root);
     void finish();
 
 private:

@@ -20,7 +20,7 @@ public:
     void clear();
 
     const column_buffer& columns() const noexcept { return root_; }
-    const field& schema() const noexcept { return *schema_; }
+    const shared_schema& schema() const noexcept { return schema_; }
     std::uint32_t rows() const noexcept { return static_cast<std::uint32_t>(root_.slots.size()); }
     std::uint64_t bytes() const noexcept { return bytes_; }
 

@@ -22,6 +22,12 @@ std::string column_list(const std::vector<std::string>& paths) {
     return list;
 }
 
+bool has_provisional_field(const field& parent) {
+    for (const field& child : parent.children)
+        if (child.origin == type_origin::provisional || has_provisional_field(child)) return true;
+    return false;
+}
+
 }  // namespace
 
 table::table(const config& options, sdk::format_settings settings)
@@ -63,6 +69,12 @@ shared_schema table::freeze_types() {
     has_earlier_file_ = !frozen->children.empty();
     schema_ = frozen;
     return schema_;
+}
+
+bool table::has_settled_types() const {
+    const std::scoped_lock lock(mutex_);
+    if (unknown_fields_ != unknown_field_policy::infer) return true;
+    return has_earlier_file_ && !has_provisional_field(*schema_);
 }
 
 std::string table::save_state() const { return sdk::join("{\"schema\":", schema_notation(*schema()), "}"); }

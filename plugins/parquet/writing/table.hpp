@@ -21,6 +21,8 @@ public:
     shared_schema widen_for(const row_value& row);
     // Returns the schema for a file whose types later files must keep.
     shared_schema freeze_types();
+    // Whether a file can fix its layout without collecting a whole row group to infer types from.
+    bool has_settled_types() const;
 
     std::string save_state() const;
     // Both require that no writer is open.

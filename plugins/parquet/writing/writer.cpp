@@ -6,9 +6,17 @@
 
 namespace mqb::parquet_format {
 
+namespace {
+
+// Arrow holds about this much for each column of a row group that it gets in slices.
+constexpr std::uint64_t slice_bytes_per_field = 64 << 10;
+constexpr std::uint64_t min_slice_bytes = 256 << 10;
+
+}  // namespace
+
 writer::writer(table& destination, sdk::byte_sink sink, std::uint32_t flags)
     : table_(destination), sink_(sink), is_rewritable_((flags & MQB_FORMAT_REWRITABLE) != 0),
-      rows_(table_.schema(), table_.unknown_fields()) {}
+      rows_(table_.schema(), table_.unknown_fields()), slice_threshold_(min_slice_bytes) {}
 
 sdk::append_result writer::append(std::string_view payload) {
     constexpr std::size_t max_payload_bytes = 256 << 20;  // keeps offsets and page sizes within 32 bits
@@ -20,7 +28,10 @@ sdk::append_result writer::append(std::string_view payload) {
         if (error.path.empty()) return sdk::append_result::refused("the payload ", error.what());
         return sdk::append_result::refused("the field ", sdk::broker::quoted(error.path.substr(1)), " ", error.what());
     }
-    if (rows_.bytes() >= table_.row_group_bytes() || rows_.rows() >= max_group_rows) flush();
+    if (buffered() >= table_.row_group_bytes() || sliced_rows_ + rows_.rows() >= max_group_rows)
+        end_row_group();
+    else if (rows_.bytes() >= slice_threshold_)
+        offer_slice();
     return sdk::append_result::accepted();
 }
 
@@ -32,24 +43,45 @@ bool writer::add(const row_value& row) {
         if (table_.unknown_fields() != unknown_field_policy::infer) throw;
     }
     shared_schema wider = table_.widen_for(row);
-    if (file_ && !has_same_layout(*wider, rows_.schema())) return false;
+    if (file_ && !has_same_layout(*wider, *rows_.schema())) return false;
     rows_.adopt(std::move(wider));
     rows_.add(row);
     return true;
 }
 
-void writer::flush() {
-    if (!file_) {
-        rows_.adopt(is_rewritable_ ? table_.schema() : table_.freeze_types());
-        file_.emplace(rows_.schema(), table_.compression(), sink_);
-    }
-    if (rows_.rows() == 0) return;
-    file_->write_row_group(rows_.columns());
+void writer::prepare_encoder() {
+    if (encoding_.valid()) encoding_.get();
+    if (file_) return;
+    rows_.adopt(is_rewritable_ ? table_.schema() : table_.freeze_types());
+    file_.emplace(*rows_.schema(), table_.compression(), sink_);
+}
+
+void writer::offer_slice() {
+    const bool is_inferring = !file_ && !table_.has_settled_types();
+    slice_threshold_ = is_inferring ? UINT64_MAX : std::max(min_slice_bytes, slice_bytes_per_field * count_fields(*rows_.schema()));
+    if (rows_.bytes() < slice_threshold_) return;
+    prepare_encoder();
+    sliced_bytes_ += rows_.bytes();
+    sliced_rows_ += rows_.rows();
+    if (!slice_) slice_.emplace(rows_.schema(), table_.unknown_fields());
+    slice_->clear();
+    slice_->adopt(rows_.schema());
+    std::swap(rows_, *slice_);
+    // The default policy runs it in get() if no thread can be started.
+    encoding_ = std::async([this] { file_->add_slice(slice_->columns()); });
+}
+
+void writer::end_row_group() {
+    prepare_encoder();
+    file_->end_row_group(rows_.columns());
     rows_.clear();
+    slice_threshold_ = min_slice_bytes;
+    sliced_bytes_ = 0;
+    sliced_rows_ = 0;
 }
 
 void writer::finish() {
-    flush();
+    end_row_group();
     file_->finish();
 }
 

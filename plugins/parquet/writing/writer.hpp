@@ -4,22 +4,27 @@
 #include "writing/file_encoder.hpp"
 #include "writing/table.hpp"
 
+#include <future>
+
 namespace mqb::parquet_format {
 
-// Until the first row group is written, the file follows the table's schema. After that its layout is fixed, and a row that needs
-// another layout needs a new file. Threads: one at a time.
+// Until `file_` is open, rows are collected under the table's schema as it widens. After that the layout is fixed, and a row that needs
+// another layout needs a new file. An open file encodes one slice of rows on another thread while the next is collected: as long as
+// `encoding_` is valid, that thread owns `slice_` and the content of `file_`. Threads: one at a time.
 class writer {
 public:
     writer(table& destination, sdk::byte_sink sink, std::uint32_t flags);
 
     sdk::append_result append(std::string_view payload);
-    std::uint64_t buffered() const noexcept { return rows_.bytes(); }
+    std::uint64_t buffered() const noexcept { return sliced_bytes_ + rows_.bytes(); }
     void finish();
 
 private:
     // Returns false if the row needs a new file. Throws misfit.
     bool add(const row_value& row);
-    void flush();
+    void prepare_encoder();
+    void offer_slice();
+    void end_row_group();
 
     table& table_;
     sdk::byte_sink sink_;
@@ -27,6 +32,11 @@ private:
     row_parser parser_;
     shredder rows_;
     std::optional<file_encoder> file_;
+    std::optional<shredder> slice_;
+    std::uint64_t slice_threshold_;
+    std::uint64_t sliced_bytes_ = 0;  // of the current row group
+    std::uint32_t sliced_rows_ = 0;
+    std::future<void> encoding_;  // last, because its destructor waits for the thread
 };
 
 }  // namespace mqb::parquet_format

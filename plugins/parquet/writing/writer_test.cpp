@@ -158,6 +158,16 @@ TEST_CASE("varying keys stop at the field limit") {
     CHECK(file.append_value(R"({"x":1})").starts_with("the field \"v\" would give the schema more than 4096 fields"));
 }
 
+TEST_CASE("slices reach the sink only with their row group, also if the file is abandoned") {
+    table destination = table_with(R"({"schema":{"v":"string"}})");
+    memory_file file(destination);
+    const std::string value = sdk::join("\"", std::string(300'000, 'x'), "\"");
+    for (int row = 0; row < 5; ++row) CHECK(file.append_value(value) == "accepted");
+    CHECK(file.rows->buffered() > 1'500'000);
+    file.rows.reset();
+    CHECK(file.bytes == "PAR1");
+}
+
 TEST_CASE("an abandoned file gets no footer, and a failed sink fails the file") {
     table destination = table_with(R"({"row_group_bytes":1})");
     memory_file abandoned(destination);
