@@ -13,6 +13,7 @@ if [[ ${1-} == --peers ]]; then
   python3 bench/http/bench.py build/bench/bin/mqbridge
   python3 bench/transforms/bench.py build/bench/bin/mqbridge
   python3 bench/sinks/bench.py build/bench/bin/mqbridge
+  /usr/bin/python3 bench/formats/bench.py build/bench/bin/mqbridge
   /usr/bin/python3 bench/amqp1/bench.py build/bench/bin/mqbridge
   exec python3 bench/databases/bench.py build/bench/bin/mqbridge
 fi
@@ -34,6 +35,7 @@ python3 bench/ordered/bench.py build/bench/bin/mqbridge
 python3 bench/http/bench.py build/bench/bin/mqbridge # MQB_BENCH_PEERS: a directory with mq-bridge-app and bento
 python3 bench/transforms/bench.py build/bench/bin/mqbridge
 python3 bench/sinks/bench.py build/bench/bin/mqbridge
+/usr/bin/python3 bench/formats/bench.py build/bench/bin/mqbridge
 python3 bench/databases/bench.py build/bench/bin/mqbridge
 /usr/bin/python3 bench/debezium/bench.py build/bench/bin/mqbridge
 python3 bench/associations/bench.py build/bench/bin/mqbridge
