@@ -250,8 +250,9 @@ std::string publisher::key_of(const std::string& stem, const open_object& object
     const position_set& positions = object.positions;
     if (object.index != nullptr) return object.index->add(stem, positions, content);
     if (!positions.empty()) return written_ranges(stem).key_for(positions.first(), positions.last(), content, writer_.extension());
+    const auto now = static_cast<std::int64_t>(host().wall() / 1'000'000'000);
     std::string key = stem;
-    if (config_.date_partition && !config_.date_partition_time) key += dates_.directory_of(host().wall() / 1'000'000'000);
+    if (config_.date_partition && !config_.date_partition_time) key += dates_.directory_of(now);
     sdk::message_id id;
     sdk::make_uuid(id.data());
     return key + sdk::uuid_text(id.data()) + writer_.extension();

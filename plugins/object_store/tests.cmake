@@ -9,3 +9,5 @@ mqb_add_python_test(e2e.object_store_faults brokers/aws_faults_test.py S3 PLUGIN
 mqb_add_python_test(e2e.checkpoint_object_store brokers/checkpoint_test.py ObjectStore PLUGINS object_store)
 mqb_add_python_test(e2e.object_store_records formats/file_records_test.py Objects PLUGINS object_store)
 mqb_add_python_test(e2e.object_partitions brokers/object_output_test.py Partitions PositionIndex PLUGINS object_store)
+mqb_add_python_test(e2e.object_parquet brokers/object_output_test.py Parquet PLUGINS object_store parquet)
+mqb_add_python_test(chaos.kafka_to_parquet brokers/object_output_test.py Kills PLUGINS object_store parquet kafka CONFIGURATIONS long)

@@ -200,6 +200,17 @@ class Gallery(web.Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assert_all(self.received(minio.input("clicks", format="json", compression="zstd")), ["1", "2"])
 
+    def test_kafka_to_parquet(self):
+        from parquet_oracles import pa, pq
+
+        minio = self.use_aws(self.up(databases.Minio))
+        self.send(['{"page":"home"}'], self.up(servers.Kafka).output("views"))
+        running = self.example("--drain", BUCKET="bucket", KAFKA_URL=self.up(servers.Kafka).url())
+        self.assertEqual(running.end(), 0, running.text)
+        ((key, content),) = [item for item in minio.objects("views").items() if item[0].endswith(".parquet")]
+        self.assertRegex(key, r"^year=\d{4}/month=\d\d/day=\d\d/part-kafka-views-")
+        self.assertEqual(pq.read_table(pa.BufferReader(content)).to_pylist(), [{"page": "home"}])
+
 
 if __name__ == "__main__":
     bridge.main()
