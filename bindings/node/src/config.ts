@@ -49,6 +49,20 @@ export interface RouteConfig {
   "handler"?: _RouteConfigHandler;
 }
 
+export interface _InputAbfsAzure {
+  "account"?: string;
+  "account_key"?: string;
+  "connection_string"?: string;
+  "sas_token"?: string;
+  "token"?: string;
+  "tenant_id"?: string;
+  "client_id"?: string;
+  "client_secret"?: string;
+  "federated_token_file"?: string;
+  "authority_host"?: string;
+  "anonymous"?: boolean | Variable;
+}
+
 export interface _InputAbfsCsv {
   "separator"?: string;
   "quote"?: string;
@@ -81,16 +95,19 @@ export interface _InputAbfsTls {
 
 export interface _InputAbfs {
   "url": string;
+  "azure"?: _InputAbfsAzure;
   "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format_options"?: Record<string, unknown>;
   "csv"?: _InputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;
   "encoding"?: string;
-  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "auto" | Variable;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
   "encryption"?: _InputAbfsEncryption;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
+  "skip_hidden"?: boolean | Variable;
   "polling_interval_ms"?: number | bigint | Variable;
   "rescan_interval_ms"?: number | bigint | Variable;
   "max_object_bytes"?: number | bigint | string | Variable;
@@ -238,7 +255,8 @@ export interface _InputDirSpool {
 
 export interface _InputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format_options"?: Record<string, unknown>;
   "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
@@ -251,7 +269,7 @@ export interface _InputFile {
   "position_in_state_dir"?: boolean | Variable;
   "read_from_tail"?: boolean | Variable;
   "source_metadata"?: boolean | Variable;
-  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "auto" | Variable;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
   "encryption"?: _InputAbfsEncryption;
 }
 
@@ -347,6 +365,10 @@ export interface _InputHttp {
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "parquet" | Variable;
+  "format_options"?: Record<string, unknown>;
+  "csv"?: _InputAbfsCsv;
+  "encoding"?: string;
   "tls"?: _InputAbfsTls;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
@@ -1011,19 +1033,25 @@ export interface _OutputAbfsRolling {
 
 export interface _OutputAbfs {
   "url": string;
+  "azure"?: _InputAbfsAzure;
   "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format_options"?: Record<string, unknown>;
   "csv"?: _OutputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;
-  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "auto" | Variable;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
   "encryption"?: _InputAbfsEncryption;
   "key_prefix"?: string;
   "rolling"?: _OutputAbfsRolling;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
+  "position_index"?: boolean | Variable;
   "idempotency"?: boolean | Variable;
   "date_partition"?: boolean | Variable;
   "date_partition_style"?: "nested" | "hive" | Variable;
+  "date_partition_unit"?: "year" | "month" | "day" | "hour" | Variable;
+  "date_partition_time"?: string;
+  "max_concurrent_uploads"?: number | bigint | Variable;
   "extension"?: string;
   "part_bytes"?: number | bigint | string | Variable;
   "fsync"?: "off" | "batch" | "periodic" | Variable;
@@ -1115,6 +1143,11 @@ export interface _OutputAws {
   "binary_payload_mode"?: boolean | Variable;
   "message_group_id"?: string;
   "deduplication_id"?: string;
+  "delay_seconds"?: string;
+  "trace_header"?: string;
+  "subject"?: string;
+  "message_structure"?: "json" | Variable;
+  "attribute_types"?: Record<string, string>;
   "max_requests"?: number | bigint | Variable;
   "max_destinations"?: number | bigint | Variable;
   "region"?: string;
@@ -1217,7 +1250,8 @@ export interface _OutputFileRolling {
 
 export interface _OutputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format_options"?: Record<string, unknown>;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;
@@ -1227,7 +1261,7 @@ export interface _OutputFile {
   "fsync_interval_ms"?: number | bigint | Variable;
   "max_open_files"?: number | bigint | Variable;
   "rolling"?: _OutputFileRolling;
-  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "auto" | Variable;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
   "encryption"?: _InputAbfsEncryption;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "idempotency"?: boolean | Variable;
@@ -1277,6 +1311,9 @@ export interface _OutputHttp {
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "parquet" | Variable;
+  "format_options"?: Record<string, unknown>;
+  "csv"?: _OutputAbfsCsv;
   "tls"?: _InputAbfsTls;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
@@ -1290,7 +1327,7 @@ export interface _OutputHttp {
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
   "batch_concurrency"?: number | bigint | Variable;
   "batch_format"?: "none" | "ndjson" | "json_array" | "lines" | Variable;
-  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | "snappy" | "brotli" | Variable;
   "expect_continue"?: boolean | Variable;
   "metadata_headers"?: boolean | Variable;
   "allow_metadata_override"?: boolean | Variable;
@@ -2150,7 +2187,13 @@ export interface _OutputMiddlewareRetry {
 }
 
 export interface _InputMiddlewareSplit {
-  "format"?: "json" | "lines" | Variable;
+  "format"?: "json" | "lines" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format_options"?: Record<string, unknown>;
+  "csv"?: _InputAbfsCsv;
+  "encoding"?: string;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_includes_rdw"?: boolean | Variable;
+  "max_decoded_bytes"?: number | bigint | string | Variable;
   "path"?: string;
   "on_error"?: "fail" | "drop" | Variable;
 }

@@ -54,6 +54,20 @@ RouteConfig = TypedDict("RouteConfig", {
     "handler": "_RouteConfigHandler",
 }, total=False)
 
+_InputAbfsAzure = TypedDict("_InputAbfsAzure", {
+    "account": "_String",
+    "account_key": "_String",
+    "connection_string": "_String",
+    "sas_token": "_String",
+    "token": "_String",
+    "tenant_id": "_String",
+    "client_id": "_String",
+    "client_secret": "_String",
+    "federated_token_file": "_String",
+    "authority_host": "_String",
+    "anonymous": "bool",
+}, total=False)
+
 _InputAbfsCsv = TypedDict("_InputAbfsCsv", {
     "separator": "_String",
     "quote": "_String",
@@ -86,16 +100,19 @@ _InputAbfsTls = TypedDict("_InputAbfsTls", {
 
 _InputAbfs = TypedDict("_InputAbfs", {
     "url": Required["_String"],
+    "azure": "_InputAbfsAzure",
     "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format_options": "Mapping[str, Any]",
     "csv": "_InputAbfsCsv",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
     "delimiter": "_String",
     "encoding": "_String",
-    "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['auto']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['snappy'] | Literal['brotli'] | Literal['auto']",
     "encryption": "_InputAbfsEncryption",
     "cursor_id": "_String",
     "checkpoint_store": "_String | Mapping[str, Any]",
+    "skip_hidden": "bool",
     "polling_interval_ms": "int",
     "rescan_interval_ms": "int",
     "max_object_bytes": "int | _String",
@@ -243,7 +260,8 @@ _InputDirSpool = TypedDict("_InputDirSpool", {
 
 _InputFile = TypedDict("_InputFile", {
     "path": Required["_String"],
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw']",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format_options": "Mapping[str, Any]",
     "mode": "Literal['consume'] | Literal['subscribe'] | Literal['group_subscribe']",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
@@ -256,7 +274,7 @@ _InputFile = TypedDict("_InputFile", {
     "position_in_state_dir": "bool",
     "read_from_tail": "bool",
     "source_metadata": "bool",
-    "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['auto']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['snappy'] | Literal['brotli'] | Literal['auto']",
     "encryption": "_InputAbfsEncryption",
 }, total=False)
 
@@ -352,6 +370,10 @@ _InputHttp = TypedDict("_InputHttp", {
     "pass_through_status": "bool",
     "compression_enabled": "bool",
     "compression_threshold_bytes": "int | _String",
+    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['parquet']",
+    "format_options": "Mapping[str, Any]",
+    "csv": "_InputAbfsCsv",
+    "encoding": "_String",
     "tls": "_InputAbfsTls",
     "basic_auth": "Sequence[_String] | Mapping[str, _String]",
     "bearer_token": "_String",
@@ -1016,19 +1038,25 @@ _OutputAbfsRolling = TypedDict("_OutputAbfsRolling", {
 
 _OutputAbfs = TypedDict("_OutputAbfs", {
     "url": Required["_String"],
+    "azure": "_InputAbfsAzure",
     "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format_options": "Mapping[str, Any]",
     "csv": "_OutputAbfsCsv",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
     "delimiter": "_String",
-    "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['auto']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['snappy'] | Literal['brotli'] | Literal['auto']",
     "encryption": "_InputAbfsEncryption",
     "key_prefix": "_String",
     "rolling": "_OutputAbfsRolling",
     "name_by": "Literal['auto'] | Literal['write_time'] | Literal['source_position']",
+    "position_index": "bool",
     "idempotency": "bool",
     "date_partition": "bool",
     "date_partition_style": "Literal['nested'] | Literal['hive']",
+    "date_partition_unit": "Literal['year'] | Literal['month'] | Literal['day'] | Literal['hour']",
+    "date_partition_time": "_String",
+    "max_concurrent_uploads": "int",
     "extension": "_String",
     "part_bytes": "int | _String",
     "fsync": "Literal['off'] | Literal['batch'] | Literal['periodic']",
@@ -1120,6 +1148,11 @@ _OutputAws = TypedDict("_OutputAws", {
     "binary_payload_mode": "bool",
     "message_group_id": "_String",
     "deduplication_id": "_String",
+    "delay_seconds": "_String",
+    "trace_header": "_String",
+    "subject": "_String",
+    "message_structure": "Literal['json']",
+    "attribute_types": "Mapping[str, _String]",
     "max_requests": "int",
     "max_destinations": "int",
     "region": "_String",
@@ -1222,7 +1255,8 @@ _OutputFileRolling = TypedDict("_OutputFileRolling", {
 
 _OutputFile = TypedDict("_OutputFile", {
     "path": Required["_String"],
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw']",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format_options": "Mapping[str, Any]",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
     "delimiter": "_String",
@@ -1232,7 +1266,7 @@ _OutputFile = TypedDict("_OutputFile", {
     "fsync_interval_ms": "int",
     "max_open_files": "int",
     "rolling": "_OutputFileRolling",
-    "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['auto']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['snappy'] | Literal['brotli'] | Literal['auto']",
     "encryption": "_InputAbfsEncryption",
     "name_by": "Literal['auto'] | Literal['write_time'] | Literal['source_position']",
     "idempotency": "bool",
@@ -1282,6 +1316,9 @@ _OutputHttp = TypedDict("_OutputHttp", {
     "pass_through_status": "bool",
     "compression_enabled": "bool",
     "compression_threshold_bytes": "int | _String",
+    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['parquet']",
+    "format_options": "Mapping[str, Any]",
+    "csv": "_OutputAbfsCsv",
     "tls": "_InputAbfsTls",
     "basic_auth": "Sequence[_String] | Mapping[str, _String]",
     "bearer_token": "_String",
@@ -1295,7 +1332,7 @@ _OutputHttp = TypedDict("_OutputHttp", {
     "retry_statuses": "Sequence[int]",
     "batch_concurrency": "int",
     "batch_format": "Literal['none'] | Literal['ndjson'] | Literal['json_array'] | Literal['lines']",
-    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
+    "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4'] | Literal['snappy'] | Literal['brotli']",
     "expect_continue": "bool",
     "metadata_headers": "bool",
     "allow_metadata_override": "bool",
@@ -2155,7 +2192,13 @@ _OutputMiddlewareRetry = TypedDict("_OutputMiddlewareRetry", {
 }, total=False)
 
 _InputMiddlewareSplit = TypedDict("_InputMiddlewareSplit", {
-    "format": "Literal['json'] | Literal['lines']",
+    "format": "Literal['json'] | Literal['lines'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format_options": "Mapping[str, Any]",
+    "csv": "_InputAbfsCsv",
+    "encoding": "_String",
+    "record_bytes": "int | _String",
+    "length_includes_rdw": "bool",
+    "max_decoded_bytes": "int | _String",
     "path": "_String",
     "on_error": "Literal['fail'] | Literal['drop']",
 }, total=False)
