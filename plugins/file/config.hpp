@@ -204,6 +204,7 @@ struct config : format_options {
     std::string position_file(bool of_pattern = false) const;
     // Options that have no effect, and likely mistakes.
     std::vector<std::string> warnings(std::uint32_t side) const;
+    const std::string& path_text() const noexcept { return path; }
     bool rolls() const { return rolling.max_bytes || rolling.every; }
     packing packed() const { return packing_of(path); }
     intake_source source() const { return {path, is_group(), remove}; }

@@ -52,7 +52,7 @@ public:
     virtual steady_time deadline() const { return {}; }
     // Forgets the messages that have no outcome.
     virtual void discard() noexcept {}
-    // The last call of a route that was started to move messages.
+    // The last call.
     virtual void close() {}
 };
 

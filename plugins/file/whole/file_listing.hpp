@@ -16,7 +16,7 @@ struct listed_file {
 
 // In the order of their names.
 inline std::vector<listed_file> list_files(const config& settings, bool missing_is_final, const unread_folder& report = {}) {
-    std::vector<std::string> paths{settings.path};
+    std::vector<std::string> paths{settings.path_text()};
     if (reads_pattern(settings)) paths = matching_paths(settings.path, missing_is_final, report);
     std::vector<listed_file> files;
     for (std::string& path : paths)

@@ -24,7 +24,7 @@ void input::connect() {
     if (settings_.path == standard_input) {
         stream_.emplace();
     } else {
-        if (!is_pattern_) input_file(settings_.path).open(drains_);
+        if (!is_pattern_) input_file(settings_.path_text()).open(drains_);
         load_progress();
         if (!drains_) host().info("file source '", settings_.path, "' waits for new files at its end; use --drain to stop there");
     }

@@ -49,7 +49,6 @@ output::~output() {
     }
     changed_.notify_one();
     thread_.join();
-    if (is_probe_) return;
     context_.is_cancelled = false;
     if (const auto error = attempt([this] { destination_->close(); })) host().error(error->what());
 }
@@ -66,10 +65,7 @@ sdk::promises output::promise(const config& settings) {
     return promises;
 }
 
-sdk::status output::control(sdk::control_call& call) {
-    if (call.name() == "permissions") is_probe_ = true;
-    return call.name() == "input.ended" ? enqueue(call) : sdk::status::unsupported;
-}
+sdk::status output::control(sdk::control_call& call) { return call.name() == "input.ended" ? enqueue(call) : sdk::status::unsupported; }
 
 void output::cancel(std::uint64_t operation) {
     const std::lock_guard lock(mutex_);
@@ -127,9 +123,12 @@ void output::run_call(queued_call& entry) {
     if (auto* const connection = std::get_if<sdk::operation<sdk::connect_call>>(&entry.operation))
         return complete(*connection, attempt([this] { destination_->open(); }));
     if (auto* const end_of_input = std::get_if<sdk::operation<sdk::control_call>>(&entry.operation)) {
-        std::optional<sdk::failure> error = attempt([this] { destination_->finish(); });
-        if (error) error->answer = sdk::status::rejected;
-        return complete(*end_of_input, error);
+        if (const auto error = attempt([this] { destination_->finish(); })) {
+            std::string response = R"({"failed":)";
+            sdk::append_json_text(response, error->what());
+            (*end_of_input)->answer(response + '}');
+        }
+        return complete(*end_of_input, std::nullopt);
     }
     auto& call = std::get<send_operation>(entry.operation);
     if (call->flushes()) return complete(call, attempt([this] { destination_->finish(); }));

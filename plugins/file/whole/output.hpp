@@ -71,7 +71,6 @@ private:
     const std::uint64_t max_held_bytes_;
     const std::size_t max_held_sends_;
     const bool has_concurrent_sends_;
-    bool is_probe_ = false;  // the route only tests its connections
 
     // On the thread.
     std::deque<held_send> held_;

@@ -14,7 +14,7 @@ std::string extension_of_parts(const format_info& info) {
 }  // namespace
 
 part_series::part_series(output_context& context)
-    : file_series(context), parts_(context.settings.path, extension_of_parts(context.file_format->info())) {
+    : file_series(context), parts_(context.settings.path_text(), extension_of_parts(context.file_format->info())) {
     if (!context.file_format->packing_of(parts_.path()).is_plain())
         throw sdk::bad_config("name_by: parts can be compressed only in a format that compresses itself");
 }

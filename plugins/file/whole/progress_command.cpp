@@ -12,7 +12,7 @@ namespace {
 void change_progress(const config& settings, const sdk::checkpoint_request& request, progress_table& table) {
     table.lock();
     const bool is_reset = request.action == sdk::checkpoint_action::reset;
-    const std::string path = request.name.empty() ? std::string(settings.path) : request.name;
+    const std::string path = request.name.empty() ? settings.path_text() : request.name;
     if (is_reset && path == settings.path) {
         if (::unlink(table.path().c_str()) != 0 && errno != ENOENT) check_write(errno, table.path());
         return;

@@ -59,9 +59,15 @@ void single_file::recover() {
     if (const std::uint64_t size = journal_->repair(); size > 0)
         context_.host.warning("file target '", path_, "': ", size, " bytes of a partial batch were removed from its journal");
     if (journal_->is_empty()) return;
+    has_old_records_ = context_.is_one_shot;
+    if (has_old_records_) return;
     rebuild();
-    if (!context_.is_one_shot) return context_.host.info("file target '", path_, "': continuing with the records of an interrupted run");
-    // This input starts again, so the old records would be repeated. They are kept because it may not have them any more.
+    context_.host.info("file target '", path_, "': continuing with the records of an interrupted run");
+}
+
+// The input starts again, so the old records would be repeated. They are kept because it may not have them any more.
+// This waits for the first message, because `check --connect` looks like such a route too.
+void single_file::set_old_records_aside() {
     const auto now_ms = static_cast<std::int64_t>(context_.host.wall() / 1'000'000);
     const std::string name = sdk::join(path_, ".interrupted-", rolling_time(now_ms));
     complete_staged();
@@ -69,10 +75,12 @@ void single_file::recover() {
     rename_staged(name);
     check_write(sync_directory_of(name), name);
     journal_->clear();
+    has_old_records_ = false;
     context_.host.warning("file target '", path_, "' starts again; the records of an interrupted run were saved as '", name, "'");
 }
 
 void single_file::add(const sdk::send_call& call) {
+    if (has_old_records_) set_old_records_aside();
     if (published_) withdraw();
     if (!encoder_) rebuild();
     for (const sdk::message_view message : call) {
@@ -117,13 +125,15 @@ void single_file::rebuild() {
         if (is_complete) return;
         if (result.outcome == append_outcome::refused || count <= previous_count)
             throw sdk::bad_config("file target '", path_, "': record ", count, " of '", journal_->path(), "' no longer fits (",
-                                  result.reason, "); run again with `format_options` that accept it");
+                                  result.reason,
+                                  "); run again with `format_options` that accept it, or remove the journal to give up its records");
         previous_count = count;
     }
 }
 
 void single_file::finish() {
     if (!is_open_) return;
+    if (has_old_records_) set_old_records_aside();
     if (!published_) {
         complete_staged();
         const file_look look = look_at_open(staged_->descriptor()).value_or(file_look{});
@@ -181,7 +191,7 @@ void single_file::discard() noexcept {
 
 // The host does not flush a route that has only recovered a journal.
 void single_file::close() {
-    if (!is_open_ || is_stream_ || journal_->is_empty()) return;
+    if (!is_open_ || is_stream_ || has_old_records_ || journal_->is_empty()) return;
     if (has_failed_)
         return context_.host.error("file target '", path_, "' was not finished; the next run recovers its records from '", journal_->path(),
                                    "'");

@@ -26,6 +26,7 @@ private:
     void open_for_stream();
     void check_name_is_free() const;
     void recover();
+    void set_old_records_aside();
     append_result append(std::string_view payload);
     void rebuild();
     void complete_staged();
@@ -42,6 +43,7 @@ private:
     std::optional<file_encoder> encoder_;
     std::optional<file_look> published_;
     bool has_failed_ = false;
+    bool has_old_records_ = false;  // the journal is from a run that this one repeats
 };
 
 }  // namespace mqb::file::whole

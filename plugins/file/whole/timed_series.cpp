@@ -24,7 +24,7 @@ void timed_series::open() {
 bool timed_series::find_key(const record& entry, std::string& path) {
     const sdk::path_template& pattern = context_.settings.path;
     if (!pattern.has_tokens()) {
-        if (path.empty()) path = pattern;
+        if (path.empty()) path = context_.settings.path_text();
         return true;
     }
     mqb_message message;
