@@ -5,7 +5,7 @@ MQB_BENCH_PEERS names a directory with the programs mq-bridge-app and bento, and
 MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size. Parquet also runs at ten times that size.
 
 Each program writes a directory of Parquet files with zstd, and DuckDB must find every row. The peers write one file for each batch.
-Bento needs a declared schema; the others infer it. Run this with Debian's Python, after tests/formats/install-parquet-oracles.sh.
+Bento needs a declared schema; the others infer it. Run this with Debian's Python.
 """
 
 import contextlib
@@ -129,6 +129,7 @@ def main() -> None:
     print("| Work | Rows | Program | Rows per second | Per CPU second | Peak MiB |\n" + "|---" * 6 + "|")
     with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):
         if "parquet" in parts:
+            subprocess.run([ROOT / "tests/formats/install-parquet-oracles.sh"], check=True)
             compare_parquet(MESSAGES)
             compare_parquet(10 * MESSAGES)
         if "text" in parts:

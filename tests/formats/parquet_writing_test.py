@@ -129,7 +129,7 @@ class Writing(Case):
         self.assert_dead_letters('"v" has a fraction')
 
     def test_each_compression_is_the_codec_of_the_columns(self):
-        codecs = {None: "SNAPPY", "none": "UNCOMPRESSED", "gzip": "GZIP", "zstd": "ZSTD", "lz4": "LZ4_RAW"}
+        codecs = {None: "SNAPPY", "none": "UNCOMPRESSED", "gzip": "GZIP", "zstd": "ZSTD", "lz4": "LZ4_RAW", "brotli": "BROTLI"}
         for name, codec in codecs.items():
             self.file = str(self.folder / f"{codec}.parquet")
             result = self.run_route([{"v": "hello"}], self.output({}, compression=name) if name else self.output({}))

@@ -3,6 +3,7 @@
 #include "writing/file_schema.hpp"
 
 #include <arrow/io/interfaces.h>
+#include <arrow/memory_pool.h>
 #include <parquet/column_writer.h>
 #include <parquet/file_writer.h>
 
@@ -161,6 +162,7 @@ struct file_encoder::state {
 file_encoder::file_encoder(const field& schema, std::string_view compression, sdk::byte_sink sink) : state_(std::make_unique<state>()) {
     parquet::WriterProperties::Builder properties;
     properties.compression(codec_of(compression));
+    properties.memory_pool(arrow::system_memory_pool());  // a second allocator would keep free memory of its own
     properties.enable_page_checksum();
     // Small pages are compressed with their slice, which leaves little for the end of a row group.
     properties.data_pagesize(128 << 10);
