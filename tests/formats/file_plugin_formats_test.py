@@ -125,11 +125,19 @@ class OneFile(Routes):
             self.assert_same(self.stored(), rows(5000))
 
     def test_messages_after_an_early_flush_join_the_file(self):
-        self.feed(rows(300))
-        target = {"file": {"path": "out.framed", "format": "framed"}, "middlewares": [{"buffer": {"max_messages": 7, "max_delay_ms": 1}}]}
-        self.writes(route={"output": target, "batch_size": 3})
-        self.drain()
-        self.assert_same(self.stored(), rows(300))
+        self.feed(rows(10))
+        buffer = {"buffer": {"max_messages": 7, "max_delay_ms": 600_000}}
+        target = {"file": {"path": "out.framed", "format": "framed"}, "middlewares": [buffer]}
+        self.writes(GROUP, {"output": target, "batch_size": 7})
+        running = self.launch()
+        self.until(self.acknowledged)
+        self.assertEqual(self.bridge("pause", "r").returncode, 0)
+        self.until(self.stored)
+        self.feed(rows(7, 10))
+        self.assertEqual(self.bridge("resume", "r").returncode, 0)
+        self.assertTrue(running.wait_for("written again"))
+        self.stop(running)
+        self.assertEqual(self.stored(), rows(17))
 
     def test_an_empty_input_gives_a_file_without_records_or_fails(self):
         self.feed([])
@@ -208,7 +216,9 @@ class OneFile(Routes):
         self.route({"path": "-", "format": "framed"}, {"path": "-", "format": "framed"})
         content = encode(rows(20_000))
         command = [bridge.BINARY, "run", "route.json"]
-        result = subprocess.run(command, cwd=self.folder, env=bridge.environment(), input=content, capture_output=True, timeout=60)
+        result = subprocess.run(
+            command, cwd=self.folder, env=bridge.environment(), input=content, capture_output=True, timeout=60, check=False
+        )
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assert_same(result.stdout, content)
 
