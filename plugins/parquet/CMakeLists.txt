@@ -19,5 +19,5 @@ mqb_add_room(sdk/lib/formats)
 add_subdirectory(reading)
 add_subdirectory(writing)
 
-mqb_add_plugin(parquet SOURCES plugin.cpp LIBS parquet_reading parquet_writing)
+mqb_add_plugin(parquet SOURCES plugin.cpp LIBS parquet_reading parquet_writing CONFORMANCE conformance.json)
 set_target_properties(plugin_parquet PROPERTIES INSTALL_RPATH "$ORIGIN/../arrow")

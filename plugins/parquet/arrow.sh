@@ -21,4 +21,8 @@ build() {
   cp pyarrow/lib{arrow,parquet}.so."${version%%.*}00" "$1/lib/"
   cp -r pyarrow/include/{arrow,parquet} "$1/include/"
   cp "pyarrow-$version.dist-info"/licenses/{LICENSE,NOTICE}.txt "$1/licenses/"
+  # Loading a plugin must not start a thread, but Arrow's jemalloc, which this plugin does not use, starts one. At run time, only the
+  # environment can prevent that, so its built-in options are replaced by others of the same length.
+  LC_ALL=C sed -i 's/muzzy_decay_ms:1000,background_thread:true/muzzy_decay_ms:999,background_thread:false/' "$1"/lib/libarrow.so.*
+  echo "mqbridge changed the default options of jemalloc in libarrow, so that it starts no background thread." >"$1/licenses/CHANGES.txt"
 }

@@ -4,6 +4,7 @@
 #include "value_text.hpp"
 
 #include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/json.hpp>
 #include <mqb/sdk/status.hpp>
 #include <mqb/sdk/utf8.hpp>
 #include <mqb/sdk/uuid_text.hpp>
