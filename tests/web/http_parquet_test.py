@@ -6,7 +6,7 @@ import json
 import bridge
 import web
 from parquet_oracles import pa, pq
-from routes import file
+from routes import file, route
 
 ROWS = [{"id": 2**62 + n, "name": f"row {n}"} for n in range(10_000)]
 
@@ -56,6 +56,18 @@ class Parquet(web.Case):
         self.assertEqual({body.metadata.row_group(0).column(0).compression for body in files}, {"GZIP"})
         self.assertEqual({request.headers["content-encoding"] for request in stub.requests}, {None})
         self.assertEqual(len(self.dead_letters(running)), 1)
+
+    def test_an_inferred_schema_is_reported_and_survives_a_restart(self):
+        stub, logs = self.stub(), []
+        for row in ('{"v":1.5}', '{"v":2}'):
+            routes = {"r": route(self.append([row]), {"http": {"url": stub.url, "format": "parquet"}})}
+            logs.append(self.bridge("run", self.write("r.json", json.dumps(routes)), "--drain", "--state-dir", "kept").stderr)
+        self.assertEqual([pq.read_schema(io.BytesIO(request.body)).types for request in stub.requests], [[pa.float64()]] * 2)
+        self.assertEqual(["may infer others" in log for log in logs], [True, False])
+
+    def test_a_declared_schema_is_not_reported(self):
+        target = {"http": {"url": self.stub().url, "format": "parquet", "format_options": {"schema": {"v": "double"}}}}
+        self.assertNotIn("may infer", self.send(['{"v":2}'], target).text)
 
 
 if __name__ == "__main__":

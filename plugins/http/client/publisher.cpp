@@ -30,6 +30,7 @@ private:
             take(sink_.builder_->build(whole_send(), first, first + size(), request, body) - first);
         } catch (const sdk::failure& error) { throw sdk::rejected(error.what()); }
         for (const auto& [index, reason] : sink_.builder_->refusals()) reject(index - first, reason);
+        if (sink_.schema_) sink_.schema_->save();
         request.is_stream = sink_.stream_target_ != nullptr;
         request.keeps_headers = wants_replies() || request.is_stream;
         return step::send();
@@ -99,6 +100,7 @@ private:
 request_sink::request_sink(const sdk::context& context, session& client)
     : host_(context.host()), session_(client), format_(client.settings().open_format(context, MQB_SIDE_PUBLISHER)),
       headers_(host_, client.settings().keep_names) {
+    if (format_ && format_->info().is_plugin) schema_.emplace(context, *format_);
     if (const sdk::child_field& target = client.settings().stream_response_to) stream_target_ = context.publisher_child(target.path);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "client/request_builder.hpp"
+#include "client/saved_schema.hpp"
 #include "client/session.hpp"
 #include "header_reader.hpp"
 #include "http_sink/publisher.hpp"
@@ -21,6 +22,7 @@ private:
     const sdk::host_ref host_;
     session& session_;
     const std::unique_ptr<formats::format> format_;  // null without the option
+    std::optional<saved_schema> schema_;             // of a plugin's format
     std::unique_ptr<request_builder> builder_;
     std::uint64_t builder_generation_ = 0;  // of the session's secrets
     header_reader headers_;
