@@ -16,7 +16,7 @@ struct object_info {
 };
 
 struct listing {
-    std::vector<object_info> objects;  // in the order of their keys
+    std::vector<object_info> objects;  // in the order of their keys; see key_bounds
     bool is_complete = true;
     std::string continuation = {};  // unless it is complete
 };
@@ -42,6 +42,8 @@ public:
     virtual std::optional<std::string> get(const std::string& key) = 0;
     // The object appears whole or not at all.
     virtual void put(const std::string& key, std::shared_ptr<const std::string> content) = 0;
+    // As put(), for a small object. Returns false if the key is taken, unless the store cannot make a write conditional.
+    virtual bool create(const std::string& key, std::shared_ptr<const std::string> content) = 0;
     // Throws unless the location exists and the credentials are valid. It needs no permission that put() does not need.
     virtual void check_reachable() = 0;
     // Throws if put() would be refused. Leaves no object.

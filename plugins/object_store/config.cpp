@@ -28,18 +28,19 @@ void check_checkpoint(const config& with) {
     if (!with.cursor_id) throw sdk::bad_config("checkpoint_store: needs cursor_id");
     if (support::is_host_store(with.checkpoint_store)) return;
     const location source("url", with.url);
+    const bool allows_pattern = !with.prefix_only.value_or(false);
     bool is_inside = false;
     if (const auto path = support::checkpoint_path(with.checkpoint_store->text)) {
         const auto normal = [](const std::string& text) { return std::filesystem::absolute(text).lexically_normal().string(); };
         is_inside = source.bucket.empty() && normal(*path).starts_with(normal(source.prefix + '/'));
-        is_inside = is_inside || (source.bucket.empty() && key_pattern(normal(source.path)).matches(normal(*path)));
+        is_inside = is_inside || (allows_pattern && source.bucket.empty() && key_pattern(normal(source.path)).matches(normal(*path)));
     } else {
         const location place("checkpoint_store", with.checkpoint_store->text);
         if (with.endpoint_url && !place.bucket.empty() && place.is_azure != source.is_azure)
             throw sdk::bad_config("checkpoint_store: must be with the same provider as url, because endpoint_url applies to both");
         const bool is_matched = key_pattern(source.path).matches((std::filesystem::path(place.prefix) / "cursor-.json").string());
         const bool shares_bucket = place.bucket == source.bucket && place.is_azure == source.is_azure;
-        is_inside = shares_bucket && (place.prefix.starts_with(source.prefix) || is_matched);
+        is_inside = shares_bucket && (place.prefix.starts_with(source.prefix) || (allows_pattern && is_matched));
     }
     if (is_inside) throw sdk::bad_config("checkpoint_store: must be outside url, or the input would read it");
 }

@@ -50,7 +50,7 @@ struct config : aws::settings, formats::format_options {
     std::optional<std::string> extension, cursor_id;
     support::checkpoint_option checkpoint_store;
     std::optional<azure::settings> azure_login;
-    std::optional<bool> skip_hidden;
+    std::optional<bool> skip_hidden, prefix_only, must_exist;
     std::optional<std::uint64_t> max_object_bytes, fsync_interval_ms;
     std::optional<bool> idempotency, position_index;
     std::uint64_t part_bytes;
@@ -106,6 +106,13 @@ struct config : aws::settings, formats::format_options {
                 .consumer_only()
                 .doc("Skips objects and directories whose names begin with `_` or `.`, such as `_SUCCESS`. By default, a pattern skips "
                      "them, and a prefix reads them with a warning."),
+            option("prefix_only", &config::prefix_only)
+                .consumer_only()
+                .doc("Never takes `url` as one object or a pattern, even if there are no objects below it."),
+            option("must_exist", &config::must_exist)
+                .consumer_only()
+                .doc("Fails a drain if `url` selects no object. It is on by default in Azure and for a plugin's format, if `url` ends in "
+                     "the format's extension and has no wildcard."),
             option("polling_interval_ms", &config::polling_interval_ms)
                 .by_default(1000)
                 .at_least(1)

@@ -8,9 +8,26 @@
 
 namespace mqb::object_store {
 
+namespace {
+
+// On S3 and in a directory, an existing route with a built-in format may drain an empty prefix that is named like a file.
+bool requires_object(const config& settings, const formats::format_info& format) {
+    const location address("url", settings.url);
+    if (!address.is_azure && !format.is_plugin) return false;
+    if (settings.prefix_only.value_or(false) || key_pattern::first_wildcard(address.path) != std::string::npos) return false;
+    std::string_view name = address.path;
+    if (codec::compression_of_name(name) != codec::compression::none) name = name.substr(0, name.rfind('.'));
+    for (std::string_view extensions = format.extensions; !extensions.empty();)
+        if (name.ends_with(formats::take_word(extensions))) return true;
+    return false;
+}
+
+}  // namespace
+
 consumer::consumer(const sdk::context& made, const config& with)
     : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with, MQB_SIDE_CONSUMER)), context_(made) {
     state_.drains = made.drains();
+    config_.must_exist = with.must_exist.value_or(requires_object(with, format_->info()));
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the object store", false);
     for (const std::string& text : format_->options().format_warnings()) host().warning(text);

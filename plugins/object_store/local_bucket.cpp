@@ -89,6 +89,19 @@ public:
         sync_directory(path.parent_path());
     }
 
+    bool create(const std::string& key, std::shared_ptr<const std::string> content) override {
+        const std::string staged = sdk::join(key, '#', sdk::detail::random_bits() >> 16);
+        put(staged, content);
+        const fs::path path = root_ / key;
+        std::error_code error;
+        fs::create_hard_link(root_ / staged, path, error);
+        ::unlink((root_ / staged).c_str());
+        if (error == std::errc::file_exists) return false;
+        if (error) put(key, content);  // not every file system has links
+        sync_directory(path.parent_path());
+        return true;
+    }
+
     void check_reachable() override { create_directory(root_.parent_path()); }
     void check_writable() override {
         if (::access(root_.c_str(), W_OK) != 0) fail("write to", root_, errno);

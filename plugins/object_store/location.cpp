@@ -59,6 +59,8 @@ location::location(std::string_view option, std::string_view url) {
     path = decoded_path(is_local ? address : address.substr(std::min(authority.size() + 1, address.size())));
     prefix = path;
     if (is_local) return;
+    if (authority.empty() && !is_azure)
+        throw sdk::bad_config(option, ": the bucket is missing; use s3://BUCKET/PREFIX, or local-store:///PATH for a directory");
     bucket = authority;
     if (is_azure)
         read_container(option, authority, *this);

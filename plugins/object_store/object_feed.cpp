@@ -14,8 +14,7 @@ object_feed::object_feed(sdk::host_ref host, const config& with, selection& from
 const object_info* object_feed::next(bool drains) {
     if (queue_.empty()) {
         const auto now = broker::clock::now();
-        if (!pass_ && (drains || now >= next_poll_))
-            pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key(), listed_.last_key()};
+        if (!pass_ && (drains || now >= next_poll_)) pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key(), listed_.keys()};
         if (pass_) list_page(*pass_, drains);
     }
     return queue_.empty() ? nullptr : &queue_.front().object;
@@ -29,7 +28,7 @@ void object_feed::list_page(pass& current, bool drains) {
     current.continuation = std::move(page.continuation);
     for (object_info& object : page.objects) {
         current.newest_ms = std::max(current.newest_ms, object.modified_ms);
-        if (listed_.has_read(object, current.last_key)) continue;
+        if (listed_.has_read(object, current.earlier_keys)) continue;
         listed_.add(object);
         queue_.push_back({std::move(object)});
         ++current.found;
@@ -38,9 +37,8 @@ void object_feed::list_page(pass& current, bool drains) {
     if (!page.is_complete) return;
     const auto now = broker::clock::now();
     if (current.after.empty()) {
+        if (current.listed == 0 && drains) report_no_objects();
         // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
-        if (current.listed == 0 && drains)
-            host_.warning("there are no objects below ", config_.url, ", and none with content matches it as a name or a pattern");
         survey_ = {newest_ms_ - progress::margin_ms, current.listed};
         if (current.listed > listed_.known_objects())
             broker::report_gap(
@@ -54,6 +52,12 @@ void object_feed::list_page(pass& current, bool drains) {
     newest_ms_ = std::max(newest_ms_, current.newest_ms);
     next_poll_ = now + milliseconds(current.found > 0 ? 0 : config_.polling_interval_ms);
     pass_.reset();
+}
+
+void object_feed::report_no_objects() const {
+    if (config_.must_exist.value_or(false) && listed_.last_key().empty() && !objects_.has_empty_object())
+        throw sdk::bad_config("url: there is no object at or below ", config_.url, "; correct the name, or set must_exist: false");
+    host_.warning("there are no objects below ", config_.url, ", and none with content matches it as a name or a pattern");
 }
 
 bool object_feed::is_prefetched(const object_info& object) const noexcept {

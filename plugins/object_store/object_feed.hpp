@@ -45,12 +45,15 @@ private:
         std::uint64_t current_offset = 0;
     };
     struct pass {
-        std::string after, last_key, continuation = {};  // `last_key` is that of the earlier passes
+        std::string after;
+        key_bounds earlier_keys;
+        std::string continuation = {};
         std::size_t scanned = 0, listed = 0, found = 0;
         std::int64_t newest_ms = 0;
     };
 
     void list_page(pass& current, bool drains);
+    void report_no_objects() const;
     bool is_prefetched(const object_info& object) const noexcept;
     void prefetch();
     void advance_to(waiting& entry, std::uint64_t offset);

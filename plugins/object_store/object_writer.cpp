@@ -26,7 +26,9 @@ std::string default_extension(const formats::format& format) {
 }  // namespace
 
 object_writer::object_writer(const sdk::context& context, const config& options)
-    : format_(formats::make_format(context, options, MQB_SIDE_PUBLISHER)),
+    : host_(context.host()),
+      table_(options.format.is_plugin() ? context.table_of<mqb_format>(options.format.name(), MQB_FORMAT_ID) : nullptr),
+      format_(formats::make_format(host_, options, MQB_SIDE_PUBLISHER, table_)),
       extension_(options.extension.value_or(default_extension(*format_))) {
     if (!extension_.starts_with('.')) extension_.insert(0, 1, '.');
     const codec::compression compression = format_->packing_of("").compression;

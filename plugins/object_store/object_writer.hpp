@@ -24,12 +24,16 @@ public:
     // Completes, compresses and encrypts the object.
     std::string finish(object_text& object);
 
+    // Discards the format's state, while no object is open.
+    void reset_format() { format_ = formats::make_format(host_, format_->options(), MQB_SIDE_PUBLISHER, table_); }
     formats::format& format() noexcept { return *format_; }
     // With its dot.
     const std::string& extension() const noexcept { return extension_; }
 
 private:
-    const std::unique_ptr<formats::format> format_;
+    sdk::host_ref host_;
+    const mqb_format* const table_;  // null for a built-in format
+    std::unique_ptr<formats::format> format_;
     std::string extension_;
     std::unique_ptr<codec::compressor> compressor_;
     std::optional<codec::sealer> sealer_;

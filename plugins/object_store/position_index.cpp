@@ -18,6 +18,7 @@ position_index::position_index(sdk::host_ref host, std::string_view partition, s
     : host_(host), extension_(std::move(extension)), ranges_(sdk::join("_mqbridge/positions/", partition)) {}
 
 bool position_index::contains(bucket& store, std::string_view stem, std::uint64_t position, std::int64_t created_ms) {
+    is_takeover_ = false;
     if (goes_back_to(position)) stored_pages_.clear();
     for (const written_ranges::range& range : ranges_.seek(store, position)) {
         if (range.first > position) break;
@@ -28,6 +29,7 @@ bool position_index::contains(bucket& store, std::string_view stem, std::uint64_
             if (!key.ends_with(extension_) || !object.positions.contains(position)) continue;
             if (!object.exists.has_value()) object.exists = has_object(store, key);
             if (*object.exists) return true;
+            is_takeover_ = true;
         }
     }
     return false;

@@ -20,6 +20,8 @@ public:
 
     // Whether an object whose key begins with `stem` holds the position. `created_ms` is as for written_ranges.
     bool contains(bucket& store, std::string_view stem, std::uint64_t position, std::int64_t created_ms);
+    // Whether contains() was last asked about a position whose object is in the index, but not in the store.
+    bool is_takeover() const noexcept { return is_takeover_; }
     bool goes_back_to(std::uint64_t position) const noexcept { return ranges_.goes_back_to(position); }
 
     // Returns the key for a new data object, whose positions must span less than written_ranges::max_records.
@@ -50,6 +52,7 @@ private:
     written_ranges ranges_;
     std::map<std::string, stored_page> stored_pages_;  // by key
     std::vector<new_page> new_pages_;
+    bool is_takeover_ = false;
 };
 
 }  // namespace mqb::object_store

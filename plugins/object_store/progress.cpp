@@ -15,19 +15,20 @@ std::uint64_t progress::fingerprint(const object_info& object) noexcept {
 
 progress progress::up_to(std::string key, std::int64_t now_ms) {
     progress position;
-    position.last_key_ = std::move(key);
+    position.keys_.start_key = key;
+    position.keys_.last_key = std::move(key);
     position.horizon_ms_ = now_ms;
     position.known_objects_ = INT64_MAX;  // not known before the next survey, which must not report a gap
     return position;
 }
 
-bool progress::has_read(const object_info& object, const std::string& last_key) const noexcept {
-    return object.modified_ms > horizon_ms_ ? recent_.contains(fingerprint(object)) : object.key <= last_key;
+bool progress::has_read(const object_info& object, const key_bounds& earlier_keys) const noexcept {
+    return object.modified_ms > horizon_ms_ ? recent_.contains(fingerprint(object)) : earlier_keys.contains(object.key);
 }
 
 void progress::add(const object_info& object) {
     ++known_objects_;
-    last_key_ = std::max(last_key_, object.key);
+    keys_.add(object.key);
     if (object.modified_ms > horizon_ms_) recent_[fingerprint(object)] = object.modified_ms;
     if (fingerprint(object) == partial_) partial_ = partial_records_ = partial_position_ = 0;
 }
@@ -41,7 +42,11 @@ bool progress::adopt(const survey& seen) {
 // The key is base64, because that of a local file need not be UTF-8.
 std::string progress::serialize() const {
     std::string text = R"({"format":1,"last_key":")";
-    sdk::append_base64(text, last_key_);
+    sdk::append_base64(text, keys_.last_key);
+    text += R"(","last_path":")";
+    sdk::append_base64(text, keys_.last_path);
+    text += R"(","start_key":")";
+    sdk::append_base64(text, keys_.start_key);
     text +=
         sdk::join(R"(","horizon_ms":)", horizon_ms_, R"(,"objects":)", known_objects_, R"(,"partial":")", partial_, ' ', partial_records_);
     if (partial_position_ != partial_records_) text += sdk::join(' ', partial_position_);  // they are equal in the built-in formats
@@ -64,10 +69,15 @@ progress progress::parse(const std::string& saved) {
     };
     const auto horizon = broker::number_in<std::int64_t>(text("horizon_ms"));
     std::istringstream partial(text("partial")), recent(text("recent"));
-    const std::string key = text("last_key");
-    if (text("format") != "1" || !horizon || !(partial >> out.partial_ >> out.partial_records_) ||
-        (!key.empty() && !broker::decode_base64(key, out.last_key_)))
-        throw invalid();
+    const auto key = [&](std::string_view name) {
+        const std::string encoded = text(name);
+        std::string decoded;
+        if (!encoded.empty() && !broker::decode_base64(encoded, decoded)) throw invalid();
+        return decoded;
+    };
+    const bool has_path = record.find("last_path") != nullptr;
+    out.keys_ = {key(has_path ? "start_key" : "last_key"), key("last_key"), has_path ? key("last_path") : ""};
+    if (text("format") != "1" || !horizon || !(partial >> out.partial_ >> out.partial_records_)) throw invalid();
     if (!(partial >> out.partial_position_)) out.partial_position_ = out.partial_records_;
     out.horizon_ms_ = *horizon;
     out.known_objects_ = broker::number_in<std::uint64_t>(text("objects")).value_or(0);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "bucket.hpp"
+#include "key_bounds.hpp"
 
 #include <unordered_map>
 
@@ -25,9 +26,10 @@ public:
     // Identifies a version of an object.
     static std::uint64_t fingerprint(const object_info& object) noexcept;
 
-    const std::string& last_key() const noexcept { return last_key_; }
-    // `last_key` is from before the listing, because the pages of a hierarchical namespace are not quite in the order of their keys.
-    bool has_read(const object_info& object, const std::string& last_key) const noexcept;
+    const std::string& last_key() const noexcept { return keys_.last_key; }
+    const key_bounds& keys() const noexcept { return keys_; }
+    // `earlier_keys` is from before the listing, so that one pass does not depend on its order.
+    bool has_read(const object_info& object, const key_bounds& earlier_keys) const noexcept;
     void add(const object_info& object);
     // The result of a listing from the first key, all of whose objects have been added.
     struct survey {
@@ -54,7 +56,7 @@ public:
     }
 
 private:
-    std::string last_key_;
+    key_bounds keys_;
     std::int64_t horizon_ms_;
     std::unordered_map<std::uint64_t, std::int64_t> recent_;  // modification times, by fingerprint
     std::uint64_t partial_ = 0, partial_records_ = 0, partial_position_ = 0, known_objects_ = 0;

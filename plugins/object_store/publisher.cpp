@@ -10,12 +10,12 @@ namespace mqb::object_store {
 
 // Held messages count against the route's max_in_flight_bytes. Half of it leaves room for the next object while one is written.
 publisher::publisher(const sdk::context& made, const config& with)
-    : ordered_publisher(made, with), config_(with), keeps_order_(made.requires_ordered_retry()),
+    : ordered_publisher(made, with), config_(with), keeps_order_(made.requires_ordered_retry()), drains_(made.drains()),
       route_tag_(aws::sha256_hex(made.route()).substr(0, 8)),
       max_age_(formats::duration_of(with.rolling ? with.rolling->every : "").value_or(std::chrono::milliseconds{})),
       max_bytes_(with.rolling ? with.rolling->max_bytes : 16 << 20),
       max_held_bytes_(made.byte_budget() == 0 ? UINT64_MAX : made.byte_budget() / 2), uploader_(made.host(), config_, made.drains()),
-      writer_(made, with), schema_(made, with, writer_.format(), writer_.extension()),
+      writer_(made, with), schema_(made, with, writer_),
       uses_positions_(with.names_by_position() || (with.name_by == "auto" && !with.idempotency)) {
     if (with.url.ends_with(writer_.extension()))
         host().warning("url: names a directory to which objects are added, not one object; end it with / to confirm that");
@@ -52,6 +52,7 @@ void publisher::open() {
 void publisher::close() noexcept {
     complete_flushes();
     expects_resends_ = true;
+    if (drains_ && is_stopping() && uploader_.is_open()) late_uploads_.check_all();
     uploader_.close();
     finished_ = {};
     indexes_.clear();
@@ -112,6 +113,8 @@ bool publisher::is_stored(const formats::source_position& at, sdk::message_view 
     const auto stamp = message.metadata().get(broker::keys::timestamp);
     const auto created = stamp ? broker::time_of(*stamp) : std::nullopt;
     const std::int64_t created_ms = created ? created->ms() : 0;
+    late_uploads_.repeat_uncertain();
+    takeover_ms_.reset();
     if (config_.has_position_index()) return is_in_index(prefix_size, at.number, created_ms);
     return is_in_ranges(prefix_size, at.number, created_ms);
 }
@@ -124,7 +127,9 @@ bool publisher::is_in_index(std::size_t prefix_size, std::uint64_t position, std
     if (index_->goes_back_to(position)) write_all();
     const auto open = objects_.find(stem_);
     if (open != objects_.end() && position - open->second.positions.first() >= written_ranges::max_records) finish(open);
-    return index_->contains(uploader_.store(), stem_, position, created_ms);
+    if (index_->contains(uploader_.store(), stem_, position, created_ms)) return true;
+    if (index_->is_takeover()) takeover_ms_ = created_ms;
+    return false;
 }
 
 bool publisher::is_in_ranges(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms) {
@@ -144,6 +149,7 @@ bool publisher::is_in_ranges(std::size_t prefix_size, std::uint64_t position, st
         finish_current();
         return true;
     }
+    if (ranges.is_takeover()) takeover_ms_ = created_ms;
     if ((has_gap || !may_list) && !config_.names_by_position()) {
         host().info(may_list ? "the source positions have gaps" : "the bucket may not be listed",
                     ", so objects are named by write time from now on");
@@ -203,6 +209,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const auto open = append(message);
     open_object& object = open->second;
     if (at && uses_positions_) object.positions.add(at->number);
+    if (object.tickets.empty() && !object.positions.empty()) object.takeover_ms = takeover_ms_;
     object.index = index_;
     object.tickets.push_back(number);
     const std::size_t bytes = message.payload().size() + message.metadata().raw().size + bytes_per_message;
@@ -267,6 +274,9 @@ void publisher::finish(object_map::iterator object) {
     if (done.tickets.empty()) return;
     const auto content = std::make_shared<const std::string>(writer_.finish(done.text));
     finished_.uploads.push_back({key_of(taken.key(), done, *content), content});
+    upload& added = finished_.uploads.back();
+    added.has_positions = !done.positions.empty();
+    if (done.takeover_ms) late_uploads_.watch(added.key, taken.key().size(), *done.takeover_ms);
     finished_.tickets.push_back(std::move(done.tickets));
     finished_.stems.insert(taken.key());
     finished_.bytes += content->size();
@@ -296,6 +306,8 @@ void publisher::store_finished() {
         const upload& object = objects.uploads[index];
         const bool is_rejected = object.error && object.error->answer == sdk::status::rejected;
         if (object.error && !is_rejected) outage = &*object.error;
+        const bool is_uncertain = object.error && !is_rejected && object.error->answer != sdk::status::bad_config;
+        if (is_uncertain && object.has_positions) late_uploads_.add_uncertain(object);
         for (const broker::ticket number : objects.tickets[index]) {
             if (object.is_stored) confirmed(number);
             if (is_rejected) refused(number, object.error->what());

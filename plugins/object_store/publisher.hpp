@@ -3,6 +3,7 @@
 
 #include "date_partition.hpp"
 #include "formats/naming/source_position.hpp"
+#include "late_uploads.hpp"
 #include "object_writer.hpp"
 #include "position_index.hpp"
 #include "saved_schema.hpp"
@@ -30,7 +31,7 @@ private:
     void open() override;
     void close() noexcept override;
     void interrupt() noexcept override { uploader_.interrupt(); }
-    void serve() override {}
+    void serve() override { late_uploads_.check_due(); }
     pollfd watched() override { return {-1, 0, 0}; }
     void try_permissions() override;
     bool publish(broker::ticket number, sdk::message_view message) override;
@@ -42,6 +43,7 @@ private:
         std::size_t held_bytes = 0;  // that the route counts for its messages
         position_set positions;      // empty if it is named by time
         position_index* index = nullptr;
+        std::optional<std::int64_t> takeover_ms;  // of its first message
         broker::clock::time_point opened_at = broker::clock::now();
     };
     using object_map = std::map<std::string, open_object, std::less<>>;  // by stem
@@ -71,11 +73,12 @@ private:
     void complete_flushes() noexcept;
 
     config config_;
-    const bool keeps_order_;
+    const bool keeps_order_, drains_;
     const std::string route_tag_;  // keeps routes apart that read logs of the same name
     const std::chrono::milliseconds max_age_;
     const std::uint64_t max_bytes_, max_held_bytes_;
     uploader uploader_;
+    late_uploads late_uploads_{host(), uploader_};
     object_writer writer_;
     saved_schema schema_;
     date_partition dates_{config_.date_partition_style, config_.date_partition_unit};
@@ -92,6 +95,8 @@ private:
     std::vector<sdk::operation<sdk::send_call>> flushes_;
     std::string stem_, event_time_;    // of the current message
     position_index* index_ = nullptr;  // of the current message
+    // The time of the current message, if another process may still be uploading it.
+    std::optional<std::int64_t> takeover_ms_;
     std::size_t held_bytes_ = 0, gaps_ = 0;
     bool uses_positions_, has_reported_duplicate_ = false, has_reported_limit_ = false;
 };

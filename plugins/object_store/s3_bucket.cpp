@@ -23,6 +23,15 @@ std::string url_decoded(std::string_view text) {
     return out;
 }
 
+std::string md5_of(std::string_view body) {
+    std::uint8_t digest[EVP_MAX_MD_SIZE];
+    unsigned size = 0;
+    EVP_Digest(body.data(), body.size(), digest, &size, EVP_md5(), nullptr);
+    std::string encoded;
+    sdk::append_base64(encoded, sdk::view(sdk::byte_view(digest, size)));
+    return encoded;
+}
+
 class s3_bucket final : public bucket {
 public:
     s3_bucket(sdk::host_ref host, const config& with, const location& where, const std::string& endpoint, std::string bucket_path,
@@ -95,6 +104,21 @@ public:
         upload_object(key, content);
     }
 
+    bool create(const std::string& key, std::shared_ptr<const std::string> content) override {
+        aws::request request = put_request(key, {}, content, 0);
+        request.body_size = content->size();
+        request.headers["if-none-match"] = "*";
+        request.headers["content-md5"] = md5_of(*content);
+        try {
+            perform(std::move(request), key);
+        } catch (const aws::service_error& error) {
+            if (error.http_status == 409 || error.http_status == 412) return false;
+            if (error.http_status != 400 && error.http_status != 501) throw;
+            put(key, content);
+        }
+        return true;
+    }
+
     void check_reachable() override {
         try {
             perform({"GET", bucket_path_ + '/', {{"list-type", "2"}, {"max-keys", "1"}, {"prefix", where_.prefix}}}, "");
@@ -133,12 +157,7 @@ private:
     aws::request put_request(const std::string& key, aws::parameters query, const std::shared_ptr<const std::string>& content,
                              std::size_t offset) const {
         aws::request request{"PUT", path_of(key), std::move(query), binary_content(), content, offset, part_bytes_};
-        if (!sends_md5_) return request;
-        const std::string_view body = std::string_view(*content).substr(offset, part_bytes_);
-        std::uint8_t digest[EVP_MAX_MD_SIZE];
-        unsigned size = 0;
-        EVP_Digest(body.data(), body.size(), digest, &size, EVP_md5(), nullptr);
-        sdk::append_base64(request.headers["content-md5"], sdk::view(sdk::byte_view(digest, size)));
+        if (sends_md5_) request.headers["content-md5"] = md5_of(std::string_view(*content).substr(offset, part_bytes_));
         return request;
     }
 

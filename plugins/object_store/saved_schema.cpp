@@ -2,6 +2,8 @@
 
 #include "aws/service.hpp"
 
+#include <mqb/sdk/broker/values.hpp>
+
 namespace mqb::object_store {
 
 namespace {
@@ -31,16 +33,16 @@ bool is_in_table(std::string_view path) {
 }  // namespace
 
 // Outputs with templated prefixes may write different tables below one url, so each has its own state.
-saved_schema::saved_schema(const sdk::context& context, const config& options, formats::format& format, std::string extension)
-    : host_(context.host()), format_(format), has_one_directory_(!options.key_prefix.has_tokens()), extension_(std::move(extension)) {
+saved_schema::saved_schema(const sdk::context& context, const config& options, object_writer& writer)
+    : host_(context.host()), writer_(writer), has_one_directory_(!options.key_prefix.has_tokens()) {
     if (has_one_directory_) directory_ = std::string_view(options.key_prefix);
     if (!directory_.empty() && !directory_.ends_with('/')) directory_ += '/';
-    key_ = sdk::join(directory_, "_mqbridge/", format.info().name, "-schema");
+    key_ = sdk::join(directory_, "_mqbridge/", writer.format().info().name, "-schema");
     if (!has_one_directory_) key_ += '-' + aws::sha256_hex(sdk::join(context.route(), '\n', context.path())).substr(0, 8);
 }
 
 void saved_schema::restore(bucket& store) {
-    if (is_restored_ || !format_.info().is_plugin) return;
+    if (is_restored_ || !writer_.format().info().is_plugin) return;
     try {
         load(store);
     } catch (const aws::service_error& error) {
@@ -53,19 +55,37 @@ void saved_schema::restore(bucket& store) {
     is_restored_ = true;
 }
 
+std::string saved_schema::key_of(std::uint64_t version) const { return version == 0 ? key_ : sdk::join(key_, '.', version); }
+
+std::uint64_t saved_schema::newest_version(bucket& store) const {
+    std::uint64_t newest = 0;
+    for (listing page{{}, false}; !page.is_complete;) {
+        page = store.list(key_ + '.', "", page.continuation);
+        for (const object_info& object : page.objects) {
+            const std::string_view suffix = std::string_view(object.key).substr(key_.size() + 1);
+            newest = std::max(newest, broker::number_in<std::uint64_t>(suffix).value_or(0));
+        }
+    }
+    return newest;
+}
+
 void saved_schema::load(bucket& store) {
-    const std::optional<std::string> state = store.get(key_);
+    const std::uint64_t version = newest_version(store);
+    const std::optional<std::string> state = store.get(key_of(version));
+    next_version_ = state ? version + 1 : version;
     if (!state) return learn(store);
+    writer_.reset_format();
     try {
-        format_.load_state(*state);
+        writer_.format().load_state(*state);
     } catch (const formats::undecodable& error) {
-        throw sdk::bad_config("the saved schema ", store.url_of(key_), " cannot be used: ", error.what(), "; restore or delete it");
+        throw sdk::bad_config("the saved schema ", store.url_of(key_of(version)), " cannot be used: ", error.what(),
+                              "; restore or delete it");
     }
     saved_ = *state;
 }
 
 void saved_schema::learn(bucket& store) {
-    if (!has_one_directory_ || !format_.can_learn()) return;
+    if (!has_one_directory_ || !writer_.format().can_learn()) return;
     const std::optional<object_info> object = newest_object(store);
     if (!object) return;
     const std::string url = store.url_of(object->key);
@@ -74,7 +94,7 @@ void saved_schema::learn(bucket& store) {
     };
     sample_source source(store, *object);
     try {
-        format_.learn(source, url);
+        writer_.format().learn(source, url);
     } catch (const sdk::failure& error) {
         if (error.answer != sdk::status::rejected && error.answer != sdk::status::bad_config) throw;
         warn(error);
@@ -89,7 +109,7 @@ std::optional<object_info> saved_schema::newest_object(bucket& store) const {
         page = store.list(directory_, "", page.continuation);
         for (const object_info& object : page.objects) {
             const std::string_view path = std::string_view(object.key).substr(directory_.size());
-            if (!path.ends_with(extension_) || !is_in_table(path)) continue;
+            if (!path.ends_with(writer_.extension()) || !is_in_table(path)) continue;
             if (!newest || object.modified_ms >= newest->modified_ms) newest = object;
         }
     }
@@ -98,9 +118,15 @@ std::optional<object_info> saved_schema::newest_object(bucket& store) const {
 
 void saved_schema::save(bucket& store) {
     if (is_denied_) return;
-    std::string state = format_.save_state();
+    std::string state = writer_.format().save_state();
     if (state.empty() || state == saved_) return;
-    store.put(key_, std::make_shared<const std::string>(state));
+    const std::string key = key_of(next_version_);
+    const bool is_created = !store.get(key) && store.create(key, std::make_shared<const std::string>(state));
+    if (!is_created && store.get(key) != state) {
+        is_restored_ = false;
+        throw sdk::disconnected("another output has saved the schema ", store.url_of(key), ", so the messages are encoded again with it");
+    }
+    ++next_version_;
     saved_ = std::move(state);
 }
 

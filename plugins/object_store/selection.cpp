@@ -9,7 +9,11 @@ namespace mqb::object_store {
 namespace {
 
 // An output keeps its own records there.
-bool is_bookkeeping(std::string_view key) { return key.starts_with("_mqbridge/") || key.find("/_mqbridge/") != std::string_view::npos; }
+bool is_bookkeeping(std::string_view key) {
+    static const key_pattern pages("**/_mqbridge/positions/part-*");
+    static const key_pattern schemas("**/_mqbridge/*-schema*");
+    return key.find("_mqbridge/") != std::string_view::npos && (pages.matches(key) || schemas.matches(key));
+}
 
 }  // namespace
 
@@ -19,7 +23,7 @@ selection::selection(sdk::host_ref host, const config& settings, aws::endpoint_s
     const std::size_t name_start = url_.path.rfind('/', key_pattern::first_wildcard(url_.path)) + 1;
     name_ = url_.path.substr(name_start);
     pattern_ = key_pattern(name_);
-    is_final_ = name_.empty();
+    is_final_ = name_.empty() || settings.prefix_only.value_or(false);
     parent_location_.prefix = url_.bucket.empty() && name_start == 0 ? "." : url_.path.substr(0, name_start);
     parent_location_.max_parts = pattern_.max_parts();
     if (!url_.bucket.empty()) prefix_->check_reachable();
@@ -31,11 +35,11 @@ bool selection::is_missing() const {
 }
 
 selection::page selection::list(const std::string& after, const std::string& continuation) {
-    if (!is_final_ && continuation.empty()) choose();
+    if (!is_final_ && continuation.empty() && (after.empty() || !has_matched_)) choose();
     page result{list_candidates(after, continuation)};
     result.scanned = result.objects.size();
     std::erase_if(result.objects, [this](const object_info& object) { return !selects(object); });
-    is_final_ = is_final_ || !result.objects.empty();
+    if (uses_pattern_ && !result.objects.empty() && !std::exchange(has_matched_, true)) report_ambiguity();
     return result;
 }
 
@@ -43,6 +47,14 @@ void selection::choose() {
     is_final_ = prefix_exists();
     if (!is_final_ && !parent_) parent_ = open_bucket(host_, config_, parent_location_, state_);
     uses_pattern_ = !is_final_;
+    if (is_final_ && has_matched_) host_.warning(config_.url, " now has objects below it, so only those are read from now on");
+}
+
+// A name without an extension, * or ? may be meant as a prefix that is still empty.
+void selection::report_ambiguity() const {
+    if (config_.prefix_only.has_value() || name_.find_first_of(".*?") != std::string::npos) return;
+    host_.warning(config_.url, " has no objects below it, so it is read as ", has_wildcards() ? "a pattern" : "one object",
+                  "; set prefix_only: true to prevent that, or false to confirm it");
 }
 
 bool selection::prefix_exists() {
@@ -62,13 +74,14 @@ listing selection::list_candidates(const std::string& after, const std::string& 
         return found;
     } catch (const aws::service_error& error) {
         // A login may be limited to the prefix, which is still empty.
-        if (is_final_ || (!error.is_access_denied() && error.http_status != 403)) throw;
+        if (has_matched_ || (!error.is_access_denied() && error.http_status != 403)) throw;
         return {};
     }
 }
 
 bool selection::selects(const object_info& object) {
     static const key_pattern everything("**");
+    if (uses_pattern_ && object.key == name_) has_empty_object_ = object.size == 0;
     if (uses_pattern_ && !has_wildcards())
         return object.key == name_ && object.size > 0;  // some tools mark a directory with an empty object
     if (is_bookkeeping(object.key)) return false;

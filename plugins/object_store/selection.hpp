@@ -7,7 +7,7 @@
 namespace mqb::object_store {
 
 // A URL does not show which it is, because a prefix needs no final slash and may contain any character. So each listing tries the
-// prefix and then the pattern, until one of them has an object. That choice is final. One object is a pattern without wildcards.
+// prefix and then the pattern, until the prefix has an object, which is final. One object is a pattern without wildcards.
 //
 // Threads: one. Errors: as for bucket.
 class selection {
@@ -25,10 +25,13 @@ public:
     bucket& store() const noexcept { return uses_pattern_ ? *parent_ : *prefix_; }
     // Whether a local `url` names neither a file, a directory nor a pattern in a directory.
     bool is_missing() const;
+    // Whether `url` has been found to name an object without content, which is not selected.
+    bool has_empty_object() const noexcept { return has_empty_object_; }
 
 private:
     bool has_wildcards() const noexcept { return key_pattern::first_wildcard(name_) != std::string::npos; }
     void choose();
+    void report_ambiguity() const;
     bool prefix_exists();
     listing list_candidates(const std::string& after, const std::string& continuation);
     bool selects(const object_info& object);
@@ -41,7 +44,7 @@ private:
     std::string name_;  // the rest of the URL below the parent; empty if it can only be a prefix
     key_pattern pattern_{""};
     std::unique_ptr<bucket> prefix_, parent_;
-    bool uses_pattern_ = false, is_final_ = false, has_reported_hidden_ = false;
+    bool uses_pattern_ = false, is_final_ = false, has_matched_ = false, has_empty_object_ = false, has_reported_hidden_ = false;
 };
 
 }  // namespace mqb::object_store

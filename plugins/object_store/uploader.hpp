@@ -10,6 +10,7 @@ namespace mqb::object_store {
 struct upload {
     std::string key;
     std::shared_ptr<const std::string> content;
+    bool has_positions = false;  // in its key
     bool is_stored = false;
     std::optional<sdk::failure> error = {};  // without it and is_stored, the upload was not started
 };
@@ -23,6 +24,7 @@ public:
     void open();
     void close() noexcept;
     void interrupt() noexcept;
+    bool is_open() const noexcept { return connections_.front().store != nullptr; }
     // For other requests, between open() and close().
     bucket& store() noexcept { return *connections_.front().store; }
     // Returns when each upload is stored or rejected, or one has another error.

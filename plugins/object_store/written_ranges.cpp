@@ -28,6 +28,7 @@ const std::deque<written_ranges::range>& written_ranges::seek(bucket& store, std
         after_ = stem_ + padded(position - std::min(position, max_records));
         continuation_.clear();
         is_listed_ = false;
+        missing_ = 0;
         listed_.restart();
     }
     last_asked_ = position;
@@ -49,8 +50,11 @@ const std::deque<written_ranges::range>& written_ranges::seek(bucket& store, std
 bool written_ranges::contains(bucket& store, std::uint64_t position, std::int64_t created_ms) {
     for (const range& object : seek(store, position)) {
         if (object.first > position) break;
-        if (object.covers(position, created_ms)) return true;
+        if (!object.covers(position, created_ms)) continue;
+        missing_ = 0;
+        return true;
     }
+    ++missing_;
     return false;
 }
 

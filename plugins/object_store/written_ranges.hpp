@@ -14,11 +14,15 @@ public:
     // Bounds how far before a position the object that holds it can begin.
     static constexpr std::uint64_t max_records = 1'000'000;
 
+    // An object that was written before a record was created cannot hold it: its log has been recreated since.
+    static bool predates(std::int64_t written_ms, std::int64_t created_ms) noexcept {
+        constexpr std::int64_t time_resolution_ms = 1000;
+        return written_ms + time_resolution_ms < created_ms;
+    }
+
     struct range {
-        // An object that was written before `created_ms` cannot hold the record: its log has been recreated since.
         bool covers(std::uint64_t position, std::int64_t created_ms) const noexcept {
-            constexpr std::int64_t time_resolution_ms = 1000;
-            return first <= position && position <= last && created_ms <= written_ms + time_resolution_ms;
+            return first <= position && position <= last && !predates(written_ms, created_ms);
         }
 
         std::uint64_t first, last;
@@ -37,11 +41,14 @@ public:
     // The ranges near the position, including all that cover it, in the order of their first positions.
     const std::deque<range>& seek(bucket& store, std::uint64_t position);
     bool contains(bucket& store, std::uint64_t position, std::int64_t created_ms);
+    // Whether contains() was last asked about the first missing position since the keys were listed or a position was found.
+    bool is_takeover() const noexcept { return missing_ == 1; }
 
 private:
     std::string stem_, after_, continuation_;
     std::deque<range> ranges_;
     std::optional<std::uint64_t> last_asked_;
+    std::uint64_t missing_ = 0;
     bool is_listed_ = false;
     broker::pace listed_;
 };

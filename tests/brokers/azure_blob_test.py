@@ -6,6 +6,7 @@ import json
 import os
 import ssl
 import time
+import unittest
 import urllib.parse
 from unittest import mock
 
@@ -13,12 +14,17 @@ import azurite
 import bridge
 import durable
 from aws_stub import Stub
-from routes import Case, file, numbers, route
+from routes import LONG, Case, file, numbers, route
 
 
 def setUpModule():
     for name in [name for name in os.environ if name.startswith("AZURE_")]:
         del os.environ[name]
+
+
+def entry(name, kind="file"):
+    properties = "<Last-Modified>Wed, 01 Jan 2020 00:00:00 GMT</Last-Modified><Etag>0x1</Etag><Content-Length>1</Content-Length>"
+    return f'<Blob><Name Encoded="true">{name}</Name><Properties>{properties}<ResourceType>{kind}</ResourceType></Properties></Blob>'
 
 
 class Blobs(durable.Served, Case):
@@ -39,6 +45,7 @@ class Blobs(durable.Served, Case):
         self.server.put(self.name + "/a b+ü&=/empty", "")
         self.assertEqual(self.received(self.server.output(self.name + "/a b+ü&=", format="raw", compression="auto")), ["ours", "theirs"])
 
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_a_large_blob_is_staged_in_blocks_and_read_in_ranges(self):
         lines = [f"{n:0999}" for n in range(12000)]
         self.send(lines, self.server.output(self.name, format="raw", rolling={"every": "1h"}, part_bytes="5MiB"))
@@ -83,6 +90,7 @@ class Blobs(durable.Served, Case):
                 self.assertRegex(log, error)
                 self.assertNotRegex(log, "S3cr3t|sig=")
 
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_copy_takes_the_account_from_the_environment(self):
         address = {"AZURE_STORAGE_ENDPOINT": self.server.url(), "AZURE_ALLOW_HTTP": "true"}
         key = {"AZURE_STORAGE_ACCOUNT_KEY": self.server.key}
@@ -104,6 +112,7 @@ class Blobs(durable.Served, Case):
         self.assertEqual(["a blob name can have" in error for error in self.errors(running)], [True, True])
         self.assertEqual(list(self.server.objects(self.name).values()), [b'{"app": "web"}\n'])
 
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_D27_one_blob_or_a_pattern(self):
         for key in ("a.txt", "a.txt.bak", "b/c.txt"):
             self.server.put(f"{self.name}/{key}", key)
@@ -125,12 +134,6 @@ class Blobs(durable.Served, Case):
         )
 
     def test_a_hierarchical_listing_with_an_empty_page_and_blobs_that_cannot_be_read(self):
-        def entry(name, kind="file"):
-            properties = "<Last-Modified>Wed, 01 Jan 2020 00:00:00 GMT</Last-Modified><Etag>0x1</Etag><Content-Length>1</Content-Length>"
-            return (
-                f'<Blob><Name Encoded="true">{name}</Name><Properties>{properties}<ResourceType>{kind}</ResourceType></Properties></Blob>'
-            )
-
         pages = [entry("a", "directory") + entry("a/1"), "", entry("a-%EF%BF%BF2") + entry("cold") + entry("gone")]
         errors = {"/box/cold": ("BlobArchived", 409), "/box/gone": ("ConditionNotMet", 412)}
 
@@ -150,6 +153,27 @@ class Blobs(durable.Served, Case):
         self.assertRegex("".join(self.errors(running)), "az://box/cold .*BlobArchived")
         self.assertIn(("/box/a-%EF%BF%BF2", '"0x1"'), [(call.path, call.headers["if-match"]) for call in stub.seen])
 
+    def test_a_restart_between_two_pages_skips_nothing_in_either_order(self):
+        def script(call):
+            path, _, query = call.path.partition("?")
+            if not query:
+                return call.reply(path[-1])
+            page = int(dict(urllib.parse.parse_qsl(query)).get("marker", 0))
+            marker = page + 1 if page + 1 < page_count else ""
+            return call.reply(f"<EnumerationResults><Blobs>{pages[page]}</Blobs><NextMarker>{marker}</NextMarker></EnumerationResults>")
+
+        stub = self.enterContext(Stub(script))
+        for order, keys in {"hierarchical": ("a/1", "a-2"), "flat": ("a-1", "a/2")}.items():
+            pages, runs = list(map(entry, keys)), []
+            source = self.server.output("", format="raw", endpoint_url=stub.url, cursor_id="c", checkpoint_store=order)
+            for run in range(3):
+                page_count = 2 if run else 1
+                runs.append(self.received(source))
+            self.assertEqual(runs, [["1"], ["2"], []], order)
+
+    def test_a_mistyped_name_fails_a_drain(self):
+        self.assert_fails(self.server.output("typo.csv.gz", format="csv"), None, "no object at or below az://box/typo.csv.gz")
+
 
 def access_token(audience="https://storage.azure.com", seconds=3600):
     """Azurite checks the issuer, the audience and the times, but not the signature."""
@@ -159,6 +183,7 @@ def access_token(audience="https://storage.azure.com", seconds=3600):
     return ".".join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=") for part in parts)
 
 
+@unittest.skipUnless(LONG, "runs in ./dev ci long")
 class OAuth(Case):
     assert_fails = durable.Queue.assert_fails
 

@@ -192,6 +192,10 @@ class Parquet(Local):
         self.assertEqual(len(self.errors(self.send(['{"v":"text"}', '{"v":2}'], self.output()))), 1)
         self.assertEqual(query("select v from TABLE order by v", self.store), [(1,), (2,)])
 
+    def test_copy_fails_for_a_mistyped_name(self):
+        done = self.bridge("copy", f"local-store://{self.store}/typo.parquet?format=parquet", "-", "--drain")
+        self.assertEqual((done.returncode, "no object at or below" in done.stderr), (1, True), done.stderr)
+
     def test_a_damaged_saved_schema_is_named(self):
         self.send(['{"v":1}'], self.output())
         (self.store / "_mqbridge/parquet-schema").write_text("{")

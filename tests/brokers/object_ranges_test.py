@@ -4,13 +4,14 @@ import io
 import json
 import re
 import struct
+import unittest
 
 import azurite
 import bridge
 import databases
 import proxy
 from parquet_oracles import pa, pq
-from routes import Case, file, route
+from routes import LONG, Case, file, route
 
 ROWS = [{"n": n, "text": f"{n:0100000}"} for n in range(120)]
 
@@ -69,6 +70,7 @@ class S3(Case):
         self.assertEqual(self.lines(), ['{"n":2}'])
 
 
+@unittest.skipUnless(LONG, "runs in ./dev ci long")
 class Azure(S3):
     server_type = azurite.Azurite
 

@@ -1,8 +1,10 @@
 """Which objects an object_store input reads, on MinIO and in a directory."""
 
+import unittest
+
 import bridge
 import databases
-from routes import Case, file, route
+from routes import LONG, Case, file, route
 
 JOB = ("_SUCCESS", "_temporary/0/part-0.json", "day=1/part-2.json", "part-0.json", "part-0.json.bak", "part-1.json")
 
@@ -28,7 +30,7 @@ class Selection:
         self.assertIn("there are no objects", self.drain(self.source("part"), None).text)
 
     def test_D27_hidden_objects_below_a_prefix_are_reported_or_skipped(self):
-        self.put_all(*JOB, "_mqbridge/state")
+        self.put_all(*JOB, "_mqbridge/parquet-schema.1", "t/_mqbridge/positions/part-0")
         self.assertEqual(self.drain(self.source(""), file("out")).text.count("set skip_hidden: true"), 1)
         self.assertEqual(self.lines(), list(JOB))
         self.assertEqual(self.received(self.source("", skip_hidden=True)), list(JOB[2:]))
@@ -38,6 +40,24 @@ class Selection:
         self.put_all("table.json/a", "run[1]/a", "run1")
         for name in ("table.json", "run[1]"):
             self.assertEqual(self.received(self.source(name)), [name + "/a"])
+
+    def test_other_objects_under_mqbridge_and_keys_with_wildcards_are_data(self):
+        self.put_all("[a]*", "_mqbridge/mine")
+        self.assertEqual(self.received(self.source("")), ["[a]*", "_mqbridge/mine"])
+
+    def test_an_empty_prefix_that_matches_as_a_pattern_is_read_once_it_has_objects(self):
+        self.put_all("run1")
+        self.assertEqual(self.received(self.source("run[1]", prefix_only=True)), [])
+        running = self.host(r=route(self.source("run[1]", polling_interval_ms=20), file("out")))
+        self.assertTrue(running.wait_for("set prefix_only: true"))
+        self.put_all("run[1]/a")
+        self.until(lambda: self.lines() == ["run1", "run[1]/a"])
+
+    def test_must_exist_fails_a_drain_of_a_mistyped_name(self):
+        self.put("empty.csv", b"")
+        self.assertIn("no object at or below", self.drain(self.source("typo.csv", must_exist=True), None, 1).text)
+        self.assertEqual(self.received(self.source("empty.csv", must_exist=True)), [])
+        self.assertEqual(self.received(self.source("typo.csv", format="csv")), [])
 
     def test_a_running_input_finds_what_appears_later_and_resumes(self):
         keys = {"one": "one", "below": "below/a", "*.txt": "b.txt"}
@@ -58,6 +78,7 @@ class Selection:
         self.assertIn("must be outside url", self.check(self.source("**/*.json", cursor_id="c", checkpoint_store=inside), None).stderr)
 
 
+@unittest.skipUnless(LONG, "runs in ./dev ci long")
 class S3(Selection, Case):
     @classmethod
     def setUpClass(cls):

@@ -5,13 +5,14 @@ import gzip
 import hashlib
 import json
 import re
+import unittest
 import urllib.parse
 
 import bridge
 import databases
 import durable
 from aws_stub import Stub
-from routes import Case, file, numbers, route
+from routes import LONG, Case, file, numbers, route
 
 KEY = base64.b64encode(bytes(32)).decode()
 
@@ -38,6 +39,7 @@ class S3(durable.Served, Case):
             self.received(self.server.input(self.name, format="csv", compression="auto")), [f'{{"a":"{n}"}}' for n in range(6)]
         )
 
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_a_large_object_is_uploaded_in_parts_and_read_in_ranges(self):
         lines = [f"{n:0999}" for n in range(12000)]
         self.send(lines, self.server.output(self.name, format="raw", rolling={"every": "1h"}, part_bytes="5MiB"))
@@ -45,6 +47,7 @@ class S3(durable.Served, Case):
         self.assertRegex(listed["ETag"], '-3"')
         self.assertTrue(self.received(self.server.input(self.name, format="raw")) == lines)
 
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_messages_are_acknowledged_when_their_object_is_rolled_by_time(self):
         running = self.host(
             r=route(self.append(numbers(3)), self.server.output(self.name, format="raw", rolling={"every": "2s"}), batch_size=1)
@@ -52,6 +55,7 @@ class S3(durable.Served, Case):
         self.until(lambda: self.status(running).get("delivered"))
         self.assertEqual(list(self.server.objects(self.name).values()), [b"0\n1\n2\n"])
 
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_a_listing_has_several_pages_and_the_position_can_be_an_object(self):
         self.send(numbers(1100), self.server.output(self.name, rolling={"max_bytes": 1}))
         source = self.server.input(self.name, checkpoint_store="s3://bucket/positions")
@@ -70,6 +74,7 @@ class S3(durable.Served, Case):
         self.assert_fails(self.append(["x"]), self.server.output(self.name, secret_key="wrong"), "SignatureDoesNotMatch")
         self.assert_fails(self.server.input(self.name, url="s3://missing"), None, "NoSuchBucket")
 
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_tls_verifies_the_server(self):
         server = self.enterContext(databases.Minio(is_secure=True))
         self.assert_fails(self.append(["x"]), server.output(self.name), "certificate")
@@ -190,6 +195,7 @@ class Directory(Case):
         self.stop(running)
         self.assertEqual(self.lines(), ["first"])
 
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_reading_continues_after_a_long_skip(self):
         empty_lines = gzip.compress(b"\n" * (1 << 20)) * 64
         (self.store / "1").write_bytes(gzip.compress(b"first") + empty_lines + gzip.compress(b"last") + bytes(20 << 20))

@@ -48,7 +48,6 @@ public:
             std::optional<object_info> object = object_of(blob);
             if (object && object->key > after) page.objects.push_back(std::move(*object));
         }
-        std::ranges::sort(page.objects, {}, &object_info::key);  // a hierarchical namespace lists / before every other character
         return page;
     }
 
@@ -83,6 +82,19 @@ public:
         aws::request request = put_request(key, {}, content);
         request.headers["x-ms-blob-type"] = "BlockBlob";
         perform(std::move(request), key);
+    }
+
+    bool create(const std::string& key, std::shared_ptr<const std::string> content) override {
+        aws::request request = put_request(key, {}, content);
+        request.headers["x-ms-blob-type"] = "BlockBlob";
+        request.headers["if-none-match"] = "*";
+        try {
+            perform(std::move(request), key);
+        } catch (const aws::service_error& error) {
+            if (error.code != "BlobAlreadyExists" && error.http_status != 412) throw;
+            return false;
+        }
+        return true;
     }
 
     void check_reachable() override {
