@@ -54,7 +54,8 @@ def meaning(option: Schema) -> str:
         text = f"Secret. {text}"
     if values := option.get("enum") or option.get("items", {}).get("enum"):
         supported = [value for value in values if f". {value} is not supported" not in text.lower()]
-        text += f" One of {code_list(supported)}."
+        plugins = ", or a format plugin" if option.get("x-mqb-format-plugins") else ""
+        text += f" One of {code_list(supported)}{plugins}."
     return re.sub(r"(?<!\\)\|", r"\\|", text)
 
 

@@ -61,6 +61,7 @@ class Host(Commands):
         self.assertEqual(plugin["offers"], [offer])
         description = json.loads(self.succeed("describe", "framed", "--json"))
         self.assertEqual((description["kind"], description["media_type"]), ("format", "application/x-framed"))
+        self.assertIn("csv", json.loads(self.succeed("describe", "file", "--json"))["schema"]["properties"]["format"]["enum"])
         self.assertIn("max_record_bytes", self.succeed("describe", "framed"))
         self.assertRegex(json.dumps(json.loads(self.succeed("schema"))["$defs"]["output-file"]), r'"enum": \[[^]]*"csv"[^]]*"framed"')
 
@@ -137,7 +138,8 @@ class ObjectStore(Commands):
         for name, decode, content in (("a.framed", bytes, encoded(ROWS)), ("a.csv.gz", gzip.decompress, TABLE.encode())):
             url = f"local-store://{self.folder}/store/{name}"
             self.succeed("copy", "in.csv", url)
-            self.assertEqual(decode((self.folder / "store" / name).read_bytes()), content)
+            (stored,) = [path for path in self.folder.glob(f"store/**/*{name[1:]}") if path.is_file()]
+            self.assertEqual(decode(stored.read_bytes()), content)
             self.assertEqual(self.succeed("copy", url, "-").split(), ROWS)
 
 

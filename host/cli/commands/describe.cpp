@@ -7,6 +7,10 @@
 
 #include <mqb/service.h>
 
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
+
 #include <iomanip>
 #include <iostream>
 
@@ -122,6 +126,19 @@ std::string with_implied_defaults(std::string schema) {
     return schema;
 }
 
+// Programs read the built-in formats from `enum`, which a plugin's own schema omits because it accepts other names too.
+std::string with_built_in_formats(std::string text, const config::schema& schema) {
+    for (const config::property& option : schema.properties) {
+        if (!option.what.names_format) continue;
+        boost::json::value document = boost::json::parse(text);
+        boost::json::object& keywords = document.at("properties").at(option.name).as_object();
+        keywords["enum"] = boost::json::value_from(option.what.choices);
+        keywords["x-mqb-format-plugins"] = true;
+        text = boost::json::serialize(document);
+    }
+    return text;
+}
+
 std::string format_members(const subject& of) {
     if (!of.format) return {};
     return ",\"extensions\":" + config::json_string(of.format->what.extensions) +
@@ -141,7 +158,7 @@ std::string as_json(const std::string& name, const subject& of, const config::sc
     }
     return "{\"name\":" + json_string(name) + ",\"kind\":" + json_string(of.kind) + format_members(of) +
            ",\"file\":" + (of.file.empty() ? "null" : json_string(of.file)) + ",\"sides\":[" + sides + "],\"promises\":{" + promised +
-           "},\"schema\":" + (of.schema.empty() ? "{}" : with_implied_defaults(of.schema)) + "}\n";
+           "},\"schema\":" + (of.schema.empty() ? "{}" : with_built_in_formats(with_implied_defaults(of.schema), schema)) + "}\n";
 }
 
 std::optional<std::string> service_schema(const std::string& name, loading::plugin_catalogue& catalogue) {
