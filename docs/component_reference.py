@@ -10,7 +10,14 @@ from typing import Any
 
 from option_tables import SIDES, Schema, code_list, table
 
-KINDS = {"endpoint": "Endpoints", "middleware": "Middlewares", "handler": "Handlers", "store": "Stores", "format": "Formats", "service": "Services"}
+KINDS = {
+    "endpoint": "Endpoints",
+    "middleware": "Middlewares",
+    "handler": "Handlers",
+    "store": "Stores",
+    "format": "Formats",
+    "service": "Services",
+}
 
 
 @dataclass

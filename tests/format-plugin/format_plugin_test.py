@@ -5,6 +5,7 @@ import json
 import pathlib
 import shutil
 import struct
+import subprocess
 
 import bridge
 import routes
@@ -120,6 +121,21 @@ class File(Commands):
         self.assert_one_error(self.bridge("copy", "in.csv", target, "--append"), "--append is not possible")
         self.assertEqual(target.read_bytes(), encoded(["old"]))
 
+    def test_a_parameter_can_set_a_nested_option(self):
+        for parameter in ("max_record_bytes.a.b=1", 'max_record_bytes={"a":1}'):
+            self.assert_one_error(self.bridge("copy", "in.csv", f"out.framed?format_options.{parameter}"), "max_record_bytes: a map is not")
+
+    def test_a_file_that_cannot_be_finished_at_the_end_fails_the_route(self):
+        for name, target in (("a", framed("a")), ("b", {"fanout": [file("out"), framed("b")]})):
+            self.write("r.json", json.dumps({"r": route(file("/dev/stdin"), target)}))
+            pipes = {"stdin": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
+            with subprocess.Popen([bridge.BINARY, "run", "r.json"], cwd=self.folder, env=bridge.environment(), **pipes) as process:
+                process.state = "state"
+                self.until_state(process)
+                self.write(name, "other\n")
+                _, log = process.communicate(timeout=bridge.PATIENCE)
+            self.assertEqual((process.returncode, self.lines(name)), (1, ["other"]), log)
+
     def test_options_reach_the_format_of_an_isolated_route(self):
         running = self.send(["a", "too long", "b"], framed(max_record_bytes=1), isolate=True)
         self.assertEqual((self.folder / "out.framed").read_bytes(), encoded(["a", "b"]))
@@ -133,6 +149,12 @@ class ObjectStore(Commands):
         self.send(ROWS, store)
         self.assertEqual([path.read_bytes() for path in self.folder.glob("store/**/*.framed")], [encoded(ROWS)])
         self.assertEqual(self.received(store), ROWS)
+
+    def test_an_archive_of_envelopes_with_an_extension_gets_a_warning(self):
+        url = f"local-store://{self.folder}/archive.jsonl"
+        self.succeed("copy", "in.csv", url + "?format=normal")
+        self.assertIn('earlier releases used "normal"', self.bridge("copy", url, "-").stderr)
+        self.assertEqual(self.succeed("copy", url + "?format=normal", "-?format=raw", "--drain").split(), ROWS)
 
     def test_copy_takes_the_format_from_the_name_of_an_object_and_ends(self):
         for name, decode, content in (("a.framed", bytes, encoded(ROWS)), ("a.csv.gz", gzip.decompress, TABLE.encode())):

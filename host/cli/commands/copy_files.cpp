@@ -169,6 +169,7 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
         if (option.what.formats && !option.what.formats->other_format.empty()) implied.rules = option.what.formats;
         if (option.what.uri == "driver") has_url = true;
     }
+    implied.has_must_exist = options.find("must_exist") != nullptr;
     const auto refusal = [](std::string text) { return core::failure{core::status::bad_config, std::move(text)}; };
     implied.selected = endpoint_option(endpoint, implied.rules ? implied.rules->name_option : "format");
     if (argument.path && !implied.rules && implied.selected.empty())
@@ -189,6 +190,11 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
         return refusal(fmt::format("\"{}\" could be {}; choose one with ?format=NAME", name, fmt::join(formats, " or ")));
     if (formats.empty() && is_binary_extension(type.extension)) return refusal(unsupported_type(name, type.extension, *implied.rules));
     implied.selected = formats.empty() ? implied.rules->other_format : formats.front();
+    const std::optional<std::string>& usual = options.find(implied.rules->name_option)->what.standard;
+    if (!argument.path && usual && built_in != implied.rules->extensions.end())
+        implied.warning =
+            fmt::format("{0} selects the format {1}, where earlier releases used {2} for every URL; add ?format=NAME to choose one",
+                        type.extension, implied.selected, *usual);
     return implied;
 }
 
@@ -201,6 +207,7 @@ node_ptr with_inferred_options(const copy_end& own, const copy_end& opposite, bo
     if (!own.format.is_file_name) return own.endpoint;
     node_ptr endpoint = with_option_default(own.endpoint, rules.name_option, own.format.selected);
     endpoint = with_compression(endpoint, own.format.compression);
+    if (!is_target && own.format.has_must_exist) endpoint = with_option_default(endpoint, "must_exist", "true");
     const auto defaults = rules.target_defaults.find(own.format.selected);
     if (!is_target || defaults == rules.target_defaults.end()) return endpoint;
     for (const auto& [option, value] : defaults->second) endpoint = with_option_default(endpoint, option, value);

@@ -25,8 +25,10 @@ struct implied_format {
     std::shared_ptr<const config::format_rules> rules;  // null if the endpoint does not name files
     std::string selected;                               // by a parameter or by the extension
     std::string compression;
+    std::string warning;
     bool has_known_extension = false;
-    bool is_file_name = false;  // a plain path, or a URL whose extension selected the format
+    bool has_must_exist = false;  // the endpoint has that option
+    bool is_file_name = false;    // a plain path, or a URL whose extension selected the format
 };
 
 struct copy_end {

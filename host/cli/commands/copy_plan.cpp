@@ -99,6 +99,7 @@ std::optional<copy_end> read_end(const std::string& text, core::side side, loadi
     if (!endpoint) return std::nullopt;
     const auto options = schemas(endpoint->entries.front().key, false);
     const auto format = infer_format(argument, *endpoint, **options, catalogue);
+    if (format && !format->warning.empty()) plan.found.warning(endpoint->at, "", format->warning);
     if (format) return copy_end{argument, endpoint, *format};
     plan.found.error(endpoint->at, "", format.error().text);
     return std::nullopt;
@@ -120,10 +121,11 @@ planned_copy plan_copy(const copy_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     auto root = std::make_shared<node>();
     root->what = shape::map;
-    const std::optional<copy_end> from = read_end(options.source, core::consumer_side, catalogue, out);
+    std::optional<copy_end> from = read_end(options.source, core::consumer_side, catalogue, out);
     const std::optional<copy_end> to = read_end(options.target, core::publisher_side, catalogue, out);
     out.warnings = catalogue.warnings();
     if (!from || !to) return out;
+    if (options.wait) from->format.has_must_exist = false;  // the source may still appear
     node_ptr source = with_inferred_options(*from, *to, false);
     const node_ptr target = with_inferred_options(*to, *from, true);
     if (options.filter) source = with_filter(*source, *options.filter, out.found);

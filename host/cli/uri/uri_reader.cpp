@@ -237,11 +237,17 @@ bool uri_reader::add_parameters(const uri_parameters& from, const schema& agains
             if (!add_dotted(*block, {name.substr(name.find('.') + 1), raw}, type, depth, into)) return false;
             continue;
         }
+        // The format's own schema is not known yet, so any of its options may be a map.
+        if (const std::size_t dot = name.find('.'); against.formats && dot != std::string::npos && depth < deepest) {
+            if (!add_dotted({name.substr(0, dot), against}, {name.substr(dot + 1), raw}, type, depth + 1, into)) return false;
+            continue;
+        }
         const config::property* field = against.find(name);
         if (!field && !against.takes_others)
             return complain("\"" + type + "\" has no parameter \"" + name + '"' + config::did_you_mean(name, against.names())), false;
         static const schema anything;
-        const schema& what = field ? field->what : anything;
+        const schema& unlisted = against.formats ? against : anything;
+        const schema& what = field ? field->what : unlisted;
         // A list of endpoints or texts is written with one parameter for each.
         const bool is_map = what.is_pair_list() && raw.starts_with('{');
         const bool is_list = what.items && !is_map && (what.items->is_endpoint || raw.find('[') != 0);
