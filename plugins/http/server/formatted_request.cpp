@@ -28,7 +28,7 @@ private:
     }
 
     bool queue_items() override {
-        if (is_backlogged() || !ensure_room()) return false;
+        if (waits_for_route() || !ensure_room()) return false;
         try {
             queue_records();
         } catch (const std::exception& error) {

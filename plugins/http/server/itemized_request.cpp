@@ -31,9 +31,12 @@ void itemized_request::forget(std::uint64_t index) noexcept {
 }
 
 std::vector<sdk::message_id> itemized_request::unsettled_ids() const {
+    constexpr std::size_t max_ids = 16384;  // each becomes an event, and the host drops a flood of those
     std::vector<sdk::message_id> ids;
-    ids.reserve(unsettled_.size());
-    for (const auto& [index, entry] : unsettled_) ids.push_back(entry.id);
+    for (const auto& [index, entry] : unsettled_) {
+        if (ids.size() == max_ids) break;
+        ids.push_back(entry.id);
+    }
     return ids;
 }
 
@@ -60,6 +63,19 @@ void itemized_request::advance() {
 
 void itemized_request::defer() {
     if (!std::exchange(is_deferred_, true)) owner_->defer(shared_from_this());
+}
+
+// An output may hold many messages before it settles one. A request therefore exceeds its share for as long as the route takes
+// them, which max_in_flight_bytes limits.
+bool itemized_request::waits_for_route() {
+    const bool exceeds_share = unsettled_.size() >= service::backlog_messages || unsettled_bytes_ >= service::backlog_bytes;
+    is_backlogged_ = exceeds_share && owner_->has_backlog();
+    if (!is_backlogged_ || std::exchange(awaits_queue_, true)) return is_backlogged_;
+    owner_->after_backlog(shared_from_this(), [this] {
+        awaits_queue_ = false;
+        defer();
+    });
+    return true;
 }
 
 bool itemized_request::ensure_room() {

@@ -7,7 +7,7 @@ namespace mqb::http {
 
 class itemized_request : public exchange {
 public:
-    bool is_paused() const noexcept override { return !is_finished() && (is_deferred_ || is_backlogged()); }
+    bool is_paused() const noexcept override { return !is_finished() && (is_deferred_ || is_backlogged_); }
     bool work() override;
     void forget(std::uint64_t index) noexcept override;
     std::vector<sdk::message_id> unsettled_ids() const override;
@@ -28,7 +28,8 @@ protected:
     // Finishes the request and returns false if the route cannot take more messages.
     bool ensure_room();
     void enqueue(net::incoming message);
-    bool is_backlogged() const noexcept { return unsettled_.size() >= 4096 || unsettled_bytes_ >= (4U << 20); }
+    // True if no item may be queued now. advance() is then called when one may.
+    bool waits_for_route();
     std::uint64_t item_count() const noexcept { return count_; }
 
 private:
@@ -43,7 +44,7 @@ private:
     void append_reply(std::string& to, std::string_view reply) const;
 
     const item_format reply_format_;
-    bool is_deferred_ = false, has_all_items_ = false;
+    bool is_deferred_ = false, is_backlogged_ = false, awaits_queue_ = false, has_all_items_ = false;
     std::uint64_t count_ = 0, rejected_ = 0;
     std::unordered_map<std::uint64_t, unsettled_item> unsettled_;  // by index
     std::map<std::uint64_t, std::string> replies_;

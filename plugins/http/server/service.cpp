@@ -43,6 +43,7 @@ void service::tick(net::clock::time_point now) {
     is_refusing_ = route_state_ != route_state::accepting && now - last_accepting_ >= std::chrono::seconds(1);
     report_departures();
     shed_load(now);
+    check_backlog();
     // A drain ends after a second without requests.
     if (std::exchange(had_request_, false) || receiving_bytes_ > 0) last_request_ = now;
     if (is_open_) queue_.set_exhausted(now - last_request_ >= std::chrono::seconds(1));
@@ -202,6 +203,22 @@ void service::enqueue(net::incoming message, receipt with) {
     if (queue_.push(std::move(message), std::move(with))) loop_->post([self = shared_from_this()] { self->queue_.flush(); });
 }
 
+void service::after_backlog(std::weak_ptr<exchange> request, std::function<void()> resume) {
+    std::erase_if(paused_, [](const paused_request& paused) { return paused.request.expired(); });
+    paused_.push_back({std::move(request), std::move(resume)});
+    has_paused_ = true;
+    check_backlog();
+}
+
+void service::check_backlog() {
+    if (!has_backlog() && has_paused_.exchange(false)) loop_->post([self = shared_from_this()] { self->resume_paused(); });
+}
+
+void service::resume_paused() {
+    for (const paused_request& paused : std::exchange(paused_, {}))
+        if (const auto request = paused.request.lock(); request && !is_closed_) paused.resume();
+}
+
 bool service::change_share(std::size_t before, std::size_t after) noexcept {
     const std::size_t others = receiving_bytes_ - before + queue_.bytes() + sending_bytes_;
     if (after > before && others > 0 && others + after > settings_.memory_budget()) return false;
@@ -229,6 +246,13 @@ void service::warn(std::string_view text) const {
 void service::warn_of_garbage() {
     if (!std::exchange(has_warned_of_garbage_, true))
         warn("a request has bytes after its compressed data, which are ignored; this is reported once");
+}
+
+void service::warn_of_timeout() {
+    if (format_ && !std::exchange(has_warned_of_timeout_, true))
+        warn(
+            "an upload got 504, so its client may repeat records; request_timeout_ms must exceed the time for which the output holds "
+            "messages, such as rolling.every");
 }
 
 response service::undecodable(codec::compression coding, const std::exception& error) {

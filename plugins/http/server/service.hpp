@@ -27,6 +27,7 @@ enum class route_state {
 class service : public std::enable_shared_from_this<service> {
 public:
     enum counter { requests_refused, requests_timed_out, requests_incomplete, late_replies, counter_count };
+    static constexpr std::size_t backlog_messages = 4096, backlog_bytes = 4 << 20;
 
     // Throws bad_config.
     service(const sdk::context& context, config with);
@@ -63,6 +64,9 @@ public:
     void respond(responder& to, std::int32_t stream, response answer);
     bool has_room() const noexcept { return queue_.size() < settings_.internal_buffer_size; }
     bool is_overloaded() const noexcept { return queue_.bytes() + sending_bytes_ > settings_.memory_budget(); }
+    bool has_backlog() const noexcept { return queue_.size() >= backlog_messages || queue_.bytes() >= backlog_bytes; }
+    // Calls `resume` once there is no backlog, if the request still exists.
+    void after_backlog(std::weak_ptr<exchange> request, std::function<void()> resume);
     void enqueue(net::incoming message, receipt with);
     // False if the memory budget does not allow it.
     bool change_share(std::size_t before, std::size_t after) noexcept;
@@ -74,6 +78,7 @@ public:
     void report_counts();
     void warn(std::string_view text) const;
     void warn_of_garbage();
+    void warn_of_timeout();
 
     static response accepted() { return text_response(202, "Message accepted for processing"); }
     static response overloaded() { return unavailable("The route is overloaded"); }
@@ -83,6 +88,14 @@ public:
     response too_large() const;
 
 private:
+    struct paused_request {
+        std::weak_ptr<exchange> request;
+        std::function<void()> resume;
+    };
+
+    // Threads: any.
+    void check_backlog();
+    void resume_paused();
     void warn_of_routed_probe(std::string_view method);
     std::optional<response> refusal(const request_head& head, bool is_stream);
     net::incoming message_of(const request_head& head, std::string_view path, std::string_view query);
@@ -97,13 +110,15 @@ private:
     access_check access_;
     header_reader headers_;
     const std::unique_ptr<formats::format> format_;  // null without the option
-    net::inbox<receipt> queue_;
+    net::inbox<receipt> queue_{[this] { check_backlog(); }};
 
     net::event_loop* loop_ = nullptr;
     std::atomic<bool> is_closed_{false};  // also read by a route that replaces this one
-    bool is_open_ = false, has_warned_of_garbage_ = false, has_warned_of_probe_ = false;
+    bool is_open_ = false, has_warned_of_garbage_ = false, has_warned_of_probe_ = false, has_warned_of_timeout_ = false;
     std::size_t receiving_bytes_ = 0, sending_bytes_ = 0;
     std::deque<std::shared_ptr<exchange>> deferred_;
+    std::vector<paused_request> paused_;
+    std::atomic<bool> has_paused_{false};
     std::array<std::atomic<std::int64_t>, counter_count> counts_{};  // not yet reported
     bool had_request_ = false;                                       // since the last tick
     net::clock::time_point last_request_;

@@ -36,7 +36,7 @@ private:
     }
 
     void split_items() {
-        for (bool has_decompressed = false; !has_ended_ && !is_backlogged();) {
+        for (bool has_decompressed = false; !has_ended_ && !waits_for_route();) {
             if (std::optional<item> one = splitter_->next()) {
                 if (!ensure_room()) return;
                 sdk::metadata_block metadata = item_metadata(message_.metadata, item_count(), *one);
