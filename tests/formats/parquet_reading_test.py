@@ -116,6 +116,23 @@ class Reading(bridge.Case):
         query(f"COPY (SELECT 'POINT(1 2)'::GEOMETRY('OGC:CRS83') AS g) TO '{self.file}' (GEOPARQUET_VERSION 'V2')")
         self.assert_rows([{"g": base64.b64encode(struct.pack("<BIdd", 1, 1, 1, 2)).decode()}])
 
+    def test_json_in_metadata_is_not_parsed(self):
+        # Arrow would parse it with the host's simdjson, which is incompatible with its own.
+        for text in ('{"crs":{"id":{"authority":"EPSG","code":3857}},"shape":[1]}', '{"crs":['):
+            names = ["geoarrow.wkb", "arrow.json", "arrow.opaque", "arrow.fixed_shape_tensor", "arrow.variable_shape_tensor"]
+            fields = [
+                pa.field(name, pa.string(), metadata={"ARROW:extension:name": name, "ARROW:extension:metadata": text}) for name in names
+            ]
+            rows = [dict.fromkeys(names, "x")]
+            pq.write_table(pa.Table.from_pylist(rows, pa.schema(fields, {"geo": text, "pandas": text})), self.file)
+            self.assert_rows(rows)
+
+    def test_null_arrays_of_fixed_size_from_duckdb(self):
+        array = "(CASE WHEN i = 1 THEN [1, NULL, 3] END)::INTEGER[3]"
+        columns = f"{array} AS a, [a, a] AS l, CASE WHEN i > 0 THEN {{'a': a}} END AS s"
+        query(f"COPY (SELECT {columns} FROM range(3) t(i)) TO '{self.file}'")
+        self.assert_rows([{"a": a, "l": [a, a], "s": {"a": a} if i else None} for i, a in enumerate([None, [1, None, 3], None])])
+
     def test_int96_timestamps_do_not_wrap(self):
         times = ["0001-01-01T00:00:00", "1969-12-31T23:59:59.000001", "9999-12-31T23:59:59.999999"]
         table = pa.table({"t": [datetime.datetime.fromisoformat(text) for text in times]})

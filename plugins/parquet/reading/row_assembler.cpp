@@ -154,11 +154,14 @@ bool row_assembler::has_next_element(const node& list) {
     return repetition == list.repetition;
 }
 
-// A null or an empty list has one entry in each of its columns.
+// A null or an empty list has one entry in each of its columns. For a null array of fixed size, DuckDB repeats it for each element.
 void row_assembler::skip_absent(const node& field, int definition) {
+    const bool is_repeated = field.kind == shape::list || field.kind == shape::map;
+    const int parent_repetition = is_repeated ? field.repetition - 1 : field.repetition;
     for (const auto& column : columns_of(field)) {
         if (column->definition() != definition) column->fail(inconsistent_levels);
         column->skip();
+        while (column->repetition() > parent_repetition && column->definition() == definition) column->skip();
     }
 }
 
