@@ -10,6 +10,7 @@ enum class unknown_field_policy { reject, infer, ignore };
 struct config {
     std::optional<sdk::json_value> schema;
     std::optional<unknown_field_policy> unknown_fields;
+    std::optional<std::string> initial_state;
     std::uint64_t row_group_bytes = 0;
     std::uint64_t max_row_group_bytes = 0;
 
@@ -25,6 +26,9 @@ struct config {
                 .value("ignore", unknown_field_policy::ignore)
                 .doc("Sets what happens to a field that `schema` does not name. `reject`, the default, rejects the row. "
                      "`infer` adds a column. `ignore` leaves the field out."),
+            sdk::option("initial_state", &config::initial_state)
+                .publisher_only()
+                .doc("The saved column types that inference starts from. `copy` sets it to those of a local Parquet source."),
             sdk::option("row_group_bytes", &config::row_group_bytes)
                 .publisher_only()
                 .by_default(32 << 20)

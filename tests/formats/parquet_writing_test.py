@@ -78,6 +78,11 @@ class Writing(Case):
         identifier = "01234567-89ab-cdef-0123-456789abcdef"
         cases = [
             ("boolean", "true", "true"),
+            ("boolean", "0", "false"),
+            ("int32", " +007", "7"),
+            ("int32", " ", "NULL::INTEGER"),
+            ("double", "-.5", "-0.5::DOUBLE"),
+            ("float", "inf", "'inf'::FLOAT"),
             ("int8 not null", -128, "'-128'::TINYINT"),
             ("int32", "", "NULL::INTEGER"),
             ("uint32", 2**32 - 1, "4294967295::UINTEGER"),
@@ -122,11 +127,37 @@ class Writing(Case):
     def test_types_stay_the_same_after_a_restart(self):
         (self.folder / "lake").mkdir()
         output = {"object_store": {"url": f"file://{self.folder}/lake", "format": "parquet", "name_by": "write_time"}}
-        self.assertIn('get the type json: "later"', self.run_route([{"v": 1, "later": None}], output).stderr)
+        self.assertIn('get the type json: "later"', self.run_route([{"v": 1, "later": {}}], output).stderr)
         self.assertIn('lack the new columns "w"', self.run_route([{"v": 1.6}, {"v": 2, "later": 1.6, "w": "x"}], output).stderr)
         rows = query("SELECT v, later, w FROM read_parquet(?, union_by_name=true) ORDER BY v", f"{self.folder}/lake/**/*.parquet")
-        self.assertEqual(rows, [(1, None, None), (2, "1.6", "x")])
+        self.assertEqual(rows, [(1, "{}", None), (2, "1.6", "x")])
         self.assert_dead_letters('"v" has a fraction')
+
+    def test_the_first_value_gives_a_type_to_a_column_that_was_null_in_earlier_files(self):
+        (self.folder / "lake").mkdir()
+        output = {"object_store": {"url": f"file://{self.folder}/lake", "format": "parquet", "name_by": "write_time"}}
+        rows = [
+            {"id": 1, "text": None, "number": None, "list": [], "struct": None},
+            {"id": 2, "text": "007", "number": None, "list": ["x"], "struct": {"a": None}},
+            {"id": 3, "text": None, "number": 1.6, "list": [], "struct": {"a": True}},
+        ]
+        for row in [*rows, {"text": 7}]:
+            self.run_route([row], output)
+        found = query("FROM read_parquet(?, union_by_name=true) ORDER BY id", f"{self.folder}/lake/**/*.parquet")
+        self.assertEqual(found, [tuple(row.values()) for row in rows])
+        self.assert_dead_letters('"text" is a number')
+
+    def test_an_inferred_double_takes_the_strings_of_the_reader(self):
+        self.convert([{"v": value} for value in (42.0, "NaN", "-Infinity")])
+        self.assertEqual(self.select("v::VARCHAR"), [("42.0",), ("nan",), ("-inf",)])
+
+    def test_the_types_of_an_initial_state_take_every_float_that_the_reader_gives(self):
+        source = self.folder / "source.parquet"
+        numbers = "SELECT 'nan'::DOUBLE AS d UNION ALL SELECT pow(1.1, i) FROM range(-900, 900) t(i)"
+        query(f"COPY (SELECT d, d::FLOAT AS f FROM ({numbers})) TO '{source}'")
+        rows = self.bridge("copy", source.name, "-").stdout.splitlines()
+        self.convert(rows, initial_state=json.dumps({"schema": {"d": "double", "f": "float"}}))
+        self.assertEqual(query(f"FROM '{source}' EXCEPT FROM '{self.file}'"), [])
 
     def test_each_compression_is_the_codec_of_the_columns(self):
         codecs = {None: "SNAPPY", "none": "UNCOMPRESSED", "gzip": "GZIP", "zstd": "ZSTD", "lz4": "LZ4_RAW", "brotli": "BROTLI"}

@@ -67,6 +67,7 @@ storage storage_of(const column_type& type) {
             if (type.width <= 9) return storage::int32;
             return type.width <= 18 ? storage::int64 : storage::bytes16;
         case type_kind::uuid: return storage::bytes16;
+        case type_kind::unknown:
         case type_kind::date: return storage::int32;
         case type_kind::time:
         case type_kind::timestamp:

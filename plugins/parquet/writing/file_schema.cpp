@@ -35,7 +35,7 @@ std::shared_ptr<const LogicalType> logical_type_of(const column_type& type) {
         case type_kind::unsigned_integer: return LogicalType::Int(type.width, false);
         case type_kind::decimal: return LogicalType::Decimal(type.width, type.scale);
         case type_kind::string: return LogicalType::String();
-        case type_kind::unknown:
+        case type_kind::unknown: return LogicalType::Null();
         case type_kind::object:  // without members, which a Parquet group needs
         case type_kind::json: return LogicalType::JSON();
         case type_kind::uuid: return LogicalType::UUID();
@@ -64,6 +64,7 @@ parquet::schema::NodePtr node_of(const field& column) {
 
 std::optional<column_type> type_of_leaf(const PrimitiveNode& leaf) {
     const LogicalType& logical = *leaf.logical_type();
+    if (logical.is_null()) return column_type{};
     if (logical.is_decimal() && leaf.decimal_metadata().precision <= max_precision)
         return column_type{type_kind::decimal, leaf.decimal_metadata().precision, leaf.decimal_metadata().scale};
     if (logical.is_none() && leaf.physical_type() == parquet::Type::INT32) return column_type{type_kind::signed_integer, 32};
@@ -73,37 +74,42 @@ std::optional<column_type> type_of_leaf(const PrimitiveNode& leaf) {
     return std::nullopt;
 }
 
-std::optional<field> field_of(const Node& node, int depth);
+std::optional<field> field_of(const Node& node, int depth, std::vector<std::string>& unsupported);
 
-field struct_of(const GroupNode& group, int depth) {
+field struct_of(const GroupNode& group, int depth, std::vector<std::string>& unsupported) {
     field parent{.type = {type_kind::object}, .origin = type_origin::written};
     for (int index = 0; index < group.field_count(); ++index) {
-        std::optional<field> member = field_of(*group.field(index), depth + 1);
-        if (!member) continue;
+        std::optional<field> member = field_of(*group.field(index), depth + 1, unsupported);
+        if (!member) {
+            unsupported.push_back(group.field(index)->path()->ToDotString());
+            member = field{.origin = type_origin::written};
+        }
         member->name = group.field(index)->name();
         parent.children.push_back(std::move(*member));
     }
     return parent;
 }
 
-std::optional<field> repeated_field_of(const GroupNode& group, int depth) {
+std::optional<field> repeated_field_of(const GroupNode& group, int depth, std::vector<std::string>& unsupported) {
     if (group.field_count() != 1 || !group.field(0)->is_group()) return std::nullopt;
-    const std::vector<field> entry = struct_of(static_cast<const GroupNode&>(*group.field(0)), depth).children;
+    const std::vector<field> entry = struct_of(static_cast<const GroupNode&>(*group.field(0)), depth, unsupported).children;
     if (group.logical_type()->is_list() && entry.size() == 1) return list_of(entry.back());
-    if (group.logical_type()->is_map() && entry.size() == 2 && entry.front().type.kind == type_kind::string) return map_of(entry.back());
-    return std::nullopt;
+    if (!group.logical_type()->is_map() || entry.size() != 2) return std::nullopt;
+    if (entry.front().type.kind != type_kind::string) unsupported.push_back(group.path()->ToDotString());
+    return map_of(entry.back());
 }
 
-std::optional<field> field_of(const Node& node, int depth) {
-    if (depth > max_field_depth || node.is_repeated()) return std::nullopt;
+std::optional<field> field_of(const Node& node, int depth, std::vector<std::string>& unsupported) {
+    if (node.is_repeated()) return std::nullopt;
     if (node.is_primitive()) {
         const std::optional<column_type> type = type_of_leaf(static_cast<const PrimitiveNode&>(node));
         if (!type) return std::nullopt;
         return field{.type = *type, .origin = type_origin::written};
     }
+    if (depth == max_field_depth) return std::nullopt;
     const auto& group = static_cast<const GroupNode&>(node);
-    if (!group.logical_type()->is_none()) return repeated_field_of(group, depth);
-    field parent = struct_of(group, depth);
+    if (!group.logical_type()->is_none()) return repeated_field_of(group, depth, unsupported);
+    field parent = struct_of(group, depth, unsupported);
     if (parent.children.empty()) return std::nullopt;
     return parent;
 }
@@ -115,10 +121,10 @@ std::shared_ptr<GroupNode> to_file_schema(const field& schema) {
     root.name = "schema";
     root.is_required = true;
     // DuckDB refuses a file without columns, even if it has no rows.
-    if (root.children.empty()) root.children.push_back({.name = "_empty"});
+    if (root.children.empty()) root.children.push_back({.name = placeholder_column});
     return std::static_pointer_cast<GroupNode>(node_of(root));
 }
 
-field from_file_schema(const GroupNode& root) { return struct_of(root, 0); }
+field from_file_schema(const GroupNode& root, std::vector<std::string>& unsupported) { return struct_of(root, 0, unsupported); }
 
 }  // namespace mqb::parquet_format

@@ -7,8 +7,11 @@
 
 namespace mqb::parquet_format {
 
+// The only column of a file that has neither rows nor a schema.
+inline constexpr const char* placeholder_column = "_empty";
+
 std::shared_ptr<parquet::schema::GroupNode> to_file_schema(const field& schema);
-// Leaves out columns of types that cannot be written.
-field from_file_schema(const parquet::schema::GroupNode& root);
+// Columns of types that cannot be written are left to inference, and their paths are added to `unsupported`.
+field from_file_schema(const parquet::schema::GroupNode& root, std::vector<std::string>& unsupported);
 
 }  // namespace mqb::parquet_format

@@ -30,10 +30,9 @@ column_type first_type(sdk::json_kind kind, int depth) {
     }
 }
 
-void widen_number(field& column, const exact_number& number) {
+void widen_number(field& column, const number_range& range) {
     const bool is_provisional_number = column.origin == type_origin::provisional && type_for(column.range) == column.type;
     if (!is_provisional_number) return;
-    const number_range range = column.range.with(number);
     const std::optional<column_type> type = type_for(range);
     if (!type) return;
     column.range = range;
@@ -45,11 +44,14 @@ public:
     explicit widener(const field& schema) : field_count_(count_fields(schema)) {}
 
     void visit(field& column, const row_value& value, int depth) {
-        if (column.type.kind == type_kind::unknown) {
+        if (column.type.kind == type_kind::unknown && value.kind != sdk::json_kind::null) {
+            column.was_written_as_null = column.origin == type_origin::written;
+            column.origin = type_origin::provisional;
             column.type = first_type(value.kind, depth);
             if (column.type.kind == type_kind::list) add_child(column, "element");
         }
-        if (value.kind == sdk::json_kind::number) widen_number(column, value.number);
+        if (value.kind == sdk::json_kind::number) widen_number(column, column.range.with(value.number));
+        if (parse_non_finite(value.text)) widen_number(column, column.range.with_non_finite());
         const bool is_struct = column.type.kind == type_kind::object && value.kind == sdk::json_kind::object;
         if (!is_struct && !column.type.is_repeated()) return;
         for (const row_value* child = value.first_child(); child != value.end(); child = child->end())
@@ -81,11 +83,12 @@ void freeze_column(field& column, const std::string& path, frozen_columns& colum
     for (field& child : column.children) freeze_column(child, column.type.is_repeated() ? path + "[]" : path + "." + child.name, columns);
     if (column.origin != type_origin::provisional) return;
     column.origin = type_origin::written;
+    column.was_written_as_null = false;
     if (!column.children.empty()) return;
     columns.added.push_back(path);
-    if (column.type.kind != type_kind::unknown && column.type.kind != type_kind::object) return;
+    if (column.type.kind != type_kind::object) return;
     column.type = {type_kind::json};
-    columns.untyped.push_back(path);
+    columns.empty_objects.push_back(path);
 }
 
 }  // namespace
@@ -104,7 +107,7 @@ void inherit(field& schema, const field& earlier) {
         const auto found = std::ranges::find(schema.children, column.name, &field::name);
         if (found == schema.children.end())
             schema.children.push_back(column);
-        else if (found->origin == type_origin::provisional)
+        else if (found->origin == type_origin::provisional || found->type.kind == type_kind::unknown)
             *found = column;
         else
             inherit(*found, column);

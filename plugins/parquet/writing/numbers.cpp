@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 #include <cstdlib>
+#include <limits>
 
 namespace mqb::parquet_format {
 
@@ -121,6 +122,17 @@ double exact_number::nearest_double() const {
     double value = 0;
     if (std::from_chars(text.begin(), text.end(), value).ec != std::errc()) throw misfit("is out of range");
     return value;
+}
+
+std::optional<double> parse_non_finite(std::string_view text) {
+    if (text == "NaN") return std::numeric_limits<double>::quiet_NaN();
+    if (text == "Infinity") return std::numeric_limits<double>::infinity();
+    if (text == "-Infinity") return -std::numeric_limits<double>::infinity();
+    return std::nullopt;
+}
+
+number_range number_range::with_non_finite() const {
+    return {.whole_digits = max_precision + 1, .scale = scale, .fits_int64 = false, .fits_uint64 = false, .fits_double = fits_double};
 }
 
 number_range number_range::with(const exact_number& number) const {

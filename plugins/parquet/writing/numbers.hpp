@@ -30,6 +30,9 @@ struct exact_number {
     double nearest_double() const;
 };
 
+// Reads "NaN", "Infinity" and "-Infinity", the strings that stand for these values in a row.
+std::optional<double> parse_non_finite(std::string_view text);
+
 // What a type needs to hold every number that was added. It only grows, and a bounded number of times.
 struct number_range {
     std::int64_t whole_digits = 0;
@@ -39,6 +42,7 @@ struct number_range {
     bool fits_double = true;
 
     number_range with(const exact_number& number) const;
+    number_range with_non_finite() const;
     bool operator==(const number_range&) const = default;
 };
 

@@ -1,12 +1,11 @@
 #include "writing/scalars.hpp"
 
+#include "writing/cells.hpp"
 #include "writing/misfit.hpp"
 #include "writing/times.hpp"
 
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/uuid_text.hpp>
-
-#include <limits>
 
 namespace mqb::parquet_format {
 
@@ -25,22 +24,15 @@ bool converts_string(const field& column, const row_value& value) {
 }
 
 exact_number number_of(const field& column, const row_value& value) {
-    if (converts_string(column, value)) {
-        const std::optional<exact_number> number = exact_number::parse(value.text);
-        if (!number) throw misfit("is not a number in JSON syntax");
-        return *number;
-    }
     if (value.kind != sdk::json_kind::number) refuse_kind(value);
     if (column.origin == type_origin::provisional && column.range.with(value.number) != column.range)
         throw misfit("would need a decimal of more than 38 digits");
     return value.number;
 }
 
-bool boolean_of(const field& column, const row_value& value) {
-    if (value.kind != sdk::json_kind::boolean && !converts_string(column, value)) refuse_kind(value);
-    if (value.text == "true" || value.text == "True" || value.text == "TRUE") return true;
-    if (value.text == "false" || value.text == "False" || value.text == "FALSE") return false;
-    throw misfit("is not true or false");
+bool boolean_of(const row_value& value) {
+    if (value.kind != sdk::json_kind::boolean) refuse_kind(value);
+    return value.text == "true";
 }
 
 int128 integer_of(const field& column, const row_value& value) {
@@ -52,11 +44,9 @@ int128 integer_of(const field& column, const row_value& value) {
 }
 
 std::optional<double> non_finite_of(const field& column, const row_value& value) {
-    if (!converts_string(column, value)) return std::nullopt;
-    if (value.text == "NaN") return std::numeric_limits<double>::quiet_NaN();
-    if (value.text == "Infinity") return std::numeric_limits<double>::infinity();
-    if (value.text == "-Infinity") return -std::numeric_limits<double>::infinity();
-    return std::nullopt;
+    if (value.kind != sdk::json_kind::text) return std::nullopt;
+    if (column.origin == type_origin::provisional && column.range.with_non_finite() != column.range) return std::nullopt;
+    return parse_non_finite(value.text);
 }
 
 // Some producers print more digits of a double than are needed, such as 0.10000000000000001.
@@ -110,18 +100,11 @@ void put_integer(column_buffer& column, int128 value) {
     }
 }
 
-}  // namespace
-
-bool is_null_in(const field& column, const row_value& value) {
-    if (value.kind == sdk::json_kind::null) return true;
-    return value.text.empty() && converts_string(column, value) && storage_of(column.type) != storage::bytes;
-}
-
-void put_scalar(column_buffer& column, const row_value& value) {
+void put_value(column_buffer& column, const row_value& value) {
     const field& definition = *column.definition;
     const column_type& type = definition.type;
     switch (type.kind) {
-        case type_kind::boolean: return column.put(boolean_of(definition, value));
+        case type_kind::boolean: return column.put(boolean_of(value));
         case type_kind::signed_integer:
         case type_kind::unsigned_integer: return put_integer(column, integer_of(definition, value));
         case type_kind::float32: return column.put(float_of(definition, value));
@@ -134,9 +117,23 @@ void put_scalar(column_buffer& column, const row_value& value) {
         case type_kind::date: return column.put(parse_date(string_of(value)));
         case type_kind::time: return column.put(parse_time(string_of(value), type.scale));
         case type_kind::timestamp:
-        case type_kind::local_timestamp: return column.put(parse_timestamp(value.text, type));
+        case type_kind::local_timestamp: return column.put(parse_timestamp(value, type));
         default: refuse_kind(value);
     }
+}
+
+}  // namespace
+
+bool is_null_in(const field& column, const row_value& value) {
+    if (value.kind == sdk::json_kind::null) return true;
+    if (!converts_string(column, value) || storage_of(column.type) == storage::bytes) return false;
+    return value.text.find_first_not_of(' ') == std::string_view::npos;
+}
+
+void put_scalar(column_buffer& column, const row_value& value) {
+    if (!converts_string(*column.definition, value)) return put_value(column, value);
+    std::string buffer;
+    put_value(column, convert_cell(value, column.definition->type.kind, buffer));
 }
 
 }  // namespace mqb::parquet_format

@@ -74,6 +74,7 @@ field parse_field(const sdk::json_value& notation, type_origin origin, const std
         std::string name = normalized_type_name(notation.text);
         column.is_required = name.ends_with(not_null);
         if (column.is_required) name.resize(name.size() - not_null.size());
+        if (origin == type_origin::written && name == "null") return column;
         column.type = parse_scalar_type(name, path);
         return column;
     }
@@ -137,12 +138,13 @@ field parse_schema(const sdk::json_value& notation, type_origin origin) {
 }
 
 std::string schema_notation(const field& schema) {
+    if (schema.was_written_as_null) return "\"null\"";
     if (schema.type.kind == type_kind::list) return sdk::join("[", schema_notation(schema.children.back()), "]");
     if (schema.type.kind == type_kind::map) return sdk::join("{\"", any_key, "\":", schema_notation(schema.children.back()), "}");
     if (schema.type.kind != type_kind::object) return sdk::join("\"", schema.type.name(), "\"");
     std::string notation = "{";
     for (const field& member : schema.children) {
-        if (member.origin == type_origin::provisional) continue;
+        if (member.origin == type_origin::provisional && !member.was_written_as_null) continue;
         if (notation.size() > 1) notation += ',';
         const bool needs_escape = member.name == any_key || member.name.starts_with('\\');
         sdk::append_json_text(notation, sdk::join(needs_escape ? "\\" : "", member.name));

@@ -12,7 +12,7 @@ namespace mqb::parquet_format {
 inline constexpr std::size_t max_fields = 4096;
 inline constexpr int max_field_depth = 24;
 
-// `unknown` is a column that has held only nulls.
+// `unknown` is a column that has held only nulls. Its first value gives it a type, even if a file has it.
 enum class type_kind : std::uint8_t {
     unknown,
     boolean,
@@ -63,7 +63,8 @@ struct field {
     column_type type = {};
     type_origin origin = type_origin::provisional;
     bool is_required = false;
-    number_range range = {};  // of a provisional number
+    bool was_written_as_null = false;  // of a provisional column
+    number_range range = {};           // of a provisional number
     // An object's members, a list's element, or a map's key and value. Members are only appended, so an index stays valid.
     std::vector<field> children = {};
 };
@@ -76,7 +77,7 @@ bool has_same_layout(const field& left, const field& right);
 
 // Throws bad_config.
 field parse_schema(const sdk::json_value& notation, type_origin origin);
-// Leaves out provisional columns and `not null`.
+// Leaves out provisional types, columns that no file has, and `not null`.
 std::string schema_notation(const field& schema);
 
 }  // namespace mqb::parquet_format

@@ -39,7 +39,13 @@ table::table(const config& options, sdk::format_settings settings)
     field root{.type = {type_kind::object}};
     if (options.schema) root = parse_schema(*options.schema, type_origin::declared);
     schema_ = std::make_shared<field>(std::move(root));
+    if (options.initial_state && !options.initial_state->empty()) start_from(*options.initial_state);
 }
+
+void table::start_from(std::string_view state) try {
+    load_state(state);
+    has_earlier_file_ = false;
+} catch (const sdk::failure& error) { throw sdk::bad_config("initial_state: ", error.what()); }
 
 shared_schema table::schema() const {
     const std::scoped_lock lock(mutex_);
@@ -60,12 +66,12 @@ shared_schema table::freeze_types() {
     const std::scoped_lock lock(mutex_);
     const auto frozen = std::make_shared<field>(*schema_);
     const frozen_columns columns = freeze(*frozen);
-    if (!columns.untyped.empty())
-        settings_.warn(sdk::join("Parquet columns that have held only null, [] or {} get the type json: ", column_list(columns.untyped),
+    if (!columns.empty_objects.empty())
+        settings_.warn(sdk::join("Parquet columns that have held only {} get the type json: ", column_list(columns.empty_objects),
                                  "; to choose a type, declare them in format_options.schema and set unknown_fields: infer"));
     if (has_earlier_file_ && !columns.added.empty())
         settings_.warn(sdk::join("earlier Parquet files lack the new columns ", column_list(columns.added),
-                                 "; merge the schemas by name when reading (DuckDB: union_by_name)"));
+                                 " or their types; merge the schemas by name when reading (DuckDB: union_by_name)"));
     has_earlier_file_ = !frozen->children.empty();
     schema_ = frozen;
     return schema_;
@@ -89,7 +95,14 @@ void table::load_state(std::string_view state) try {
 void table::learn(sdk::byte_source file) {
     if (unknown_fields_ != unknown_field_policy::infer) return;
     const std::shared_ptr<parquet::FileMetaData> footer = reading::file_reader(file, 0, UINT64_MAX).footer();
-    if (footer->num_rows() > 0) continue_from(from_file_schema(*footer->schema()->group_node()));
+    const parquet::schema::GroupNode& root = *footer->schema()->group_node();
+    if (footer->num_rows() == 0 && root.FieldIndex(placeholder_column) >= 0) return;
+    std::vector<std::string> unsupported;
+    continue_from(from_file_schema(root, unsupported));
+    if (unsupported.empty()) return;
+    settings_.warn(
+        sdk::join("the types of the Parquet columns ", column_list(unsupported),
+                  " cannot be written, so others are inferred; to choose them, set format_options.schema and unknown_fields: infer"));
 }
 
 void table::continue_from(const field& earlier) {

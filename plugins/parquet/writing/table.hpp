@@ -34,6 +34,7 @@ public:
     unknown_field_policy unknown_fields() const noexcept { return unknown_fields_; }
 
 private:
+    void start_from(std::string_view state);
     void continue_from(const field& earlier);
 
     sdk::format_settings settings_;

@@ -2,6 +2,8 @@
 
 #include "writing/misfit.hpp"
 
+#include <mqb/sdk/text.hpp>
+
 #include <arrow/util/value_parsing.h>
 
 namespace mqb::parquet_format {
@@ -48,7 +50,20 @@ int128 ticks_of_number(const exact_number& number, int scale) {
     for (int place = 0; place < scale; ++place) seconds /= 10;
     if (seconds >= year_10000) throw misfit("is out of range as a count of the column's unit");
     if (ticks > 0 && seconds < 59 * day_seconds) throw misfit("would be in early 1970 as a count of the column's unit");
+    if (ticks < 0 && seconds < 59 * day_seconds) throw misfit("would be in late 1969 as a count of the column's unit");
     return ticks;
+}
+
+// Such as 20260131100000, also with milliseconds or without seconds. A number of 12 digits is more likely milliseconds in 1976.
+bool is_compact_time(const row_value& value) {
+    const std::string_view text = value.text;
+    const bool has_length = text.size() == 14 || text.size() == 17 || (text.size() == 12 && value.kind == sdk::json_kind::text);
+    const bool has_century = text.starts_with("19") || text.starts_with("20") || text.starts_with("9999");
+    if (!has_length || !has_century) return false;
+    const std::string minute =
+        sdk::join(text.substr(0, 4), "-", text.substr(4, 2), "-", text.substr(6, 2), "T", text.substr(8, 2), ":", text.substr(10, 2));
+    std::int64_t seconds = 0;
+    return arrow::internal::ParseTimestampISO8601(minute.data(), minute.size(), arrow::TimeUnit::SECOND, &seconds);
 }
 
 int128 ticks_of_text(std::string_view text, const column_type& type) {
@@ -74,9 +89,10 @@ std::int64_t parse_time(std::string_view text, int scale) {
     return static_cast<std::int64_t>(instant.ticks);
 }
 
-std::int64_t parse_timestamp(std::string_view text, const column_type& type) {
-    const std::optional<exact_number> number = exact_number::parse(text);
-    const int128 ticks = number ? ticks_of_number(*number, type.scale) : ticks_of_text(text, type);
+std::int64_t parse_timestamp(const row_value& value, const column_type& type) {
+    if (is_compact_time(value)) throw misfit("looks like a time without the separators of 2026-01-31T10:00:00Z");
+    const std::optional<exact_number> number = exact_number::parse(value.text);
+    const int128 ticks = number ? ticks_of_number(*number, type.scale) : ticks_of_text(value.text, type);
     if (ticks < INT64_MIN || ticks > INT64_MAX) throw misfit("is out of range");
     return static_cast<std::int64_t>(ticks);
 }

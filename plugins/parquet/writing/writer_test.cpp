@@ -51,7 +51,8 @@ TEST_CASE("inference picks the first type that holds every value") {
     CHECK(inferred_type({"0.5", "9007199254740993"}) == "decimal(38,1)");
     CHECK(inferred_type({"0.10000000000000001"}) == "decimal(38,17)");
     CHECK(inferred_type({R"("2024-01-02T03:04:05Z")", R"("1")"}) == "string");
-    CHECK(inferred_type({"null"}) == "json");
+    CHECK(inferred_type({"null"}) == "null");
+    CHECK(inferred_type({"1", R"("NaN")", "0.5"}) == "double");
     CHECK(inferred_type({"{}"}) == "json");
 }
 
@@ -62,7 +63,11 @@ TEST_CASE("a declared type refuses what it would change") {
         {"uint64", "-1", "is out of range"},
         {"int64", "1e99999999999999999999", "is out of range"},
         {"int64", "1.5", "has a fraction"},
-        {"int64", R"("007")", "is not a number"},
+        {"int64", R"("1.000")", "is not an integer"},
+        {"double", R"("1,5")", "is not a number"},
+        {"double", R"(".")", "is not a number"},
+        {"double", R"("1e999")", "is out of range"},
+        {"decimal(4,2)", R"("inf")", "is not a number"},
         {"int64 NOT NULL", R"("")", "is null or empty"},
         {"decimal(4, 2)", "100", "is out of range"},
         {"decimal(4,2)", "1.239", "has too many decimal places"},
@@ -79,6 +84,10 @@ TEST_CASE("a declared type refuses what it would change") {
         {"timestamp", "1769853600000", "would be in early 1970"},
         {"timestamp(ms)", "1769853600000000", "is out of range"},
         {"timestamp(ms)", R"("2026-01-31T10:00:00.0001Z")", "has too many decimal places"},
+        {"timestamp(ms)", "-315619200", "would be in late 1969"},
+        {"timestamp(ms)", R"("202601311000")", "looks like a time without"},
+        {"timestamp", R"("20260131100000")", "looks like a time without"},
+        {"timestamp", "20260131100000123", "looks like a time without"},
         {"timestamp(ns)", R"("2263-01-01T00:00:00Z")", "is out of range"},
         {"local_timestamp", R"("2026-01-31T10:00:00Z")", "has a UTC offset"},
     };
@@ -134,7 +143,8 @@ TEST_CASE("after the first row group only a rewritable file widens a type") {
 }
 
 TEST_CASE("the saved state and a file both restore the schema") {
-    const std::string state = R"x({"schema":{"v":"decimal(9,2)","l":[{"\\*":"timestamp(ns)"}],"m":{"*":["uint8"]},"j":"json"}})x";
+    const std::string state =
+        R"x({"schema":{"v":"decimal(9,2)","l":[{"\\*":"timestamp(ns)"}],"m":{"*":["uint8"]},"j":"json","n":["null"]}})x";
     table loaded = table_with("{}");
     loaded.load_state(state);
     CHECK_THROWS_AS(loaded.load_state(R"({"schema":{"x":"text"}})"), sdk::failure);
@@ -146,6 +156,26 @@ TEST_CASE("the saved state and a file both restore the schema") {
     table learned = table_with("{}");
     learned.learn(sdk::byte_source(source));
     CHECK(learned.save_state() == state);
+}
+
+TEST_CASE("the first value of a null column starts a new file, and its type is saved once a file has it") {
+    table series = table_with(R"({"row_group_bytes":1})");
+    memory_file first(series);
+    CHECK(first.append(R"({"s":{"n":null},"l":[]})") == "accepted");
+    const std::string_view row = R"({"s":{"n":1.5},"l":[{"a":"x"}]})";
+    CHECK(first.append(row) == "new file");
+    first.rows->finish();
+    CHECK(series.save_state() == R"({"schema":{"s":{"n":"null"},"l":["null"]}})");
+    CHECK(memory_file(series).append(row) == "accepted");
+    CHECK(series.save_state() == R"({"schema":{"s":{"n":"double"},"l":[{"a":"string"}]}})");
+}
+
+TEST_CASE("a column with NaN does not widen to a decimal") {
+    table destination = table_with("{}");
+    memory_file file(destination);
+    CHECK(file.append_value("0.5") == "accepted");
+    CHECK(file.append_value(R"("NaN")") == "accepted");
+    CHECK(file.append_value("9007199254740993").starts_with("the field \"v\" would need a decimal"));
 }
 
 TEST_CASE("varying keys stop at the field limit") {
