@@ -11,7 +11,7 @@ mqb_add_plugin(object_store LIBS mqb::formats mqb::aws ZLIB::ZLIB CONFORMANCE co
     azure/account.cpp azure/container.cpp azure/service.cpp azure/token_client.cpp key_pattern.cpp location.cpp selection.cpp
     bucket.cpp config.cpp consumer.cpp local_bucket.cpp object_feed.cpp object_writer.cpp plugin.cpp progress.cpp
     publisher.cpp s3_bucket.cpp saved_position.cpp written_ranges.cpp
-    date_partition.cpp late_uploads.cpp position_index.cpp position_set.cpp saved_schema.cpp uploader.cpp)
+    date_partition.cpp hive.cpp late_uploads.cpp position_index.cpp position_set.cpp saved_schema.cpp uploader.cpp)
 
 if(COMMAND mqb_add_test)
     mqb_add_test(object_store_addresses SINGLE_THREADED LABEL unit LIBS mqb::aws SOURCES

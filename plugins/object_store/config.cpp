@@ -52,6 +52,8 @@ void check_output(const config& with) {
         throw sdk::bad_config("date_partition_unit: has no effect, because the keys have no date; set date_partition_time");
     if (with.position_index.value_or(false) && !with.names_by_position())
         throw sdk::bad_config("position_index: needs name_by: source_position");
+    if (with.escape_partitions.value_or(false) && !with.key_prefix.has_tokens())
+        throw sdk::bad_config("escape_partitions: needs a templated key_prefix");
     if (with.rolling && !formats::duration_of(with.rolling->every))
         throw sdk::bad_config("rolling.every: must be a number and one of s, m, h and d, such as 30s");
     if (with.idempotency && with.name_by != "auto" && *with.idempotency != (with.name_by == "source_position"))

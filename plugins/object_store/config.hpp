@@ -50,7 +50,7 @@ struct config : aws::settings, formats::format_options {
     std::optional<std::string> extension, cursor_id;
     support::checkpoint_option checkpoint_store;
     std::optional<azure::settings> azure_login;
-    std::optional<bool> skip_hidden, prefix_only, must_exist;
+    std::optional<bool> skip_hidden, prefix_only, must_exist, partition_columns, escape_partitions;
     std::optional<std::uint64_t> max_object_bytes, fsync_interval_ms;
     std::optional<bool> idempotency, position_index;
     std::uint64_t part_bytes;
@@ -113,6 +113,10 @@ struct config : aws::settings, formats::format_options {
                 .consumer_only()
                 .doc("Fails a drain if `url` selects no object. It is on by default in Azure and for a plugin's format, if `url` ends in "
                      "the format's extension and has no wildcard."),
+            option("partition_columns", &config::partition_columns)
+                .consumer_only()
+                .doc("Adds each directory `NAME=VALUE` of an object's key to its records, as a string. By default, the input only warns if "
+                     "a record lacks such a field."),
             option("polling_interval_ms", &config::polling_interval_ms)
                 .by_default(1000)
                 .at_least(1)
@@ -151,6 +155,10 @@ struct config : aws::settings, formats::format_options {
                 .destination("/")
                 .publisher_only()
                 .doc("A further directory below `url`, which may be a template."),
+            option("escape_partitions", &config::escape_partitions)
+                .publisher_only()
+                .doc("Percent-encodes the value in each directory `NAME=VALUE` of a templated `key_prefix`, as readers of Hive partitions "
+                     "expect. It is on by default for a plugin's format."),
             option("rolling", &config::rolling)
                 .templated_send_window("1024")
                 .publisher_only()

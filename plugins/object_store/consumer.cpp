@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include "aws/signature.hpp"
+#include "hive.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
@@ -20,6 +21,21 @@ bool requires_object(const config& settings, const formats::format_info& format)
     for (std::string_view extensions = format.extensions; !extensions.empty();)
         if (name.ends_with(formats::take_word(extensions))) return true;
     return false;
+}
+
+void add_columns(const hive::columns& columns, sdk::batch& records, std::uint32_t index) {
+    sdk::added_message message(records, index);
+    const sdk::message_view record(&message.raw());
+    if (columns.empty() || record.metadata().get(MQB_META_BROKEN_KEY)) return;
+    if (!hive::looks_like_object(record.text())) {
+        message.text(MQB_META_BROKEN_KEY, "partition_columns: the record is not a JSON object");
+        return;
+    }
+    try {
+        const sdk::added_message replacement = records.add(hive::with_columns(record.text(), columns));
+        std::swap(message.raw().payload, replacement.raw().payload);
+        records.pop();
+    } catch (const sdk::json_error& error) { message.text(MQB_META_BROKEN_KEY, sdk::join("partition_columns: ", error.what())); }
 }
 
 }  // namespace
@@ -91,6 +107,7 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const 
     hurry(object != nullptr ? std::chrono::milliseconds{} : feed.pause());
     if (object != nullptr) {
         const bool is_finished = read_records(*object, to, call);
+        if (records_ == 0 && to.size() > 0) report_partitions(*object, sdk::message_view(&to[0]).text());
         label(*object, to);
         for (std::uint32_t i = 0; i < to.size(); ++i) receipts.push_back(next_receipt_++);
         records_ += to.size();
@@ -141,7 +158,9 @@ void consumer::report_undecodable(const object_info& object, std::string_view re
 // A record without an id gets one from its place, so that a redelivery can be recognized.
 void consumer::label(const object_info& object, sdk::batch& to) const {
     const broker::position_ids ids(sdk::join(config_.url, ' ', object.key, ' ', object.version));
+    const hive::columns columns = config_.partition_columns.value_or(false) ? hive::columns_of(object.key) : hive::columns{};
     for (std::uint32_t i = 0; i < to.size(); ++i) {
+        add_columns(columns, to, i);
         sdk::added_message message(to, i);
         message.lane(lane_);
         if (!sdk::message_view(&message.raw()).has_id()) message.id(ids.at(records_ + i).data());
@@ -150,6 +169,17 @@ void consumer::label(const object_info& object, sdk::batch& to) const {
         message.number("mqb.src.object_record", static_cast<std::int64_t>(records_ + i));
     }
 }
+
+void consumer::report_partitions(const object_info& object, std::string_view record) try {
+    if (has_reported_partitions_ || config_.partition_columns.has_value() || formats::is_envelope(config_.format) ||
+        !hive::looks_like_object(record))
+        return;
+    for (const auto& [name, value] : hive::columns_of(object.key)) {
+        if (hive::has_field(record, name) || std::exchange(has_reported_partitions_, true)) continue;
+        host().warning("the records of ", objects_->store().url_of(object.key), " lack the partition column ", broker::quoted(name),
+                       "; set partition_columns: true to add such columns, or false to leave them out");
+    }
+} catch (const sdk::json_error&) { return; }
 
 bool consumer::record(const std::uint64_t& of, const sdk::settle_entry& /*entry*/) {
     if (of >= first_current_) settled_end_ = of + 1;

@@ -47,6 +47,7 @@ private:
     bool read_records(const object_info& object, sdk::batch& to, const sdk::receive_call& call);
     void report_undecodable(const object_info& object, std::string_view reason, sdk::batch& to);
     void label(const object_info& object, sdk::batch& to) const;
+    void report_partitions(const object_info& object, std::string_view record);
     void save_if_due();
 
     config config_;
@@ -63,7 +64,7 @@ private:
     progress settled_;
     std::deque<milestone> milestones_;
     std::uint64_t next_receipt_ = 0, first_current_ = 0, settled_end_ = 0, lane_ = 0;
-    bool has_loaded_ = false, is_dirty_ = false;
+    bool has_loaded_ = false, is_dirty_ = false, has_reported_partitions_ = false;
     broker::clock::time_point next_save_;
     sdk::checkpoint_control checkpoints_;
 };

@@ -2,6 +2,7 @@
 
 #include "aws/service.hpp"
 #include "formats/naming/rolling_period.hpp"
+#include "hive.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/uuid.hpp>
@@ -68,10 +69,32 @@ void publisher::try_permissions() {
 
 void publisher::set_prefix(sdk::message_view message) {
     stem_ = prefix_.of(message);
+    if (prefix_.is_templated()) escape_prefix();
     if (prefix_.is_templated() && !is_key_prefix(stem_)) prefix_.reject(key_prefix_rule);
     if (!stem_.empty() && !stem_.ends_with('/')) stem_ += '/';
     if (config_.date_partition_time) stem_ += dates_.directory_of(event_time_of(message));
 }
+
+void publisher::escape_prefix() {
+    if (config_.escape_partitions.value_or(config_.format.is_plugin())) {
+        stem_ = hive::escaped(stem_);
+    } else if (!config_.escape_partitions.has_value() && !has_reported_escape_ && hive::escaped(stem_) != stem_) {
+        has_reported_escape_ = true;
+        host().warn(sdk::join("readers of Hive partitions may misread the directory ", broker::quoted(stem_),
+                              "; set escape_partitions: true to encode it, or false to keep it"));
+    }
+}
+
+void publisher::report_date_fields(std::string_view record) try {
+    const bool has_dates = config_.date_partition_time || (config_.date_partition && !config_.names_by_position());
+    if (has_reported_date_field_ || !has_dates || config_.date_partition_style != "hive" || formats::is_envelope(config_.format)) return;
+    for (const std::string_view name : {"year", "month", "day", "hour"}) {
+        if (hive::has_field(record, name) && !std::exchange(has_reported_date_field_, true))
+            host().warn(sdk::join("readers of Hive partitions replace the field `", name,
+                                  "` with the date directory of that name; rename the field, or use date_partition_style: nested"));
+        if (name == config_.date_partition_unit) break;
+    }
+} catch (const sdk::json_error&) { return; }
 
 std::int64_t publisher::event_time_of(sdk::message_view message) {
     if (!host().render(config_.date_partition_time, message.raw(), event_time_)) {
@@ -210,6 +233,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     open_object& object = open->second;
     if (at && uses_positions_) object.positions.add(at->number);
     if (object.tickets.empty() && !object.positions.empty()) object.takeover_ms = takeover_ms_;
+    if (object.tickets.empty()) report_date_fields(message.text());
     object.index = index_;
     object.tickets.push_back(number);
     const std::size_t bytes = message.payload().size() + message.metadata().raw().size + bytes_per_message;

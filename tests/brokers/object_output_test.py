@@ -112,6 +112,15 @@ class Partitions(Local):
         self.assertIn("not one object", self.send(["1"], self.output(url=f"file://{self.store}/a.jsonl")).text)
         self.assertNotIn("not one object", self.send(["1"], self.output(url=f"file://{self.store}/a.jsonl/")).text)
 
+    def test_hive_directories_of_a_built_in_format_keep_their_names_with_a_warning(self):
+        running = self.send(['{"c":"a?b"}'], self.output(key_prefix="c=${payload:c}", date_partition=False))
+        self.assertEqual((self.objects()[0].parent.name, "set escape_partitions" in running.text), ("c=a?b", True))
+
+    def test_hive_columns_replace_no_field_and_need_an_object(self):
+        self.send(['{"c":1}', "{ }", "[]"], self.output(key_prefix="c=x"))
+        running = self.drain({"object_store": {"url": f"file://{self.store}", "format": "jsonl", "partition_columns": True}}, file("out"))
+        self.assertEqual((self.lines(), len(self.errors(running))), (['{"c":1}', '{"c":"x"}'], 1))
+
     def test_options_without_effect_are_refused(self):
         for options, text in (
             ({"position_index": True}, "needs name_by"),
@@ -193,8 +202,28 @@ class Parquet(Local):
         self.assertEqual(query("select v from TABLE order by v", self.store), [(1,), (2,)])
 
     def test_copy_fails_for_a_mistyped_name(self):
-        done = self.bridge("copy", f"local-store://{self.store}/typo.parquet?format=parquet", "-", "--drain")
-        self.assertEqual((done.returncode, "no object at or below" in done.stderr), (1, True), done.stderr)
+        for name, code in (("typo.parquet?format=parquet", 1), ("typo.parquet", 1), ("typo.csv", 1), ("typo.csv?format=csv", 0)):
+            self.assertFalse((self.folder / "copy.parquet").exists(), name)
+            done = self.bridge("copy", f"local-store://{self.store}/{name}", "copy.parquet", "--drain")
+            self.assertEqual((done.returncode, "no object at or below" in done.stderr), (code, code == 1), done.stderr)
+
+    def test_hive_columns_of_pyarrow_are_added_or_reported(self):
+        from parquet_oracles import pa, pq
+
+        rows = [{"id": n, "inner": {"c": "x" * 20_000}, "c": ("de", 'a/"ü%', None)[n % 3]} for n in range(900)]
+        pq.write_to_dataset(pa.Table.from_pylist(rows), self.store, partition_cols=["c"])
+        source = {"url": f"file://{self.store}", "format": "parquet"}
+        self.assertEqual(self.drain({"object_store": source}, None).text.count('lack the partition column "c"'), 1)
+        running = self.drain({"object_store": source | {"partition_columns": True}}, file("out"))
+        self.assertNotIn(" warn", running.text)
+        self.assertTrue(sorted(map(json.loads, self.lines()), key=lambda row: row["id"]) == rows)
+
+    def test_hive_values_read_back_unchanged_in_duckdb(self):
+        values = ["50%25", "x?y#z", "a=b", "ü +", None]
+        target = self.output(key_prefix='p=${expr:c ?? "__HIVE_DEFAULT_PARTITION__"}', date_partition_style="hive")
+        running = self.send([json.dumps({"n": n, "c": value, "year": 1999}) for n, value in enumerate(values)], target)
+        self.assertEqual(query("select p from TABLE order by n", self.store), [(value,) for value in values])
+        self.assertEqual(running.text.count("replace the field `year`"), 1)
 
     def test_a_damaged_saved_schema_is_named(self):
         self.send(['{"v":1}'], self.output())

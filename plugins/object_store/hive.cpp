@@ -1,0 +1,74 @@
+#include "hive.hpp"
+
+#include "azure/account.hpp"
+
+#include <mqb/sdk/json.hpp>
+
+namespace mqb::object_store::hive {
+
+namespace {
+
+constexpr std::string_view white_space = " \t\r\n";
+
+std::string decoded(std::string_view text) {
+    const std::string bytes = azure::percent_decoded(text);
+    std::string result;
+    sdk::append_as_utf8(sdk::is_utf8(bytes) ? std::string_view(bytes) : text, result);
+    return result;
+}
+
+std::string json_string(std::string_view text) {
+    std::string result;
+    sdk::append_json_text(result, text);
+    return result;
+}
+
+}  // namespace
+
+columns columns_of(std::string_view key) {
+    columns found;
+    for (std::size_t slash = key.find('/'); slash != std::string_view::npos; slash = key.find('/')) {
+        const std::string_view directory = key.substr(0, slash);
+        key.remove_prefix(slash + 1);
+        const std::size_t separator = directory.find('=');
+        if (separator == 0 || separator == std::string_view::npos) continue;
+        const std::string value = decoded(directory.substr(separator + 1));
+        found[decoded(directory.substr(0, separator))] = value == "__HIVE_DEFAULT_PARTITION__" ? "null" : json_string(value);
+    }
+    return found;
+}
+
+std::string escaped(std::string_view directories) {
+    constexpr std::string_view special = R"(%?#=\*[])", digits = "0123456789ABCDEF";
+    std::string result;
+    bool is_in_value = false;
+    for (const char character : directories) {
+        const auto byte = static_cast<unsigned char>(character);
+        if (is_in_value && special.find(character) != std::string_view::npos)
+            result += {'%', digits[byte / 16U], digits[byte % 16U]};
+        else
+            result += character;
+        is_in_value = character != '/' && (is_in_value || character == '=');
+    }
+    return result;
+}
+
+bool has_field(std::string_view record, std::string_view name) {
+    const bool may_have_it = record.find(json_string(name)) != std::string_view::npos || record.find("\\u") != std::string_view::npos;
+    return may_have_it && sdk::parse_json(record, {.bytes = record.size()}).find(name) != nullptr;
+}
+
+std::string with_columns(std::string_view record, const columns& added) {
+    std::string result(record.substr(0, record.rfind('}')));
+    result.erase(result.find_last_not_of(white_space) + 1);
+    for (const auto& [name, value] : added)
+        if (!has_field(record, name)) result += sdk::join(result.ends_with('{') ? "" : ",", json_string(name), ':', value);
+    return result + '}';
+}
+
+bool looks_like_object(std::string_view record) noexcept {
+    const std::size_t first = record.find_first_not_of(white_space);
+    return first != std::string_view::npos && record[first] == '{' && record[record.find_last_not_of(white_space)] == '}';
+}
+
+}  // namespace mqb::object_store::hive
