@@ -51,6 +51,15 @@ class Host(Commands):
         self.addCleanup(running.close)
         return running.end(), running.text
 
+    def test_copy_knows_the_extensions_of_a_file_plugin_that_declares_none(self):
+        library = (bridge.PLUGINS / "libmqb_file.so").read_bytes()
+        self.assertIn(b"x-mqb-formats", library)
+        (self.folder / "only").mkdir()
+        (self.folder / "only/libmqb_file.so").write_bytes(library.replace(b"x-mqb-formats", b"x-mqb-unknown"))
+        status, log = self.with_only([], "copy", "in.csv", "out.jsonl")
+        self.assertEqual(status, 0, log)
+        self.assertEqual(self.lines("out.jsonl"), ROWS)
+
     def test_the_example_is_short_and_conforms(self):
         self.assertLess(sum(len((EXAMPLE / name).read_text().splitlines()) for name in ("plugin.cpp", "CMakeLists.txt")), 150)
         for options in ([], ["--config", EXAMPLE / "conformance.json"]):
@@ -150,19 +159,22 @@ class ObjectStore(Commands):
         self.assertEqual([path.read_bytes() for path in self.folder.glob("store/**/*.framed")], [encoded(ROWS)])
         self.assertEqual(self.received(store), ROWS)
 
-    def test_an_archive_of_envelopes_with_an_extension_gets_a_warning(self):
+    def test_an_archive_with_a_built_in_extension_keeps_its_envelopes(self):
         url = f"local-store://{self.folder}/archive.jsonl"
-        self.succeed("copy", "in.csv", url + "?format=normal")
-        self.assertIn('earlier releases used "normal"', self.bridge("copy", url, "-").stderr)
-        self.assertEqual(self.succeed("copy", url + "?format=normal", "-?format=raw", "--drain").split(), ROWS)
+        self.assertIn("add ?format=jsonl", self.bridge("copy", "in.csv", url).stderr)
+        (stored,) = self.folder.glob("archive.jsonl/**/*.jsonl")
+        self.assertIn('"message_id"', stored.read_text())
+        self.assertEqual(self.succeed("copy", url, "-?format=raw", "--drain").split(), ROWS)
 
     def test_copy_takes_the_format_from_the_name_of_an_object_and_ends(self):
-        for name, decode, content in (("a.framed", bytes, encoded(ROWS)), ("a.csv.gz", gzip.decompress, TABLE.encode())):
-            url = f"local-store://{self.folder}/store/{name}"
-            self.succeed("copy", "in.csv", url)
-            (stored,) = [path for path in self.folder.glob(f"store/**/*{name[1:]}") if path.is_file()]
-            self.assertEqual(decode(stored.read_bytes()), content)
-            self.assertEqual(self.succeed("copy", url, "-").split(), ROWS)
+        url = f"local-store://{self.folder}/a.framed"
+        self.succeed("copy", "in.csv", url)
+        self.assertEqual([path.read_bytes() for path in self.folder.glob("a.framed/**/*.framed")], [encoded(ROWS)])
+        self.assertEqual(self.succeed("copy", url, "-").split(), ROWS)
+
+    def test_copy_takes_the_format_from_a_pattern_and_ends(self):
+        (self.folder / "a.csv.gz").write_bytes(gzip.compress(TABLE.encode()))
+        self.assertEqual(self.succeed("copy", f"local-store://{self.folder}/*.csv.gz", "-").split(), ROWS)
 
 
 class Http(web.Case):

@@ -1,5 +1,6 @@
 #include "host/cli/commands/copy_files.hpp"
 
+#include "host/cli/commands/legacy_formats.hpp"
 #include "host/cli/file_extension.hpp"
 
 #include <fmt/format.h>
@@ -169,16 +170,21 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
         if (option.what.formats && !option.what.formats->other_format.empty()) implied.rules = option.what.formats;
         if (option.what.uri == "driver") has_url = true;
     }
+    if (!implied.rules && (argument.path || argument.is_standard_stream)) implied.rules = legacy_file_formats();
     implied.has_must_exist = options.find("must_exist") != nullptr;
     const auto refusal = [](std::string text) { return core::failure{core::status::bad_config, std::move(text)}; };
     implied.selected = endpoint_option(endpoint, implied.rules ? implied.rules->name_option : "format");
-    if (argument.path && !implied.rules && implied.selected.empty())
-        return refusal("the file plugin is older than this program and lists no extensions; upgrade it, or add ?format=NAME");
     if (!implied.rules || (!argument.path && !has_url)) return implied;
 
     const std::string name = argument.path.value_or(path_in_url(argument.uri));
     const file_type type = file_type_of(name);
     const auto built_in = implied.rules->extensions.find(type.extension);
+    // Such a URL can be the prefix of an existing archive in the endpoint's default format.
+    const bool may_be_prefix = !argument.path && name.find('*') == std::string::npos;
+    if (may_be_prefix && built_in != implied.rules->extensions.end() && implied.selected.empty()) {
+        implied.warning = fmt::format("{} does not select a format in a URL; add ?format={} to use it", type.extension, built_in->second);
+        return implied;
+    }
     const std::vector<std::string> formats =
         built_in == implied.rules->extensions.end() ? catalogue.formats_with_extension(type.extension) : std::vector{built_in->second};
     implied.has_known_extension = !formats.empty();
@@ -190,11 +196,6 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
         return refusal(fmt::format("\"{}\" could be {}; choose one with ?format=NAME", name, fmt::join(formats, " or ")));
     if (formats.empty() && is_binary_extension(type.extension)) return refusal(unsupported_type(name, type.extension, *implied.rules));
     implied.selected = formats.empty() ? implied.rules->other_format : formats.front();
-    const std::optional<std::string>& usual = options.find(implied.rules->name_option)->what.standard;
-    if (!argument.path && usual && built_in != implied.rules->extensions.end())
-        implied.warning =
-            fmt::format("{0} selects the format {1}, where earlier releases used {2} for every URL; add ?format=NAME to choose one",
-                        type.extension, implied.selected, *usual);
     return implied;
 }
 
