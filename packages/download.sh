@@ -6,6 +6,7 @@
 #   URL                fetched with curl
 #   debian:pool/PATH   fetched from the Debian mirror that apt uses
 #   npm:NAME@VERSION   fetched from the registry that npm uses
+#   wheel:NAME==VERSION  the manylinux_2_28 wheel for Python 3.11 and this processor, fetched from the index that pip uses
 set -euo pipefail
 
 die() {
@@ -35,6 +36,10 @@ fetch() { # SOURCE TARGET
       /usr/lib/apt/apt-helper -qq -o APT::Sandbox::User="$(id -un)" download-file "$mirror${1#debian:}" "$2"
       ;;
     npm:*) (cd "$scratch" && npm pack --loglevel error --ignore-scripts "${1#npm:}" && mv ./*.tgz "$2") ;;
+    wheel:*)
+      python3 -m pip download --quiet --no-deps --only-binary :all: --python-version 3.11 --platform "manylinux_2_28_$(uname -m)" \
+        --dest "$scratch" "${1#wheel:}" && mv "$scratch"/*.whl "$2"
+      ;;
     *) curl --fail --silent --show-error --location --retry 2 --connect-timeout 20 --speed-limit 1000 --speed-time 60 --output "$2" "$1" ;;
   esac
 }

@@ -3,17 +3,11 @@
 
 version=27.0.0
 case $(uname -m) in
-  x86_64)
-    directory=8c/ff/a0a2e3b07d99f32b92b613bb60a38d0a0e6d0a68d7a84d05a6283250c512
-    sha256=0502f77ea3847a587be5733d53be2e6ddc5ebebea47e75bd0803b62fc2c0df94
-    ;;
-  aarch64)
-    directory=e1/60/0245751104da0200b464ff84cc784b05d448d0a01d2207d4a0ce34e717fc
-    sha256=f31c4913cc787c483612727d6464d8925271902d5d54f508f05f04cb30d0b4a4
-    ;;
+  x86_64) sha256=0502f77ea3847a587be5733d53be2e6ddc5ebebea47e75bd0803b62fc2c0df94 ;;
+  aarch64) sha256=f31c4913cc787c483612727d6464d8925271902d5d54f508f05f04cb30d0b4a4 ;;
   *) die "Apache Arrow has no build for $(uname -m). Leave the plugin parquet out of MQB_PLUGINS." ;;
 esac
-sources=("https://files.pythonhosted.org/packages/$directory/pyarrow-$version-cp311-cp311-manylinux_2_28_$(uname -m).whl")
+sources=("wheel:pyarrow==$version")
 
 unpack() { unzip -q "$1"; }
 
