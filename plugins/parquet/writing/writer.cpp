@@ -50,7 +50,7 @@ bool writer::add(const row_value& row) {
 }
 
 void writer::prepare_encoder() {
-    if (encoding_.valid()) encoding_.get();
+    encoding_.wait();
     if (file_) return;
     rows_.adopt(is_rewritable_ ? table_.schema() : table_.freeze_types());
     file_.emplace(*rows_.schema(), table_.compression(), sink_);
@@ -67,8 +67,7 @@ void writer::offer_slice() {
     slice_->clear();
     slice_->adopt(rows_.schema());
     std::swap(rows_, *slice_);
-    // The default policy runs it in get() if no thread can be started.
-    encoding_ = std::async([this] { file_->add_slice(slice_->columns()); });
+    encoding_.start(std::packaged_task<void()>([this] { file_->add_slice(slice_->columns()); }));
 }
 
 void writer::end_row_group() {

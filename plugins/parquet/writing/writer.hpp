@@ -3,14 +3,13 @@
 
 #include "writing/file_encoder.hpp"
 #include "writing/table.hpp"
-
-#include <future>
+#include "writing/task_thread.hpp"
 
 namespace mqb::parquet_format {
 
 // Until `file_` is open, rows are collected under the table's schema as it widens. After that the layout is fixed, and a row that needs
-// another layout needs a new file. An open file encodes one slice of rows on another thread while the next is collected: as long as
-// `encoding_` is valid, that thread owns `slice_` and the content of `file_`. Threads: one at a time.
+// another layout needs a new file. An open file encodes one slice of rows on another thread while the next is collected: until
+// `encoding_.wait()` returns, that thread owns `slice_` and the content of `file_`. Threads: one at a time.
 class writer {
 public:
     writer(table& destination, sdk::byte_sink sink, std::uint32_t flags);
@@ -36,7 +35,7 @@ private:
     std::uint64_t slice_threshold_;
     std::uint64_t sliced_bytes_ = 0;  // of the current row group
     std::uint32_t sliced_rows_ = 0;
-    std::future<void> encoding_;  // last, because its destructor waits for the thread
+    task_thread encoding_;  // last, because its destructor waits for the thread
 };
 
 }  // namespace mqb::parquet_format
