@@ -7,6 +7,8 @@
 #include <parquet/column_writer.h>
 #include <parquet/file_writer.h>
 
+#include <unordered_set>
+
 namespace mqb::parquet_format {
 
 namespace {
@@ -149,6 +151,22 @@ void write_rows(parquet::RowGroupWriter& group, const column_buffer& root) {
     for (const column_buffer& column : root.children) write_column(group, leaf, column, rows);
 }
 
+// With so few repeats in a sample, a dictionary would be built only to overflow.
+bool is_mostly_distinct(const column_buffer& column) {
+    constexpr std::size_t sample_size = 1024;
+    constexpr std::size_t max_repeats = 16;
+    if (column.data.empty() || column.slots.size() < sample_size) return false;
+    const std::size_t width = column.data.size() / column.slots.size();
+    std::unordered_set<std::string_view> values;
+    std::size_t begin = 0;
+    for (std::size_t index = 0; index < sample_size; ++index) {
+        const std::size_t end = column.ends.empty() ? begin + width : column.ends[index];
+        values.emplace(column.data.data() + begin, end - begin);
+        begin = end;
+    }
+    return values.size() + max_repeats >= sample_size;
+}
+
 }  // namespace
 
 void check_compression(std::string_view name) { codec_of(name); }
@@ -159,7 +177,8 @@ struct file_encoder::state {
     parquet::RowGroupWriter* group = nullptr;
 };
 
-file_encoder::file_encoder(const field& schema, std::string_view compression, sdk::byte_sink sink) : state_(std::make_unique<state>()) {
+file_encoder::file_encoder(const column_buffer& first_rows, std::string_view compression, sdk::byte_sink sink)
+    : state_(std::make_unique<state>()) {
     parquet::WriterProperties::Builder properties;
     properties.compression(codec_of(compression));
     properties.memory_pool(arrow::system_memory_pool());  // a second allocator would keep free memory of its own
@@ -168,8 +187,10 @@ file_encoder::file_encoder(const field& schema, std::string_view compression, sd
     properties.data_pagesize(128 << 10);
     properties.dictionary_pagesize_limit(256 << 10);
     properties.disable_write_page_index();  // it would stay in memory until the file ends
+    for (const column_buffer& column : first_rows.children)
+        if (is_mostly_distinct(column)) properties.disable_dictionary(column.definition->name);
     state_->stream = std::make_shared<sink_stream>(sink);
-    state_->file = parquet::ParquetFileWriter::Open(state_->stream, to_file_schema(schema), properties.build());
+    state_->file = parquet::ParquetFileWriter::Open(state_->stream, to_file_schema(*first_rows.definition), properties.build());
 }
 
 // Arrow's destructor writes a footer, which must not make an abandoned file look complete.

@@ -13,7 +13,8 @@ void check_compression(std::string_view name);
 // After an exception the file is unusable. The destructor writes nothing. Threads: one at a time.
 class file_encoder {
 public:
-    file_encoder(const field& schema, std::string_view compression, sdk::byte_sink sink);
+    // Takes the schema and chooses the encodings from the first rows, without writing them.
+    file_encoder(const column_buffer& first_rows, std::string_view compression, sdk::byte_sink sink);
     ~file_encoder();
 
     // Columns must have the layout of the file's schema.

@@ -53,7 +53,7 @@ void writer::prepare_encoder() {
     encoding_.wait();
     if (file_) return;
     rows_.adopt(is_rewritable_ ? table_.schema() : table_.freeze_types());
-    file_.emplace(*rows_.schema(), table_.compression(), sink_);
+    file_.emplace(rows_.columns(), table_.compression(), sink_);
 }
 
 void writer::offer_slice() {
