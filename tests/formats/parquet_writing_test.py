@@ -159,6 +159,25 @@ class Writing(Case):
         self.convert(rows, initial_state=json.dumps({"schema": {"d": "double", "f": "float"}}))
         self.assertEqual(query(f"FROM '{source}' EXCEPT FROM '{self.file}'"), [])
 
+    def test_a_declared_type_that_differs_from_earlier_files_is_reported(self):
+        for policy in ("infer", "reject"):
+            lake = self.folder / policy
+            (lake / "objects").mkdir(parents=True)
+            endpoints = {
+                "object_store": {"url": f"file://{lake}/objects", "format": "parquet", "name_by": "write_time"},
+                "file": {"path": f"{lake}/rows.parquet", "format": "parquet", "rolling": {"every": "1h"}},
+            }
+            declared = {"format_options": {"schema": {"id": "int64", "s": {"p": "double"}}, "unknown_fields": policy}}
+            for name, settings in endpoints.items():
+                self.run_route([{"id": 1, "s": {"p": 10}}], {name: settings})
+                result = self.run_route([{"id": 2, "s": {"p": 1.6}}], {name: settings | declared})
+                self.assertRegex(result.stderr, 'declares for "s.p";.*union_by_name')
+
+    def test_only_columns_with_repeated_values_get_a_dictionary(self):
+        self.convert([{"id": index, "key": str(index), "count": index % 500, "name": str(index % 500)} for index in range(2000)])
+        found = query("SELECT path_in_schema FROM parquet_metadata(?) WHERE encodings LIKE '%DICTIONARY%'", self.file)
+        self.assertEqual(found, [("count",), ("name",)])
+
     def test_each_compression_is_the_codec_of_the_columns(self):
         codecs = {None: "SNAPPY", "none": "UNCOMPRESSED", "gzip": "GZIP", "zstd": "ZSTD", "lz4": "LZ4_RAW", "brotli": "BROTLI"}
         for name, codec in codecs.items():

@@ -13,7 +13,8 @@ std::string type_advice(const field& column) {
     const std::string type = column.type.name();
     if (column.origin == type_origin::declared)
         return sdk::join(", but its declared type is ", type, "; correct the value or format_options.schema");
-    return sdk::join(", but its inferred type is ", type, "; declare a type that fits, or json, in format_options.schema");
+    const char* const caution = column.origin == type_origin::written ? ", and keep files of different types in separate directories" : "";
+    return sdk::join(", but its inferred type is ", type, "; declare a type that fits, or json, in format_options.schema", caution);
 }
 
 void require_members(const column_buffer& column, std::uint64_t object) {

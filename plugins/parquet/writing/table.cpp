@@ -28,6 +28,24 @@ bool has_provisional_field(const field& parent) {
     return false;
 }
 
+void find_changed_types(const field& parent, const field& earlier, const std::string& prefix, std::vector<std::string>& paths) {
+    for (const field& column : parent.children) {
+        const auto found = std::ranges::find(earlier.children, column.name, &field::name);
+        if (column.origin != type_origin::declared || found == earlier.children.end()) continue;
+        if (found->type == column.type)
+            find_changed_types(column, *found, sdk::join(prefix, column.name, "."), paths);
+        else if (found->type.kind != type_kind::unknown)
+            paths.push_back(prefix + column.name);
+    }
+}
+
+field parse_state(std::string_view state) try {
+    const sdk::json_value document = sdk::parse_json(state);
+    const sdk::json_value* const notation = document.find("schema");
+    if (!notation || !notation->is(sdk::json_kind::object)) throw sdk::rejected("it has no object `schema`");
+    return notation->members.empty() ? field{} : parse_schema(*notation, type_origin::written);
+} catch (const std::runtime_error& error) { throw sdk::rejected("the saved Parquet schema is invalid: ", error.what()); }
+
 }  // namespace
 
 table::table(const config& options, sdk::format_settings settings)
@@ -43,7 +61,7 @@ table::table(const config& options, sdk::format_settings settings)
 }
 
 void table::start_from(std::string_view state) try {
-    load_state(state);
+    continue_from(parse_state(state));
     has_earlier_file_ = false;
 } catch (const sdk::failure& error) { throw sdk::bad_config("initial_state: ", error.what()); }
 
@@ -85,28 +103,40 @@ bool table::has_settled_types() const {
 
 std::string table::save_state() const { return sdk::join("{\"schema\":", schema_notation(*schema()), "}"); }
 
-void table::load_state(std::string_view state) try {
-    const sdk::json_value document = sdk::parse_json(state);
-    const sdk::json_value* const notation = document.find("schema");
-    if (!notation || !notation->is(sdk::json_kind::object)) throw sdk::rejected("it has no object `schema`");
-    if (!notation->members.empty()) continue_from(parse_schema(*notation, type_origin::written));
-} catch (const std::runtime_error& error) { throw sdk::rejected("the saved Parquet schema is invalid: ", error.what()); }
+void table::load_state(std::string_view state) {
+    const field earlier = parse_state(state);
+    warn_of_changed_types(earlier);
+    continue_from(earlier);
+}
 
-void table::learn(sdk::byte_source file) {
-    if (unknown_fields_ != unknown_field_policy::infer) return;
+void table::learn(sdk::byte_source file) try {
     const std::shared_ptr<parquet::FileMetaData> footer = reading::file_reader(file, 0, UINT64_MAX).footer();
     const parquet::schema::GroupNode& root = *footer->schema()->group_node();
     if (footer->num_rows() == 0 && root.FieldIndex(placeholder_column) >= 0) return;
     std::vector<std::string> unsupported;
-    continue_from(from_file_schema(root, unsupported));
-    if (unsupported.empty()) return;
+    const field earlier = from_file_schema(root, unsupported);
+    warn_of_changed_types(earlier);
+    continue_from(earlier);
+    if (unsupported.empty() || unknown_fields_ != unknown_field_policy::infer) return;
     settings_.warn(
         sdk::join("the types of the Parquet columns ", column_list(unsupported),
                   " cannot be written, so others are inferred; to choose them, set format_options.schema and unknown_fields: infer"));
+} catch (const sdk::failure& error) {
+    // A fully declared schema does not depend on the file.
+    if (unknown_fields_ == unknown_field_policy::infer || error.answer != sdk::status::rejected) throw;
+}
+
+void table::warn_of_changed_types(const field& earlier) const {
+    std::vector<std::string> paths;
+    find_changed_types(*schema(), earlier, "", paths);
+    if (paths.empty()) return;
+    settings_.warn(sdk::join("earlier Parquet files have other types than format_options.schema declares for ", column_list(paths),
+                             "; a reader that uses the first file's types can round the new values, so write to a new directory, "
+                             "or merge the schemas when reading (DuckDB: union_by_name)"));
 }
 
 void table::continue_from(const field& earlier) {
-    if (unknown_fields_ != unknown_field_policy::infer) return;
+    if (earlier.children.empty() || unknown_fields_ != unknown_field_policy::infer) return;
     if (count_fields(earlier) > max_fields) throw sdk::rejected("the schema has more than ", max_fields, " fields");
     const std::scoped_lock lock(mutex_);
     const auto merged = std::make_shared<field>(*schema_);

@@ -35,6 +35,7 @@ public:
 
 private:
     void start_from(std::string_view state);
+    void warn_of_changed_types(const field& earlier) const;
     void continue_from(const field& earlier);
 
     sdk::format_settings settings_;
