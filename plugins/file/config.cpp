@@ -126,6 +126,8 @@ std::vector<std::string> config::warnings(std::uint32_t side) const {
         all.emplace_back("`group_id`, `read_from_tail` and `position_in_state_dir` are ignored without `mode: group_subscribe`");
     if (format.is_plugin() && (max_open_files != config{}.max_open_files || fsync_interval_ms != config{}.fsync_interval_ms))
         all.push_back(sdk::join("`max_open_files` and `fsync_interval_ms` are ignored with `format: ", format.name(), '`'));
+    if (side == MQB_SIDE_CONSUMER && !format.is_plugin() && path.find("**/") != std::string::npos)
+        all.emplace_back("`**` matches only one directory in a built-in format; write `*/` for each level, or use `local-store://`");
     std::string extension = path.substr(path.size() - std::min<std::size_t>(path.size(), 4));
     std::ranges::transform(extension, extension.begin(), [](char letter) { return static_cast<char>(letter | 0x20); });
     if (format == record_format::normal && (extension == ".csv" || extension == ".tsv"))

@@ -13,6 +13,14 @@ class Parquet(Routes):
     def select(self, columns, pattern):
         return query(f"select {columns} from read_parquet(?)", str(self.folder / pattern))
 
+    def create(self, name, columns):
+        query(f"copy (select {columns} from range(3) t(i)) to '{self.folder / name}'")
+
+    def copy(self, *arguments):
+        result = self.bridge("copy", *arguments)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        return result.stderr
+
     def test_late_rows_widen_one_file_also_after_a_kill(self):
         self.feed([*rows(20_000), '{"id":0.5}', *rows(20_000), '{"late":true}'])
         self.writes(GROUP, format_options={"row_group_bytes": 65536})
@@ -21,6 +29,39 @@ class Parquet(Routes):
         running.close()
         self.drain()
         self.assertEqual(self.select("count(*), sum(id), count(late)", "out.parquet"), [(40_002, 2 * sum(range(20_000)) + 0.5, 1)])
+
+    def test_many_late_fields_share_a_few_rewrites(self):
+        self.feed(rows(20_000))
+        for number in range(60):
+            self.feed([*rows(49), json.dumps({f"f{number}": number})])
+        self.writes(route={"batch_size": 50}, format_options={"row_group_bytes": 1024})
+        self.drain()
+        self.assertIn(self.log.count("encoded again"), range(1, 7))
+        self.assertEqual(self.select("count(*), sum(f1), sum(f59)", "out.parquet"), [(23_000, 1, 59)])
+
+    def test_a_copy_that_fails_on_a_row_leaves_the_name_free(self):
+        self.feed(['{"a":1}', '{"a":"x"}', '{"a":3}'])
+        result = self.bridge("copy", "in", "out.parquet")
+        self.assertEqual(result.returncode, 1)
+        self.assertIn('record 2: the field "a"', result.stderr)
+        self.assertEqual(self.select("a", "out.parquet.interrupted-*"), [(1,), (3,)])
+        self.assert_no_hidden_files()
+        self.copy("in", "out.parquet|retry|buffer?max_messages=2&max_delay_ms=1", "--state-dir", "state")
+        self.assertEqual(self.select("a", "out.parquet"), [(1,), (3,)])
+
+    def test_a_copy_that_starts_again_infers_its_own_schema(self):
+        self.feed(rows(2))
+        self.writes(GROUP)
+        self.run_until_acknowledged().close()
+        self.write("in.csv", "id\na\nb\n")
+        self.copy("in.csv", "out.parquet", "--limit", "1")
+        self.assertEqual(self.select("*", "out.parquet"), [("a",)])
+        self.assertEqual(self.select("id", "out.parquet.interrupted-*"), [(0,), (1,)])
+
+    def test_parquet_is_not_read_as_text(self):
+        self.create("in.parquet", "1 id")
+        for name in ("csv", "raw", "jsonl"):
+            self.assertIn("set `format: parquet`", self.bridge("copy", f"in.parquet?format={name}", f"{name}.jsonl").stderr)
 
     def test_a_series_keeps_its_schema_over_a_restart(self):
         targets = {

@@ -255,6 +255,12 @@ class Series(Routes):
         self.stop(running)
         self.assertEqual((self.acknowledged(), self.files("out*")), (9, [["aa", "bb"], ["cc"]]))
 
+    def test_an_input_that_waits_for_acknowledgements_continues_with_a_warning(self):
+        self.feed(rows(100))
+        self.writes(GROUP, {"batch_size": 1, "send_window": 2}, rolling={"every": "3650d"})
+        self.assertTrue(self.launch().wait_for("prefetch_count"))
+        self.assertEqual(self.files("out*")[0], rows(2))
+
     def test_age_finishes_a_file(self):
         self.feed(rows(3))
         self.writes(GROUP, rolling={"every": "1s"})
@@ -306,6 +312,20 @@ class Series(Routes):
 
 
 class Reading(Routes):
+    def test_two_stars_match_every_depth_and_each_file_once(self):
+        for name in ("t", "t/a", "t/a/b/c", "t/.hidden"):
+            (self.folder / name).mkdir(parents=True)
+            (self.folder / name / "x.framed").write_bytes(encode([name]))
+        (self.folder / "t/a/loop").symlink_to("..")
+        for pattern in ("t/**/*.framed", "**/x.framed", "t/**"):
+            self.write("out", "")
+            self.reads(path=pattern)
+            self.drain()
+            self.assertEqual(sorted(self.lines()), ["t", "t/a", "t/a/b/c"])
+        self.reads(path="t/**/*.txt", format="raw")
+        self.drain()
+        self.assertIn("only one directory", self.log)
+
     def put(self, name, content):
         (self.folder / ".new").write_bytes(content)
         (self.folder / ".new").rename(self.folder / name)

@@ -25,6 +25,7 @@ struct output_context {
     const bool has_end;      // the route ends with its input
     const bool is_one_shot;  // it also keeps no position, so another run starts again
     const bool syncs;
+    bool has_input_ended = false;
     std::atomic<bool> is_cancelled = false;  // of the running call
 };
 

@@ -5,7 +5,7 @@
 #include "file_bytes.hpp"
 #include "file_look.hpp"
 #include "input/file_order.hpp"
-#include "input/path_pattern.hpp"
+#include "path_tree.hpp"
 
 namespace mqb::file::whole {
 
@@ -17,7 +17,7 @@ struct listed_file {
 // In the order of their names.
 inline std::vector<listed_file> list_files(const config& settings, bool missing_is_final, const unread_folder& report = {}) {
     std::vector<std::string> paths{settings.path_text()};
-    if (reads_pattern(settings)) paths = matching_paths(settings.path, missing_is_final, report);
+    if (reads_pattern(settings)) paths = matching_tree(settings.path, missing_is_final, report);
     std::vector<listed_file> files;
     for (std::string& path : paths)
         if (const auto look = look_at_path(path); look && look->is_regular) files.push_back({std::move(path), *look});

@@ -10,6 +10,7 @@
 namespace mqb::file::whole {
 
 void file_series::add(const sdk::send_call& call) {
+    assess_silence();
     if (groups_.empty()) due_ = std::chrono::steady_clock::now() + time_until_due();
     const std::uint64_t max_bytes = context_.settings.rolling.max_bytes.value_or(UINT64_MAX);
     std::string key;
@@ -31,15 +32,29 @@ std::chrono::milliseconds file_series::time_until_due() const {
     return std::min<std::chrono::milliseconds>(*period - now % *period, std::chrono::years(1));
 }
 
-// An input that has gone quiet may be waiting for acknowledgements. Only a running service that has chosen a period waits it out.
+// An input that has gone quiet may be waiting for acknowledgements, and only finishing the files can tell.
 steady_time file_series::deadline() const {
-    if (context_.settings.rolling.every && !context_.has_end) return due_;
-    return std::min(due_, last_added_ + std::chrono::seconds(1));
+    return std::min(due_, last_added_ + (waits_for_period() ? max_silence_ : std::chrono::seconds(1)));
+}
+
+// An input that continues at once was blocked. Otherwise it was idle, and doubling the wait bounds the number of needless files.
+void file_series::assess_silence() {
+    constexpr std::chrono::milliseconds max_reaction_time{500};
+    const std::optional<steady_time> finished = std::exchange(finished_in_silence_, std::nullopt);
+    if (!finished) return;
+    if (std::chrono::steady_clock::now() - *finished > max_reaction_time)
+        max_silence_ *= 2;
+    else if (!std::exchange(has_warned_of_blocking_, true))
+        context_.host.warning("file target '", context_.settings.path,
+                              "': the input seems to wait for acknowledgements, so files are finished early and the route is slow; allow a "
+                              "whole file's messages in flight: raise the input's limit, such as `prefetch_count`, or `send_window`");
 }
 
 void file_series::finish() {
+    const bool is_silent = !groups_.empty() && std::chrono::steady_clock::now() >= last_added_ + max_silence_;
     for (auto& [key, waiting] : groups_) write_group(key, waiting);
     groups_.clear();
+    if (is_silent && waits_for_period()) finished_in_silence_ = std::chrono::steady_clock::now();
 }
 
 void file_series::write_group(const std::string& key, group& waiting) {

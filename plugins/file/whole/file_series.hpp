@@ -45,11 +45,17 @@ private:
     };
 
     std::chrono::milliseconds time_until_due() const;
+    bool waits_for_period() const { return context_.settings.rolling.every && !context_.has_end; }
+    void assess_silence();
     void write_group(const std::string& key, group& waiting);
 
     std::map<std::string, group> groups_;
     steady_time due_;
     steady_time last_added_;
+    // Not a round number, so that an input that polls is not mistaken for a blocked one.
+    std::chrono::milliseconds max_silence_{3300};
+    std::optional<steady_time> finished_in_silence_;
+    bool has_warned_of_blocking_ = false;
 };
 
 }  // namespace mqb::file::whole

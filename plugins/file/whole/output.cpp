@@ -21,7 +21,7 @@ std::unique_ptr<destination> create_destination(output_context& target, const sd
     const std::string_view state_directory = context.route() == "copy" ? "" : context.directory();
     if (writes_series(target.settings)) return std::make_unique<timed_series>(target, state_directory);
     if (target.file_format->info().is_appendable) return std::make_unique<growing_file>(target);
-    return std::make_unique<single_file>(target);
+    return std::make_unique<single_file>(target, context);
 }
 
 std::uint64_t memory_of(const sdk::send_call& call) noexcept {
@@ -123,6 +123,7 @@ void output::run_call(queued_call& entry) {
     if (auto* const connection = std::get_if<sdk::operation<sdk::connect_call>>(&entry.operation))
         return complete(*connection, attempt([this] { destination_->open(); }));
     if (auto* const end_of_input = std::get_if<sdk::operation<sdk::control_call>>(&entry.operation)) {
+        context_.has_input_ended = true;
         if (const auto error = attempt([this] { destination_->finish(); })) {
             std::string response = R"({"failed":)";
             sdk::append_json_text(response, error->what());

@@ -10,7 +10,7 @@
 
 namespace mqb::file::whole {
 
-single_file::single_file(output_context& context) : context_(context), path_(context.settings.path), is_stream_(path_ == standard_output) {
+single_file::single_file(output_context& context, const sdk::context& route) : context_(context), path_(context.settings.path), is_stream_(path_ == standard_output), expects_end_(route.drains() && context.is_one_shot && !is_stream_ && route.path() == "output"), old_format_(make_format(route, context.settings, MQB_SIDE_PUBLISHER)) {
     const std::string& name = context.settings.format.name();
     if (is_stream_ && !context.is_one_shot)
         throw sdk::bad_config("path: standard output gets ", name,
@@ -68,71 +68,93 @@ void single_file::recover() {
 // The input starts again, so the old records would be repeated. They are kept because it may not have them any more.
 // This waits for the first message, because `check --connect` looks like such a route too.
 void single_file::set_old_records_aside() {
+    const std::string name = set_aside();
+    has_old_records_ = false;
+    replayed_count_ = 0;
+    context_.host.warning("file target '", path_, "' starts again; the records of an interrupted run were saved as '", name, "'");
+}
+
+// A conversion that fails or is stopped leaves the name free for the next attempt.
+bool single_file::may_be_cut_short() const { return expects_end_ && !context_.has_input_ended; }
+
+std::string single_file::set_aside() {
     const auto now_ms = static_cast<std::int64_t>(context_.host.wall() / 1'000'000);
-    const std::string name = sdk::join(path_, ".interrupted-", rolling_time(now_ms));
+    std::string name = sdk::join(path_, ".interrupted-", rolling_time(now_ms));
     complete_staged();
     staged_->sync();
     rename_staged(name);
     check_write(sync_directory_of(name), name);
     journal_->clear();
-    has_old_records_ = false;
-    context_.host.warning("file target '", path_, "' starts again; the records of an interrupted run were saved as '", name, "'");
+    return name;
 }
 
 void single_file::add(const sdk::send_call& call) {
+    // Keeps the total time linear. Rebuilding early still matters, because the shutdown timeout limits a rebuild at the end.
+    constexpr std::uint64_t max_replays_per_record = 3;
     if (has_old_records_) set_old_records_aside();
     if (published_) withdraw();
     if (!encoder_) rebuild();
-    for (const sdk::message_view message : call) {
-        if (context_.refuse_oversized(call, message.index())) continue;
-        const append_result result = append(message.text());
-        if (result.outcome == append_outcome::accepted)
-            journal_->add(message.text());
-        else
-            refuse_record(call, message.index(), path_, result.reason);
-    }
+    for (const sdk::message_view message : call) add_message(call, message);
+    if (is_trial_ && replayed_count_ <= max_replays_per_record * record_count_) rebuild();
     journal_->commit(context_.syncs && !is_stream_);
     confirm_accepted(call);
+    message_count_ += call.size();
     has_failed_ = false;
+}
+
+void single_file::add_message(const sdk::send_call& call, const sdk::message_view& message) {
+    if (context_.refuse_oversized(call, message.index())) return;
+    const append_result result = append(message.text());
+    if (result.outcome == append_outcome::accepted) return journal_->add(message.text());
+    const std::string place = context_.is_one_shot ? sdk::join("record ", message_count_ + message.index() + 1, ": ") : "";
+    refuse_record(call, message.index(), path_, sdk::join(place, result.reason));
+}
+
+void single_file::start_encoder(file_encoder::write_function output) {
+    encoder_.emplace(has_old_records_ ? *old_format_ : *context_.file_format, path_, std::move(output), write_mode::rewritable);
 }
 
 append_result single_file::append(std::string_view payload) {
     append_result result = encoder_->append(payload);
-    if (result.outcome != append_outcome::needs_new_file) return result;
-    context_.host.info("file target '", path_, "': a record changes the schema, so the earlier records are encoded again");
-    rebuild();
-    result = encoder_->append(payload);
-    if (result.outcome == append_outcome::needs_new_file)
-        throw sdk::bad_config("file target '", path_, "': the format cannot put these records into one file; set `rolling`");
+    if (result.outcome == append_outcome::needs_new_file) {
+        const auto ignore_bytes = [](std::string_view) { return 0; };
+        is_trial_ = true;
+        start_encoder(ignore_bytes);
+        result = encoder_->append(payload);
+    }
+    if (result.outcome == append_outcome::accepted) ++record_count_;
     return result;
 }
 
-// After a restart the schema widens again during the replay. Each pass must get further than the previous one.
+// After a restart, the schema widens again during the first replay.
 void single_file::rebuild() {
+    if (is_trial_) context_.host.info("file target '", path_, "': the schema has changed, so the earlier records are encoded again");
+    replay();
+    if (is_trial_) replay();
+    if (is_trial_) throw sdk::bad_config("file target '", path_, "': the format cannot put these records into one file; set `rolling`");
+}
+
+void single_file::replay() {
     if (!staged_) staged_.emplace(path_);
-    for (std::uint64_t previous_count = 0;;) {
-        encoder_.reset();
-        staged_->clear();
-        encoder_.emplace(*context_.file_format, path_, write_to(staged_->descriptor()), write_mode::rewritable);
-        std::uint64_t count = 0;
-        append_result result;
-        const bool is_complete = journal_->replay([&](std::string_view payload) {
-            if (context_.is_cancelled) throw sdk::failure(sdk::status::cancelled, "the file was still being encoded");
-            ++count;
-            result = encoder_->append(payload);
-            return result.outcome == append_outcome::accepted;
-        });
-        if (is_complete) return;
-        if (result.outcome == append_outcome::refused || count <= previous_count)
-            throw sdk::bad_config("file target '", path_, "': record ", count, " of '", journal_->path(), "' no longer fits (",
-                                  result.reason,
-                                  "); run again with `format_options` that accept it, or remove the journal to give up its records");
-        previous_count = count;
-    }
+    encoder_.reset();
+    staged_->clear();
+    start_encoder(write_to(staged_->descriptor()));
+    is_trial_ = false;
+    record_count_ = 0;
+    append_result result;
+    const bool is_complete = journal_->replay([&](std::string_view payload) {
+        if (context_.is_cancelled) throw sdk::failure(sdk::status::cancelled, "the file was still being encoded");
+        result = append(payload);
+        return result.outcome == append_outcome::accepted;
+    });
+    replayed_count_ += record_count_;
+    if (is_complete) return;
+    throw sdk::bad_config("file target '", path_, "': record ", record_count_ + 1, " of '", journal_->path(), "' no longer fits (",
+                          result.reason, "); run again with `format_options` that accept it, or remove the journal to give up its records");
 }
 
 void single_file::finish() {
-    if (!is_open_) return;
+    if (!is_open_ || may_be_cut_short()) return;
     if (has_old_records_) set_old_records_aside();
     if (!published_) {
         complete_staged();
@@ -152,7 +174,7 @@ void single_file::finish() {
 }
 
 void single_file::complete_staged() {
-    if (!encoder_) rebuild();
+    if (!encoder_ || is_trial_) rebuild();
     encoder_->finish();
     encoder_.reset();
 }
@@ -195,6 +217,10 @@ void single_file::close() {
     if (has_failed_)
         return context_.host.error("file target '", path_, "' was not finished; the next run recovers its records from '", journal_->path(),
                                    "'");
+    if (may_be_cut_short()) {
+        const std::string name = set_aside();
+        return context_.host.warning("file target '", path_, "' is incomplete, so its records were saved as '", name, "'");
+    }
     finish();
     journal_->remove();
 }

@@ -62,7 +62,8 @@ constexpr std::size_t write_file_formats(char* text) {
     schema.put(R"(],"extensions":{)");
     write_extensions(schema);
     schema.put(R"(},"compression":"compression","send_window":4096,"copy":{"other":"raw","stream":"jsonl",)");
-    schema.put(R"("targets":{"csv":{"csv.escape_formulas":"true"},"tsv":{"csv.escape_formulas":"true"}}}})");
+    schema.put(R"("targets":{"csv":{"csv.escape_formulas":"true"},"tsv":{"csv.escape_formulas":"true"},)");
+    schema.put(R"("plugin>csv":{"csv.nested":"json"},"plugin>tsv":{"csv.nested":"json"}}}})");
     return schema.size;
 }
 

@@ -25,6 +25,10 @@ bool is_formula(std::string_view text) noexcept {
     return end != std::string_view::npos;
 }
 
+std::string_view nesting_advice(std::string_view key) noexcept {
+    return key.find('.') == std::string_view::npos ? "" : ". `csv.nested: json` keeps a nested object whole, in one cell";
+}
+
 }  // namespace
 
 csv_writer::csv_writer(csv_dialect dialect, bool flatten, bool strict)
@@ -132,7 +136,8 @@ bool csv_writer::fill(std::string_view payload) {
             if (strict_) return refuse(sdk::join("the key '", leaves_.path(), "' has no column"));
             if (dropped_keys_.size() < max_named_keys && dropped_keys_.insert(excerpt(leaves_.path())).second)
                 warnings_.push_back(sdk::join("the key '", excerpt(leaves_.path()), "' has no column, so its value is dropped (record ",
-                                              row_, "). List all keys in `csv.columns`, or set `csv.on_mismatch: fail`"));
+                                              row_, "). List all keys in `csv.columns`, or set `csv.on_mismatch: fail`",
+                                              flatten_ ? nesting_advice(leaves_.path()) : ""));
             continue;
         }
         cell& one = cells_[column];

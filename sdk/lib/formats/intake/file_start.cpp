@@ -64,6 +64,8 @@ file_start look_at_start(std::string_view bytes, bool at_end, record_format form
                         " magic header but no `compression` is configured; `compression: " + std::string(m.name) + "` reads it"};
     if (is_sealed && bytes.size() >= longest_beginning) return {true, 0, "looks encrypted but no `encryption` is configured"};
     if (is_binary(format)) return {true, 0, {}};
+    // Text can start with PAR1, so the first byte of a page header must match too.
+    if (bytes.starts_with("PAR1\x15")) return {true, 0, "is a Parquet file, not text; set `format: parquet`"};
     if (bytes.starts_with(utf8_mark)) return {true, utf8_mark.size(), {}};
     return is_text ? look_at_text(bytes, configured)
                    : file_start{true, 0, {}, text_encoding::utf8, bytes.starts_with(utf16le_mark) || bytes.starts_with(utf16be_mark)};

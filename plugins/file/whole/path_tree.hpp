@@ -1,0 +1,11 @@
+// Expands patterns in which the name `**` stands for any number of directories.
+#pragma once
+
+#include "input/path_pattern.hpp"
+
+namespace mqb::file::whole {
+
+// Like matching_paths(). Through symbolic links, a file can appear under several names.
+std::vector<std::string> matching_tree(const std::string& pattern, bool missing_is_final, const unread_folder& report);
+
+}  // namespace mqb::file::whole
