@@ -34,6 +34,7 @@ add_library(mqb_host STATIC
     commands/copy_files.cpp
     commands/copy_meter.cpp
     commands/copy_plan.cpp
+    commands/copy_schema.cpp
     commands/copy_progress.cpp
     commands/describe.cpp
     commands/dlq.cpp

@@ -32,6 +32,7 @@ add_library(mqb_loading STATIC
     plugin_calls.cpp
     plugin_consumer.cpp
     plugin_format.cpp
+    format_state.cpp
     plugin_publisher.cpp
     plugin_store.cpp
     promise.cpp

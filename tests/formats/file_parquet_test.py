@@ -1,5 +1,6 @@
 """How the file output carries an inferred Parquet schema through rewrites and restarts. DuckDB reads the files."""
 
+import csv
 import json
 
 import bridge
@@ -57,6 +58,35 @@ class Parquet(Routes):
         self.copy("in.csv", "out.parquet", "--limit", "1")
         self.assertEqual(self.select("*", "out.parquet"), [("a",)])
         self.assertEqual(self.select("id", "out.parquet.interrupted-*"), [(0,), (1,)])
+
+    def test_csv_gets_every_nested_value(self):
+        self.create("in.parquet", "case when i > 0 then {'a': i} end s, map{'k' || i: i} m")
+        self.copy("in.parquet", "out.csv", "--strict")
+        cells = list(csv.reader(self.content("out.csv").decode().splitlines()))
+        self.assertEqual(cells, [["s", "m"], ["", '{"k0":0}'], ['{"a":1}', '{"k1":1}'], ['{"a":2}', '{"k2":2}']])
+        self.assertIn("`csv.nested: json`", self.bridge("copy", "in.parquet", "flat.csv?csv.nested=flatten").stderr)
+
+    def test_parquet_to_parquet_keeps_the_types_or_warns(self):
+        (self.folder / "t/a/b").mkdir(parents=True)
+        source = "t/a/b/in.parquet"
+        columns = """i::decimal(18,2) "${d}", 0.1::float f, 'inf'::double n, timestamp '2026-01-31' t, map{'k' || i: i} m, null::text s"""
+        self.create(source, columns)
+        for pattern, target in ((source, "a.parquet"), ("t/**/*.parquet", "b.parquet")):
+            self.assertNotIn("warning", self.copy(pattern, target))
+            self.assertEqual(self.select("*, typeof(columns(*))", target), self.select("*, typeof(columns(*))", source))
+        self.create("t/other.parquet", "i")
+        self.assertIn("inferred again", self.copy("t/**/*.parquet", "c.parquet"))
+        self.assertIn("its own output", self.bridge("copy", "t/**/*.parquet", "t/d.parquet").stderr)
+
+    def test_a_stopped_conversion_fails_and_leaves_the_name_free(self):
+        self.feed(rows(100_000))
+        running = bridge.Running(self.folder, ["copy", "in|delay?delay_ms=20", "out.parquet", "--batch-size", "1"])
+        self.addCleanup(running.close)
+        self.until(lambda: running.wait_a_moment() and self.content(".out.parquet.journal"))
+        running.process.terminate()
+        self.assertEqual(running.end(), 1, running.text)
+        self.assertFalse((self.folder / "out.parquet").exists())
+        self.assertEqual(self.select("min(id)", "out.parquet.interrupted-*"), [(0,)])
 
     def test_parquet_is_not_read_as_text(self):
         self.create("in.parquet", "1 id")

@@ -106,7 +106,12 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
         if (cause.find(": refused a message") != std::string::npos)
             lines.write(core::log_level::warning, "copy", "",
                         "the target may also have stored later messages, which are not counted as copied");
-        const int code = tell_end(routes, {options.summary, options.strict}, clean, lines);
+        const bool is_cut_short = plan.converts_files && routes.front().snapshot.state == core::route_state::stopped;
+        if (is_cut_short)
+            lines.write(core::log_level::warning, "copy", "", "stopped before the end of the source, so the target is incomplete");
+        int code = tell_end(routes, {options.summary, options.strict}, clean, lines);
+        // With built-in formats, released versions exit with 0.
+        if (is_cut_short && plan.has_plugin_format) code = exit_failed;
         const bool is_output_taken = is_data_on_output || options.summary == "-";
         if (!is_output_taken || !is_json) (is_output_taken ? std::cerr : std::cout) << result_text(routes.front().snapshot) << std::flush;
         return code;

@@ -117,15 +117,11 @@ node_ptr with_default_at(const node_ptr& map, std::span<const std::string> keys,
     return out;
 }
 
-node_ptr with_option_default(const node_ptr& endpoint, const std::string& dotted_name, const std::string& value) {
-    std::vector<std::string> keys{endpoint->entries.front().key, ""};
-    for (const char c : dotted_name) {
-        if (c == '.')
-            keys.emplace_back();
-        else
-            keys.back() += c;
-    }
-    return with_default_at(endpoint, keys, value);
+node_ptr with_target_defaults(node_ptr endpoint, const config::format_rules& rules, const std::string& key) {
+    const auto defaults = rules.target_defaults.find(key);
+    if (defaults == rules.target_defaults.end()) return endpoint;
+    for (const auto& [option, value] : defaults->second) endpoint = with_option_default(endpoint, option, value);
+    return endpoint;
 }
 
 // The endpoint's own `auto` recognises only lower-case suffixes.
@@ -150,6 +146,29 @@ bool pattern_matches(std::string pattern, const std::string& file) {
 }
 
 }  // namespace
+
+node_ptr with_option_default(const node_ptr& endpoint, const std::string& dotted_name, const std::string& value) {
+    std::vector<std::string> keys{endpoint->entries.front().key, ""};
+    for (const char c : dotted_name) {
+        if (c == '.')
+            keys.emplace_back();
+        else
+            keys.back() += c;
+    }
+    return with_default_at(endpoint, keys, value);
+}
+
+bool implied_format::is_plugin() const { return rules && !selected.empty() && std::ranges::count(rules->built_in, selected) == 0; }
+
+std::vector<std::string> patterns_by_depth(const std::string& pattern) {
+    constexpr std::size_t max_depth = 8;
+    const std::size_t start = fmt::format("/{}/", pattern).find("/**/");
+    if (start == std::string::npos) return {pattern};
+    const std::string rest = start + 3 < pattern.size() ? pattern.substr(start + 3) : "*";
+    std::vector<std::string> patterns;
+    for (std::string level = pattern.substr(0, start); patterns.size() <= max_depth; level += "*/") patterns.push_back(level + rest);
+    return patterns;
+}
 
 copy_argument read_copy_argument(const std::string& text) {
     const std::string head = text.substr(0, text.find_first_of("?|"));
@@ -202,17 +221,16 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
 node_ptr with_inferred_options(const copy_end& own, const copy_end& opposite, bool is_target) {
     if (!own.format.rules) return own.endpoint;
     const config::format_rules& rules = *own.format.rules;
+    node_ptr endpoint = own.endpoint;
+    if (is_target && opposite.format.is_plugin()) endpoint = with_target_defaults(endpoint, rules, "plugin>" + own.format.selected);
     if (own.argument.is_standard_stream && opposite.format.is_file_name)
-        return with_option_default(own.endpoint, rules.name_option,
+        return with_option_default(endpoint, rules.name_option,
                                    opposite.format.has_known_extension ? rules.stream_format : rules.other_format);
-    if (!own.format.is_file_name) return own.endpoint;
-    node_ptr endpoint = with_option_default(own.endpoint, rules.name_option, own.format.selected);
+    if (!own.format.is_file_name) return endpoint;
+    endpoint = with_option_default(endpoint, rules.name_option, own.format.selected);
     endpoint = with_compression(endpoint, own.format.compression);
     if (!is_target && own.format.has_must_exist) endpoint = with_option_default(endpoint, "must_exist", "true");
-    const auto defaults = rules.target_defaults.find(own.format.selected);
-    if (!is_target || defaults == rules.target_defaults.end()) return endpoint;
-    for (const auto& [option, value] : defaults->second) endpoint = with_option_default(endpoint, option, value);
-    return endpoint;
+    return is_target ? with_target_defaults(endpoint, rules, own.format.selected) : endpoint;
 }
 
 std::string file_option(const node& endpoint, const std::string& name) {

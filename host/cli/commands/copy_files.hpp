@@ -29,6 +29,8 @@ struct implied_format {
     bool has_known_extension = false;
     bool has_must_exist = false;  // the endpoint has that option
     bool is_file_name = false;    // a plain path, or a URL whose extension selected the format
+
+    [[nodiscard]] bool is_plugin() const;
 };
 
 struct copy_end {
@@ -44,6 +46,13 @@ struct copy_end {
 // The endpoint with the format and compression that a file name implies, unless they are set already. A standard stream opposite a
 // file name carries bare payloads. Other endpoints are returned unchanged.
 [[nodiscard]] config::node_ptr with_inferred_options(const copy_end& own, const copy_end& opposite, bool is_target);
+
+// The endpoint with the option, unless it is set already.
+[[nodiscard]] config::node_ptr with_option_default(const config::node_ptr& endpoint, const std::string& dotted_name,
+                                                   const std::string& value);
+
+// The patterns that `**` stands for in a plugin format, up to eight directories deep.
+[[nodiscard]] std::vector<std::string> patterns_by_depth(const std::string& pattern);
 
 // The value of an option of a file endpoint; empty if it is not set or the endpoint is not a file.
 [[nodiscard]] std::string file_option(const config::node& endpoint, const std::string& name);

@@ -1,6 +1,7 @@
 #include "host/cli/commands/copy_plan.hpp"
 
 #include "host/cli/commands/copy_files.hpp"
+#include "host/cli/commands/copy_schema.hpp"
 #include "host/cli/uri/uri_reader.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
@@ -111,6 +112,14 @@ bool may_append(const copy_end& target, const config::known_types& types) {
     return plugin == types.formats.end() || !plugin->second.problem.empty() || plugin->second.is_appendable;
 }
 
+node_ptr plan_target(const copy_end& from, const copy_end& to, loading::plugin_catalogue& catalogue, config::findings& found) {
+    const node_ptr target = with_inferred_options(to, from, true);
+    std::set<std::string> warnings;
+    const std::string state = inherited_state(from, to, catalogue, warnings);
+    for (const std::string& warning : warnings) found.warning(target->at, "", warning);
+    return state.empty() ? target : with_option_default(target, "format_options.initial_state", without_variables(state));
+}
+
 }  // namespace
 
 planned_copy plan_copy(const copy_options& options) {
@@ -127,7 +136,7 @@ planned_copy plan_copy(const copy_options& options) {
     if (!from || !to) return out;
     if (options.wait) from->format.has_must_exist = false;  // the source may still appear
     node_ptr source = with_inferred_options(*from, *to, false);
-    const node_ptr target = with_inferred_options(*to, *from, true);
+    const node_ptr target = plan_target(*from, *to, catalogue, out.found);
     if (options.filter) source = with_filter(*source, *options.filter, out.found);
     root->entries = {{"input", source->at, source}, {"output", target->at, target}};
     add_number("--concurrency", "concurrency", options.concurrency, *root, out.found);
@@ -137,11 +146,13 @@ planned_copy plan_copy(const copy_options& options) {
     const auto expanded = std::make_shared<node>(*config::expand_variables(root, "", variables, out.found, out.secrets));
     const node& input = *expanded->find("input")->value;
     const bool follows = options.wait || file_option(input, "mode") == "subscribe";
+    out.converts_files = (from->argument.path || from->format.is_file_name) && !follows;
+    out.has_plugin_format = from->format.is_plugin() || to->format.is_plugin();
     out.found.in_file(name);
     set.files.push_back(config::read_route_tree(name, *expanded, "", set.names, out.found, out.secrets));
     for (config::route_shape& route : set.files.front().routes) {
         route.definition.name = name;
-        route.definition.drain = options.drain || ((from->argument.path || from->format.is_file_name) && !follows);
+        route.definition.drain = options.drain || out.converts_files;
     }
     while (true) {
         const config::type_names unknown = set.unknown_names(out.types);
@@ -151,9 +162,13 @@ planned_copy plan_copy(const copy_options& options) {
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
     if (out.found.has_errors()) return out;
     if (std::string why = source_problem(from->argument); !why.empty() && !follows) out.found.error(source->at, "", std::move(why));
-    if (std::string why = target_problem(to->argument, file_option(input, "path"), options.append, may_append(*to, out.types));
-        !why.empty())
+    const std::string path = file_option(input, "path");
+    for (const std::string& pattern : from->format.is_plugin() ? patterns_by_depth(path) : std::vector{path}) {
+        std::string why = target_problem(to->argument, pattern, options.append, may_append(*to, out.types));
+        if (why.empty()) continue;
         out.found.error(target->at, "", std::move(why));
+        break;
+    }
     return out;
 }
 

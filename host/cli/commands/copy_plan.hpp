@@ -6,7 +6,10 @@
 
 namespace mqb::host {
 
-struct planned_copy : loaded_routes {};
+struct planned_copy : loaded_routes {
+    bool converts_files = false;     // the source is a file name that is read to its end
+    bool has_plugin_format = false;  // at either end
+};
 
 // One route named "copy", or none where an error was told.
 [[nodiscard]] planned_copy plan_copy(const copy_options& options);

@@ -10,7 +10,10 @@
 
 namespace mqb::file::whole {
 
-single_file::single_file(output_context& context, const sdk::context& route) : context_(context), path_(context.settings.path), is_stream_(path_ == standard_output), expects_end_(route.drains() && context.is_one_shot && !is_stream_ && route.path() == "output"), old_format_(make_format(route, context.settings, MQB_SIDE_PUBLISHER)) {
+single_file::single_file(output_context& context, const sdk::context& route)
+    : context_(context), path_(context.settings.path), is_stream_(path_ == standard_output),
+      expects_end_(route.drains() && context.is_one_shot && !is_stream_ && route.path() == "output"),
+      old_format_(make_format(route, context.settings, MQB_SIDE_PUBLISHER)) {
     const std::string& name = context.settings.format.name();
     if (is_stream_ && !context.is_one_shot)
         throw sdk::bad_config("path: standard output gets ", name,

@@ -43,7 +43,7 @@ private:
     output_context& context_;
     const std::string& path_;
     const bool is_stream_;
-    const bool expects_end_;  // a nested output may not be told of the input's end
+    const bool expects_end_;                    // a nested output may not be told of the input's end
     const std::unique_ptr<format> old_format_;  // keeps the schema of old records out of the new file
     bool is_open_ = false;
     std::optional<journal> journal_;
