@@ -2,6 +2,7 @@
 
 import csv
 import json
+from pathlib import Path
 
 import bridge
 from file_plugin_formats_test import GROUP, Routes, rows
@@ -35,9 +36,11 @@ class Parquet(Routes):
         self.feed(rows(20_000))
         for number in range(60):
             self.feed([*rows(49), json.dumps({f"f{number}": number})])
-        self.writes(route={"batch_size": 50}, format_options={"row_group_bytes": 1024})
-        self.drain()
-        self.assertIn(self.log.count("encoded again"), range(1, 7))
+        self.writes(GROUP, {"batch_size": 50}, format_options={"row_group_bytes": 1024}, fsync="off")
+        running = self.run_until_acknowledged()
+        bytes_read = int(Path(f"/proc/{running.process.pid}/io").read_text().split()[1])
+        self.assertLess(bytes_read, 20 * len(self.content("in")))
+        self.stop(running)
         self.assertEqual(self.select("count(*), sum(f1), sum(f59)", "out.parquet"), [(23_000, 1, 59)])
 
     def test_a_copy_that_fails_on_a_row_leaves_the_name_free(self):
@@ -87,6 +90,12 @@ class Parquet(Routes):
         self.assertEqual(running.end(), 1, running.text)
         self.assertFalse((self.folder / "out.parquet").exists())
         self.assertEqual(self.select("min(id)", "out.parquet.interrupted-*"), [(0,)])
+
+    def test_a_uri_declares_a_column(self):
+        self.write("in.csv", "id\n7\n")
+        for name, parameter in (("a", "schema.id=int8"), ("b", 'schema={"id":"int8"}')):
+            self.copy("in.csv", f"{name}.parquet?format_options.{parameter}")
+            self.assertEqual(self.select("id, typeof(id)", f"{name}.parquet"), [(7, "TINYINT")])
 
     def test_parquet_is_not_read_as_text(self):
         self.create("in.parquet", "1 id")

@@ -196,6 +196,10 @@ class OneFile(Routes):
     def test_an_input_that_starts_again_is_not_duplicated(self):
         self.interrupt()
         self.writes()
+        other = self.write("out.framed", "other")
+        self.drain(fails=True)
+        self.assertIn("to 'out.framed.interrupted-TIME'", self.log)
+        other.unlink()
         self.drain()
         self.assertEqual(self.stored(), rows(10))
         self.assertEqual(self.stored("out.framed.interrupted-*"), rows(10))

@@ -55,7 +55,8 @@ void single_file::check_name_is_free() const {
     const std::string problem = sdk::join("file target '", path_, "' already exists and was not changed, because ",
                                           context_.settings.format.name(), " cannot be appended to; ");
     if (journal_->is_empty()) throw sdk::bad_config(problem, "remove it, use another path, or set `rolling`");
-    throw sdk::bad_config(problem, "move it away and run again to write the records that are kept in '", journal_->path(), "'");
+    throw sdk::bad_config(problem, "move it away and run again to write the records that are kept in '", journal_->path(), "'",
+                          context_.is_one_shot ? sdk::join(" to '", path_, ".interrupted-TIME'") : "");
 }
 
 void single_file::recover() {
