@@ -158,7 +158,10 @@ node_ptr with_option_default(const node_ptr& endpoint, const std::string& dotted
     return with_default_at(endpoint, keys, value);
 }
 
-bool implied_format::is_plugin() const { return rules && !selected.empty() && std::ranges::count(rules->built_in, selected) == 0; }
+bool implied_format::is_plugin() const {
+    const bool takes_plugins = rules && !rules->built_in.empty();  // a legacy file plugin lists none
+    return takes_plugins && !selected.empty() && std::ranges::count(rules->built_in, selected) == 0;
+}
 
 std::vector<std::string> patterns_by_depth(const std::string& pattern) {
     constexpr std::size_t max_depth = 8;
