@@ -2,8 +2,6 @@
 
 #include "host/config/near_match.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 namespace mqb::config {
@@ -17,10 +15,13 @@ const entry* entry_with_value(const node& map, std::string_view key) {
 
 std::string unknown_format_text(const std::string& name, const known_format& format, const format_rules& rules) {
     const std::string hint = did_you_mean(name, rules.built_in);
-    if (!hint.empty()) return fmt::format("\"{}\" is not a valid value{}", name, hint);
+    std::string text = '"' + name + "\" is not a valid value";
+    if (!hint.empty()) return text + hint;
     if (format.problem.find(" is in the package ") != std::string::npos) return format.problem;
-    return fmt::format("\"{}\" is not a valid value; expected {} or a format plugin, but {}", name, fmt::join(rules.built_in, ", "),
-                       format.problem);
+    text += "; expected";
+    for (const std::string& known : rules.built_in) text.append(" ").append(known).append(",");
+    if (text.ends_with(',')) text.pop_back();
+    return text + " or a format plugin, but " + format.problem;
 }
 
 std::string compression_for(const known_format& format, const node& map, const format_rules& rules) {
@@ -56,9 +57,8 @@ planned_format format_planner::plan(const node& map, const property& options, co
     if (!selector || std::ranges::count(rules.built_in, selector->value->text) != 0) {
         const entry* given = entry_with_value(map, options.name);
         if (given && !given->value->entries.empty())
-            found.error(
-                given->at, joined(where.path, options.name),
-                fmt::format("applies only to a format from a plugin; remove it, or set \"{}\" to such a format", rules.name_option));
+            found.error(given->at, joined(where.path, options.name),
+                        "applies only to a format from a plugin; remove it, or set \"" + rules.name_option + "\" to such a format");
         return {};
     }
     const node& name = *selector->value;
@@ -78,8 +78,7 @@ planned_format format_planner::plan(const node& map, const property& options, co
     } else if (!format.problem.empty()) {
         return {"", format.problem};
     } else if ((format.sides & (rules.side == 0 ? where.side : rules.side)) == 0) {
-        found.error(name.at, path,
-                    fmt::format("\"{}\" can only be {}", name.text, format.sides == core::consumer_side ? "read" : "written"));
+        found.error(name.at, path, '"' + name.text + "\" can only be " + (format.sides == core::consumer_side ? "read" : "written"));
     } else {
         place use = where;
         if (rules.side != 0) use.side = rules.side;
