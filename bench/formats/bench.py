@@ -106,6 +106,7 @@ def compare_parquet(count: int) -> None:
     if PEERS:
         commands["mq-bridge"] = SETTING.mq_bridge(*copy, directory)
         commands[f"mq-bridge, batches of {PEER_BATCH:,}"] = SETTING.mq_bridge(*copy, directory, "--batch-size", str(PEER_BATCH))
+    if PEERS and count == MESSAGES:  # the slower peer takes minutes for the large file
         commands["Bento"] = bento_command()
     compare("JSON Lines to Parquet", commands, count, functools.partial(has_totals, totals))
 

@@ -108,6 +108,9 @@ export interface _InputAbfs {
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
   "skip_hidden"?: boolean | Variable;
+  "prefix_only"?: boolean | Variable;
+  "must_exist"?: boolean | Variable;
+  "partition_columns"?: boolean | Variable;
   "polling_interval_ms"?: number | bigint | Variable;
   "rescan_interval_ms"?: number | bigint | Variable;
   "max_object_bytes"?: number | bigint | string | Variable;
@@ -1043,6 +1046,7 @@ export interface _OutputAbfs {
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
   "encryption"?: _InputAbfsEncryption;
   "key_prefix"?: string;
+  "escape_partitions"?: boolean | Variable;
   "rolling"?: _OutputAbfsRolling;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "position_index"?: boolean | Variable;
