@@ -41,7 +41,7 @@ bool key_pattern::matches(std::string_view key, hidden_names rule) const {
         const std::vector<bool>& starts = repeats ? next : reached;
         for (std::size_t count = 0; count < names.size(); ++count)
             if (starts[count] && matches_part(part, names[count], rule)) next[count + 1] = true;
-        reached = std::move(next);
+        reached.swap(next);
     }
     return reached.back();
 }
