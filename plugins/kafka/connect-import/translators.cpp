@@ -1,0 +1,25 @@
+// The table of supported connector classes.
+#include "translators.hpp"
+
+namespace mqb::connect_import {
+namespace {
+
+constexpr bool source_class = false;
+constexpr bool sink_class = true;
+
+constexpr translator translators[] = {
+    {"org.apache.kafka.connect.file.FileStreamSourceConnector", source_class, translate_file_source},
+    {"org.apache.kafka.connect.file.FileStreamSinkConnector", sink_class, translate_file_sink},
+};
+
+}  // namespace
+
+const translator* find_translator(std::string_view class_name) {
+    for (const auto& entry : translators) {
+        const auto alias = simple_name(entry.class_name);
+        if (class_name == entry.class_name || class_name == alias || std::string(class_name) + "Connector" == alias) return &entry;
+    }
+    return nullptr;
+}
+
+}  // namespace mqb::connect_import

@@ -1,0 +1,24 @@
+// The translators of connector classes, and of what Connect does between a connector and Kafka.
+#pragma once
+
+#include "connector.hpp"
+
+namespace mqb::connect_import {
+
+// A connector's translator adds routes, and fills the endpoint that is not Kafka. The table in translators.cpp maps classes to them.
+void translate_file_source(connector& source);
+void translate_file_sink(connector& sink);
+
+/// Runs after the connector's translator, and adds the converters, transforms and predicates to its routes.
+void translate_records(connector& subject);
+
+struct translator {
+    std::string_view class_name;
+    bool is_sink;
+    void (*translate)(connector&);
+};
+
+/// Accepts Connect's aliases: the class without its package, and that without `Connector`. Returns null for an unknown class.
+const translator* find_translator(std::string_view class_name);
+
+}  // namespace mqb::connect_import
