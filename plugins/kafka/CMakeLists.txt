@@ -38,3 +38,7 @@ mqb_add_plugin(kafka LIBS kafka_client mqb::aws
     SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp ordered_pipeline.cpp
             partition_gate.cpp plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp
             login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp)
+
+if(TARGET mqb::yaml)
+    add_subdirectory(connect-import)
+endif()

@@ -128,7 +128,7 @@ std::string node::block(std::size_t indent) const {
     const std::string margin(indent, ' ');
     std::string lines;
     for (const auto& child : children_) {
-        if (indent == 0 && !lines.empty()) lines += '\n';
+        if (indent <= 2 && !lines.empty()) lines += '\n';  // between routes
         for (const auto& line : child.comments_) lines += margin + "# " + printable(line) + '\n';
         const std::string label = kind_ == kind::map ? scalar(child.key_, false) + ":" : "-";
         lines += margin + label;

@@ -43,6 +43,8 @@ public:
     node& comment(std::string line);
 
     [[nodiscard]] bool empty() const { return children_.empty() && text_.empty(); }
+    [[nodiscard]] bool is_map() const { return kind_ == kind::map; }
+    [[nodiscard]] bool is_list() const { return kind_ == kind::list; }
     [[nodiscard]] const std::string& text() const { return text_; }
     [[nodiscard]] const std::string& key() const { return key_; }
     [[nodiscard]] const std::list<node>& children() const { return children_; }

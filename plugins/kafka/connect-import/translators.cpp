@@ -8,6 +8,9 @@ constexpr bool source_class = false;
 constexpr bool sink_class = true;
 
 constexpr translator translators[] = {
+    {"org.apache.kafka.connect.mirror.MirrorSourceConnector", source_class, translate_mirror_source},
+    {"com.ibm.eventstreams.connect.mqsource.MQSourceConnector", source_class, translate_mq_source},
+    {"com.ibm.eventstreams.connect.mqsink.MQSinkConnector", sink_class, translate_mq_sink},
     {"org.apache.kafka.connect.file.FileStreamSourceConnector", source_class, translate_file_source},
     {"org.apache.kafka.connect.file.FileStreamSinkConnector", sink_class, translate_file_sink},
 };
@@ -20,6 +23,12 @@ const translator* find_translator(std::string_view class_name) {
         if (class_name == entry.class_name || class_name == alias || std::string(class_name) + "Connector" == alias) return &entry;
     }
     return nullptr;
+}
+
+std::vector<std::string> supported_classes() {
+    std::vector<std::string> classes;
+    for (const auto& entry : translators) classes.emplace_back(entry.class_name);
+    return classes;
 }
 
 }  // namespace mqb::connect_import

@@ -6,6 +6,9 @@
 namespace mqb::connect_import {
 
 // A connector's translator adds routes, and fills the endpoint that is not Kafka. The table in translators.cpp maps classes to them.
+void translate_mirror_source(connector& flow);
+void translate_mq_source(connector& source);
+void translate_mq_sink(connector& sink);
 void translate_file_source(connector& source);
 void translate_file_sink(connector& sink);
 
@@ -20,5 +23,6 @@ struct translator {
 
 /// Accepts Connect's aliases: the class without its package, and that without `Connector`. Returns null for an unknown class.
 const translator* find_translator(std::string_view class_name);
+std::vector<std::string> supported_classes();
 
 }  // namespace mqb::connect_import

@@ -1,0 +1,33 @@
+// Apache Kafka's FileStreamSource and FileStreamSink.
+#include "../kafka/endpoints.hpp"
+#include "../translators.hpp"
+
+namespace mqb::connect_import {
+
+void translate_file_source(connector& source) {
+    route& target = source.add_route();
+    const auto path = source.config.take("file", "");
+    if (path.find_first_of("*?[") != std::string::npos) source.config.refuse("file", "would be read as a pattern; rename the file");
+    node& file = target.input["file"];
+    file["path"] = path.empty() ? "-" : literal(path);
+    file["format"] = "raw";
+    if (!path.empty()) {
+        file["mode"] = "group_subscribe";
+        file["group_id"] = "connect";
+        file["position_in_state_dir"] = true;
+        source.note("The first run reads the file from its beginning, because Connect's position does not carry over.");
+    }
+    target.input["steps"].append(bare_record_step());
+    target.topic = literal(source.config.require("topic"));
+    target.value = record_form::string;
+    source.config.ignore({"batch.size"});
+}
+
+void translate_file_sink(connector& sink) {
+    route& target = sink.add_route();
+    const auto path = sink.config.take("file", "");
+    target.output["file"] = node::map({{"path", path.empty() ? "-" : literal(path)}, {"format", "raw"}});
+    target.value = record_form::string;
+}
+
+}  // namespace mqb::connect_import
