@@ -6,9 +6,10 @@ target_link_libraries(connect_import_base PUBLIC mqb::sdk Boost::json PRIVATE mq
 
 add_library(connect_import STATIC import.cpp translators.cpp
     connectors/file.cpp connectors/ibm_mq.cpp connectors/mirror_maker.cpp
-    records/records.cpp
+    records/converters.cpp records/records.cpp records/transforms.cpp
 )
-target_link_libraries(connect_import PUBLIC connect_import_base)
+mqb_add_room(sdk/lib/connect)
+target_link_libraries(connect_import PUBLIC connect_import_base PRIVATE mqb::connect)
 # The program runs once on a small file, so optimising it would only lengthen the build.
 target_compile_options(connect_import_base PUBLIC -O0)
 

@@ -39,6 +39,8 @@ struct route {
     /// A record's topic, as a name or a template. A source's translator sets it, and the Kafka output writes to it.
     /// In a sink it is the topic after the transforms; where a route uses it, `source_metadata` is turned on.
     std::string topic;
+    /// A sink expects each Decimal of the value as a JSON number.
+    bool numeric_decimals = false;
 };
 
 struct connector {
@@ -46,6 +48,7 @@ struct connector {
     /// As written, with or without its package.
     std::string class_name;
     bool is_sink = false;
+    bool has_translated_records = false;
     /// Includes the worker's converters, so `key.converter` and `value.converter` are always set.
     properties config;
     std::list<route> routes;

@@ -14,6 +14,10 @@ void translate_file_sink(connector& sink);
 
 /// Runs after the connector's translator, and adds the converters, transforms and predicates to its routes.
 void translate_records(connector& subject);
+/// Whether a source's converters or transforms need its records as `json_with_schema`.
+bool source_needs_schemas(const connector& subject);
+/// Whether the converter of the `key` or the `value` yields structs with a schema.
+bool converter_has_schema(const connector& subject, std::string_view part);
 
 struct translator {
     std::string_view class_name;

@@ -1,0 +1,75 @@
+// The options of the connect middleware.
+#pragma once
+
+#include "chain.hpp"
+#include "connect/converter.hpp"
+#include "payload/part_consumer.hpp"
+
+namespace mqb::connect {
+
+enum class fill_stage { never, before, after };
+enum class record_parts { none, key, value, both };
+
+struct config {
+    form key = form::bytes;
+    form value = form::bytes;
+    std::optional<form> key_to, value_to;
+    std::vector<json_value> transforms;
+    sdk::name_field topic;
+    fill_stage fill_defaults = fill_stage::never;
+    record_parts numeric_decimals = record_parts::none;
+    bool typed_nulls = false;
+    payload::on_error policy = payload::on_error::fail;
+
+    static constexpr auto form_option(std::string_view name, auto member) {
+        return sdk::option(name, member)
+            .value("bytes", form::bytes)
+            .value("string", form::string)
+            .value("json", form::json)
+            .value("connect_json", form::connect_json);
+    }
+
+    static constexpr auto options() {
+        return sdk::options(
+            form_option("key", &config::key).by_default("bytes").doc("The form in which the metadata `key` arrives."),
+            form_option("value", &config::value)
+                .value("line", form::line)
+                .by_default("bytes")
+                .doc("The form in which the payload arrives."),
+            form_option("key_to", &config::key_to).doc("The form in which the key is written. The default is that of `key`."),
+            form_option("value_to", &config::value_to).doc("The form in which the payload is written. The default is that of `value`."),
+            sdk::option("transforms", &config::transforms)
+                .doc(
+                    "The transforms in order, each with `type`, its Connect properties, and optionally a predicate in `when` or `unless`."),
+            sdk::option("topic", &config::topic).doc("The record's topic, as a name or a template, for transforms that read it."),
+            sdk::option("fill_defaults", &config::fill_defaults)
+                .by_default("never")
+                .value("never", fill_stage::never)
+                .value("before", fill_stage::before)
+                .value("after", fill_stage::after)
+                .doc("Replaces nulls in the value with their schema's default, before or after the transforms."),
+            sdk::option("numeric_decimals", &config::numeric_decimals)
+                .by_default("none")
+                .value("none", record_parts::none)
+                .value("key", record_parts::key)
+                .value("value", record_parts::value)
+                .value("both", record_parts::both)
+                .doc("Where a Decimal is written as a JSON number instead of base64."),
+            sdk::option("typed_nulls", &config::typed_nulls)
+                .by_default(false)
+                .doc("Writes a null key or value that has a schema as JSON, as JsonConverter does, instead of as Kafka's null."),
+            sdk::option("on_error", &config::policy)
+                .by_default("fail")
+                .value("fail", payload::on_error::fail)
+                .value("drop", payload::on_error::drop)
+                .doc("What happens to a message that cannot be converted or transformed. `fail` applies the route's error policy. `drop` "
+                     "discards and counts it."));
+    }
+
+    void check(std::uint32_t) const {
+        if (chain(transforms).uses(access::reads_topic) && !topic.is_set())
+            throw sdk::bad_config("a transform or predicate reads the record's topic; set `topic`");
+    }
+};
+
+}  // namespace mqb::connect

@@ -1,0 +1,213 @@
+#include "converter.hpp"
+
+#include "java_text.hpp"
+
+#include <mqb/sdk/base64.hpp>
+
+#include <algorithm>
+
+namespace mqb::connect {
+
+namespace {
+
+const json_value& property(const json_value& object, std::string_view name) {
+    static const json_value absent;
+    const json_value* const found = object.find(name);
+    return found ? *found : absent;
+}
+
+bool has_kind_of(const json_value& value, const data_schema& schema) {
+    const std::string_view type = schema.type;
+    const bool is_real = type == "float" || type == "double";
+    const bool has_string_keys = schema.keys && schema.keys->type == "string";
+    switch (value.kind) {
+        case json_kind::null: return schema.is_optional || !schema.default_value.is(json_kind::null);
+        case json_kind::boolean: return type == "boolean";
+        case json_kind::number: return type.starts_with("int") || is_real || (type == "bytes" && schema.name == decimal_name);
+        case json_kind::text:
+            return is_real ? value.text == "NaN" || value.text.ends_with("Infinity") : type == "string" || type == "bytes";
+        case json_kind::array: return type == "array" || (type == "map" && !has_string_keys);
+        case json_kind::object: return type == "struct" || has_string_keys;
+    }
+    return false;
+}
+
+// Checks a value against its schema, and establishes the invariant of `datum`. Missing fields and defaults can make a small record
+// very large, so their size is limited.
+class conformer {
+public:
+    explicit conformer(bool fills_defaults) : fills_defaults_(fills_defaults) {}
+    std::size_t bytes() const noexcept { return bytes_; }
+
+    void conform(json_value& value, const data_schema& schema, std::string_view name) {
+        if (fills_defaults_ && value.is(json_kind::null)) value = schema.default_value;
+        charge(value.text.size());
+        if (!has_kind_of(value, schema))
+            throw sdk::rejected('"', name, "\" is ", sdk::name_of(value.kind), ", but its schema requires the type ", schema.type);
+        if (value.is(json_kind::null)) return;
+        if (schema.type == "struct") return conform_struct(value, schema);
+        for (sdk::json_member& member : value.members) {
+            charge(member.name.size());
+            conform(member.value, *schema.items, name);
+        }
+        for (json_value& item : value.items) {
+            if (schema.keys && item.items.size() != 2) throw sdk::rejected("an entry of the map \"", name, "\" is not a pair");
+            if (schema.keys) conform(item.items[0], *schema.keys, name);
+            conform(schema.keys ? item.items[1] : item, *schema.items, name);
+        }
+    }
+
+private:
+    void charge(std::size_t bytes) {
+        bytes_ += bytes + sizeof(json_value);
+        if (bytes_ > 256 << 20) throw sdk::rejected("the record needs more than 256 MiB with its missing fields and defaults");
+    }
+
+    void conform_struct(json_value& value, const data_schema& schema) {
+        arrange_members(value, schema);
+        for (std::size_t i = 0; i < schema.fields.size(); ++i) {
+            charge(schema.fields[i].name.size());
+            conform(value.members[i].value, *schema.fields[i].schema, schema.fields[i].name);
+        }
+    }
+
+    bool fills_defaults_;
+    std::size_t bytes_ = 0;
+};
+
+schema_ptr read_schema(const json_value& json, conformer& defaults) {
+    constexpr std::string_view types[] = {"boolean", "int8",  "int16",  "int32", "int64", "float",
+                                          "double",  "bytes", "string", "array", "map",   "struct"};
+    auto schema = make_schema(property(json, "type").text, property(json, "optional").boolean);
+    if (std::ranges::count(types, schema->type) == 0) throw sdk::rejected("a schema has a missing or unknown `type`");
+    schema->name = property(json, "name").text;
+    schema->version = property(json, "version");
+    schema->doc = property(json, "doc");
+    schema->parameters = property(json, "parameters");
+    if (schema->type == "array") {
+        schema->items = read_schema(property(json, "items"), defaults);
+    } else if (schema->type == "map") {
+        schema->keys = read_schema(property(json, "keys"), defaults);
+        schema->items = read_schema(property(json, "values"), defaults);
+    } else if (schema->type == "struct") {
+        if (!property(json, "fields").is(json_kind::array)) throw sdk::rejected("the schema of a struct has no `fields`");
+        for (const json_value& field : property(json, "fields").items) {
+            if (!property(field, "field").is(json_kind::text)) throw sdk::rejected("the schema of a field has no name in `field`");
+            schema->fields.push_back({property(field, "field").text, read_schema(field, defaults)});
+        }
+    }
+    schema->default_value = property(json, "default");
+    if (!schema->default_value.is(json_kind::null)) defaults.conform(schema->default_value, *schema, "default");
+    return schema;
+}
+
+void append_property(std::string& json, std::string_view name, const json_value& value) {
+    if (value.is(json_kind::null)) return;
+    changes::begin_member(json, name);
+    append_json(json, value);
+}
+
+void append_schema(std::string& json, const data_schema& schema, const std::string* field_name = nullptr) {
+    append_quoted(json.append(R"({"type":)"), schema.type);
+    if (schema.keys) append_schema(json.append(R"(,"keys":)"), *schema.keys);
+    if (schema.items) append_schema(json.append(schema.keys ? R"(,"values":)" : R"(,"items":)"), *schema.items);
+    if (schema.type == "struct") {
+        json += R"(,"fields":[)";
+        for (const schema_field& field : schema.fields) {
+            changes::begin_element(json);
+            append_schema(json, *field.schema, &field.name);
+        }
+        json += ']';
+    }
+    json += schema.is_optional ? R"(,"optional":true)" : R"(,"optional":false)";
+    if (!schema.name.empty()) append_quoted(json.append(R"(,"name":)"), schema.name);
+    append_property(json, "version", schema.version);
+    append_property(json, "doc", schema.doc);
+    append_property(json, "parameters", schema.parameters);
+    append_property(json, "default", schema.default_value);
+    if (field_name) append_quoted(json.append(R"(,"field":)"), *field_name);
+    json += '}';
+}
+
+void decode_decimals(json_value& value, const schema_ptr& schema) {
+    if (schema->name == decimal_name && value.is(json_kind::text)) value = json_of(json_kind::number, display_text({schema, value}));
+    for (std::size_t i = 0; i < value.members.size(); ++i)
+        decode_decimals(value.members[i].value, schema->items ? schema->items : schema->fields[i].schema);
+    for (json_value& item : value.items) {
+        if (schema->keys) decode_decimals(item.items[0], schema->keys);
+        decode_decimals(schema->keys ? item.items[1] : item, schema->items);
+    }
+}
+
+}  // namespace
+
+datum datum_reader::read(std::optional<std::string_view> bytes, form source) {
+    if (!bytes) return {};
+    if (source == form::connect_json) return read_with_schema(*bytes);
+    if (source == form::json) return {nullptr, json_.read(*bytes)};
+    if (source != form::bytes) {
+        if (!sdk::is_utf8(*bytes)) throw sdk::rejected("it is not UTF-8; use the form bytes");
+        return {make_schema("string", source != form::line), json_of(json_kind::text, std::string(*bytes))};
+    }
+    datum data{make_schema("bytes", true), json_of(json_kind::text)};
+    sdk::append_base64(data.value.text, *bytes);
+    return data;
+}
+
+datum datum_reader::read_with_schema(std::string_view text) {
+    splitter_.clear();
+    const changes::json_nodes members = splitter_.children(splitter_.parse(text));
+    const changes::json_node schema = changes::member(members, "schema");
+    const changes::json_node payload = changes::member(members, "payload");
+    if (members.size() != 2 || !schema.exists() || !payload.exists())
+        throw sdk::rejected("it is not a JSON object with exactly `schema` and `payload`; for plain JSON, use the form json");
+    datum data;
+    if (!schema.is_null()) data.schema = cached_schema(schema.raw);
+    data.value = json_.read(payload.raw);
+    if (data.schema) conformer(false).conform(data.value, *data.schema, "payload");
+    return data;
+}
+
+schema_ptr datum_reader::cached_schema(std::string_view text) {
+    constexpr std::size_t max_cached_bytes = 1 << 20;
+    if (const auto found = schemas_.find(text); found != schemas_.end()) return found->second;
+    if (cached_bytes_ > max_cached_bytes) {
+        schemas_.clear();
+        cached_bytes_ = 0;
+    }
+    conformer defaults(false);
+    schema_ptr schema = read_schema(json_.read(text), defaults);
+    cached_bytes_ += text.size() + defaults.bytes();
+    schemas_.emplace(text, schema);
+    return schema;
+}
+
+std::optional<std::string> write_datum(const datum& data, form target) {
+    const bool is_json = target == form::json || target == form::connect_json;
+    if (data.is_null() && (!data.schema || !is_json)) return std::nullopt;
+    if (target == form::string || target == form::line) return display_text(data);
+    if (target == form::bytes) {
+        if (data.has_type("string")) return data.value.text;
+        if (!data.has_type("bytes") || data.has_name(decimal_name)) throw sdk::rejected("only bytes and strings can be written as bytes");
+        return decoded_bytes(data.value);
+    }
+    std::string json;
+    if (target == form::connect_json) {
+        json += data.schema ? R"({"schema":)" : R"({"schema":null)";
+        if (data.schema) append_schema(json, *data.schema);
+        json += R"(,"payload":)";
+    }
+    append_json(json, data.value);
+    if (target == form::connect_json) json += '}';
+    return json;
+}
+
+void make_decimals_numeric(datum& data) {
+    if (data.schema) decode_decimals(data.value, data.schema);
+}
+
+void fill_all_defaults(datum& data) {
+    if (data.schema) conformer(true).conform(data.value, *data.schema, "payload");
+}
+
+}  // namespace mqb::connect

@@ -1,0 +1,177 @@
+#include "java_text.hpp"
+
+#include "changes/json_nodes.hpp"
+#include "changes/value_text.hpp"
+#include "date_format.hpp"
+#include "settings.hpp"
+
+#include <cmath>
+
+namespace mqb::connect {
+
+namespace {
+
+void append_code_unit(std::string& json, unsigned unit) {
+    json += "\\u";
+    for (int shift = 12; shift >= 0; shift -= 4) json += "0123456789ABCDEF"[unit >> shift & 15];
+}
+
+std::int32_t scale_of(const data_schema& schema) {
+    const json_value* const parameter = schema.parameters.find("scale");
+    const auto scale = parameter ? parse_number<std::int32_t>(parameter->text) : std::nullopt;
+    if (!scale) throw sdk::rejected("a Decimal has no valid parameter `scale`");
+    return *scale;
+}
+
+// BigDecimal uses an exponent for a negative scale and below 10^-6.
+std::string big_decimal_text(const datum& data) {
+    if (data.value.is(json_kind::number)) return data.value.text;
+    std::string digits = changes::decimal_text(decoded_bytes(data.value), 0);
+    const std::size_t point = digits.starts_with('-') ? 2 : 1;
+    const std::int32_t scale = scale_of(*data.schema);
+    const std::int64_t exponent = static_cast<std::int64_t>(digits.size() - point) - scale;
+    if (scale >= 0 && exponent >= -6) return decimal_digits(data);
+    if (digits.size() > point) digits.insert(point, 1, '.');
+    return sdk::join(digits, exponent < 0 ? "E" : "E+", exponent);
+}
+
+// Connect chooses the format by the value, whatever its type.
+std::string instant_text(std::int64_t ms) {
+    static const date_format time("HH:mm:ss.SSS'Z'");
+    static const date_format date("yyyy-MM-dd");
+    static const date_format timestamp("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'");
+    if (ms < day_ms) return time.format(ms);
+    return ms % day_ms == 0 ? date.format(ms) : timestamp.format(ms);
+}
+
+std::string number_text(const datum& data) {
+    const bool looks_real = data.value.text.find_first_of(".eE") != std::string::npos;
+    const bool is_real = looks_real || data.has_type("float") || data.has_type("double");
+    const auto number = is_real ? data.value.as_double() : std::nullopt;
+    return number ? json_real(*number, data.has_type("float")).text : data.value.text;
+}
+
+// The entries are in the order of a HashMap that has grown from its default size, if their names are ASCII.
+std::string map_text(datum& data) {
+    std::size_t buckets = 16;
+    while (data.value.members.size() > buckets / 4 * 3) buckets *= 2;
+    const schema_ptr schema = data.schema ? data.schema->items : nullptr;
+    std::multimap<std::size_t, std::string> entries;
+    for (auto& [name, value] : data.value.members) {
+        std::uint32_t hash = 0;
+        for (const char letter : name) hash = 31 * hash + static_cast<unsigned char>(letter);
+        entries.emplace((hash ^ hash >> 16) % buckets, sdk::join(name, '=', display_text({schema, std::move(value)})));
+    }
+    std::string text;
+    for (const auto& entry : entries) text.append(text.empty() ? "" : ", ").append(entry.second);
+    return sdk::join('{', text, '}');
+}
+
+}  // namespace
+
+void append_quoted(std::string& json, std::string_view text) {
+    constexpr std::string_view escaped = "\"\\\b\f\n\r\t";
+    constexpr std::string_view letters = "\"\\bfnrt";
+    const auto byte = [text](std::size_t i) -> unsigned { return static_cast<unsigned char>(text[i]); };
+    json += '"';
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        if (byte(i) >= 0xf0 && i + 3 < text.size()) {
+            const unsigned code = (byte(i) & 7) << 18 | (byte(i + 1) & 63) << 12 | (byte(i + 2) & 63) << 6 | (byte(i + 3) & 63);
+            append_code_unit(json, 0xd800 + ((code - 0x10000) >> 10));
+            append_code_unit(json, 0xdc00 + (code & 0x3ff));
+            i += 3;
+        } else if (byte(i) >= ' ' && text[i] != '"' && text[i] != '\\') {
+            json += text[i];
+        } else if (const std::size_t index = escaped.find(text[i]); index != std::string_view::npos) {
+            json += '\\';
+            json += letters[index];
+        } else {
+            append_code_unit(json, byte(i));
+        }
+    }
+    json += '"';
+}
+
+void append_json(std::string& json, const json_value& value) {
+    switch (value.kind) {
+        case json_kind::null: json += "null"; break;
+        case json_kind::boolean: json += value.boolean ? "true" : "false"; break;
+        case json_kind::number: json += value.text; break;
+        case json_kind::text: append_quoted(json, value.text); break;
+        case json_kind::array:
+            json += '[';
+            for (const json_value& item : value.items) {
+                changes::begin_element(json);
+                append_json(json, item);
+            }
+            json += ']';
+            break;
+        case json_kind::object:
+            json += '{';
+            for (const sdk::json_member& member : value.members) {
+                changes::begin_element(json);
+                append_quoted(json, member.name);
+                json += ':';
+                append_json(json, member.value);
+            }
+            json += '}';
+    }
+}
+
+json_value json_real(double number, bool is_float) {
+    if (is_float) number = static_cast<float>(number);
+    if (std::isnan(number)) return json_of(json_kind::text, "NaN");
+    if (std::isinf(number)) return json_of(json_kind::text, number < 0 ? "-Infinity" : "Infinity");
+    const bool is_fixed = number == 0 || (std::abs(number) >= 1e-3 && std::abs(number) < 1e7);
+    const auto notation = is_fixed ? std::chars_format::fixed : std::chars_format::scientific;
+    char buffer[48];
+    const auto end = is_float ? std::to_chars(buffer, std::end(buffer), static_cast<float>(number), notation)
+                              : std::to_chars(buffer, std::end(buffer), number, notation);
+    const std::string_view shortest(buffer, end.ptr);
+    const std::size_t exponent = shortest.find('e');
+    std::string text(shortest.substr(0, exponent));
+    if (text.find('.') == std::string::npos) text += ".0";
+    if (!is_fixed) text += sdk::join('E', parse_number<int>(shortest.substr(exponent + 1)).value());
+    return json_of(json_kind::number, std::move(text));
+}
+
+std::string decimal_digits(const datum& data) {
+    if (data.value.is(json_kind::number)) return data.value.text;
+    return changes::decimal_text(decoded_bytes(data.value), scale_of(*data.schema));
+}
+
+std::string display_text(datum data) {
+    if (data.is_null()) return "null";
+    if (data.has_name(decimal_name)) return big_decimal_text(data);
+    if (data.has_type("struct")) {
+        structure parts(std::move(data), false);
+        std::string fields;
+        for (auto& [name, item] : parts.fields)
+            if (!item.is_null()) fields += sdk::join(fields.empty() ? "" : ",", name, '=', display_text(std::move(item)));
+        return sdk::join("Struct{", fields, '}');
+    }
+    if (data.value.is(json_kind::object)) return map_text(data);
+    if (data.has_type("bytes") || data.has_type("map") || instant_of(data))
+        throw sdk::rejected("bytes, dates and maps without string keys have no string form; use a JSON form, or Cast the field");
+    if (data.value.is(json_kind::array)) {
+        const schema_ptr schema = data.schema ? data.schema->items : nullptr;
+        std::string items;
+        for (json_value& item : data.value.items)
+            items += sdk::join(&item == data.value.items.data() ? "" : ", ", display_text({schema, std::move(item)}));
+        return sdk::join('[', items, ']');
+    }
+    if (data.value.is(json_kind::boolean)) return data.value.boolean ? "true" : "false";
+    return data.value.is(json_kind::number) ? number_text(data) : data.value.text;
+}
+
+std::optional<std::string> header_text(const datum& data) {
+    if (data.is_null()) return std::nullopt;
+    if (const auto ms = instant_of(data)) return instant_text(*ms);
+    if (data.has_type("bytes") && !data.has_name(decimal_name)) return data.value.text;
+    if (!data.value.is(json_kind::object) && !data.value.is(json_kind::array)) return display_text(data);
+    std::string json;
+    append_json(json, data.value);
+    return json;
+}
+
+}  // namespace mqb::connect
