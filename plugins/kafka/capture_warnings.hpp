@@ -24,6 +24,7 @@ inline constexpr std::string_view partition_key_warnings = "["
 
 inline constexpr std::string_view partitioner_warnings =
     R"([{"with":{"partition":"*"},"text":"has no effect, because partition is set"},)"
+    R"({"with":{"mirror":"*"},"text":"has no effect with mirror"},)"
     MQB_CAPTURE_RULES(R"("input_with":{"format":"debezium"},)"
                       R"("text":"the default puts a key in another partition than Debezium does; set partitioner: murmur2")") "]";
 // clang-format on

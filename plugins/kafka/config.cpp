@@ -69,6 +69,7 @@ void config::check(std::uint32_t side) const {
     if (2 * transaction_interval() > transaction_timeout())
         throw sdk::bad_config("transaction_interval_ms: must be at most half of transaction_timeout_ms");
     (void)start_position();
+    if (mirror) kafka::mirror::check_endpoint(*this, side);
     check_properties("consumer_options", consumer_options);
     check_properties("producer_options", producer_options);
     check_login(*this, side == MQB_SIDE_PUBLISHER ? RD_KAFKA_PRODUCER : RD_KAFKA_CONSUMER);

@@ -3,6 +3,7 @@
 
 #include "capture_warnings.hpp"
 #include "login/settings.hpp"
+#include "mirror/settings.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/settings.hpp>
@@ -22,6 +23,7 @@ struct config : broker::settings {
     sdk::name_field topic, partition;
     std::optional<sdk::name_field> partition_key;
     std::optional<std::string> group_id, reply_topic, start, transactional_id, token_file;
+    std::optional<kafka::mirror::settings> mirror;
     std::optional<oauth2_settings> oauth2;
     std::optional<msk_iam_settings> msk_iam;
     std::map<std::string, std::string> sasl_extensions;
@@ -87,6 +89,9 @@ struct config : broker::settings {
                    option("partition", &config::partition)
                        .not_empty()
                        .publisher_only()
+                       .warns(R"([{"matches":"*mqb.src.kafka_partition*","without":["partitions","create_topic"],"text":"a created topic )"
+                              R"(gets 6 partitions and default settings, and records of further partitions are dead-lettered; )"
+                              R"(the option mirror copies the source's partitions and settings"}])")
                        .doc("The partition, as a number or a template. By default the partitioner chooses it from the key."),
                    option("partitioner", &config::partitioner)
                        .by_default("crc32")
@@ -105,9 +110,13 @@ struct config : broker::settings {
                        .by_default(6)
                        .at_least(1)
                        .publisher_only()
-                       .warns(R"([{"with":{"create_topic":"false"},"text":"has no effect with create_topic: false"}])")
+                       .warns(R"([{"with":{"create_topic":"false"},"text":"has no effect with create_topic: false"},)"
+                              R"({"with":{"mirror":"*"},"text":"has no effect with mirror"}])")
                        .doc("The number of partitions of a topic that the output creates."),
                    broker::max_destinations_option(&config::max_destinations),
+                   option("mirror", &config::mirror)
+                       .doc("On both the input and the output, copies topics to another cluster with their partitions and settings. `{}` "
+                            "uses the defaults."),
                    option("reply_topic", &config::reply_topic)
                        .publisher_only()
                        .doc("The topic for responses, which several outputs may share. The default is `TOPIC.replies`."),

@@ -10,8 +10,10 @@ namespace mqb::kafka {
 
 consumer::consumer(const sdk::context& made, config with)
     : broker::consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
-      names_source_(config_.source_metadata || sdk::environment_asks_for_source()), gaps_(made, config_.group_id.value_or("")) {
+      names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()),
+      gaps_(made, config_.group_id.value_or("")) {
     warn_of_login_risks(host(), config_);
+    if (config_.mirror) mirror_.emplace(made, config_);
     if (made.transaction() != 0)
         transaction_.emplace(made, config_);
     else if (config_.transactional_id || config_.transaction_interval_ms || config_.transaction_timeout_ms)
@@ -19,7 +21,8 @@ consumer::consumer(const sdk::context& made, config with)
     if (drains_ && !config_.group_id && !config_.start)
         host().warning("without group_id the consumer starts at the latest offset, so --drain reads nothing; set group_id or start");
     for (const std::string& topic : topics_)
-        if (drains_ && topic.starts_with('^')) throw sdk::bad_config("topic: a pattern cannot be drained; list the topics by name");
+        if (drains_ && !mirror_ && topic.starts_with('^'))
+            throw sdk::bad_config("topic: a pattern cannot be drained; list the topics by name");
 }
 
 sdk::promises consumer::promise(const config& with) {
@@ -55,6 +58,7 @@ void consumer::open() {
         if (!topic.starts_with('^') && count_partitions(*client_, topic, config_.connect_timeout_ms) == 0)
             throw sdk::failure(drains_ ? sdk::status::bad_config : sdk::status::retry, sdk::join("topic \"", topic, "\" does not exist"));
     }
+    if (mirror_) mirror_->open(*client_);
     if (transaction_) transaction_->open(*client_, *bell_);
 }
 
@@ -138,8 +142,8 @@ void consumer::drop_fetched(const partition* of) {
 }
 
 void consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to) {
-    const std::string_view payload = read_record(from, config_.reply_headers, arrival_, left_out_);
-    if (!has_seen_spring_headers_ && arrival_.metadata().get(spring::correlation_id)) {
+    const std::string_view payload = read_record(from, config_.reply_headers, arrival_, left_out_, mirror_.has_value());
+    if (!mirror_ && !has_seen_spring_headers_ && arrival_.metadata().get(spring::correlation_id)) {
         has_seen_spring_headers_ = true;
         host().info("the topic \"", of.topic, "\" has Spring Kafka requests or replies; to treat them as such, set reply_headers: spring");
     }
@@ -152,6 +156,7 @@ void consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to
         arrival_.text("mqb.src.kafka_topic", of.topic)
             .number("mqb.src.kafka_partition", of.number)
             .number("mqb.src.kafka_offset", from.offset);
+    if (mirror_) arrival_.text("mqb.src.kafka_cluster", mirror_->cluster_id());
     arrival_.add_to(to, payload).lane(of.lane);
     if (of.settled == of.given) of.settled = from.offset;
     of.given = from.offset + 1;

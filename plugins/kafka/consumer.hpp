@@ -3,6 +3,7 @@
 
 #include "assignment.hpp"
 #include "gap_tracker.hpp"
+#include "mirror/input.hpp"
 #include "record.hpp"
 #include "transaction_cycle.hpp"
 
@@ -49,7 +50,8 @@ private:
     // ---- consumer_group.cpp ----
     void serve_transaction();
     void finish_transaction();
-    void join();
+    void join(const std::vector<std::string>& topics);
+    void follow_mirrored_topics();
     void rebalance(event change);
     void position(rd_kafka_topic_partition_list_t& assigned);
     void apply(rd_kafka_event_t* change);
@@ -73,6 +75,7 @@ private:
     assignment partitions_;
     std::optional<transaction_cycle> transaction_;  // with exactly_once it commits the offsets
     gap_tracker gaps_;
+    std::optional<mirror::input> mirror_;
     broker::clock::time_point offsets_trusted_until_, commit_started_;
     bool has_lost_offsets_ = false;  // this connection's positions belong to a deleted topic, and must not be committed
     bool has_reply_error_ = false;

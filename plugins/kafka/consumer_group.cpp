@@ -23,7 +23,10 @@ void consumer::serve() {
     // The offsets are read only after the transaction of a predecessor has ended.
     const bool is_ready = !transaction_ || !is_asked() || transaction_->start();
     if (!is_ready) hurry(std::chrono::milliseconds(10));
-    if (is_ready && is_asked() && !has_joined_) join();
+    if (mirror_)
+        follow_mirrored_topics();
+    else if (is_ready && is_asked() && !has_joined_)
+        join(topics_);
     while (event one = client_->next_event())
         if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE) rebalance(std::move(one));
     if (transaction_) return serve_transaction();
@@ -61,12 +64,18 @@ void consumer::finish_transaction() {
 }
 
 // With the first receive: `check --connect` is no rebalance for a group that is at work.
-void consumer::join() {
+void consumer::join(const std::vector<std::string>& topics) {
     const partition_list wanted(rd_kafka_topic_partition_list_new(1));
-    for (const std::string& topic : topics_) rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
+    for (const std::string& topic : topics) rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
     if (const auto error = rd_kafka_subscribe(client_->get(), wanted.get()))
         throw sdk::bad_config("topic: a name is listed twice, or a pattern is invalid: ", rd_kafka_err2str(error));
     has_joined_ = true;
+}
+
+void consumer::follow_mirrored_topics() {
+    if ((!has_joined_ && !is_asked()) || revocation_) return;
+    const std::vector<std::string> topics = mirror_->changed_topics(*client_);
+    if (!topics.empty()) join(topics);
 }
 
 // Without joining: asks for the offsets of the group, and fetches at the end of each topic.
@@ -124,21 +133,29 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
     try {
         if (config_.group_id) committed = committed_offsets(*client_, assigned, config_.connect_timeout_ms);
     } catch (const sdk::failure&) {
-        if (config_.start) throw;
+        if (config_.start || mirror_) throw;
         return;  // librdkafka fetches them itself; only a gap would go unreported
     }
     if (committed) partitions_.set_resumed_at(*committed);
+    std::optional<mirror::start_offsets> takeover;
     for (rd_kafka_topic_partition_t& entry : std::span(assigned.elems, static_cast<std::size_t>(assigned.cnt))) {
-        const partition& source = *partitions_.named(entry);
+        partition& source = *partitions_.named(entry);
         if (source.has_group_offset()) {
             gaps_.note_group_offset(source);
             continue;
         }
         if (committed) gaps_.note_no_group_offset(source);
-        if (gaps_.was_recreated(source.topic))
+        if (mirror_ && !takeover) takeover = mirror_->takeover_offsets();
+        if (gaps_.was_recreated(source.topic)) {
             entry.offset = RD_KAFKA_OFFSET_BEGINNING;
-        else if (config_.start)
+        } else if (takeover && takeover->contains({source.topic, source.number})) {
+            entry.offset = takeover->at({source.topic, source.number});
+            source.given = source.settled = entry.offset;
+            host().info("topic \"", source.topic, "\", partition ", source.number, ": continuing after MirrorMaker at offset ",
+                        entry.offset);
+        } else if (config_.start) {
             set_start(*client_, entry, config_.start_position(), config_.connect_timeout_ms);
+        }
     }
     offsets_trusted_until_ = broker::clock::now() + offset_trust_period;
 }

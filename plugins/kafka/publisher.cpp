@@ -25,8 +25,9 @@ bool waits_for_all(const config& with) { return acks_of(with) == "all" || acks_o
 
 publisher::publisher(const sdk::context& made, config with)
     : broker::publisher(made, with), config_(std::move(with)),
-      topic_name_(config_.topic.has_tokens() ? "" : config_.topics(made.route())[0]),
+      topic_name_(config_.topic.has_tokens() || config_.mirror ? "" : config_.topics(made.route())[0]),
       reply_topic_(config_.reply_topic.value_or(topic_name_ + ".replies")), guarantee_(made), path_(made.path()) {
+    if (config_.mirror) mirror_.emplace(made, config_);
     if (made.transaction() != 0 && promise(config_).has(MQB_EXACTLY_ONCE)) transaction_ = transaction::of_route(made.transaction());
     warn_of_login_risks(host(), config_);
     if (acks_of(config_) == "0") host().warning("producer_options: acks=0 makes the route at most once");
@@ -40,7 +41,7 @@ publisher::publisher(const sdk::context& made, config with)
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
-    if (waits_for_all(with) && !with.request_reply) all.exactly_once();
+    if (waits_for_all(with) && !with.request_reply && !with.mirror) all.exactly_once();
     if (order_obstacle(with).empty()) all.orders_on_request();
     return acks_of(with) == "0" && !with.request_reply ? all.unconfirmed() : all;
 }
@@ -59,11 +60,12 @@ void publisher::open_producer() {
     }
     fixed_topic_.handle.reset();
     topics_.clear();
+    mirrored_topics_.clear();
     gate_.reset();
     lookups_ = 0;
     producer_.emplace(host(), config_, RD_KAFKA_PRODUCER, ours, *bell_).reach();
     if (pipeline_) producer_->defer_fatal_errors();
-    if (!topic_names_.is_templated()) fixed_topic_.handle.reset(rd_kafka_topic_new(producer_->get(), topic_name_.c_str(), nullptr));
+    if (has_fixed_topic()) fixed_topic_.handle.reset(rd_kafka_topic_new(producer_->get(), topic_name_.c_str(), nullptr));
 }
 
 // While connected, with nothing in flight. A refused login must not stop a route that has been running.
@@ -72,7 +74,7 @@ void publisher::replace_producer() try {
     broker::reread_secrets(config_);
     open_producer();
     // Otherwise librdkafka looks the topic up only at its next scan, which takes up to a second.
-    if (!topic_names_.is_templated()) fixed_topic_.partitions = ensure_topic(topic_name_, config_.partitions);
+    if (has_fixed_topic()) fixed_topic_.partitions = ensure_topic(topic_name_, config_.partitions);
 } catch (const sdk::failure& failed) { throw sdk::disconnected(failed.what()); }
 
 int publisher::ensure_topic(const std::string& name, int partitions) {
@@ -89,7 +91,7 @@ void publisher::open() {
     bell_.emplace();
     if (pipeline_) pipeline_ = ordered_pipeline();
     open_producer();
-    if (!topic_names_.is_templated()) {
+    if (has_fixed_topic()) {
         fixed_topic_.partitions = ensure_topic(topic_name_, config_.partitions);
         if (broker::number_in<int>(config_.partition) >= fixed_topic_.partitions)
             throw sdk::bad_config("partition: the topic \"", topic_name_, "\" has only ", fixed_topic_.partitions, " partitions");
@@ -97,9 +99,50 @@ void publisher::open() {
         const int limit = size_limit(*producer_, topic_name_, config_.connect_timeout_ms).value_or(size_limit_);
         if (std::exchange(size_limit_, limit) != limit) open_producer();
     }
+    if (mirror_) mirror_->open(*producer_);
     if (config_.request_reply) open_answers();
     partitioner_ = producer_->property("partitioner");
     if (transaction_) transaction_->add_output(path_, config_, producer_->cluster_id(), size_limit_);
+}
+
+publisher::placement publisher::place(broker::ticket number, sdk::message_view message) {
+    if (mirror_) return place_mirrored(number, message);
+    topic* const target = has_fixed_topic() ? &fixed_topic_ : templated_topic(message);
+    if (!target) return {};
+    return {target, partition_of(message, *target)};
+}
+
+publisher::placement publisher::place_mirrored(broker::ticket number, sdk::message_view message) {
+    const mirror::source_position source = mirror::position_of(message);
+    if (mirror_->skips(source)) {
+        confirmed(number, MQB_FILTERED);
+        return {.is_skipped = true};
+    }
+    if (!raise_size_limit(message)) return {};
+    auto entry = mirrored_topics_.find(source.topic);
+    if (entry == mirrored_topics_.end()) entry = mirrored_topics_.emplace(source.topic, topic{}).first;
+    topic& target = entry->second;
+    if (source.partition >= target.partitions) {
+        if (turn_.is_due(tick)) {
+            hurry();
+            return {};
+        }
+        target.partitions = mirror_->prepare(source, *producer_);
+        target.handle.reset(rd_kafka_topic_new(producer_->get(), config_.mirror->target_of(entry->first).c_str(), nullptr));
+    }
+    writer_.set_origin(mirror_->origin_of_copy(source));
+    return {&target, source.partition};
+}
+
+// The source has stored the record, perhaps compressed, so only the target's brokers may refuse its size. False: it has to wait.
+bool publisher::raise_size_limit(sdk::message_view message) {
+    constexpr std::size_t overhead = 4096, max_limit = 1'000'000'000;
+    const std::size_t size = message.payload().size() + message.metadata().raw().size + overhead;
+    if (std::cmp_less_equal(std::min(size, max_limit), size_limit_)) return true;
+    if (in_flight_ != 0) return false;
+    size_limit_ = static_cast<int>(std::min(2 * size, max_limit));
+    replace_producer();
+    return true;
 }
 
 // Null: the message has to wait for the next turn.
@@ -183,7 +226,9 @@ void publisher::close() noexcept {
     if (producer_) rd_kafka_purge(producer_->get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT | RD_KAFKA_PURGE_F_NON_BLOCKING);
     fixed_topic_.handle.reset();
     topics_.clear();
+    mirrored_topics_.clear();
     producer_.reset();
+    if (mirror_) mirror_->close();
     in_flight_ = 0;
 }
 
@@ -191,9 +236,8 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (pipeline_) return pipeline_->admits_new_records() && publish_in_order(number, message);
     const auto suspect = suspects_.find(sdk::view(message.id()));
     if (in_flight_ != 0 && (has_suspect_in_flight_ || suspect != suspects_.end())) return false;
-    topic* const to = topic_names_.is_templated() ? templated_topic(message) : &fixed_topic_;
-    if (!to) return false;
-    const std::int32_t partition = partition_of(message, *to);
+    const auto [to, partition, is_skipped] = place(number, message);
+    if (!to) return is_skipped;
     if (transaction_) return publish_in_transaction(number, message, *to, partition);
     has_suspect_in_flight_ = suspect != suspects_.end();
     if (has_suspect_in_flight_) suspects_.erase(suspect);
@@ -242,9 +286,8 @@ bool publisher::publish_in_order(broker::ticket number, sdk::message_view messag
         pipeline_->end_isolation();
         replace_producer();
     }
-    topic* const target = topic_names_.is_templated() ? templated_topic(message) : &fixed_topic_;
-    if (!target) return false;
-    std::int32_t partition = partition_of(message, *target);
+    auto [target, partition, is_skipped] = place(number, message);
+    if (!target) return is_skipped;
     if (!pass_gate(message, *target, partition)) return false;
     const rd_kafka_resp_err_t error = writer_.produce(*producer_, target->handle.get(), message, nullptr, number, partition);
     if (!error) {
@@ -328,6 +371,7 @@ void publisher::serve() {
     }
     in_flight_before_turn_ = in_flight_;
     report_stall();
+    if (mirror_) mirror_->serve();
     if (pipeline_) serve_in_order();
     if (!answers_) return;
     while (const event fetched = answers_->next_event())
@@ -388,6 +432,7 @@ void publisher::take_answer(const rd_kafka_message_t& record) {
 std::string publisher::why(const rd_kafka_topic_t* of, rd_kafka_resp_err_t error, std::size_t size) const {
     const std::string text = sdk::join("topic \"", rd_kafka_topic_name(of), "\": ", rd_kafka_err2str(error));
     if (error != RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) return text;
+    if (mirror_) return sdk::join(text, ": ", size, " bytes without key and headers; raise the topic's max.message.bytes");
     const int limit = std::min(size_limit_, std::stoi(producer_->property("message.max.bytes")));
     return sdk::join(text, ": ", size, " bytes without key and headers; the limit is ", limit, " or less");
 }

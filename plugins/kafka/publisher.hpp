@@ -1,6 +1,7 @@
 // publisher: writes records to topics; a delivery report is the outcome of its message.
 #pragma once
 
+#include "mirror/output.hpp"
 #include "ordered_pipeline.hpp"
 #include "partition_gate.hpp"
 #include "record.hpp"
@@ -34,6 +35,16 @@ private:
         broker::clock::time_point policy_expires = {};
     };
 
+    struct placement {
+        topic* target = nullptr;  // null: nothing is produced now
+        std::int32_t partition = RD_KAFKA_PARTITION_UA;
+        bool is_skipped = false;  // the message has its outcome
+    };
+
+    [[nodiscard]] bool has_fixed_topic() const noexcept { return !topic_name_.empty(); }
+    placement place(broker::ticket number, sdk::message_view message);
+    placement place_mirrored(broker::ticket number, sdk::message_view message);
+    bool raise_size_limit(sdk::message_view message);
     void open_producer();
     void replace_producer();
     int ensure_topic(const std::string& name, int partitions);
@@ -56,7 +67,7 @@ private:
     std::string why(const rd_kafka_topic_t* of, rd_kafka_resp_err_t error, std::size_t size) const;
 
     config config_;
-    const std::string topic_name_, reply_topic_;  // the former is empty if it is a template
+    const std::string topic_name_, reply_topic_;  // the former is empty for a template or a mirror
     broker::guarantee guarantee_;
     const std::string path_;
     std::shared_ptr<transaction> transaction_;  // if set, it takes the records, and producer_ only looks up topics
@@ -66,7 +77,9 @@ private:
     std::optional<client> producer_, answers_;
     topic fixed_topic_;
     broker::destination_cache<topic> topics_{config_.max_destinations};
-    std::uint64_t lookups_ = 0;  // of topics, by this producer
+    std::optional<mirror::output> mirror_;
+    std::map<std::string, topic, std::less<>> mirrored_topics_;  // by source topic
+    std::uint64_t lookups_ = 0;                                  // of topics, by this producer
     broker::pace turn_;
     bool compresses_ = true;
     record_writer writer_{host(), config_};

@@ -1,5 +1,7 @@
 #include "record.hpp"
 
+#include "mirror/origin.hpp"
+
 #include <mqb/sdk/broker/association.hpp>
 
 namespace mqb::kafka {
@@ -15,6 +17,11 @@ constexpr std::string_view key_form = "kafka.key_form";
 
 std::string_view view_of(const void* data, std::size_t size) { return {static_cast<const char*>(data), data ? size : 0}; }
 
+bool is_interpreted_header(std::string_view name) {
+    if (name == broker::id_header || name == keys::tombstone) return true;
+    return name.starts_with(keys::source_prefix) && name.size() <= 65000 && sdk::is_utf8(name);
+}
+
 }  // namespace
 
 bool is_fault_of_a_record(rd_kafka_resp_err_t error) noexcept {
@@ -24,7 +31,8 @@ bool is_fault_of_a_record(rd_kafka_resp_err_t error) noexcept {
            error == RD_KAFKA_RESP_ERR_INVALID_RECORD || error == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP;
 }
 
-std::string_view read_record(const rd_kafka_message_t& from, header_style style, broker::arrival& to, broker::omissions& left_out) {
+std::string_view read_record(const rd_kafka_message_t& from, header_style style, broker::arrival& to, broker::omissions& left_out,
+                             bool is_verbatim) {
     to.clear();
     const std::string_view key = view_of(from.key, from.key_len);
     if (!from.key)
@@ -40,7 +48,11 @@ std::string_view read_record(const rd_kafka_message_t& from, header_style style,
     const char* name = nullptr;
     const void* value = nullptr;
     for (std::size_t i = 0, size = 0; !error && !rd_kafka_header_get_all(headers, i, &name, &value, &size); ++i) {
-        if (!to.id && size != 0 && name == std::string_view("message_id")) to.id = sdk::id_from_text(view_of(value, size));
+        if (is_verbatim && is_interpreted_header(name)) {
+            to.any(sdk::join(dialect.prefix, "header.", name), view_of(value, size));
+            continue;
+        }
+        if (!is_verbatim && !to.id && size != 0 && name == std::string_view("message_id")) to.id = sdk::id_from_text(view_of(value, size));
         const std::string_view renamed = style == header_style::spring ? key_of_spring_header(headers, name) : name;
         if (renamed.data() == name)
             to.header(dialect, renamed, view_of(value, size), left_out);
@@ -95,12 +107,14 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
     };
     broker::each_header(dialect, message, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
         if (omits_spring_headers && spring::is_reply_header(name)) return;
+        if (!origin_.empty() && name == mirror::origin_header) return;
         const bool is_escaped = name.size() != entry.key().size();  // kafka.header.NAME
         const bool is_plain_header = is_escaped && style == header_style::spring;
         if (address && address->replaces(name) && !is_plain_header) return;
         if (is_associated && is_escaped && broker::addressing::replaces(name) && !is_plain_header) return;
         add(is_escaped ? name : header_name_of(name, style), entry.is_null() ? std::string_view() : broker::bytes_form(entry, value_));
     });
+    if (!origin_.empty()) add(mirror::origin_header, origin_);
     if (address && address->reply_to) add(header_name_of(keys::reply_to, style), *address->reply_to);
     if (address && address->correlation_id) add(header_name_of(keys::correlation_id, style), *address->correlation_id);
     if (broker::carries_id(message, config_.message_id_header)) add(broker::id_header, broker::hex_of(message.id().data()));

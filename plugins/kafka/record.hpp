@@ -7,8 +7,9 @@
 
 namespace mqb::kafka {
 
-// Everything but the value, which it returns.
-std::string_view read_record(const rd_kafka_message_t& from, header_style style, broker::arrival& to, broker::omissions& left_out);
+// Everything but the value, which it returns. `is_verbatim`: no header is taken as an id or a marker.
+std::string_view read_record(const rd_kafka_message_t& from, header_style style, broker::arrival& to, broker::omissions& left_out,
+                             bool is_verbatim = false);
 
 // Whether sending the same record again cannot succeed.
 bool is_fault_of_a_record(rd_kafka_resp_err_t error) noexcept;
@@ -24,6 +25,8 @@ public:
     rd_kafka_resp_err_t produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message, const broker::addressing* address,
                                 std::uint64_t mark, std::int32_t partition = RD_KAFKA_PARTITION_UA,
                                 std::optional<header_style> reply_style = {});
+    // Unless it is empty, the following records get this value as their only origin header. It is borrowed.
+    void set_origin(std::string_view origin) noexcept { origin_ = origin; }
     // The key that produce() writes, valid until the next call. Null data: the record has none.
     std::string_view key_of(sdk::message_view message);
 
@@ -32,6 +35,7 @@ private:
 
     const sdk::host_ref host_;
     const config& config_;
+    std::string_view origin_;
     std::string key_, value_;  // text forms
 };
 

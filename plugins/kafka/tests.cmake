@@ -9,3 +9,5 @@ mqb_add_python_test(chaos.kafka_faults brokers/kafka_faults_test.py PLUGINS kafk
 mqb_add_python_test(e2e.kafka_replies brokers/kafka_replies_test.py PLUGINS kafka association SHARED kafka)
 mqb_add_python_test(e2e.kafka_transform brokers/kafka_transform_test.py PLUGINS kafka SHARED kafka)
 mqb_add_python_test(e2e.broker_kafka_logins brokers/kafka_logins_test.py PLUGINS kafka COST 30)
+mqb_add_python_test(e2e.kafka_mirror brokers/kafka_mirror_test.py -k Mirror PLUGINS kafka COST 40)
+mqb_add_python_test(e2e.kafka_mirrormaker brokers/kafka_mirror_test.py -k Takeover PLUGINS kafka CONFIGURATIONS long)

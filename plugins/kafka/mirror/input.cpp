@@ -1,0 +1,40 @@
+#include "input.hpp"
+
+#include "topic_admin.hpp"
+
+namespace mqb::kafka::mirror {
+
+input::input(const sdk::context& context, const config& source)
+    : host_(context.host()), source_(source), drains_(context.drains()), link_(context, source), filter_(source) {}
+
+void input::open(const client& consumer) {
+    topics_.reset();
+    cluster_id_ = fetch_cluster_id(consumer, source_.connect_timeout_ms);
+}
+
+std::vector<std::string> input::changed_topics(const client& consumer) {
+    if (topics_ && (drains_ || !listed_.is_due(source_.mirror->refresh_interval()))) return {};
+    std::vector<std::string> selected;
+    try {
+        const cluster_listing listing = list_cluster(consumer, source_.connect_timeout_ms);
+        for (const auto& [topic, count] : listing.partitions)
+            if (filter_.selects(topic)) selected.push_back(topic);
+    } catch (const sdk::failure& failure) {
+        if (!topics_) throw;
+        host_.warning(failure.what(), "; new topics are not mirrored until that succeeds");
+        selected = *topics_;
+    }
+    listed_.restart();
+    if (topics_ == selected) return {};
+    if (selected.empty() && drains_) throw sdk::bad_config("topic: no topic of the source is selected");
+    if (selected.empty()) host_.warning("no topic of the source is selected yet");
+    topics_ = selected;
+    return selected;
+}
+
+start_offsets input::takeover_offsets() const {
+    if (!source_.mirror->mirrormaker_alias) return {};
+    return read_mirrormaker_offsets(host_, link_.partner(), *source_.mirror);
+}
+
+}  // namespace mqb::kafka::mirror

@@ -1,0 +1,49 @@
+// Decides where a mirror's output writes each record.
+#pragma once
+
+#include "link.hpp"
+#include "origin.hpp"
+#include "topic_sync.hpp"
+
+namespace mqb::kafka::mirror {
+
+// The views are into the message.
+struct source_position {
+    std::string_view cluster, topic, origin;
+    std::int32_t partition = -1;
+    std::int64_t offset = -1;
+};
+// Throws rejected if the message lacks the input's metadata.
+source_position position_of(sdk::message_view message);
+
+// Threads: one.
+class output {
+public:
+    output(const sdk::context& context, const config& target);
+
+    void open(const client& producer);
+    void close() noexcept;
+    void serve();
+
+    // True: the record came from the target, and is not written.
+    bool skips(const source_position& record);
+    // Valid until the next call. Empty: the record's headers stay as they are.
+    std::string_view origin_of_copy(const source_position& record);
+    // Returns the partition count of the target topic, once the producer sees the record's partition in it.
+    int prepare(const source_position& record, const client& producer);
+
+private:
+    const hop& hop_of(const source_position& record);
+
+    const sdk::host_ref host_;
+    const config& target_;
+    const bool drains_;
+    link link_;
+    std::optional<topic_sync> topics_;  // none in a replay, which writes to existing topics
+    std::string target_cluster_;
+    std::map<std::string, hop, std::less<>> hops_;  // by source topic
+    std::string origin_;
+    bool has_skipped_ = false;
+};
+
+}  // namespace mqb::kafka::mirror
