@@ -12,7 +12,7 @@ void consumer::fill(const sdk::receive_call& call, source_batch& from, part& to,
     for (; from.next < from.messages.count && to.messages.size() < call.max_messages(); ++from.next) {
         mqb_message m;
         mqb_message_copy(&from.messages, from.next, &m);
-        if (!passes_all_ && m.payload.data) {
+        if (!passes_all_ && (m.payload.data || takes_null())) {
             if (made >= most_bytes_) break;
             std::string why;
             auto payload = rewrite(m, why);
@@ -21,7 +21,7 @@ void consumer::fill(const sdk::receive_call& call, source_batch& from, part& to,
                 continue;
             }
             made += payload->size();
-            m.payload = sdk::borrowed(to.bytes.emplace_back(std::move(*payload)).text());
+            if (m.payload.data) m.payload = sdk::borrowed(to.bytes.emplace_back(std::move(*payload)).text());
             if (const std::string_view metadata = rewritten_metadata(); !metadata.empty()) {
                 made += metadata.size();
                 to.bytes.emplace_back().append(metadata);

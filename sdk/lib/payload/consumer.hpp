@@ -25,6 +25,8 @@ private:
     [[nodiscard]] virtual std::optional<byte_block> rewrite(const mqb_message& of, std::string& why) = 0;
     // The new metadata of the message that `rewrite` has just changed. Empty: it keeps its own.
     [[nodiscard]] virtual std::string_view rewritten_metadata() const { return {}; }
+    // Whether `rewrite` also gets a null payload, to change its metadata.
+    [[nodiscard]] virtual bool takes_null() const { return false; }
     void fill(const sdk::receive_call& call, source_batch& from, part& to, std::vector<left_out>& out) override;
 
     const std::uint64_t most_bytes_;

@@ -99,6 +99,8 @@ status part_consumer::give(const sdk::receive_call& call, source_batch& from) {
         parts_.push_back(std::move(made));
     } catch (const std::exception& thrown) {
         from.go_back();
+        const auto* const failure = dynamic_cast<const sdk::failure*>(&thrown);
+        if (failure && failure->answer == status::bad_config) return call.fail(status::bad_config, thrown.what());
         return call.fail(status::retry, dynamic_cast<const std::bad_alloc*>(&thrown) ? no_memory : std::string_view{thrown.what()});
     }
     ++from.parts;

@@ -20,7 +20,7 @@ void selective_publisher::change(one_send& s) {
     for (std::uint32_t i = 0; i < s.given.size(); ++i) {
         mqb_message m;
         mqb_message_copy(&s.given.raw().messages, i, &m);
-        const auto error = m.payload.data ? examine(m, s.payloads) : std::nullopt;
+        const auto error = m.payload.data || takes_null() ? examine(m, s.payloads) : std::nullopt;
         if (!error) {
             part.valid.push_back(m);
             part.index.push_back(i);

@@ -19,8 +19,9 @@ private:
     struct partial_send;
 
     // Returns why the message is invalid, or nothing. It may replace the payload with a block that it adds to `made`. It is not called for
-    // a null payload. If it throws, nothing of the batch is sent.
+    // a null payload unless `takes_null`. If it throws, nothing of the batch is sent.
     virtual std::optional<std::string> examine(mqb_message& message, std::vector<byte_block>& made) = 0;
+    [[nodiscard]] virtual bool takes_null() const { return false; }
     [[nodiscard]] std::unique_ptr<one_send> make() const final;
     void change(one_send& s) final;
     void report(one_send& s) const final;
