@@ -17,6 +17,12 @@ public:
     using runtime_error::runtime_error;
 };
 
+// A registered schema that cannot be compiled. No record is at fault.
+class unusable_schema : public std::runtime_error {
+public:
+    using runtime_error::runtime_error;
+};
+
 struct schema_text {
     std::string name;  // by which other schemas refer to it
     std::string text;
@@ -45,9 +51,17 @@ public:
     // Once, before the first encode.
     virtual void prepare_encoding() {}
     virtual void encode(std::string_view json, std::string& to, const encoding_hints& hints) = 0;
+    // Returns each warning once, and otherwise nothing.
+    virtual std::string_view take_warning() { return {}; }
 };
 
+// Whether a record of the Avro schema "bytes" begins with its length. Confluent's serializers write none.
+enum class bytes_length { unknown, absent, present };
+
 // These throw invalid.
+std::unique_ptr<codec> make_avro_codec(const schema_set& schemas, bytes_length length);
+// Avro in the JSON forms of Kafka Connect. It decodes to `schema` and `payload`, and encodes the payload alone.
+std::unique_ptr<codec> make_connect_codec(const schema_set& schemas);
 std::unique_ptr<codec> make_json_codec(const schema_set& schemas);
 // `message`: the full name of the type that encode writes; empty: that of the hints, or the first in the file.
 std::unique_ptr<codec> make_protobuf_codec(const schema_set& schemas, const std::string& message);

@@ -1,5 +1,5 @@
 // Decoding a record and encoding it with the same schema keeps every value, in each format.
-#include "avro/schema.hpp"
+#include "avro/connect.hpp"
 #include "record_metadata.hpp"
 #include "type_hints.hpp"
 #include "wire.hpp"
@@ -174,6 +174,88 @@ TEST_CASE("details replace those that a message brings, and long hints are not p
     CHECK(result.view().get("trace").has_value());
     CHECK(!result.view().get("schema_registry.types").has_value());
     CHECK(std::string(read_hints(result.view()).types) == types);
+}
+
+TEST_CASE("W20: other forms of a value are accepted if nothing is lost") {
+    const std::string time = R"(["null",{"type":"long","logicalType":"timestamp-millis"}])";
+    for (const char* json : {R"("1970-01-01 00:00:00.001+00")", R"("1970-01-01T01:30:00.001+0130")",
+                             R"("1969-12-31 22:00:00.001000 -0200")", "1.0", "10e-1", R"({"long":1})"})
+        CHECK(avro_of(time, json) == "\2\2");
+    CHECK(avro_of(R"("long")", "-9007199254740993.0") == avro_of(R"("long")", "-9007199254740993"));
+    CHECK(avro_of(events, R"({"Cancelled":{"id":"x"}})") == "\2\2x");
+    CHECK(avro_of(R"(["string","bytes"])", R"({"bytes":"abc\u00ff"})") == "\2\10abc\xff");
+    CHECK(avro_of(time, R"("2026-01-02T03:04:05.000001Z")").ends_with("more than 3 decimal places, and would be rounded"));
+    CHECK(avro_of(time, R"("2026-01-02T03:04:05")").ends_with("no offset from UTC, such as Z or +02:00"));
+    CHECK(avro_of(time, "1.5").ends_with("it has a fraction"));
+    CHECK(avro_of(time, "9223372036854775808").ends_with("signed 64-bit integer"));
+    CHECK(avro_of(R"("int")", "3e9").ends_with("signed 32-bit integer"));
+}
+
+TEST_CASE("W20: a lenient form changes neither the branch nor the bytes of another value") {
+    const std::string list = R"({"type":"array","items":["long","float","bytes"]})";
+    CHECK(avro_of(list, R"([2.0,{"long":1}])") == "\4\2\0\0\0\x40\0\2\0"s);
+    CHECK(avro_of(list, R"(["abcd",{"long":1}])").ends_with("write unions as plain values"));
+    CHECK(avro_of(R"(["int",{"type":"map","values":"int"}])", R"({"int":1})") == "\2\2\6int\2\0"s);
+}
+
+std::string json_of(codec& converter, const std::string& record) {
+    std::string json;
+    converter.decode(record, json);
+    return json;
+}
+
+TEST_CASE("W09: bytes have a length, with a warning, until a record has none") {
+    const auto converter = make_avro_codec({{"", R"("bytes")"}}, bytes_length::unknown);
+    CHECK(json_of(*converter, "\2x") == R"("eA==")");
+    CHECK(!converter->take_warning().empty());
+    CHECK(converter->take_warning().empty());
+    CHECK(json_of(*converter, "x") == R"("eA==")");
+    CHECK(json_of(*converter, "\2x") == R"("Ang=")");
+}
+
+TEST_CASE("W09: an edition keeps presence, packing and open enums") {
+    const std::string schema = R"(// comment
+        edition = "2023"; option features.utf8_validation = VERIFY; enum E { A = 0; }
+        message M { int32 a = 1 [default = -1]; int32 b = 2 [features.field_presence = IMPLICIT]; repeated int32 c = 3; E e = 5;
+                    repeated int32 d = 4 [features = {repeated_field_encoding: EXPANDED}]; reserved x, y; reserved 9 to max; })";
+    const auto converter = make_protobuf_codec({{"", schema}}, "");
+    CHECK(json_of(*converter, "\0\x28\7"s) == R"({"b":0,"c":[],"d":[],"e":7})");
+    CHECK(protobuf_again(schema, "\0"s, R"({"a":0,"d":[1,2]})") == "\0\x08\0\x20\1\x20\2"s);
+    CHECK_THROWS_WITH(make_protobuf_codec({{"", R"(edition = "2023"; option features.message_encoding = DELIMITED;)"}}, ""),
+                      "the feature value DELIMITED is not supported");
+}
+
+TEST_CASE("W09: Confluent's options need no reference") {
+    const auto converter = make_protobuf_codec({{"", R"(syntax = "proto3"; import "confluent/meta.proto";
+        message M { int32 n = 1 [(confluent.field_meta) = {params: [{key: "connect.type", value: "int16"}]}]; })"}},
+                                               "");
+    CHECK(json_of(*converter, "\0\x08\1"s) == R"({"n":1})");
+}
+
+TEST_CASE("a Connect schema becomes the Avro schema of Confluent's converter") {
+    const avro::derived_schema schema = avro::from_connect_schema(R"({"type":"struct","name":"shop.Key","fields":[
+        {"type":"int16","optional":true,"field":"n"}, {"type":"bytes","optional":true,"name":"org.apache.kafka.connect.data.Decimal",
+         "version":1,"parameters":{"scale":"2"},"default":"/w==","field":"d"}]})");
+    CHECK(schema.record_name == "shop.Key");
+    CHECK(schema.text ==
+          R"({"type":"record","name":"Key","namespace":"shop","fields":[)"
+          R"({"name":"n","type":["null",{"type":"int","connect.type":"int16"}],"default":null},{"name":"d","type":[{"type":"bytes",)"
+          R"("scale":2,"precision":64,"connect.version":1,"connect.parameters":{"scale":"2"},"connect.default":"ÿ","connect.name":)"
+          R"("org.apache.kafka.connect.data.Decimal","logicalType":"decimal"},"null"],"default":"ÿ"}],"connect.name":"shop.Key"})");
+    CHECK_THROWS_AS(avro::from_connect_schema(R"({"type":"struct","fields":[{"type":"int8","field":"a b"}]})"), invalid);
+    CHECK_THROWS_AS(make_connect_codec({{"", R"({"type":"record","name":"R","fields":[{"name":"r","type":["null","R"]}]})"}}), invalid);
+}
+
+TEST_CASE("Connect's unions and maps with other keys survive Avro") {
+    const std::string schema = R"({"type":"map","keys":{"type":"int8","optional":false},"values":{"type":"struct","fields":[)"
+                               R"({"type":"int32","optional":true,"field":"int"},{"type":"int64","optional":true,"field":"long"}],)"
+                               R"("optional":true,"name":"io.confluent.connect.avro.Union"},"optional":false})";
+    const std::string payload = R"([[1,{"int":null,"long":3}],[2,null]])";
+    const auto converter = make_connect_codec({{"", avro::from_connect_schema(schema).text}});
+    std::string record;
+    converter->encode(payload, record, {});
+    CHECK(record == "\4\2\4\6\4\0\0"s);
+    CHECK(json_of(*converter, record) == R"({"schema":)" + schema + R"(,"payload":)" + payload + '}');
 }
 
 }  // namespace

@@ -26,17 +26,26 @@ void check_subject(const config& with) {
         throw sdk::bad_config("subject: cannot be combined with subject_strategy");
     if (needs_topic && !with.topic.is_set()) throw sdk::bad_config("an output needs topic or subject, to find its schema");
     if (!needs_topic && with.topic.is_set()) throw sdk::bad_config("topic: is not part of this subject; remove it");
-    if (with.subject_strategy != strategy::topic_name && !with.record_name) throw sdk::bad_config("subject_strategy: needs record_name");
+    if (with.subject_strategy != strategy::topic_name && !with.record_name && !with.connect_schema)
+        throw sdk::bad_config("subject_strategy: needs record_name");
+    const bool selects_schema = with.schema_file || with.version || with.record_name;
+    if (with.connect_schema && selects_schema)
+        throw sdk::bad_config("connect_schema: derives the schema, so remove schema_file, version and record_name");
+    if (with.parts == record_parts::both && (selects_schema || with.subject))
+        throw sdk::bad_config(
+            "parts: subject, version, schema_file and record_name describe one part; use one entry with parts: key and one for the value");
 }
 
 }  // namespace
 
 void config::check(std::uint32_t side) const {
     check_connection(*this);
+    if (connect_schema && avro_bytes_length == true) throw sdk::bad_config("avro_bytes_length: cannot be true with connect_schema");
     if (side != MQB_SIDE_PUBLISHER) return;
     check_subject(*this);
     if (schema_file && version) throw sdk::bad_config("version: cannot be combined with schema_file");
-    if (!schema_file && (auto_register || !references.empty())) throw sdk::bad_config("auto_register and references need schema_file");
+    if (!schema_file && ((auto_register && !connect_schema) || !references.empty()))
+        throw sdk::bad_config("auto_register and references need schema_file; auto_register also works with connect_schema");
     (void)read_schema_file();
 }
 
@@ -55,10 +64,11 @@ std::string config::read_schema_file() const {
     return text;
 }
 
-std::string config::subject_for(std::string_view topic_name) const {
+std::string config::subject_for(std::string_view topic_name, record_parts part, std::string_view record) const {
     if (subject) return *subject;
-    if (subject_strategy == strategy::record_name) return record_name.value_or("");
-    return sdk::join(topic_name, '-', subject_strategy == strategy::topic_name ? "value" : record_name.value_or(""));
+    if (subject_strategy == strategy::record_name) return std::string(record);
+    if (subject_strategy == strategy::topic_record_name) return sdk::join(topic_name, '-', record);
+    return sdk::join(topic_name, part == record_parts::key ? "-key" : "-value");
 }
 
 }  // namespace mqb::schema_registry

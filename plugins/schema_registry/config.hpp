@@ -8,6 +8,7 @@
 namespace mqb::schema_registry {
 
 enum class strategy { topic_name, record_name, topic_record_name };
+enum class record_parts { value, key, both };
 
 struct reference {
     std::string name, subject;
@@ -29,7 +30,9 @@ struct config {
     strategy subject_strategy;
     std::optional<int> version;
     std::vector<reference> references;
-    bool auto_register;
+    record_parts parts;
+    bool auto_register, connect_schema;
+    std::optional<bool> avro_bytes_length;
     int request_timeout_ms, refresh_seconds;
     std::uint32_t cache_size;
     payload::on_error policy;
@@ -39,6 +42,18 @@ struct config {
         using sdk::option;
         return sdk::options(
             option("url", &config::url).required().not_empty().doc("The base URL of the registry's Confluent API."),
+            option("parts", &config::parts)
+                .by_default("value")
+                .value("value", record_parts::value)
+                .value("key", record_parts::key)
+                .value("both", record_parts::both)
+                .doc("What is converted: the payload, the metadata `key`, or both."),
+            option("connect_schema", &config::connect_schema)
+                .by_default(false)
+                .doc("Converts between Avro and Kafka Connect's JSON with `schema` and `payload`. An output derives its Avro schema from "
+                     "each message."),
+            option("avro_bytes_length", &config::avro_bytes_length)
+                .doc("Whether a record of the Avro schema `bytes` begins with its length. Set it to `false` for Confluent's serializers."),
             option("topic", &config::topic).destination().publisher_only().doc("The topic for the subject strategy. It may be a template."),
             option("subject_strategy", &config::subject_strategy)
                 .by_default("topic_name")
@@ -46,7 +61,7 @@ struct config {
                 .value("record_name", strategy::record_name)
                 .value("topic_record_name", strategy::topic_record_name)
                 .publisher_only()
-                .doc("Whether the subject is `TOPIC-value`, `RECORD` or `TOPIC-RECORD`."),
+                .doc("Whether the subject is `TOPIC-value` (`TOPIC-key` for a key), `RECORD` or `TOPIC-RECORD`."),
             option("record_name", &config::record_name)
                 .not_empty()
                 .publisher_only()
@@ -75,7 +90,7 @@ struct config {
             option("auto_register", &config::auto_register)
                 .by_default(false)
                 .publisher_only()
-                .doc("Registers `schema_file` if the subject does not have it."),
+                .doc("Registers `schema_file` or the derived schema if the subject does not have it."),
             option("ambiguous_union", &config::ambiguous_union)
                 .by_default("fail")
                 .value("fail")
@@ -101,7 +116,7 @@ struct config {
     // Both throw bad_config.
     void check(std::uint32_t side) const;
     [[nodiscard]] std::string read_schema_file() const;
-    [[nodiscard]] std::string subject_for(std::string_view topic_name) const;
+    [[nodiscard]] std::string subject_for(std::string_view topic_name, record_parts part, std::string_view record) const;
 };
 
 }  // namespace mqb::schema_registry

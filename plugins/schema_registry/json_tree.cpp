@@ -11,6 +11,7 @@ namespace {
 
 namespace ondemand = simdjson::ondemand;
 
+constexpr std::size_t max_kept_bytes = 1 << 20;  // a thread keeps its parser for texts up to this size
 constexpr int max_depth = 128;
 constexpr std::size_t max_values = 1'000'000;
 
@@ -69,7 +70,6 @@ void read_value(ondemand::value from, sdk::json_value& to, int depth, std::size_
 }  // namespace
 
 sdk::json_value read_json_tree(std::string_view text) try {
-    constexpr std::size_t max_kept_bytes = 1 << 20;
     thread_local ondemand::parser kept;
     ondemand::parser temporary;
     // On Demand reads a scalar as a value only inside a container.
@@ -85,5 +85,54 @@ sdk::json_value read_json_tree(std::string_view text) try {
     if (outer.items.size() != 1 || has_more) throw simdjson::simdjson_error(simdjson::TAPE_ERROR);
     return std::move(outer.items[0]);
 } catch (const simdjson::simdjson_error&) { throw invalid("the text is not valid JSON"); }
+
+void append_json_tree(std::string& to, const sdk::json_value& value) {
+    switch (value.kind) {
+        case sdk::json_kind::null: to += "null"; return;
+        case sdk::json_kind::boolean: to += value.boolean ? "true" : "false"; return;
+        case sdk::json_kind::number: to += value.text; return;
+        case sdk::json_kind::text: sdk::append_json_text(to, value.text); return;
+        case sdk::json_kind::array:
+            to += '[';
+            for (const sdk::json_value& item : value.items) {
+                if (&item != value.items.data()) to += ',';
+                append_json_tree(to, item);
+            }
+            to += ']';
+            return;
+        case sdk::json_kind::object:
+            to += '{';
+            for (const sdk::json_member& member : value.members) {
+                if (&member != value.members.data()) to += ',';
+                sdk::append_json_text(to, member.name);
+                to += ':';
+                append_json_tree(to, member.value);
+            }
+            to += '}';
+    }
+}
+
+connect_envelope split_envelope(std::string_view text) try {
+    thread_local ondemand::parser kept;
+    ondemand::parser temporary;
+    const simdjson::padded_string padded(text);
+    ondemand::document document = (text.size() > max_kept_bytes ? temporary : kept).iterate(padded);
+    connect_envelope envelope;
+    std::size_t members = 0;
+    for (auto field : document.get_object()) {
+        const std::string_view name = field.unescaped_key().value();
+        std::string_view json = simdjson::to_json_string(field.value()).value();
+        json = json.substr(0, json.find_last_not_of(" \t\r\n") + 1);
+        if (name == "schema") envelope.schema = json;
+        if (name == "payload") envelope.payload = json;
+        ++members;
+    }
+    const bool has_more = document.current_location().error() == simdjson::SUCCESS;
+    if (has_more || members != 2 || envelope.schema.empty() || envelope.payload.empty())
+        throw simdjson::simdjson_error(simdjson::TAPE_ERROR);
+    return envelope;
+} catch (const simdjson::simdjson_error&) {
+    throw invalid("connect_schema needs a JSON object with only `schema` and `payload`; set connect_schema on the input too");
+}
 
 }  // namespace mqb::schema_registry

@@ -7,10 +7,38 @@ namespace mqb::schema_registry {
 
 // Unlike sdk::parse_json, it takes linear time for large objects and keeps repeated keys. Throws invalid.
 sdk::json_value read_json_tree(std::string_view text);
+void append_json_tree(std::string& to, const sdk::json_value& value);
+
+// The two members of a record of Kafka Connect's JSON converter, as JSON text that has not been validated.
+struct connect_envelope {
+    std::string schema, payload;
+};
+// Throws invalid.
+connect_envelope split_envelope(std::string_view text);
+
 // The value of a member that is a string, or empty.
 inline std::string text_at(const sdk::json_value& object, std::string_view key) {
     const sdk::json_value* const found = object.find(key);
     return found && found->is(sdk::json_kind::text) ? found->text : std::string();
+}
+
+inline sdk::json_value json_node(sdk::json_kind kind, std::string_view text = {}) {
+    sdk::json_value node;
+    node.kind = kind;
+    node.text = text;
+    return node;
+}
+inline void add_member(sdk::json_value& object, std::string_view name, sdk::json_value value) {
+    object.kind = sdk::json_kind::object;
+    object.members.push_back({std::string(name), std::move(value)});
+}
+inline void add_text(sdk::json_value& object, std::string_view name, std::string_view text) {
+    add_member(object, name, json_node(sdk::json_kind::text, text));
+}
+// Does nothing if the source has no such member, or a null one.
+inline void copy_member(const sdk::json_value& source, std::string_view name, sdk::json_value& target, std::string_view new_name) {
+    const sdk::json_value* const value = source.find(name);
+    if (value && !value->is(sdk::json_kind::null)) add_member(target, new_name, *value);
 }
 
 }  // namespace mqb::schema_registry

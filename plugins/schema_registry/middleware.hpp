@@ -1,4 +1,4 @@
-// An input decodes records to JSON, and an output encodes JSON as records. A null payload, which is a tombstone, passes unchanged.
+// An input decodes records to JSON, and an output encodes JSON as records. Of a tombstone, only the key is converted.
 #pragma once
 
 #include "record_metadata.hpp"
@@ -18,7 +18,11 @@ public:
 private:
     std::optional<payload::byte_block> rewrite(const mqb_message& of, std::string& why) override;
     [[nodiscard]] std::string_view rewritten_metadata() const override { return sdk::view(metadata_.buffer()); }
+    [[nodiscard]] bool takes_null() const override { return parts_ != record_parts::value; }
+    record_details decode(std::string_view record, std::string& json);
+    void decode_key(sdk::metadata_view metadata);
 
+    const record_parts parts_;
     schema_cache schemas_;
     sdk::metadata_block metadata_;
 };
@@ -30,12 +34,21 @@ public:
 
 private:
     std::optional<std::string> examine(mqb_message& message, std::vector<payload::byte_block>& made) override;
-    const registered_schema& schema_for(const mqb_message& message);
+    [[nodiscard]] bool takes_null() const override { return config_.parts != record_parts::value; }
+    void select_topic(const mqb_message& message);
+    void set_topic(std::string_view topic);
+    const registered_schema& schema_for(const schema_cache::key& subject);
+    std::string record_of(const registered_schema& schema, std::string_view json, const encoding_hints& hints);
+    // None: the part is null.
+    std::optional<std::string> encode(record_parts part, std::string_view json, encoding_hints hints);
+    void encode_key(mqb_message& message, std::vector<payload::byte_block>& blocks);
+    void encode_value(mqb_message& message, std::vector<payload::byte_block>& blocks);
 
     const config config_;
     sdk::broker::destination topics_{host(), "topic", config_.topic};
     schema_cache schemas_{host(), config_};
-    schema_cache::key subject_;
+    std::string topic_;
+    schema_cache::key key_subject_, value_subject_;
 };
 
 }  // namespace mqb::schema_registry

@@ -1,5 +1,7 @@
 // Protobuf: the body is the path of the message type in its file, followed by the message.
 #include "json_tree.hpp"
+#include "proto/editions.hpp"
+#include "proto/known_files.hpp"
 #include "protobuf_json/encoder.hpp"
 #include "protobuf_json/printer.hpp"
 #include "protobuf_restore.hpp"
@@ -12,6 +14,8 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/util/json_util.h>
+
+#include <mqb/sdk/base64.hpp>
 
 #include <algorithm>
 #include <cstring>
@@ -39,6 +43,27 @@ public:
 void collect_added_types(const pb::DescriptorProto& message, const std::string& prefix, std::set<std::string>& to) {
     if (message.options().map_entry()) to.insert(prefix + message.name());
     for (const pb::DescriptorProto& nested : message.nested_type()) collect_added_types(nested, prefix + message.name() + '.', to);
+}
+
+// Some serializers register a file descriptor in base64, and some registries return it as it is.
+bool read_descriptor(std::string_view text, pb::FileDescriptorProto& file) {
+    std::string bytes(text.size(), '\0');
+    const auto size = sdk::read_base64(bytes.data(), text);
+    if (!size) return false;
+    if (!file.ParseFromArray(bytes.data(), static_cast<int>(*size))) throw invalid("it is neither a .proto file nor a file descriptor");
+    return true;
+}
+
+void read_source(const std::string& source, pb::FileDescriptorProto& file) {
+    const std::optional<std::string> rewritten = edition_as_proto3(source);
+    const std::string& text = rewritten ? *rewritten : source;
+    first_error error;
+    pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
+    pb::io::Tokenizer tokens(&input, &error);
+    pb::compiler::Parser parser;
+    parser.RecordErrorsTo(&error);
+    if (!parser.Parse(&tokens, &file)) throw invalid(error.text);
+    if (rewritten) file.set_syntax("editions");
 }
 
 // Precedes the message in record_details::original.
@@ -187,17 +212,19 @@ private:
         if (const pb::FileDescriptor* const built_in = pool_.FindFileByName(schema.name)) return *built_in;
         const pb::LogSilencer quiet;
         first_error error;
-        pb::io::ArrayInputStream input(schema.text.data(), static_cast<int>(schema.text.size()));
-        pb::io::Tokenizer tokens(&input, &error);
-        pb::compiler::Parser parser;
-        parser.RecordErrorsTo(&error);
         pb::FileDescriptorProto parsed;
-        if (!parser.Parse(&tokens, &parsed)) throw invalid(error.text);
-        for (const pb::DescriptorProto& message : parsed.message_type())
-            collect_added_types(message, parsed.package().empty() ? "" : parsed.package() + '.', added_types_);
+        if (!read_descriptor(schema.text, parsed)) {
+            read_source(schema.text, parsed);
+            for (const pb::DescriptorProto& message : parsed.message_type())
+                collect_added_types(message, parsed.package().empty() ? "" : parsed.package() + '.', added_types_);
+        }
+        const bool has_edition = parsed.syntax() == "editions";
+        if (has_edition) lower_edition(parsed);
+        for (const std::string& name : parsed.dependency())
+            if (const auto source = known_proto_file(name)) build({name, *source});
         parsed.set_name(schema.name.empty() ? "mqbridge-main.proto" : schema.name);
         const pb::FileDescriptor* const file = pool_.BuildFileCollectingErrors(parsed, &error);
-        if (!file) throw invalid(error.text);
+        if (!file) throw invalid(error.text + (has_edition ? " An edition is supported as far as proto3 can express it." : ""));
         return *file;
     }
 

@@ -1,6 +1,6 @@
 #include "registry_client.hpp"
 
-#include "avro/schema.hpp"
+#include "avro/connect.hpp"
 #include "json_tree.hpp"
 
 #include <mqb/sdk/base64.hpp>
@@ -12,17 +12,10 @@ namespace mqb::schema_registry {
 
 namespace {
 
-class avro_codec final : public codec {
-public:
-    explicit avro_codec(const schema_set& schemas) : schema_(schemas) {}
-    record_details decode(std::string_view body, std::string& to) override { return avro::decode(schema_.root(), body, to); }
-    void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
-        avro::encode(schema_.root(), json, to, hints);
-    }
-
-private:
-    avro::schema schema_;
-};
+bytes_length bytes_length_of(const config& settings) {
+    if (settings.avro_bytes_length) return *settings.avro_bytes_length ? bytes_length::present : bytes_length::absent;
+    return settings.parts == record_parts::value ? bytes_length::unknown : bytes_length::absent;
+}
 
 http_client::client_options options_of(const config& with) {
     http_client::client_options options;
@@ -51,6 +44,12 @@ std::string path_of(std::string_view subject) {
 std::int64_t integer_at(const sdk::json_value& object, std::string_view key) {
     const sdk::json_value* const found = object.find(key);
     return found ? found->as_integer<std::int64_t>().value_or(-1) : -1;
+}
+
+std::uint32_t id_in(const sdk::json_value& answer) {
+    const std::int64_t id = integer_at(answer, "id");
+    if (!std::in_range<std::uint32_t>(id)) throw sdk::retry_later("the answer has no schema id; check url");
+    return static_cast<std::uint32_t>(id);
 }
 
 sdk::json_value json_or_null(std::string_view text) try { return read_json_tree(text); } catch (const invalid&) {
@@ -119,28 +118,30 @@ void registry_client::add_references(const sdk::json_value& of, schema_set& to, 
     }
 }
 
-std::shared_ptr<codec> registry_client::compile(const sdk::json_value& description) {
+std::shared_ptr<codec> registry_client::compile(const sdk::json_value& description) try {
     if (!description.find("schema")) throw sdk::retry_later("the answer has no schema; check url");
     schema_set schemas;
     std::set<std::string> seen;
     add_references(description, schemas, seen);
     schemas.push_back({"", text_at(description, "schema")});
     const std::string type = text_at(description, "schemaType");
+    if (type.empty() || type == "AVRO")
+        return config_.connect_schema ? make_connect_codec(schemas) : make_avro_codec(schemas, bytes_length_of(config_));
+    if (config_.connect_schema) throw invalid("its type is " + type + ", and connect_schema needs Avro");
     if (type == "JSON") return make_json_codec(schemas);
     if (type == "PROTOBUF") return make_protobuf_codec(schemas, config_.record_name.value_or(""));
-    if (type.empty() || type == "AVRO") return std::make_shared<avro_codec>(schemas);
     throw invalid("its type " + type + " is not supported");
-}
+} catch (const invalid& error) { throw unusable_schema(error.what()); }
 
 registered_schema registry_client::by_id(std::uint32_t id) {
     if (!std::in_range<std::int32_t>(id)) throw invalid("the registry does not have it");  // it would answer as to a wrong URL
     return {id, compile(call("/schemas/ids/" + std::to_string(id)))};
 }
 
-std::string registry_client::registration() const {
-    std::string type = config_.schema_type, body = R"({"schema":)";
+std::string registry_client::registration(const std::string& schema, std::string type) const {
+    std::string body = R"({"schema":)";
     std::ranges::transform(type, type.begin(), [](char c) { return static_cast<char>(c - 'a' + 'A'); });
-    sdk::append_json_text(body, local_schema_);
+    sdk::append_json_text(body, schema);
     body += R"(,"schemaType":")" + type + R"(","references":[)";
     for (const reference& one : config_.references) {
         body += &one == config_.references.data() ? R"({"name":)" : R"(,{"name":)";
@@ -154,14 +155,27 @@ std::string registry_client::registration() const {
 
 registered_schema registry_client::by_subject(const std::string& subject) {
     const std::string path = path_of(subject);
-    const sdk::json_value found = config_.schema_file
-                                      ? call(path + (config_.auto_register ? "/versions" : ""), registration())
-                                      : call(path + "/versions/" + (config_.version ? std::to_string(*config_.version) : "latest"));
-    const std::int64_t id = integer_at(found, "id");
-    if (!std::in_range<std::uint32_t>(id)) throw sdk::retry_later("the answer has no schema id; check url");
-    registered_schema schema = by_id(static_cast<std::uint32_t>(id));
-    schema.converter->prepare_encoding();
+    const sdk::json_value found =
+        config_.schema_file ? call(path + (config_.auto_register ? "/versions" : ""), registration(local_schema_, config_.schema_type))
+                            : call(path + "/versions/" + (config_.version ? std::to_string(*config_.version) : "latest"));
+    registered_schema schema = by_id(id_in(found));
+    try {
+        schema.converter->prepare_encoding();
+    } catch (const invalid& error) { throw unusable_schema(error.what()); }
     return schema;
+}
+
+registered_schema registry_client::by_derivation(const derivation& source) {
+    const avro::derived_schema schema = avro::from_connect_schema(source.connect_schema);
+    std::shared_ptr<codec> converter = make_connect_codec({{"", schema.text}});
+    if (schema.record_name.empty() && config_.subject_strategy != strategy::topic_name) throw invalid("subject_strategy needs a struct");
+    const std::string subject = config_.subject_for(source.topic, source.part, schema.record_name);
+    try {
+        const std::string path = path_of(subject) + (config_.auto_register ? "/versions" : "");
+        return {id_in(call(path, registration(schema.text, "avro"))), std::move(converter)};
+    } catch (const invalid&) {
+        throw sdk::retry_later("the subject \"", subject, "\" does not have this schema; register it or set auto_register: ", schema.text);
+    }
 }
 
 }  // namespace mqb::schema_registry

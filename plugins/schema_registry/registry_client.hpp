@@ -21,7 +21,16 @@ struct registered_schema {
     std::shared_ptr<codec> converter;
 };
 
-// Calls block. They throw invalid if the registry says that there is no such schema or the schema is unusable, and sdk::failure with the
+// A schema of Kafka Connect, and where its Avro form belongs.
+struct derivation {
+    std::string topic;
+    record_parts part;
+    std::string connect_schema;
+
+    auto operator<=>(const derivation&) const = default;
+};
+
+// Calls block. They throw invalid if there is no such schema, unusable_schema if it does not compile, and sdk::failure with the
 // status retry in every other case. Threads: one at a time, and stop from any.
 class registry_client {
 public:
@@ -30,6 +39,7 @@ public:
     registered_schema by_id(std::uint32_t id);
     // The version that the configuration selects.
     registered_schema by_subject(const std::string& subject);
+    registered_schema by_derivation(const derivation& source);
     // No further request is made.
     void stop() noexcept { is_stopped_ = true; }
 
@@ -37,7 +47,7 @@ private:
     sdk::json_value call(const std::string& path, const std::string& body = {});
     void add_references(const sdk::json_value& of, schema_set& to, std::set<std::string>& seen);
     std::shared_ptr<codec> compile(const sdk::json_value& description);
-    [[nodiscard]] std::string registration() const;
+    [[nodiscard]] std::string registration(const std::string& schema, std::string type) const;
 
     config config_;
     const std::string local_schema_;

@@ -9,15 +9,25 @@ namespace {
 using namespace std::chrono_literals;
 
 std::string text_of(const schema_cache::key& name) {
+    if (const auto* const source = std::get_if<derivation>(&name))
+        return sdk::join("the derived ", source->part == record_parts::key ? "key" : "value", " schema",
+                         source->topic.empty() ? "" : " of ", source->topic);
     const auto* const id = std::get_if<std::uint32_t>(&name);
     return id ? sdk::join("schema id ", *id) : sdk::join("subject \"", std::get<std::string>(name), '"');
+}
+
+registered_schema request_schema(registry_client& client, const schema_cache::key& name) {
+    if (const auto* const id = std::get_if<std::uint32_t>(&name)) return client.by_id(*id);
+    if (const auto* const subject = std::get_if<std::string>(&name)) return client.by_subject(*subject);
+    return client.by_derivation(std::get<derivation>(name));
 }
 
 }  // namespace
 
 schema_cache::schema_cache(sdk::host_ref host, const config& with)
     : host_(host), client_(with), capacity_(with.cache_size),
-      refresh_(with.schema_file || with.version ? std::nullopt : std::optional(std::chrono::seconds(with.refresh_seconds))) {}
+      refresh_(with.schema_file || with.version || with.connect_schema ? std::nullopt
+                                                                       : std::optional(std::chrono::seconds(with.refresh_seconds))) {}
 
 schema_cache::~schema_cache() {
     client_.stop();
@@ -38,8 +48,25 @@ const registered_schema& schema_cache::get(const key& wanted) {
         start_fetch(wanted);
     }
     entries_.splice(entries_.begin(), entries_, found->second);
+    if (entries_.front().is_unusable) throw unusable_schema(entries_.front().problem);
     if (!entries_.front().schema.converter) throw invalid(entries_.front().problem);
     return entries_.front().schema;
+}
+
+bool schema_cache::recheck(const key& subject, std::string_view reason) {
+    constexpr std::size_t max_lookups = 10;
+    if (!refresh_) return false;
+    const clock::duration pause = std::max<clock::duration>(1s, 10 * last_duration_);
+    if (clock::now() - last_recheck_ > pause) rechecked_.clear();
+    std::string refusal = sdk::join(text_of(subject), reason);
+    if (rechecked_.size() >= max_lookups || rechecked_.contains(refusal)) return false;
+    if (!fetch_.valid() || refusal_of_fetch_ != refusal) {
+        if (fetch_.valid()) fetch_now(key(fetching_));  // its answer may predate the message
+        start_fetch(subject);
+        refusal_of_fetch_ = std::move(refusal);
+    }
+    fetch_now(subject);
+    return true;
 }
 
 // A registry that is slow but works is waited for, so that a batch with more schemas than the cache holds still makes progress.
@@ -58,10 +85,10 @@ void schema_cache::start_fetch(const key& wanted) {
     if (thread_.joinable()) thread_.join();
     std::packaged_task<std::pair<registered_schema, clock::duration>()> task([this, wanted] {
         const auto began = clock::now();
-        const auto* const id = std::get_if<std::uint32_t>(&wanted);
-        registered_schema schema = id ? client_.by_id(*id) : client_.by_subject(std::get<std::string>(wanted));
+        registered_schema schema = request_schema(client_, wanted);
         return std::pair(std::move(schema), clock::now() - began);
     });
+    refusal_of_fetch_.clear();
     auto result = task.get_future();
     thread_ = sdk::start_thread(std::move(task));
     fetch_ = std::move(result);
@@ -76,12 +103,20 @@ std::string schema_cache::finish_fetch() {
     } catch (const invalid& error) {
         made.problem = sdk::join(text_of(fetching_), ": ", std::string_view(error.what()));
         made.expires = clock::now() + 2s;
+    } catch (const unusable_schema& error) {
+        made.problem = sdk::join(text_of(fetching_), " cannot be used: ", std::string_view(error.what()));
+        made.expires = clock::now() + 2s;
+        made.is_unusable = true;
     } catch (const sdk::failure& error) {
         if (std::exchange(last_problem_, error.what()) != error.what())
             host_.warning("schema_registry: ", text_of(fetching_), ": ", last_problem_);
         return last_problem_;
     }
     last_problem_.clear();
+    if (!refusal_of_fetch_.empty()) {
+        rechecked_.insert(refusal_of_fetch_);
+        last_recheck_ = clock::now();
+    }
     if (const auto old = index_.find(fetching_); old != index_.end()) entries_.erase(old->second);
     entries_.push_front(std::move(made));
     index_[fetching_] = entries_.begin();

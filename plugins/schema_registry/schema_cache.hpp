@@ -14,7 +14,7 @@ namespace mqb::schema_registry {
 // Threads: one at a time.
 class schema_cache {
 public:
-    using key = std::variant<std::uint32_t, std::string>;  // an id or a subject
+    using key = std::variant<std::uint32_t, std::string, derivation>;  // an id, a subject, or a schema to derive
 
     schema_cache(sdk::host_ref host, const config& with);
     ~schema_cache();
@@ -23,6 +23,9 @@ public:
 
     // Valid until the next call. Throws as registry_client does, also if the answer takes long; the fetch then continues.
     const registered_schema& get(const key& wanted);
+    // Looks up the latest version of a subject that has just refused a message. False: the refusal stands without a lookup, because the
+    // version is fixed, or because this reason or ten others were checked a moment ago. Throws as `get` does.
+    bool recheck(const key& subject, std::string_view reason);
 
 private:
     using clock = std::chrono::steady_clock;
@@ -31,6 +34,7 @@ private:
         registered_schema schema;
         std::string problem;  // if there is no schema
         clock::time_point expires;
+        bool is_unusable = false;
     };
 
     void start_fetch(const key& wanted);
@@ -50,6 +54,10 @@ private:
     std::future<std::pair<registered_schema, clock::duration>> fetch_;
     std::thread thread_;
     clock::duration last_duration_{};
+    // A refusal is a subject with a reason. It counts as rechecked when its fetch succeeds, which may be in a retry of the send.
+    std::string refusal_of_fetch_;
+    std::set<std::string> rechecked_;
+    clock::time_point last_recheck_;
 };
 
 }  // namespace mqb::schema_registry

@@ -154,7 +154,7 @@ class Gateway(http.server.ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
 
-class SchemaRegistry(routes.Case):
+class RegistryCase(routes.Case):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(Registry())
@@ -192,6 +192,8 @@ class SchemaRegistry(routes.Case):
         for error, pattern in zip(errors, patterns, strict=True):
             self.assertRegex(error, pattern)
 
+
+class SchemaRegistry(RegistryCase):
     def test_avro_values_equal_those_of_fastavro_in_both_directions(self):
         chance, schema_id = random.Random(26), self.server.register(self.name + "-value", ORDER)
         orders = [random_order(chance) for _ in range(500)]
@@ -390,6 +392,31 @@ class SchemaRegistry(routes.Case):
         self.stop(running)
         self.assertEqual(self.dead_letters(running), [])
 
+    def test_W15_a_new_version_is_looked_up_before_a_payload_is_refused(self):
+        gateway = self.gateway()
+        first = framed(self.server.register(self.name, record("R", id="int")), b"\2\n")
+        self.write("out", "")
+        running = self.host(r=route(self.append(['{"id":1}']), file("out") | self.middleware(url=gateway.url, subject=self.name)))
+        self.until(lambda: (self.folder / "out").read_bytes() == first)
+        second = framed(self.server.register(self.name, record("R", id="int", note=["null", "string"])), b"\4\2\2x\n")
+        gateway.is_down = True
+        self.append(['{"id":2,"note":"x"}'])
+        self.assertTrue(running.wait_for("status 503"))
+        gateway.is_down = False
+        self.until(lambda: (self.folder / "out").read_bytes() == first + second)
+        self.stop(running)
+        self.assertEqual(self.dead_letters(running), [])
+        gateway.paths.clear()
+        self.assertEqual(self.encode([json.dumps({f"f{n}": 1}) for n in range(300)], url=gateway.url, subject=self.name), [])
+        self.assert_errors(*["no such field"] * 300)
+        self.assertLess(sum(path.endswith("latest") for path in gateway.paths), 100)
+
+    def test_W09_an_unusable_schema_stops_the_route_without_a_dead_letter(self):
+        schema_id = self.server.register(self.name, 'syntax = "proto3"; enum OnlyAnEnum { A = 0; }', "PROTOBUF")
+        running = self.drain(self.records_file([framed(schema_id, b"\0")]) | self.middleware(), file("out"), code=1)
+        self.assertIn(f"schema id {schema_id} cannot be used: it declares no message", running.text)
+        self.assertEqual(self.dead_letters(running), [])
+
     def test_a_registry_that_is_down_is_retried(self):
         gateway = self.gateway()
         payloads = [framed(self.server.register(self.name, SIMPLE), b"\2\0")] * 3
@@ -432,6 +459,8 @@ class SchemaRegistry(routes.Case):
             ({"subject_strategy": "record_name"}, "needs record_name"),
             ({"topic": "t", "auto_register": True}, "need schema_file"),
             ({"topic": "t", "schema_file": "missing"}, "No such file"),
+            ({"subject": "s", "parts": "both"}, "describe one part"),
+            ({"topic": "t", "connect_schema": True, "version": 1}, "derives the schema"),
         ):
             done = self.check(file("in"), file("out") | self.middleware(**options))
             self.assertEqual((done.returncode, text in done.stderr), (2, True), done.stderr)

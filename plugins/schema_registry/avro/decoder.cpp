@@ -56,6 +56,7 @@ private:
     void read_choice(const type& choice, int depth) {
         const std::size_t index = in_.index(choice.inner.size(), "union branch");
         const type& branch = *choice.inner[index];
+        if (choice.is_struct && branch.kind != kind::null) return read_union_struct(choice, index, depth + 1);
         const std::size_t start = to_.size();
         read(branch, depth);
         if (depth == 0) root_name_ = branch.branch_name();
@@ -63,6 +64,30 @@ private:
         if (to_[start] == '"') form = json_forms::string;
         if (to_[start] == '{') form = json_forms::object;
         if ((choice.contested[index] & form) != 0) hints_.add_type(position_, branch.branch_name());
+    }
+
+    void read_union_struct(const type& choice, std::size_t chosen, int depth) {
+        char separator = '{';
+        for (std::size_t i = 0; i < choice.inner.size(); ++i) {
+            const type& branch = *choice.inner[i];
+            if (branch.kind == kind::null) continue;
+            to_ += std::exchange(separator, ',');
+            sdk::append_json_text(to_, branch.short_name());
+            to_ += ':';
+            if (i == chosen)
+                read(branch, depth);
+            else
+                to_ += "null";
+        }
+        to_ += '}';
+    }
+
+    void read_pair(const type& entry, int depth) {
+        to_ += '[';
+        read(*entry.fields[0].what, depth);
+        to_ += ',';
+        read(*entry.fields[1].what, depth);
+        to_ += ']';
     }
 
     void read_array(const type& array, int depth) {
@@ -117,6 +142,7 @@ private:
     }
 
     void read_record(const type& what, int depth) {
+        if (what.is_pair) return read_pair(what, depth);
         to_ += '{';
         for (const field& one : what.fields) {
             if (&one != what.fields.data()) to_ += ',';

@@ -11,6 +11,7 @@
 #include <array>
 #include <bit>
 #include <charconv>
+#include <cmath>
 #include <limits>
 #include <utility>
 
@@ -56,6 +57,32 @@ bool is_kept_by(const json_value& value) {
     return given && kept ? given == kept : value.as_double() == decoded.as_double();
 }
 
+// What is wrong with a value that the type has refused. Empty: the type takes no value of that kind.
+std::string scalar_problem(const type& what, const json_value& value) {
+    const bool is_text = value.is(json_kind::text);
+    if (!is_text && !value.is(json_kind::number)) return {};
+    if (what.logical == meaning::decimal)
+        return "it must be a number with at most " + std::to_string(what.precision - what.scale) + " digits before the point and " +
+               std::to_string(what.scale) + " after it";
+    switch (what.kind) {
+        case kind::int32:
+        case kind::int64:
+            if (is_text) return what.logical == meaning::none ? "" : temporal_problem(what, value.text);
+            if (whole_number(value.text)) return "it does not fit a signed 32-bit integer";
+            return std::abs(value.as_double().value_or(1e19)) < 9e18 ? "it has a fraction" : "it does not fit a signed 64-bit integer";
+        case kind::float32:
+        case kind::float64: return is_text ? "" : "it is out of range";
+        case kind::enumeration: return is_text ? "it is none of the symbols" : "";
+        case kind::bytes: return "it must be base64";
+        case kind::fixed:
+            return what.logical == meaning::uuid ? "it must be a UUID with hyphens"
+                                                 : "it must be " + std::to_string(what.size) + " bytes in base64";
+        default: return {};
+    }
+}
+
+// The first pass takes the forms that decoding gives. Only if that fails, a lenient pass also takes others, such as 3.0 for a long. So
+// those never draw a value away from a branch that takes it as it is.
 // A function that returns false has written something and has set the problem. A union then tries its next branch.
 class encoder {
 public:
@@ -64,11 +91,40 @@ public:
           uses_hints_(!hints_.empty()), takes_first_record_(hints.takes_first_record) {}
 
     void write_all(const type& root, const json_value& value) {
-        if (!write(root, value, 0)) throw invalid('$' + path_ + ": " + problem_);
+        const std::size_t start = to_.size();
+        if (!write(root, value, 0)) {
+            to_.resize(start);
+            write_leniently(root, value);
+        }
         if (!ambiguity_.empty()) throw invalid(ambiguity_);
     }
 
+    void write_default(const type& root, const json_value& value) {
+        is_default_ = true;
+        write_all(root, value);
+    }
+
 private:
+    void write_leniently(const type& root, const json_value& value) {
+        ambiguity_.clear();
+        has_encoded_bytes_ = false;
+        is_lenient_ = true;
+        if (!write(root, value, 0)) throw invalid('$' + path_ + ": " + problem_);
+        if (has_named_branch_ && has_encoded_bytes_)
+            throw invalid(
+                "the payload has unions in Avro's JSON form, so its strings for bytes or decimals are ambiguous; write unions as plain "
+                "values");
+    }
+
+    bool fail_as(const type& what, const json_value& value) {
+        if (!is_lenient_) return fail({});
+        std::string detail = scalar_problem(what, value);
+        if (what.kind == kind::choice)
+            for (const type* branch : what.inner)
+                if (detail.empty()) detail = scalar_problem(*branch, value);
+        return fail(std::string(name_of(value.kind)) + " is not a valid " + what.name + (detail.empty() ? "" : ": ") + detail);
+    }
+
     bool fail(std::string problem) {
         problem_ = std::move(problem);
         path_.clear();
@@ -84,11 +140,14 @@ private:
         if ((steps_left_ -= 1 + std::ssize(value.text) / 16 + std::ssize(value.members)) < 0)
             throw invalid("choosing among the branches of the unions takes too many steps");
         if (to_.size() > max_json_bytes) throw invalid("the record is larger than 64 MiB");
+        if (what.is_struct && !is_default_ && value.is(json_kind::object)) return write_union_struct(what, value, depth + 1);
+        if (what.is_pair && value.items.size() == 2)
+            return write(*what.fields[0].what, value.items[0], depth + 1) && write(*what.fields[1].what, value.items[1], depth + 1);
         if (what.kind == kind::choice) return write_choice(what, value, depth);
         if (what.kind == kind::record && value.is(json_kind::object)) return write_record(what, value, depth + 1);
         if (what.kind == kind::map && value.is(json_kind::object)) return write_map(*what.inner[0], value, depth + 1);
         if (what.kind == kind::array && value.is(json_kind::array)) return write_array(*what.inner[0], value, depth + 1);
-        return write_scalar(what, value) || fail(std::string(name_of(value.kind)) + " is not a valid " + what.name);
+        return write_scalar(what, value) || fail_as(what, value);
     }
 
     bool write_scalar(const type& what, const json_value& value) {
@@ -118,7 +177,9 @@ private:
 
     bool write_integer(const type& what, const json_value& value) {
         const bool is_temporal = what.logical != meaning::none && value.is(json_kind::text);
-        const std::optional<std::int64_t> number = is_temporal ? temporal_value(what, value.text) : value.as_integer<std::int64_t>();
+        std::optional<std::int64_t> number = is_temporal ? temporal_value(what, value.text) : value.as_integer<std::int64_t>();
+        if (!number && is_lenient_ && is_temporal) number = temporal_value(what, with_full_offset(value.text));
+        if (!number && is_lenient_ && value.is(json_kind::number)) number = whole_number(value.text);
         if (!number || (what.kind == kind::int32 && !std::in_range<std::int32_t>(*number))) return false;
         append_varint(to_, *number);
         return true;
@@ -143,6 +204,7 @@ private:
         else if (value.is(json_kind::text))
             bytes = bytes_of_string(what, value.text);
         if (!bytes || (what.kind == kind::fixed && std::ssize(*bytes) != what.size)) return false;
+        if (!is_default_ && value.is(json_kind::text) && !bytes->empty()) has_encoded_bytes_ = true;
         what.kind == kind::fixed ? void(to_ += *bytes) : put_counted(*bytes);
         return true;
     }
@@ -189,8 +251,48 @@ private:
         }
     }
 
+    static std::optional<std::size_t> branch_named(const type& choice, std::string_view name) {
+        if (name.empty()) return {};
+        for (std::size_t i = 0; i < choice.inner.size(); ++i) {
+            const type& branch = *choice.inner[i];
+            if (name == (choice.is_struct ? branch.short_name() : std::string_view(branch.branch_name())) ||
+                name == primitive_name(branch.kind))
+                return i;
+        }
+        return {};
+    }
+
+    bool write_union_struct(const type& choice, const json_value& value, int depth) {
+        const auto is_set = [](const sdk::json_member& member) { return !member.value.is(json_kind::null); };
+        if (std::ranges::count_if(value.members, is_set) != 1) return fail("exactly one member of a union must have a value");
+        const sdk::json_member& member = *std::ranges::find_if(value.members, is_set);
+        const auto index = branch_named(choice, member.name);
+        if (!index) return fail("the union has no branch `" + member.name.substr(0, 100) + '`');
+        return write_branch(choice, *index, member.value, depth);
+    }
+
+    // Avro's own JSON form of a union, {"string": "x"}. It writes bytes as a default does.
+    bool write_named_branch(const type& choice, std::size_t index, const sdk::json_member& member, int depth) {
+        const kind branch = choice.inner[index]->kind;
+        const bool was_default = is_default_;
+        if (branch == kind::bytes || branch == kind::fixed) is_default_ = true;
+        const bool fits = write_branch(choice, index, member.value, depth);
+        is_default_ = was_default;
+        if (!fits) return fail_inside('.' + member.name);
+        has_named_branch_ = true;
+        return true;
+    }
+
+    bool write_strict_choice(const type& choice, const json_value& value, int depth) {
+        is_lenient_ = false;
+        const bool fits = write_choice(choice, value, depth);
+        is_lenient_ = true;
+        return fits;
+    }
+
     // If no branch fits, the problem is that of the branch that came furthest.
     bool write_choice(const type& what, const json_value& value, int depth) {
+        if (is_lenient_ && !value.text.empty() && write_strict_choice(what, value, depth)) return true;
         if (write_hinted_branch(what, value, depth)) return true;
         std::string best_path, best_problem;
         for (const std::size_t i : what.preference) {
@@ -201,7 +303,11 @@ private:
             }
             if (path_.size() > best_path.size()) best_path = path_, best_problem = problem_;
         }
-        fail(best_path.empty() ? std::string(name_of(value.kind)) + " is not a valid " + what.name : best_problem);
+        if (is_lenient_ && value.members.size() == 1)
+            if (const auto index = branch_named(what, value.members[0].name))
+                return write_named_branch(what, *index, value.members[0], depth);
+        if (best_path.empty()) return fail_as(what, value);
+        fail(best_problem);
         return fail_inside(best_path);
     }
 
@@ -267,7 +373,8 @@ private:
     const bool takes_first_record_;
     json_path position_;
     std::string ambiguity_;  // the first one; it counts only if the branches around it are chosen
-    bool is_default_ = false;
+    bool is_default_ = false, is_lenient_ = false;
+    bool has_named_branch_ = false, has_encoded_bytes_ = false;
     std::string path_, problem_;
 };
 
@@ -276,5 +383,7 @@ private:
 void encode(const type& root, std::string_view json, std::string& to, const encoding_hints& hints) {
     encoder(to, json.size(), hints).write_all(root, read_json_tree(json));
 }
+
+void encode_default(const type& root, const json_value& value, std::string& to) { encoder(to, 0, {}).write_default(root, value); }
 
 }  // namespace mqb::schema_registry::avro

@@ -201,4 +201,42 @@ std::optional<std::int64_t> temporal_value(const type& of, std::string_view text
     return value;
 }
 
+std::string with_full_offset(std::string timestamp) {
+    constexpr std::size_t end_of_seconds = 19;
+    const std::size_t sign = timestamp.find_first_of("+-", end_of_seconds);
+    if (sign == std::string::npos) return timestamp;
+    if (timestamp.size() - sign == 3) timestamp += "00";
+    if (timestamp.size() - sign == 5) timestamp.insert(sign + 3, 1, ':');
+    if (timestamp[sign - 1] == ' ') timestamp.erase(sign - 1, 1);
+    return timestamp;
+}
+
+std::string temporal_problem(const type& of, const std::string& text) {
+    if (of.logical == meaning::date) return "it must be a date such as 2026-01-02";
+    std::string whole = with_full_offset(text);
+    const std::size_t point = std::min(whole.find('.'), whole.size());
+    const std::size_t end = std::min(whole.find_first_not_of("0123456789", point + 1), whole.size());
+    whole.erase(point, end - point);
+    const bool is_too_fine = end - point > static_cast<std::size_t>(of.scale) + 1;
+    if (is_too_fine && temporal_value(of, whole))
+        return "its seconds have more than " + std::to_string(of.scale) + " decimal places, and would be rounded";
+    if (of.logical == meaning::time) return "it must be a time such as 03:04:05";
+    if (of.logical == meaning::local_timestamp)
+        return "it must be a time in the type's range, without an offset, such as 2026-01-02T03:04:05";
+    if (temporal_value(of, whole + 'Z')) return "it has no offset from UTC, such as Z or +02:00";
+    return "it must be a time in the type's range, such as 2026-01-02T03:04:05Z";
+}
+
+std::optional<std::int64_t> whole_number(std::string_view number) {
+    type integer;
+    integer.precision = 19;
+    const bool has_minus = number.starts_with('-');
+    const std::optional<std::string> digits = unscaled_digits(integer, number.substr(has_minus ? 1 : 0));
+    if (!digits) return {};
+    const std::string text = (has_minus ? "-0" : "0") + *digits;
+    std::int64_t value = 0;
+    if (std::from_chars(text.data(), text.data() + text.size(), value).ec != std::errc()) return {};
+    return value;
+}
+
 }  // namespace mqb::schema_registry::avro

@@ -14,5 +14,12 @@ std::optional<std::string> decimal_bytes(const type& of, std::string_view number
 void append_temporal(std::string& to, const type& of, std::int64_t value);
 // The reverse of the string. None: it is malformed, out of range, or more precise than the type.
 std::optional<std::int64_t> temporal_value(const type& of, std::string_view text);
+// Rewrites an offset such as +02 or +0200 as +02:00.
+std::string with_full_offset(std::string timestamp);
+// Why temporal_value refuses the text.
+std::string temporal_problem(const type& of, const std::string& text);
+
+// A number such as 3.0 or 1e3. None: it has a fraction or more than 64 bits.
+std::optional<std::int64_t> whole_number(std::string_view number);
 
 }  // namespace mqb::schema_registry::avro

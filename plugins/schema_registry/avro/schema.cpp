@@ -11,10 +11,11 @@ namespace {
 
 using sdk::json_kind;
 
+constexpr auto primitive_names = std::to_array<std::string_view>({"null", "boolean", "int", "long", "float", "double", "bytes", "string"});
+
 std::optional<kind> primitive(std::string_view name) {
-    constexpr auto names = std::to_array<std::string_view>({"null", "boolean", "int", "long", "float", "double", "bytes", "string"});
-    const auto* const found = std::ranges::find(names, name);
-    return found == names.end() ? std::nullopt : std::optional(static_cast<kind>(found - names.begin()));
+    const auto* const found = std::ranges::find(primitive_names, name);
+    return found == primitive_names.end() ? std::nullopt : std::optional(static_cast<kind>(found - primitive_names.begin()));
 }
 
 const sdk::json_value& required(const sdk::json_value& object, const std::string& key, std::optional<json_kind> wanted = {}) {
@@ -58,6 +59,15 @@ void read_logical_type(const sdk::json_value& from, type& to) {
     if (to.logical != meaning::none) to.name = name;
 }
 
+void read_connect_properties(const sdk::json_value& from, type& to) {
+    for (const sdk::json_member& member : from.members)
+        if (member.name.starts_with("connect.") || member.name == "logicalType") to.properties.members.push_back(member);
+    to.precision = integer_at(from, "precision");
+    to.scale = integer_at(from, "scale");
+    const bool is_entry = to.name == "io.confluent.connect.avro.MapEntry" || text_at(from, "connect.internal.type") == "MapEntry";
+    to.is_pair = is_entry && to.fields.size() == 2;
+}
+
 unsigned accepted_forms(const type& branch) noexcept {
     constexpr unsigned scalar = json_forms::number | json_forms::string;
     switch (branch.kind) {
@@ -88,7 +98,12 @@ void find_contested_forms(type& choice) {
 
 }  // namespace
 
-schema::schema(const schema_set& texts) {
+std::string_view primitive_name(kind primitive) noexcept {
+    const auto index = static_cast<std::size_t>(primitive);
+    return index < primitive_names.size() ? primitive_names[index] : std::string_view();
+}
+
+schema::schema(const schema_set& texts, json_style style) : style_(style) {
     for (const schema_text& one : texts) root_ = read(read_json_tree(one.text), "");
 }
 
@@ -113,6 +128,8 @@ const type* schema::read(const sdk::json_value& from, const std::string& space) 
                 if (rank == (choice.inner[i]->kind == kind::float32 ? 2 : int{choice.inner[i]->kind == kind::float64}))
                     choice.preference.push_back(i);
         find_contested_forms(choice);
+        const bool is_optional = choice.inner.size() == 2 && std::ranges::count(choice.inner, kind::null, &type::kind) == 1;
+        choice.is_struct = style_ == json_style::connect && !is_optional;
         return &choice;
     }
     const sdk::json_value& declared = from.is(json_kind::text) ? from : required(from, "type");
@@ -129,7 +146,10 @@ const type* schema::read(const sdk::json_value& from, const std::string& space) 
     made.kind = primitive(name).value_or(name == "array" ? kind::array : kind::map);
     made.name = name;
     if (is_container) made.inner.push_back(read(required(from, name == "array" ? "items" : "values"), space));
-    read_logical_type(from, made);
+    if (style_ == json_style::connect)
+        read_connect_properties(from, made);
+    else
+        read_logical_type(from, made);
     return &made;
 }
 
@@ -147,7 +167,7 @@ const type* schema::read_named(const sdk::json_value& from, avro::kind what, std
     if (what == kind::fixed) {
         made.size = required(from, "size").as_integer<std::int32_t>().value_or(-1);
         if (made.size < 0 || made.size > std::int64_t{max_json_bytes}) throw invalid("the size of `" + made.name + "` is invalid");
-        read_logical_type(from, made);
+        if (style_ == json_style::plain) read_logical_type(from, made);
     } else if (what == kind::enumeration) {
         for (const sdk::json_value& symbol : required(from, "symbols", json_kind::array).items) made.symbols.push_back(symbol.text);
     } else {
@@ -157,6 +177,7 @@ const type* schema::read_named(const sdk::json_value& from, avro::kind what, std
                                    fallback ? std::optional(*fallback) : std::nullopt});
         }
     }
+    if (style_ == json_style::connect) read_connect_properties(from, made);
     return &made;
 }
 

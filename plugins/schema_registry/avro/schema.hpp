@@ -13,6 +13,9 @@ namespace mqb::schema_registry::avro {
 enum class kind { null, boolean, int32, int64, float32, float64, bytes, string, record, enumeration, array, map, choice, fixed };
 enum class meaning { none, decimal, uuid, date, time, timestamp, local_timestamp };
 
+// As Kafka Connect's JSON converter writes values: logical types keep their underlying form, and see `is_pair` and `is_struct`.
+enum class json_style { plain, connect };
+
 namespace json_forms {
 inline constexpr unsigned number = 1, string = 2, object = 4;
 }
@@ -41,13 +44,21 @@ struct type {
     std::vector<std::size_t> preference;  // the branches in the order in which they are tried: those that may round come last
     std::vector<unsigned> contested;      // of each branch: the json_forms in which a value of it could be taken for another branch
 
+    // Only in json_style::connect:
+    sdk::json_value properties;  // `connect.*` and `logicalType`
+    bool is_pair = false;        // an entry of a map whose keys are not strings, written as [key, value]
+    bool is_struct = false;      // a union, written as an object with a member for each branch
+
+    [[nodiscard]] std::string_view short_name() const noexcept {
+        return std::string_view(branch_name()).substr(branch_name().rfind('.') + 1);
+    }
     [[nodiscard]] const std::string& branch_name() const noexcept { return declared_name.empty() ? name : declared_name; }
 };
 
 class schema {
 public:
     // Throws invalid.
-    explicit schema(const schema_set& texts);
+    explicit schema(const schema_set& texts, json_style style = json_style::plain);
     schema(const schema&) = delete;
     schema& operator=(const schema&) = delete;
 
@@ -58,13 +69,18 @@ private:
     const type* read_named(const sdk::json_value& from, avro::kind what, std::string space);
     const type* resolve(const std::string& name, const std::string& space);
 
+    json_style style_;
     std::deque<type> types_;
     std::map<std::string, const type*> named_;
     const type* root_ = nullptr;
 };
 
-// Both append to `to`, and throw invalid.
+// Empty for a kind that is not primitive.
+std::string_view primitive_name(kind primitive) noexcept;
+
+// These append to `to`, and throw invalid.
 record_details decode(const type& root, std::string_view body, std::string& to);
 void encode(const type& root, std::string_view json, std::string& to, const encoding_hints& hints = {});
+void encode_default(const type& root, const sdk::json_value& value, std::string& to);
 
 }  // namespace mqb::schema_registry::avro

@@ -1,0 +1,80 @@
+// The codecs for Avro records, to plain JSON and to the JSON of Kafka Connect.
+#include "connect.hpp"
+#include "wire.hpp"
+
+#include <utility>
+
+namespace mqb::schema_registry {
+
+namespace {
+
+bool begins_with_its_length(std::string_view body) try {
+    wire_reader reader(body);
+    const std::int64_t length = reader.varint();
+    return length == std::ssize(reader.rest());
+} catch (const invalid&) { return false; }
+
+// While `length_` is unknown, a record of the schema "bytes" has a length. The first record that lacks one settles the question.
+class avro_codec : public codec {
+public:
+    avro_codec(const schema_set& schemas, avro::json_style style, bytes_length length)
+        : schema_(schemas, style), length_(schema_.root().kind == avro::kind::bytes ? length : bytes_length::present) {}
+
+    record_details decode(std::string_view body, std::string& to) override {
+        if (length_ == bytes_length::unknown && !begins_with_its_length(body)) length_ = bytes_length::absent;
+        if (length_ != bytes_length::absent) return avro::decode(root(), body, to);
+        std::string counted;
+        append_varint(counted, std::ssize(body));
+        counted += body;
+        return avro::decode(root(), counted, to);
+    }
+
+    void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
+        if (length_ != bytes_length::absent) return avro::encode(root(), json, to, hints);
+        std::string counted;
+        avro::encode(root(), json, counted, hints);
+        wire_reader reader(counted);
+        to += reader.bytes(reader.varint());
+    }
+
+    std::string_view take_warning() override {
+        if (length_ != bytes_length::unknown || std::exchange(has_warned_, true)) return {};
+        return "records of the schema \"bytes\" are taken to begin with their length, which Confluent's clients treat as data; set "
+               "avro_bytes_length to false for those clients, or else to true";
+    }
+
+protected:
+    [[nodiscard]] const avro::type& root() const noexcept { return schema_.root(); }
+
+private:
+    avro::schema schema_;
+    bytes_length length_;
+    bool has_warned_ = false;
+};
+
+class connect_codec final : public avro_codec {
+public:
+    explicit connect_codec(const schema_set& schemas)
+        : avro_codec(schemas, avro::json_style::connect, bytes_length::absent),
+          prefix_(R"({"schema":)" + avro::to_connect_schema(root()) + R"(,"payload":)") {}
+
+    record_details decode(std::string_view body, std::string& to) override {
+        to += prefix_;
+        record_details details = avro_codec::decode(body, to);
+        to += '}';
+        return details;
+    }
+
+private:
+    const std::string prefix_;
+};
+
+}  // namespace
+
+std::unique_ptr<codec> make_avro_codec(const schema_set& schemas, bytes_length length) {
+    return std::make_unique<avro_codec>(schemas, avro::json_style::plain, length);
+}
+
+std::unique_ptr<codec> make_connect_codec(const schema_set& schemas) { return std::make_unique<connect_codec>(schemas); }
+
+}  // namespace mqb::schema_registry
