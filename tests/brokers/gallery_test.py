@@ -52,7 +52,7 @@ class Gallery(web.Case):
 
     def test_none_is_left_out(self):
         names = [one.name for one in GALLERY.iterdir() if (one / "README.md").exists()]
-        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 20)
+        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 21)
 
     def test_etl_dead_letters(self):
         good, bad = self.drained("orders.jsonl", "rejected.jsonl")
