@@ -1,5 +1,6 @@
 #include "capture.hpp"
 
+#include "change_event_format.hpp"
 #include "oplog_mark.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -47,8 +48,11 @@ document filter_of_changes(value filter) {
 // Without updateDescription, by which an event would hold its document twice, and might be more than BSON takes (C045).
 capture::stream capture::watch(value token) const {
     const document wanted{{"$or", document::array({filter_of_changes(filter_), document{{"fullDocument", nullptr}}})}};
-    const document pipeline = document::array({description_stage(config_.format), document{{"$match", wanted}}});
-    const document options{{"fullDocument", "updateLookup"},
+    const bool keeps_events = config_.format == form::change_event;
+    const bool looks_up = !keeps_events || config_.full_document;
+    const document pipeline =
+        keeps_events ? change_event_pipeline(config_) : document::array({description_stage(config_.format), document{{"$match", wanted}}});
+    const document options{{"fullDocument", looks_up ? value("updateLookup") : value()},
                            {"maxAwaitTimeMS", std::int64_t{await_time.count()}},
                            {"startAfter", token},
                            {"collation", collation_["collation"]}};
@@ -226,8 +230,9 @@ bool capture::read_change() {
         }
         const value body = event[operation == "delete" ? "documentKey" : "fullDocument"];
         if (body.is(BSON_TYPE_NULL)) host_.count("updates_of_vanished_documents", 1);
-        if (!body.has_members()) continue;
-        reader_.read(body);
+        const bool is_delivered = config_.format == form::change_event ? has_record(config_, event) : body.has_members();
+        if (!is_delivered) continue;
+        reader_.read(body.has_members() ? body : event);
         if (!reader_.head.id || operation != "insert") reader_.head.id = sdk::id_from_text(event["_id"].bytes());
         apply_format(body, event);
         describe(operation, event["documentKey._id"]);
@@ -245,11 +250,18 @@ bool capture::read_change() {
 }
 
 void capture::apply_format(value body, value event) try {
-    if (config_.format != form::debezium || !reader_.head.fault().empty()) return;
+    const bool is_event = config_.format == form::debezium || config_.format == form::change_event;
+    if (!is_event || !reader_.head.fault().empty()) return;
     const auto id = reader_.head.id;
     reader_.head.clear();
     reader_.head.id = id;
-    reader_.payload = debezium_.write(reader_.head, body, event);
+    if (config_.format == form::debezium) {
+        reader_.payload = debezium_.write(reader_.head, body, event);
+        return;
+    }
+    const document insert = event.exists() ? document() : snapshot_event(config_, body);
+    event_text_ = write_change_event(config_, reader_.head, event.exists() ? event : value(insert));
+    reader_.payload = event_text_;
 } catch (const sdk::failure& error) { reader_.head.set_fault(sdk::join("a change of ", config_.name(), ": ", error.what())); }
 
 void capture::apply_deletes(document previous_position) {
@@ -269,9 +281,9 @@ void capture::make_tombstone() {
 void capture::describe(std::string_view operation, value id) {
     std::string text;
     try {
-        text = json_of(id, config_.extended_json);
+        if (id.exists()) text = json_of(id, config_.extended_json);
     } catch (const sdk::failure&) {}  // then the whole record is a broken one
-    const bool is_row = config_.format != form::debezium;
+    const bool is_row = config_.format != form::debezium && config_.format != form::change_event;
     if (is_row && config_.deletes) reader_.head.text(broker::keys::key, sdk::join(R"({"_id":)", text, '}'));
     if (is_row && config_.reading() != mode::snapshot) reader_.head.text("mongodb.operation", operation).text("mongodb.document_id", text);
     if (config_.source_metadata) reader_.head.text("mqb.src.mongodb_namespace", config_.name()).text("mqb.src.mongodb_document_id", text);

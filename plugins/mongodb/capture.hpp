@@ -67,6 +67,7 @@ private:
     stream changes_;
     document_reader reader_{host_, config_};
     debezium_format debezium_{host_, config_};
+    std::string event_text_;  // the payload in the format change_event
     // While the tombstone of a delete is still to be read, this is the position behind both, and read_ is the one before both.
     document after_tombstone_;
     bool has_next_ = false;  // in reader_, and not given

@@ -15,14 +15,6 @@ constexpr const char* single_key = "mqb:key";
 // With $eq, an id cannot act as an operator or a pattern.
 document filter_by_id(const document& id) { return {{"_id", document{{"$eq", id["_id"]}}}}; }
 
-void require_storable(const document& content) {
-    constexpr std::uint32_t max_bytes = 16 << 20;
-    if (content.get()->len > max_bytes) throw sdk::rejected(content.get()->len, " bytes exceed the document limit of ", max_bytes);
-    value(content).each([](std::string_view name, value) {
-        if (name.starts_with('$')) throw sdk::rejected("the field ", broker::quoted(name), " cannot be stored, because it starts with $");
-    });
-}
-
 bool has_any_field(const document& content, std::span<const std::string> names) {
     bool is_found = false;
     value(content).each([&](std::string_view name, value) { is_found = is_found || std::ranges::find(names, name) != names.end(); });

@@ -1,6 +1,7 @@
 #include "config.hpp"
 
 #include "capture.hpp"
+#include "change_event_format.hpp"
 
 #include <mqb/sdk/source_metadata.hpp>
 
@@ -16,8 +17,37 @@ void check_capture_format(const config& settings) {
         throw sdk::bad_config(is_debezium ? "format: debezium" : "deletes:", " needs a capture, not consume: delete");
 }
 
+void check_event_input(const config& settings) {
+    if (settings.format == form::connect) throw sdk::bad_config("format: connect is only for outputs; use change_event or debezium");
+    if (settings.format != form::change_event) {
+        if (settings.full_document) throw sdk::bad_config("full_document: needs format: change_event");
+        if (settings.event_json) throw sdk::bad_config("event_json: needs format: change_event");
+        if (settings.event_filter) throw sdk::bad_config("event_filter: needs format: change_event");
+        return;
+    }
+    if (settings.reading() == mode::queue) throw sdk::bad_config("format: change_event needs a capture, not consume: delete");
+    if (settings.receive_query) throw sdk::bad_config("receive_query: use event_filter with format: change_event");
+    if (settings.extended_json != json_style::exact) throw sdk::bad_config("extended_json: use event_json with format: change_event");
+    if (settings.event_filter && settings.reading() != mode::capture_new) throw sdk::bad_config("event_filter: needs consume: capture_new");
+    if (settings.full_document == "only" && settings.deletes.value_or("tombstone") != "tombstone")
+        throw sdk::bad_config("deletes: must be tombstone or unset with full_document: only");
+    (void)change_event_pipeline(settings);
+}
+
+void check_connector_output(const config& settings) {
+    const bool is_record = settings.format == form::connect;
+    if (settings.id_from && !is_record) throw sdk::bad_config("id_from: needs format: connect");
+    if (settings.overwrite_id && !is_record) throw sdk::bad_config("overwrite_id: needs format: connect");
+    if (!settings.has_connector_format()) return;
+    if (settings.mirror || settings.on_truncate || config::is_set(settings.id_field))
+        throw sdk::bad_config("format: connect and change_event cannot be combined with mirror, on_truncate or id_field");
+    if (is_record && settings.on_delete == "delete" && !settings.takes_id_from_key())
+        throw sdk::bad_config("on_delete: a tombstone has only a key, so set id_from to key or whole_key");
+}
+
 void check_change_output(const config& settings) {
-    constexpr std::string_view modes = "mirror, on_delete or format: debezium";
+    const std::string_view modes =
+        settings.has_connector_format() ? "format: connect or change_event" : "mirror, on_delete or format: debezium";
     if (settings.on_truncate && !settings.applies_changes()) throw sdk::bad_config("on_truncate: needs ", modes);
     if (!settings.applies_changes()) return;
     const bool wraps = settings.format == form::normal ? !settings.mirror : settings.format == form::json || settings.format == form::text;
@@ -55,7 +85,9 @@ void config::check(std::uint32_t side) const {
         if (checkpoint_store && !cursor_id) throw sdk::bad_config("checkpoint_store: needs cursor_id");
         check_checkpoint_store(*this);
         check_capture_format(*this);
+        check_event_input(*this);
     } else {
+        check_connector_output(*this);
         check_change_output(*this);
     }
     if (is_set(find) + is_set(aggregate_query) + request_reply + report_outcome > 1)

@@ -12,7 +12,7 @@ namespace mqb::mongodb {
 
 namespace broker = sdk::broker;
 
-enum class form { normal, json, text, raw, debezium };
+enum class form { normal, json, text, raw, debezium, change_event, connect };
 enum class mode { queue, snapshot, capture_new, capture_all };
 enum class json_style { exact, relaxed, canonical };
 enum class duplicates { automatic, ignore, refuse };
@@ -24,13 +24,14 @@ struct config : broker::settings {
     std::uint32_t max_destinations;
     std::optional<std::string> receive_query, cursor_id, meta_collection, update_batch_field, version_field;
     std::optional<std::string> topic_prefix, deletes, on_delete, on_truncate;
+    std::optional<std::string> full_document, event_json, event_filter, id_from;
     support::checkpoint_option checkpoint_store;
     std::optional<mode> consume;
     form format;
     json_style extended_json;
     duplicates on_duplicate;
     lost_history on_history_lost;
-    bool change_stream, change_timestamp, report_outcome, shared, pending_first, mirror, connect_schema;
+    bool change_stream, change_timestamp, report_outcome, shared, pending_first, mirror, connect_schema, overwrite_id;
     int polling_interval_ms, reply_polling_ms, lease_seconds;
     std::optional<std::int64_t> ttl_seconds, capped_size_bytes;
     sdk::json_value id_field, find, aggregate_query, update;  // the number of a template; id_field may be a text
@@ -73,6 +74,37 @@ struct config : broker::settings {
                 .doc("What happens to a captured truncate. `delete` deletes all documents. The default is `reject`, or `delete` with "
                      "`mirror`."));
     }
+    static constexpr auto connector_options() {
+        using sdk::option;
+        return sdk::options(option("full_document", &config::full_document)
+                                .value("lookup")
+                                .value("only")
+                                .consumer_only()
+                                .doc("With `format: change_event`, `lookup` adds the current document to an update. `only` delivers the "
+                                     "document instead of the event."),
+                            option("event_json", &config::event_json)
+                                .value("legacy")
+                                .value("canonical")
+                                .value("simplified")
+                                .consumer_only()
+                                .doc("The JSON style of `format: change_event`. The default is `legacy`. `simplified` writes ids, dates, "
+                                     "decimals and bytes as strings."),
+                            option("event_filter", &config::event_filter)
+                                .consumer_only()
+                                .doc("With `format: change_event` and `consume: capture_new`, a `$match` condition for the events, as a "
+                                     "string of Extended JSON."),
+                            option("id_from", &config::id_from)
+                                .value("value")
+                                .value("key")
+                                .value("whole_key")
+                                .publisher_only()
+                                .doc("With `format: connect`, takes the `_id` from that field of the value or the key, or uses the whole "
+                                     "key. The default is a new ObjectId."),
+                            option("overwrite_id", &config::overwrite_id)
+                                .by_default(false)
+                                .publisher_only()
+                                .doc("With `format: connect`, applies `id_from` also to a value that has an `_id`."));
+    }
     static constexpr auto options() {
         using sdk::option;
         constexpr std::string_view json_template = R"("type":"string","x-mqb-template":"json")";
@@ -101,8 +133,11 @@ struct config : broker::settings {
                        .value("envelope_text", form::text)
                        .value("payload", form::raw)
                        .value("debezium", form::debezium)
+                       .value("change_event", form::change_event)
+                       .value("connect", form::connect)
                        .doc("The form in which a message or a reply is stored. With `debezium`, a capture delivers Debezium's events, and "
-                            "an output applies them."),
+                            "an output applies them. `change_event` does so for MongoDB's own events, and `connect` stores Kafka Connect's "
+                            "records."),
                    option("extended_json", &config::extended_json)
                        .by_default("exact")
                        .value("exact", json_style::exact)
@@ -220,7 +255,7 @@ struct config : broker::settings {
                    option("meta_collection", &config::meta_collection)
                        .without_effect()
                        .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
-               change_options() + login_options() + connection_options() + source_options() + request_options();
+               change_options() + connector_options() + login_options() + connection_options() + source_options() + request_options();
     }
 
     // Both throw bad_config.
@@ -228,7 +263,9 @@ struct config : broker::settings {
     config in_route(const sdk::context& made) const;
 
     mode reading() const noexcept { return consume.value_or(change_stream ? mode::capture_new : mode::capture_all); }
-    bool applies_changes() const noexcept { return mirror || on_delete || format == form::debezium; }
+    bool applies_changes() const noexcept { return mirror || on_delete || format == form::debezium || has_connector_format(); }
+    bool has_connector_format() const noexcept { return format == form::change_event || format == form::connect; }
+    bool takes_id_from_key() const noexcept { return id_from == "key" || id_from == "whole_key"; }
     bool has_tombstones() const noexcept { return deletes ? deletes != "event" : format == form::debezium; }
     bool looks_up() const noexcept { return is_set(find) || is_set(aggregate_query); }
     bool ignores_duplicates() const noexcept {

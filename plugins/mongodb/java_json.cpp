@@ -60,13 +60,19 @@ std::string java_double(double number) {
     return is_fixed ? mantissa : sdk::join(mantissa, 'E', std::stoi(text.substr(exponent + 1)));
 }
 
-document java_date(std::int64_t ms) {
-    constexpr std::int64_t year_10000_ms = 253'402'300'800'000;
-    if (ms < 0 || ms >= year_10000_ms) return {{"$date", document{{"$numberLong", std::to_string(ms)}}}};
+constexpr std::int64_t year_0_ms = -62'167'219'200'000, year_10000_ms = 253'402'300'800'000;
+
+std::string java_time(std::int64_t ms) {
+    if (ms < year_0_ms || ms >= year_10000_ms) throw sdk::rejected("it has a date outside the years 0 to 9999; choose another event_json");
     std::string text;
     sdk::append_rfc3339(text, sdk::time_point::from_ms(ms));
     while (ms % 1000 != 0 && text.ends_with("0Z")) text.erase(text.size() - 2, 1);
-    return {{"$date", text}};
+    return text;
+}
+
+document java_date(std::int64_t ms) {
+    if (ms < 0 || ms >= year_10000_ms) return {{"$date", document{{"$numberLong", std::to_string(ms)}}}};
+    return {{"$date", java_time(ms)}};
 }
 
 document java_binary(value content, bool is_legacy) {
@@ -97,16 +103,37 @@ document java_wrapper(value content, bool is_legacy) {
             const bson_value_t scope{BSON_TYPE_DOCUMENT, 0, {.v_doc = {raw.v_codewscope.scope_data, raw.v_codewscope.scope_len}}};
             return {{"$code", raw.v_codewscope.code}, {"$scope", scope}};
         }
-        case BSON_TYPE_MINKEY: return {{"$minKey", 1}};
-        case BSON_TYPE_MAXKEY: return {{"$maxKey", 1}};
         default: return {};
+    }
+}
+
+document canonical_wrapper(value content) {
+    const auto& raw = content.raw().value;
+    switch (content.raw().value_type) {
+        case BSON_TYPE_INT32: return {{"$numberInt", std::to_string(raw.v_int32)}};
+        case BSON_TYPE_INT64: return {{"$numberLong", std::to_string(raw.v_int64)}};
+        case BSON_TYPE_DOUBLE: return {{"$numberDouble", java_double(raw.v_double)}};
+        case BSON_TYPE_DATE_TIME: return {{"$date", raw.v_datetime}};
+        default: return java_wrapper(content, false);
+    }
+}
+
+// The string that stands for a value in the simplified style.
+std::optional<std::string> simplified_text(value content) {
+    switch (content.raw().value_type) {
+        case BSON_TYPE_DATE_TIME: return java_time(content.raw().value.v_datetime);
+        case BSON_TYPE_BINARY: return std::string(java_binary(content, true)["$binary"].bytes());
+        case BSON_TYPE_OID: return std::string(java_wrapper(content, true)["$oid"].bytes());
+        case BSON_TYPE_DECIMAL128: return std::string(java_wrapper(content, true)["$numberDecimal"].bytes());
+        case BSON_TYPE_SYMBOL: return std::string(content.raw().value.v_symbol.symbol, content.raw().value.v_symbol.len);
+        default: return std::nullopt;
     }
 }
 
 std::string java_value(value content, java_style style, int depth) {
     constexpr int max_depth = 256;
     if (depth > max_depth) throw sdk::rejected("it is nested more than ", max_depth, " levels deep");
-    const std::string_view comma = style == java_style::updated_fields ? ", " : ",";
+    const std::string_view comma = style == java_style::whole_document || style == java_style::key ? "," : ", ";
     if (content.is(BSON_TYPE_UTF8)) return java_string(content.bytes());
     if (content.has_members()) {
         const bool is_array = content.is(BSON_TYPE_ARRAY);
@@ -119,7 +146,13 @@ std::string java_value(value content, java_style style, int depth) {
         json += is_array ? ']' : '}';
         return json;
     }
-    const document wrapper = java_wrapper(content, style == java_style::whole_document);
+    if (content.is(BSON_TYPE_MINKEY)) return R"({"$minKey": 1})";
+    if (content.is(BSON_TYPE_MAXKEY)) return R"({"$maxKey": 1})";
+    if (style == java_style::simplified_event) {
+        if (const auto text = simplified_text(content)) return java_string(text.value());
+    }
+    const bool is_legacy = style == java_style::whole_document || style == java_style::legacy_event;
+    const document wrapper = style == java_style::canonical_event ? canonical_wrapper(content) : java_wrapper(content, is_legacy);
     if (!wrapper.is_empty()) return java_value(wrapper, style, depth + 1);
     const auto& raw = content.raw().value;
     if (content.is(BSON_TYPE_DOUBLE)) return java_double(raw.v_double);

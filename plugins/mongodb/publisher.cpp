@@ -26,6 +26,7 @@ parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
+    if (with.has_connector_format() && !with.id_from) return all.ordered_retry();  // new ids and partial updates are not idempotent
     if (with.applies_changes()) return all.idempotent().ordered_retry();
     if (config::is_set(with.id_field) && with.ignores_duplicates() && !with.looks_up()) all.idempotent();
     if (config::is_set(with.find) && !config::is_set(with.update)) all.idempotent();  // a pipeline may write
@@ -136,7 +137,10 @@ void publisher::add_to(bulk& documents, const std::string& collection, broker::t
 }
 
 void publisher::add_change(broker::ticket number, sdk::message_view message) try {
-    if (!mapper_.read(message)) return confirmed(number, MQB_FILTERED);
+    std::vector<change_write> writes;
+    if (config_.has_connector_format()) writes = connect_mapper_.writes(message);
+    const bool has_effect = config_.has_connector_format() ? !writes.empty() : mapper_.read(message);
+    if (!has_effect) return confirmed(number, MQB_FILTERED);
     const std::string& collection = collection_of(message);
     mapper_.check_collection(collection);
     if (collection != changed_collection_) write_changes();
@@ -145,7 +149,8 @@ void publisher::add_change(broker::ticket number, sdk::message_view message) try
         write_changes();
         return document::copy_of(server().find(collection, filter, {{"limit", 1}}).next());
     };
-    for (change_write& write : mapper_.writes(message, collection, find)) {
+    if (!config_.has_connector_format()) writes = mapper_.writes(message, collection, find);
+    for (change_write& write : writes) {
         write.ticket = number;
         bytes_ += write.replacement ? write.replacement->get()->len : write.filter.get()->len;
         changes_.push_back(std::move(write));
@@ -162,6 +167,7 @@ void publisher::write_changes() {
     for (std::span<const change_write> rest = writes; !rest.empty();) {
         require_no_gap();
         const write_outcome outcome = write_in_order(server(), changed_collection_, rest);
+        if (outcome.unmatched_updates > 0) report_unmatched_updates(outcome.unmatched_updates);
         for (std::size_t i = 0; i < outcome.applied; ++i)
             if (i + 1 == rest.size() || rest[i + 1].ticket != rest[i].ticket) confirmed(rest[i].ticket);
         if (!outcome.error) return;
@@ -171,6 +177,14 @@ void publisher::write_changes() {
         refuse_change(number, outcome.error->what());
         while (!rest.empty() && rest.front().ticket == number) rest = rest.subspan(1);
     }
+}
+
+void publisher::report_unmatched_updates(std::int64_t count) {
+    host().count("changes_not_applied", static_cast<std::uint64_t>(count));
+    if (!std::exchange(has_warned_of_changes_, true))
+        host().warn(
+            "an update was not applied, because its document does not exist; set full_document: lookup on the capture. Further ones are "
+            "counted as changes_not_applied");
 }
 
 void publisher::refuse_change(broker::ticket number, std::string_view reason) {

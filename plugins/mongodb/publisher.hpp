@@ -3,6 +3,7 @@
 #pragma once
 
 #include "change_mapper.hpp"
+#include "connect_mapper.hpp"
 #include "joint_query.hpp"
 #include "stored_form.hpp"
 #include "support/ordered_publisher.hpp"
@@ -44,6 +45,7 @@ private:
     bool exists(const std::string& collection, broker::ticket number, value error);
     void add_change(broker::ticket number, sdk::message_view message);
     void write_changes();
+    void report_unmatched_updates(std::int64_t count);
     void refuse_change(broker::ticket number, std::string_view reason);
     void report_unapplied_change(sdk::message_view duplicate);
     void warn_of_wrapping(sdk::message_view message);
@@ -66,6 +68,7 @@ private:
     std::size_t bytes_ = 0;
     key_change_journal journal_{host(), [this]() -> const client& { return server(); }};
     change_mapper mapper_{host(), config_, journal_};
+    connect_mapper connect_mapper_{host(), config_};
     std::string changed_collection_;
     std::vector<change_write> changes_;  // not yet written, and all for that collection
     joint_query questions_;

@@ -1,0 +1,141 @@
+#include "connect_document.hpp"
+
+#include "changes/value_text.hpp"
+#include "row_document.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+#include <map>
+
+namespace mqb::mongodb {
+
+namespace {
+
+using changes::json_node;
+using changes::json_nodes;
+
+[[noreturn]] void reject_field(const json_node& field, std::string_view expectation) {
+    throw sdk::rejected("the field ", broker::quoted(field.name), " is not ", expectation);
+}
+
+// Infinity and NaN are strings.
+template <class Number>
+Number number_of_field(const json_node& field) {
+    Number number = 0;
+    const char* const end = field.text.data() + field.text.size();
+    const auto result = std::from_chars(field.text.data(), end, number);
+    if (result.ec != std::errc() || result.ptr != end) reject_field(field, "a number in the range of its type");
+    return number;
+}
+
+value double_value(double number) { return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v_double = number}}; }
+
+// A schema is given as its members, of which a missing schema has none.
+class connect_converter {
+public:
+    explicit connect_converter(changes::json_parser& json) : json_(json) {}
+
+    document container(const json_node& parent, const json_nodes& schema, int depth) {
+        constexpr int max_depth = 180;
+        if (depth > max_depth) throw sdk::rejected("the record is nested more than ", max_depth, " levels deep");
+        if (changes::member(schema, "type").string() == "struct") return structure(parent, schema, depth);
+        const json_nodes child_schema = json_.children(changes::member(schema, parent.is_array() ? "items" : "values"));
+        if (child_schema.empty() && !schema.empty()) reject_field(parent, "of its declared type, or is a map whose keys are not strings");
+        document result = parent.is_array() ? document::array() : document();
+        std::size_t index = 0;
+        for (const json_node& child : json_.children(parent)) {
+            const std::string name = parent.is_array() ? std::to_string(index) : std::string(child.name);
+            add(result, name, child, child_schema, depth);
+            ++index;
+        }
+        return result;
+    }
+
+private:
+    document structure(const json_node& parent, const json_nodes& schema, int depth) {
+        if (!parent.is_object()) reject_field(parent, "an object");
+        std::map<std::string_view, json_node> members;
+        for (const json_node& child : json_.children(parent)) members[child.name] = child;
+        document result;
+        for (const json_node& field : json_.children(changes::member(schema, "fields"))) {
+            const json_nodes field_schema = json_.children(field);
+            const std::string name(changes::member(field_schema, "field").string());
+            const auto entry = members.extract(name);
+            const bool has_value = entry && !entry.mapped().is_null();
+            add(result, name, has_value ? entry.mapped() : changes::member(field_schema, "default"), field_schema, depth);
+        }
+        if (!members.empty()) reject_field(members.begin()->second, "in the record's schema");
+        return result;
+    }
+
+    void add(document& target, const std::string& name, const json_node& field, const json_nodes& schema, int depth) {
+        constexpr std::size_t max_work = 256 << 20;  // an array repeats the schema and the defaults of its items
+        for (const json_node& part : schema) work_ += part.raw.size();
+        if (work_ > max_work) throw sdk::rejected("the record's schema is too large for its number of values");
+        if (name.find('\0') != std::string::npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
+        if (field.is_object() || field.is_array())
+            target.add(name, container(field, schema, depth + 1));
+        else
+            target.add(name, scalar(field, schema));
+    }
+
+    value scalar(const json_node& field, const json_nodes& schema) {
+        constexpr std::int64_t day_ms = 86'400'000;
+        if (field.is_null()) return nullptr;
+        const std::string_view name = changes::member(schema, "name").string();
+        if (name == "org.apache.kafka.connect.data.Decimal") return decimal(field, schema);
+        if (name == "org.apache.kafka.connect.data.Date") return value::date(number_of_field<std::int32_t>(field) * day_ms);
+        if (name == "org.apache.kafka.connect.data.Time" || name == "org.apache.kafka.connect.data.Timestamp")
+            return value::date(number_of_field<std::int64_t>(field));
+        const std::string_view type = changes::member(schema, "type").string();
+        if (type == "int64") return number_of_field<std::int64_t>(field);
+        if (type.starts_with("int")) return number_of_field<std::int32_t>(field);
+        if (type == "float") return double_value(static_cast<double>(number_of_field<float>(field)));
+        if (type == "double") return double_value(number_of_field<double>(field));
+        if (type == "bytes") return value::binary(sdk::bytes_of(decoded(field)));
+        if (field.is_string()) return field.text;
+        if (!field.is_number()) return field.raw == "true";
+        if (field.raw.find_first_of(".eE") == std::string_view::npos) return number_of_field<std::int64_t>(field);
+        return double_value(number_of_field<double>(field));
+    }
+
+    value decimal(const json_node& field, const json_nodes& schema) {
+        constexpr std::size_t max_text = 100;
+        constexpr std::string_view expectation = "a decimal of at most 34 digits";
+        if (field.text.size() > max_text) reject_field(field, expectation);
+        std::string text(field.text);
+        if (field.is_string()) {
+            const json_node scale = changes::member(json_.children(changes::member(schema, "parameters")), "scale");
+            text = sdk::join(changes::decimal_text(decoded(field), 0), 'E', -number_of_field<std::int16_t>(scale));
+        }
+        bson_value_t result{BSON_TYPE_DECIMAL128, 0, {}};
+        if (!bson_decimal128_from_string(text.c_str(), &result.value.v_decimal128)) reject_field(field, expectation);
+        return result;
+    }
+
+    // Valid until the next call.
+    std::string_view decoded(const json_node& field) {
+        bytes_.clear();
+        if (!field.is_string() || !broker::decode_base64(field.text, bytes_)) reject_field(field, "base64");
+        return bytes_;
+    }
+
+    changes::json_parser& json_;
+    std::string bytes_;
+    std::size_t work_ = 0;
+};
+
+}  // namespace
+
+document document_of_connect_data(changes::json_parser& json, std::string_view text) {
+    json.clear();
+    const json_nodes envelope = json.children(json.parse(text));
+    const json_node schema = changes::member(envelope, "schema");
+    const json_node payload = changes::member(envelope, "payload");
+    if (!schema.exists() || !payload.exists()) throw sdk::rejected("format: connect needs a JSON object with `schema` and `payload`");
+    if (payload.is_string()) return document_of_legacy_json(payload.text);
+    if (!payload.is_object()) throw sdk::rejected("the record's key or value is neither an object nor a string that contains one");
+    return connect_converter(json).container(payload, json.children(schema), 0);
+}
+
+}  // namespace mqb::mongodb
